@@ -12,7 +12,7 @@ CoreTrio::CoreTrio(const Setup& setup) {
     for (uint32_t i = 1; i <= 3; ++i) {
         Options options;
         options.id = ServerId(i);
-        options.window.messages_max = setup.window;
+        options.window_messages_max = setup.window;
         options.entries_per_message_max = LogChunk::kEntries;
         options.snapshot_entries = setup.snapshot_entries;
         Recovered recovered;

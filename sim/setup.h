@@ -26,22 +26,27 @@ struct LinkSetup {
     ServerId to;
     LinkQuality quality;
 };
+WAVETANK_FIELDS(LinkSetup, from, to, quality);
 struct DiskSetup {
     ServerId server;
     DiskQuality quality;
 };
+WAVETANK_FIELDS(DiskSetup, server, quality);
 struct OptionsSetup {
     ServerId server;
     Options options;
 };
+WAVETANK_FIELDS(OptionsSetup, server, options);
 struct PrioritySetup {
     ServerId server;
     uint32_t priority;
 };
+WAVETANK_FIELDS(PrioritySetup, server, priority);
 struct SessionsSetup {
     ServerId server;
     SessionLimits sessions;
 };
+WAVETANK_FIELDS(SessionsSetup, server, sessions);
 struct ClockSetup {
     ServerId server;
     ClockQuality quality;
@@ -55,6 +60,7 @@ struct LivenessSetup {
     Duration commit_within = seconds(10);     // a new client operation is answered
     Duration caught_up_within = seconds(20);  // all servers have applied the same entries
 };
+WAVETANK_FIELDS(LivenessSetup, owed, leader_within, commit_within, caught_up_within);
 
 struct Setup {
     std::string name;
@@ -106,8 +112,7 @@ struct Setup {
     // The oracles that watch every event. They are off only to measure what they cost. A run
     // without them has the verdict Unknown, unless it fails for another reason.
     bool oracles = true;
-    LinearizabilityBudget linearizability{.expansions_max = 2'000'000,
-                                          .memory_bytes_max = 512 << 20};
+    LinearizabilityBudget linearizability{.expansions_max = 2'000'000, .bytes_max = 512 << 20};
     // A run with more events than this fails, because something repeats without end.
     uint64_t events_max = 200'000'000;
 

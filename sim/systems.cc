@@ -67,7 +67,7 @@ std::string need_of(const Action& action, const SystemSetup& system) {
     }
     if (const auto* change = std::get_if<ChangeMembership>(&action)) {
         if (!system.takes_orders) return "membership changes";
-        return change->add_as == MemberKind::Learner ? "learners" : "";
+        return change->as == MemberKind::Learner ? "learners" : "";
     }
     if (std::holds_alternative<TransferLeadership>(action)) {
         return system.takes_orders ? "" : "leadership transfers";

@@ -105,7 +105,7 @@ void Timeline::carry_out(const Step& step) {
 }
 
 void Timeline::carry_out(const Invoke& invoke, const Step& step) {
-    const auto targets = parts_.faults.resolve(invoke.server);
+    const auto targets = parts_.faults.resolve(invoke.target);
     ServerId first;
     if (!targets.empty()) first = parts_.world.node(targets.front()).id();
     for (uint32_t i = 0; i < invoke.count; ++i) {

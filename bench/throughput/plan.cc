@@ -20,15 +20,11 @@ constexpr uint64_t kNoRate = 0;  // a closed loop
 struct ListRule {
     const char* field;
     uint64_t max;
-    const char* example;
 };
 
 void read_list(const Block& block, const ListRule& rule, std::vector<uint64_t>* values) {
     std::vector<uint64_t> read;
-    if (!block.has(rule.field)) {
-        if (values->empty()) block.require(rule.field, rule.example);
-        return;
-    }
+    if (!block.given(rule.field)) return;
     block.read(rule.field, &read);
     std::set<uint64_t> seen;
     for (const uint64_t value : read) {
@@ -50,9 +46,8 @@ bool contains(const std::vector<uint64_t>& values, uint64_t value) {
 
 void read_reference(const Block& block, const PlanTable& table, Plan* plan) {
     ThroughputReference reference{.table = table.title};
-    const bool complete = block.require("system", "system: \"predecessor\"") &&
-                          block.require("payload_bytes", "payload_bytes: 200") &&
-                          block.require("figure", "figure: \"7.6\"");
+    const bool complete =
+        block.given("system") && block.given("payload_bytes") && block.given("figure");
     if (!complete) return;
     block.read("system", &reference.system);
     block.read("payload_bytes", &reference.payload_bytes);
@@ -75,12 +70,10 @@ void read_table(const Block& block, Plan* plan) {
             fmt::format("two tables have the title \"{}\"; give each its own", table.title));
     }
     using Limits = PlanLimits;
-    read_list(block, {"servers", Limits::kServers, "servers: [3, 5]"}, &table.servers);
-    read_list(block, {"payload_bytes", Limits::kPayloadBytes, "payload_bytes: [4, 200]"},
-              &table.payload_bytes);
-    read_list(block, {"concurrency", Limits::kConcurrency, "concurrency: [1, 64]"},
-              &table.concurrency);
-    if (block.has("rate")) read_list(block, {"rate", Limits::kRate, ""}, &table.rate);
+    read_list(block, {"servers", Limits::kServers}, &table.servers);
+    read_list(block, {"payload_bytes", Limits::kPayloadBytes}, &table.payload_bytes);
+    read_list(block, {"concurrency", Limits::kConcurrency}, &table.concurrency);
+    read_list(block, {"rate", Limits::kRate}, &table.rate);
     for (const Block& reference : block.children("reference")) {
         read_reference(reference, table, plan);
     }
@@ -89,9 +82,8 @@ void read_table(const Block& block, Plan* plan) {
 
 void read_bar(const Block& block, Plan* plan) {
     ThroughputBar bar;
-    const bool complete = block.require("against", "against: \"etcd\"") &&
-                          block.require("concurrency", "concurrency: 64") &&
-                          block.require("percent_min", "percent_min: 200");
+    const bool complete =
+        block.given("against") && block.given("concurrency") && block.given("percent_min");
     if (!complete) return;
     block.read("against", &bar.against);
     block.read("concurrency", &bar.concurrency, Range{.min = 1, .max = PlanLimits::kConcurrency});
@@ -103,7 +95,7 @@ Plan read_plan(const Block& file) {
     Plan plan;
     file.read("repeats", &plan.repeats, Range{.min = 1, .max = PlanLimits::kRepeats});
     file.read("warmup", &plan.warmup);
-    file.read("duration", &plan.duration, Sign::Positive);
+    file.read("duration", &plan.duration);
     if (!file.has("table")) {
         file.missing(
             "the plan has no table; add for example "

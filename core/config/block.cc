@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "core/base/check.h"
+#include "rules.pb.h"
 
 namespace wavetank {
 namespace {
@@ -22,6 +23,10 @@ Number number_of(const std::string& written) {
 }
 
 }  // namespace
+
+bool is_required(const google::protobuf::FieldDescriptor& field) {
+    return field.options().HasExtension(config::required);
+}
 
 bool Block::knows(const char* field) const {
     return source_.type->FindFieldByName(field) != nullptr;
@@ -81,9 +86,13 @@ void Block::missing(std::string message) const {
     if (!damaged()) error(std::move(message));
 }
 
-bool Block::require(const char* field, std::string_view example) const {
+bool Block::given(const char* field) const {
     if (has(field)) return true;
-    missing(fmt::format("{} needs \"{}\"; add for example {}", name_, field, example));
+    const auto& rules = source_.type->FindFieldByName(field)->options();
+    if (rules.HasExtension(config::required)) {
+        missing(fmt::format("{} needs \"{}\"; add for example {}", name_, field,
+                            rules.GetExtension(config::required)));
+    }
     return false;
 }
 
@@ -93,6 +102,19 @@ bool Block::refuse(const TextTree::Field& given, const std::string& why) const {
 }
 
 // --- Values ---
+
+const google::protobuf::FieldOptions& Block::rules_of(const TextTree::Field& given) const {
+    return source_.type->FindFieldByName(given.name)->options();
+}
+
+bool Block::convert(const TextTree::Field& given, uint64_t* value) const {
+    const auto& rules = rules_of(given);
+    Range range{.min = static_cast<uint64_t>(rules.GetExtension(config::min))};
+    if (rules.HasExtension(config::max)) {
+        range.max = static_cast<uint64_t>(rules.GetExtension(config::max));
+    }
+    return convert(given, value, range);
+}
 
 bool Block::convert(const TextTree::Field& given, uint64_t* value, Range range) const {
     const auto number = number_of<uint64_t>(given.value);
@@ -106,14 +128,15 @@ bool Block::convert(const TextTree::Field& given, uint64_t* value, Range range) 
     return refuse(given, fmt::format("is {}; it must be {}", number, limits));
 }
 
-bool Block::convert(const TextTree::Field& given, int64_t* value, SignedRange range) const {
+bool Block::convert(const TextTree::Field& given, int64_t* value) const {
     const auto number = number_of<int64_t>(given.value);
-    if (number >= range.min && number <= range.max) {
-        *value = number;
-        return true;
+    const int64_t min = rules_of(given).GetExtension(config::min);
+    const int64_t max = rules_of(given).GetExtension(config::max);
+    if (number < min || number > max) {
+        return refuse(given, fmt::format("is {}; it must be from {} to {}", number, min, max));
     }
-    return refuse(given,
-                  fmt::format("is {}; it must be from {} to {}", number, range.min, range.max));
+    *value = number;
+    return true;
 }
 
 bool Block::convert(const TextTree::Field& given, bool* value) const {
@@ -126,7 +149,7 @@ bool Block::convert(const TextTree::Field& given, std::string* value) const {
     return true;
 }
 
-bool Block::convert(const TextTree::Field& given, Duration* value, Sign sign) const {
+bool Block::convert(const TextTree::Field& given, Duration* value) const {
     const std::string text = without_quotes(given.value);
     const bool negative = text.starts_with('-');
     const auto span = parse_duration(std::string_view(text).substr(negative ? 1 : 0));
@@ -135,9 +158,9 @@ bool Block::convert(const TextTree::Field& given, Duration* value, Sign sign) co
         wrong =
             "which is no duration; write it as \"20ns\", \"100us\", \"250ms\", \"1.5s\", \"2m\" or "
             "\"1h\"";
-    } else if (negative && sign != Sign::Any) {
+    } else if (negative && !rules_of(given).GetExtension(config::may_be_negative)) {
         wrong = "it must not be negative";
-    } else if (sign == Sign::Positive && span->nanos == 0) {
+    } else if (span->nanos == 0 && rules_of(given).GetExtension(config::above_zero)) {
         wrong = "it must be longer than that";
     } else if (*span > kDurationMax) {
         wrong = "it must be at most \"1000h\"";
@@ -150,14 +173,17 @@ bool Block::convert(const TextTree::Field& given, Duration* value, Sign sign) co
 }
 
 bool Block::convert(const TextTree::Field& given, ServerId* value) const {
-    const auto number = number_of<uint32_t>(given.value);
-    if (number >= 1 && number <= notes_->servers) {
-        *value = ServerId(number);
-        return true;
+    uint32_t number = 0;
+    if (rules_of(given).HasExtension(config::min)) {
+        if (!convert(given, &number)) return false;
+    } else if (number = number_of<uint32_t>(given.value); number < 1 || number > notes_->servers) {
+        notes_->mistakes.push_back(
+            {given.place, fmt::format("there is no server {}; servers are numbered 1 to {}", number,
+                                      notes_->servers)});
+        return false;
     }
-    error(given.name.c_str(), fmt::format("there is no server {}; servers are numbered 1 to {}",
-                                          number, notes_->servers));
-    return false;
+    *value = ServerId(number);
+    return true;
 }
 
 bool Block::all_different(const char* field, std::vector<ServerId> servers) const {

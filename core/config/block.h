@@ -25,20 +25,13 @@ struct Notes {
     uint32_t servers = 0;  // the number of servers, to check the servers that the file refers to
 };
 
-// Limits for numbers.
+// Limits for a number.
 struct Range {
     uint64_t min = 0;
     uint64_t max = UINT64_MAX;  // as many as the type can hold
 };
-inline constexpr Range kPositive{.min = 1};
-struct SignedRange {
-    int64_t min;
-    int64_t max;
-};
-// A number from 1 to the number of servers.
-struct UpToServers {};
 
-enum class Sign : uint8_t { Positive, NotNegative, Any };
+bool is_required(const google::protobuf::FieldDescriptor& field);  // see rules.proto
 
 // A view of a part of the file; the tree and the notes must outlive it. It is a bug of the caller
 // to name a field that the type does not have.
@@ -65,12 +58,13 @@ class Block {
     // The name of the field that is given for this oneof, or "".
     std::string chosen(const char* oneof) const;
 
-    // Reads a field into `value` if it is given, and returns true if it did. An invalid value is
-    // reported as an error and not stored. A rule is a limit, as below.
-    template <class Value, class... Rule>
-    bool read(const char* field, Value* value, Rule... rule) const {
+    // Reads a field into `value` if it is given, and returns true if it did. A value against the
+    // rules of the schema (rules.proto) is reported as an error and not stored. `limits` are for
+    // numbers whose limits depend on the rest of the file.
+    template <class Value, class... Limits>
+    bool read(const char* field, Value* value, Limits... limits) const {
         const TextTree::Field* given = find(field);
-        return given != nullptr && convert(*given, value, rule...);
+        return given != nullptr && convert(*given, value, limits...);
     }
     // Reads all elements of a repeated field. If one of them is invalid, nothing is stored.
     template <class Value>
@@ -94,8 +88,8 @@ class Block {
     // Reports that something is missing, unless a part of this block could not be read.
     void missing(std::string message) const;
     bool damaged() const { return source_.tree->damaged; }
-    // If the field is not given, reports that and returns false.
-    bool require(const char* field, std::string_view example) const;
+    // True if the field is given. Reports an error if it is not, but must be.
+    bool given(const char* field) const;
 
  private:
     // The field with this name, or null if it is not given; of a repeated field the first element.
@@ -103,28 +97,27 @@ class Block {
     // Reports an invalid value, and returns false.
     bool refuse(const TextTree::Field& given, const std::string& why) const;
 
-    bool convert(const TextTree::Field& given, uint64_t* value, Range range = {}) const;
-    bool convert(const TextTree::Field& given, int64_t* value, SignedRange range) const;
+    const google::protobuf::FieldOptions& rules_of(const TextTree::Field& given) const;
+
+    bool convert(const TextTree::Field& given, uint64_t* value) const;
+    bool convert(const TextTree::Field& given, uint64_t* value, Range range) const;
+    bool convert(const TextTree::Field& given, int64_t* value) const;
     bool convert(const TextTree::Field& given, bool* value) const;
     bool convert(const TextTree::Field& given, std::string* value) const;
-    bool convert(const TextTree::Field& given, Duration* value,
-                 Sign sign = Sign::NotNegative) const;
-    // One of the servers.
+    bool convert(const TextTree::Field& given, Duration* value) const;
+    // One of the servers, unless the schema has other limits.
     bool convert(const TextTree::Field& given, ServerId* value) const;
-    template <std::unsigned_integral Number>
-    bool convert(const TextTree::Field& given, Number* value, Range range = {}) const {
+    template <std::unsigned_integral Number, class... Limits>
+    bool convert(const TextTree::Field& given, Number* value, Limits... limits) const {
         uint64_t number = 0;
-        if (!convert(given, &number, range)) return false;
+        if (!convert(given, &number, limits...)) return false;
         *value = static_cast<Number>(number);
         return true;
     }
-    bool convert(const TextTree::Field& given, uint32_t* value, UpToServers) const {
-        return convert(given, value, Range{.min = 1, .max = notes_->servers});
-    }
     template <class Tag, class Rep>
-    bool convert(const TextTree::Field& given, Strong<Tag, Rep>* value, Range range) const {
+    bool convert(const TextTree::Field& given, Strong<Tag, Rep>* value) const {
         Rep number = 0;
-        if (!convert(given, &number, range)) return false;
+        if (!convert(given, &number)) return false;
         *value = Strong<Tag, Rep>(number);
         return true;
     }

@@ -10,13 +10,12 @@
 
 #include "core/base/check.h"
 #include "core/base/text.h"
+#include "core/config/fields.h"
 #include "core/config/server_options.h"
 #include "core/config/text_format.h"
 #include "deployment.pb.h"
 
 namespace wavetank {
-
-constexpr Range kPort{.min = 1, .max = UINT16_MAX};
 
 template <>
 inline constexpr EnumName<DeployedRole> kNames<DeployedRole>[] = {
@@ -30,32 +29,17 @@ void read_value(const Block& block, const char* field, std::set<std::string>* va
     block.read(field, &given);
     values->insert(given.begin(), given.end());
 }
-void print_value(TextTree* tree, const char* field, const std::set<std::string>& values,
-                 const std::set<std::string>&) {
+void print_value(TextTree* tree, const char* field, const std::set<std::string>& values) {
     for (const std::string& value : values) tree->add(field, value);
 }
 
 template <class Fields>
-void list_fields(const Fields& f, const DeployedServer&) {
-    f.required("id", "id: 1", &DeployedServer::id, kPositive);
-    f.required("host", "host: \"127.0.0.1\"", &DeployedServer::host);
-    f.required("port", "port: 7001", &DeployedServer::port, kPort);
-    f("http_port", &DeployedServer::http_port, kPort);
-    f("role", &DeployedServer::role);
-    f("priority", &DeployedServer::priority, Range{.max = Options::kPriorityMax});
-}
-
-template <class Fields>
 void list_fields(const Fields& f, const Deployment&) {
-    f.required("cluster", "cluster: 4711", &Deployment::cluster, kPositive);
-    f("options", &Deployment::options);
-    f("sessions", &Deployment::sessions);
+    WAVETANK_EACH_FIELD(Deployment, cluster, options, sessions)
     f.each("servers", &Deployment::servers, DeployedServer{.priority = f.now().options.priority});
-    f("page_bytes", &Deployment::page_bytes, Range{.min = 512, .max = 65536});
-    f("tls", &Deployment::tls);
+    WAVETANK_EACH_FIELD(Deployment, page_bytes, tls)
     f("http_name", &Deployment::http_names);
-    f("announce", &Deployment::announce);
-    f("log_files", &Deployment::log_files);
+    WAVETANK_EACH_FIELD(Deployment, announce, log_files)
 }
 
 namespace {
@@ -170,7 +154,7 @@ Result<Deployment> load_deployment(const std::string& given) {
 
 std::string print_deployment(const Deployment& deployment) {
     CHECK(deployment.options == Deployment::defaults());
-    return print_fields(deployment, Deployment()).layout();
+    return print_fields(deployment, Deployment(), *config::Deployment::descriptor()).layout();
 }
 
 }  // namespace wavetank

@@ -24,6 +24,7 @@ struct DeployedServer {
     uint32_t priority = Options::kPriorityMax;
     uint16_t http_port = 0;  // zero: no HTTP gateway
 };
+WAVETANK_FIELDS(DeployedServer, id, host, port, http_port, role, priority);
 
 struct Deployment {
     uint64_t cluster = 0;

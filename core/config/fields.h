@@ -1,24 +1,16 @@
-// One list of the fields of a struct, used for two purposes: reading them from a configuration
-// file, and printing those that differ from the defaults.
+// Reads structs from configuration files, and prints them. Both use the list of the members
+// (core/base/fields.h); the schema says which fields a block has, and which must be given.
 //
-//   template <class Fields>
-//   void list_fields(const Fields& f, const SessionLimits&) {
-//       f("sessions_max", &SessionLimits::sessions_max, kPositive);
-//       f("expire_after", &SessionLimits::expire_after, Sign::Positive);
-//   }
+// read_fields(block, &limits)          changes the fields given in the block, and no others
+// print_fields(limits, usual, schema)  returns the fields that differ from `usual`, and those that
+//                                      must be given, in the order of the list
 //
-// read_fields(block, &limits)        changes the fields given in the block, and no others
-// print_fields(limits, usual)        returns the fields that differ from `usual`, in the order of
-//                                    the list
-//
-// Block::read and `written` (tree.h) know the usual types. Others have their own overloads of
-// `read_value` and `print_value`, or of `written`, beside the types. A member is given as a pointer
-// to member, or as a function from the struct to a reference. To check rules between several
-// fields, overload `check_fields`; it is called after a block was read without errors. Overloads
-// are found by the namespace of their arguments, so they must not be in an anonymous namespace.
+// A type that is written in its own way has overloads of read_value and print_value, or of
+// read_fields and print_fields. To check rules between several fields, overload `check_fields`; it
+// is called after a block was read without errors. Overloads are found by the namespace of their
+// arguments, so they must not be in an anonymous namespace.
 #pragma once
 
-#include <algorithm>
 #include <concepts>
 #include <functional>
 #include <optional>
@@ -27,24 +19,25 @@
 #include <type_traits>
 #include <vector>
 
+#include "core/base/fields.h"
 #include "core/config/block.h"
 #include "core/config/tree.h"
 
 namespace wavetank {
 
 // Reads a value, or a struct of fields. Requires that the field is given.
-template <class Value, class... Rule>
-void read_value(const Block& block, const char* field, Value* value, Rule... rule) {
+template <class Value>
+void read_value(const Block& block, const char* field, Value* value) {
     if constexpr (requires { written(*value); }) {
-        block.read(field, value, rule...);
+        block.read(field, value);
     } else {
         read_fields(block.child(field), value);
     }
 }
-template <class Value, class... Rule>
-void read_value(const Block& block, const char* field, std::optional<Value>* value, Rule... rule) {
+template <class Value>
+void read_value(const Block& block, const char* field, std::optional<Value>* value) {
     if (!*value) value->emplace();
-    read_value(block, field, &**value, rule...);
+    read_value(block, field, &**value);
 }
 
 // For blocks of which each server may have one: reports an error if `seen` has the server already.
@@ -73,20 +66,10 @@ class FieldReader {
 
     // The schema may not have the field here: several actions share a struct, but not all of its
     // fields.
-    template <class Member, class... Rule>
-    void operator()(const char* field, Member member, Rule... rule) const {
-        if (!block_.knows(field) || !block_.has(field)) return;
-        read_value(block_, field, &std::invoke(member, *value_), rule...);
-    }
-    // For a field that is printed even if it has its default value.
-    template <class Member, class... Rule>
-    void always(const char* field, Member member, Rule... rule) const {
-        (*this)(field, member, rule...);
-    }
-    // For a field without a default. `example` shows how to write it.
-    template <class Member, class... Rule>
-    void required(const char* field, const char* example, Member member, Rule... rule) const {
-        if (block_.require(field, example)) (*this)(field, member, rule...);
+    template <class Member>
+    void operator()(const char* field, Member member) const {
+        if (!block_.knows(field) || !block_.given(field)) return;
+        read_value(block_, field, &std::invoke(member, *value_));
     }
     // A repeated block: a vector of structs with the defaults in `usual`. If the struct has a
     // `server`, there may be only one block for each server.
@@ -117,66 +100,66 @@ void read_fields(const Block& block, Struct* value) {
     if (mistakes == block.notes().mistakes.size() && !block.damaged()) check_fields(block, value);
 }
 
-// --- Printing. The last argument is the default, which need not be printed. ---
+// --- Printing ---
 
-template <class Value>
-void print_value(TextTree* tree, const char* field, const Value& value, const Value& usual) {
-    if constexpr (requires { written(value); }) {
-        tree->add(field, value);
-    } else if (TextTree block = print_fields(value, usual); !block.fields.empty()) {
-        tree->add(field, std::move(block));
-    }
-}
-template <class Value>
-void print_value(TextTree* tree, const char* field, const std::optional<Value>& value,
-                 const std::optional<Value>& usual) {
-    if (value) print_value(tree, field, *value, usual.value_or(Value()));
-}
+using Schema = google::protobuf::Descriptor;
 
 template <class Struct>
 class FieldPrinter {
  public:
-    FieldPrinter(TextTree* tree, const Struct& value, const Struct& usual)
-        : tree_(tree), value_(value), usual_(usual) {}
+    FieldPrinter(TextTree* tree, const Struct& value, const Struct& usual, const Schema& schema)
+        : tree_(tree), value_(value), usual_(usual), schema_(schema) {}
 
     const Struct& now() const { return value_; }
 
-    template <class Member, class... Rule>
-    void operator()(const char* field, Member member, Rule...) const {
+    template <class Member>
+    void operator()(const char* field, Member member) const {
         const auto& value = std::invoke(member, value_);
         const auto& usual = std::invoke(member, usual_);
+        const auto* known = schema_.FindFieldByName(field);
+        if (known == nullptr) return;
+        const bool required = is_required(*known);
         if constexpr (std::equality_comparable<std::remove_cvref_t<decltype(value)>>) {
-            if (value == usual) return;
+            if (value == usual && !required) return;
         }
-        print_value(tree_, field, value, usual);
-    }
-    template <class Member, class... Rule>
-    void always(const char* field, Member member, Rule...) const {
-        const std::size_t before = tree_->fields.size();
-        print_value(tree_, field, std::invoke(member, value_), std::invoke(member, usual_));
-        if (tree_->fields.size() == before) tree_->add(field, TextTree());
-    }
-    template <class Member, class... Rule>
-    void required(const char* field, const char*, Member member, Rule...) const {
-        always(field, member);
+        print(field, value, usual, required);
     }
     template <class Member, class Element>
     void each(const char* field, Member member, const Element& usual) const {
-        for (const Element& element : std::invoke(member, value_)) {
-            tree_->add(field, print_fields(element, usual));
-        }
+        for (const Element& element : std::invoke(member, value_))
+            print(field, element, usual, true);
     }
 
  private:
+    // An empty block is only printed if `always`.
+    template <class Value>
+    void print(const char* field, const Value& value, const Value& usual, bool always) const {
+        if constexpr (requires { print_value(tree_, field, value); }) {
+            print_value(tree_, field, value);
+        } else if constexpr (requires { written(value); }) {
+            tree_->add(field, value);
+        } else {
+            const Schema& schema = *schema_.FindFieldByName(field)->message_type();
+            TextTree block = print_fields(value, usual, schema);
+            if (always || !block.fields.empty()) tree_->add(field, std::move(block));
+        }
+    }
+    template <class Value>
+    void print(const char* field, const std::optional<Value>& value,
+               const std::optional<Value>& usual, bool) const {
+        if (value) print(field, *value, usual.value_or(Value()), !usual);
+    }
+
     TextTree* tree_;
     const Struct& value_;
     const Struct& usual_;
+    const Schema& schema_;
 };
 
 template <class Struct>
-TextTree print_fields(const Struct& value, const Struct& usual) {
+TextTree print_fields(const Struct& value, const Struct& usual, const Schema& schema) {
     TextTree tree;
-    list_fields(FieldPrinter<Struct>(&tree, value, usual), value);
+    list_fields(FieldPrinter<Struct>(&tree, value, usual, schema), value);
     return tree;
 }
 

@@ -92,7 +92,7 @@ void Raft::become_leader() {
     campaign_by_transfer_ = false;
     fruitless_timeouts_ = 0;
     lead_.emplace();
-    lead_->progress.assign(configuration().all().size(), Progress(options_.window));
+    lead_->progress.assign(configuration().all().size(), Progress(options_.window()));
     for (Progress& progress : lead_->progress) {
         progress.next_index = log_.last_index().next();
         progress.last_contact = now_;

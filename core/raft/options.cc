@@ -19,7 +19,7 @@ bool Options::valid(const char** why) const {
     if (entries_per_message_max == 0 || bytes_per_message_max == 0) {
         return fail("a message must be allowed at least one entry and one byte");
     }
-    if (window.messages_max == 0 || window.bytes_max == 0) {
+    if (window_messages_max == 0 || window_bytes_max == 0) {
         return fail("the window must allow at least one message and one byte");
     }
     if (writes_in_flight_max == 0) return fail("writes_in_flight_max must be at least 1");

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "core/base/fields.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/quorum/progress.h"
@@ -27,7 +28,9 @@ struct Options {
 
     // Limits for unanswered AppendEntries with entries to one follower, and for pieces of a
     // snapshot.
-    InflightWindow::Limits window{.messages_max = 128, .bytes_max = 8 << 20};
+    uint32_t window_messages_max = 128;
+    uint64_t window_bytes_max = 8 << 20;
+    InflightWindow::Limits window() const { return {window_messages_max, window_bytes_max}; }
 
     // Writes given to storage that are not durable yet. Further changes wait and are combined into
     // the next write.
@@ -85,5 +88,11 @@ struct Options {
     bool valid(const char** why) const;
     friend bool operator==(const Options&, const Options&) = default;
 };
+WAVETANK_FIELDS(Options, election_timeout_min, election_timeout_max, heartbeat_interval,
+                entries_per_message_max, bytes_per_message_max, window_messages_max,
+                window_bytes_max, writes_in_flight_max, uncommitted_bytes_max, pending_reads_max,
+                open_proposals_max, forward_proposals, follower_reads, lease_duration, priority,
+                snapshot_entries, snapshot_bytes, snapshot_trailing_entries, snapshot_piece_bytes,
+                snapshot_transfers_max, apply_entries_max, log_memory_entries, catch_up_rounds_max);
 
 }  // namespace wavetank

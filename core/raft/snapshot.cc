@@ -139,7 +139,7 @@ void Raft::send_snapshot_to(ServerId peer, Progress& progress) {
     InstallSnapshot message{current_term(), *snapshot_, 0, Payload(), progress.epoch};
     if (transfer.take_question(now_)) send(peer, message);
     const SnapshotTransfer::Limits limits{options_.snapshot_piece_bytes,
-                                          options_.window.messages_max, options_.window.bytes_max};
+                                          options_.window_messages_max, options_.window_bytes_max};
     while (const uint32_t bytes = transfer.next_piece(limits)) {
         message.offset = transfer.next();
         send(peer, message).bytes_to_fetch = bytes;
@@ -260,7 +260,7 @@ void Raft::collect(ServerId from, const InstallSnapshot& request) {
         // arrived too early must not keep out the missing one.
         const bool too_early = request.offset > arriving.bytes;
         const uint64_t waiting = writes_.piece_bytes() + (too_early ? arriving.early_bytes : 0);
-        if (writes_.snapshot_waiting() || waiting > options_.window.bytes_max) return;
+        if (writes_.snapshot_waiting() || waiting > options_.window_bytes_max) return;
         const bool is_new = arriving.early.emplace(request.offset, request.data).second;
         if (is_new) arriving.early_bytes += request.data.size();
         take_pieces();

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "core/base/bytes.h"
+#include "core/base/fields.h"
 #include "core/base/time.h"
 
 namespace wavetank {
@@ -42,6 +43,8 @@ struct SessionLimits {
     bool valid() const;
     friend bool operator==(const SessionLimits&, const SessionLimits&) = default;
 };
+WAVETANK_FIELDS(SessionLimits, sessions_max, replies_max, expire_after, request_ids_max,
+                reply_bytes_max);
 
 std::string encode_session_limits(const SessionLimits& limits);
 // Reads limits, and leaves what follows them. Nothing if they are not valid.

@@ -38,7 +38,7 @@ void forwarding(Setup* setup) {
 
 template <uint32_t messages, uint32_t entries>
 void window(Setup* setup) {
-    setup->options.window.messages_max = messages;
+    setup->options.window_messages_max = messages;
     setup->options.entries_per_message_max = entries;
 }
 

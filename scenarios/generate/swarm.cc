@@ -27,7 +27,7 @@ Setup draw_swarm(uint64_t seed) {
     draw_slow_elections(draws, &setup);
     // A server without the log may receive a long one at one entry per round. The run itself adds a
     // few hundred entries.
-    std::size_t log = setup.options.window.messages_max == 1 ? 1000 : 0;
+    std::size_t log = setup.options.window_messages_max == 1 ? 1000 : 0;
     for (const InitialState& initial : setup.initial) log = std::max(log, initial.log.size());
     const Duration past = slowest_round(setup) * static_cast<int64_t>(log);
     // Priorities, deferred commits and slow links take time, but not for ever.

@@ -47,8 +47,8 @@ void draw_flow(Draws& draws, Setup* setup) {
     };
     sometimes("entries_per_message_max", 60, &options.entries_per_message_max, {1, 256});
     sometimes("bytes_per_message_max", 30, &options.bytes_per_message_max, {1, 8192});
-    sometimes("window.messages_max", 60, &options.window.messages_max, {1, 64});
-    sometimes("window.bytes_max", 30, &options.window.bytes_max, {1, 16'384});
+    sometimes("window.messages_max", 60, &options.window_messages_max, {1, 64});
+    sometimes("window.bytes_max", 30, &options.window_bytes_max, {1, 16'384});
     options.writes_in_flight_max =
         static_cast<uint32_t>(draws.between("writes_in_flight_max", {1, 4}));
     sometimes("uncommitted_bytes_max", 25, &options.uncommitted_bytes_max, {64, 8192});
@@ -63,7 +63,7 @@ void draw_flow(Draws& draws, Setup* setup) {
     // Data in flight must fit into the queue of a slow link, or the link loses the same data again
     // and again.
     options.bytes_per_message_max = std::min<uint64_t>(options.bytes_per_message_max, 8192);
-    options.window.bytes_max = std::min<uint64_t>(options.window.bytes_max, 16'384);
+    options.window_bytes_max = std::min<uint64_t>(options.window_bytes_max, 16'384);
 }
 
 void draw_snapshots(Draws& draws, Options* options) {
@@ -114,7 +114,7 @@ void draw_tight_bounds(Draws& draws, Setup* setup) {
     Options& options = setup->options;
     tight("entries_per_message_max", &options.entries_per_message_max, 1);
     tight("bytes_per_message_max", &options.bytes_per_message_max, 1);
-    tight("window.messages_max", &options.window.messages_max, 1);
+    tight("window.messages_max", &options.window_messages_max, 1);
     tight("writes_in_flight_max", &options.writes_in_flight_max, 1);
     tight("uncommitted_bytes_max", &options.uncommitted_bytes_max, 1);
     tight("pending_reads_max", &options.pending_reads_max, 1);

@@ -8,14 +8,12 @@
 #include <vector>
 
 #include "core/config/fields.h"
-#include "core/config/server_options.h"
 #include "scenarios/language/names.h"
 #include "scenarios/language/values.h"
+#include "timeline.pb.h"
 
 namespace wavetank {
 namespace {
-
-constexpr const char* kTarget = "target { leader: true }";
 
 struct NamedAction {
     const char* name;
@@ -94,122 +92,35 @@ Action initial_of(const NamedAction& action, const LinkQuality& network) {
 
 // --- Fields ---
 
-// Actions that have only a target, or no fields.
-template <class Fields, class Other>
-void list_fields(const Fields& f, const Other&) {
-    if constexpr (requires { &Other::target; }) f.required("target", kTarget, &Other::target);
-}
+template <class Fields, class Nothing>
+requires std::is_empty_v<Nothing>
+void list_fields(const Fields&, const Nothing&) {}
 template <class Fields>
-void list_fields(const Fields& f, const Crash&) {
-    f.required("target", kTarget, &Crash::target);
-    f("moment", &Crash::moment);
-    f("restart_after", &Crash::restart_after);
-}
-template <class Fields>
-void list_fields(const Fields& f, const Restart& restart) {
-    f.required("target", kTarget, &Restart::target);
-    // Limits that are the defaults must be printed, too.
-    if (restart.sessions) {
-        f.always("sessions", &Restart::sessions);
-    } else {
-        f("sessions", &Restart::sessions);
-    }
-}
-template <class Fields>
-void list_fields(const Fields& f, const Pause&) {
-    f.required("target", kTarget, &Pause::target);
-    f("resume_after", &Pause::resume_after);
-}
-template <class Fields>
-void list_fields(const Fields& f, const Partition&) {
-    f.required("shape", "shape: ISOLATE", &Partition::shape);
-    f("target", &Partition::target);
-    f("cut_clients", &Partition::cut_clients);
-    f("heal_after", &Partition::heal_after);
-}
-template <class Fields>
-void list_fields(const Fields& f, const ChangeLinks& links) {
-    f.required("from", "from { leader: true }", &ChangeLinks::from);
-    f.required("to", "to { leader: true }", &ChangeLinks::to);
-    if (links.change == LinkChange::Restore || links.change == LinkChange::Release) return;
-    if (links.change == LinkChange::Quality) {
-        f.required("quality", "quality { loss: \"10%\" }", &ChangeLinks::quality);
-    }
-    f("lasts", &ChangeLinks::lasts);
-}
-template <class Fields>
-void list_fields(const Fields& f, const ChangeClock::Strobe&) {
-    f.required("by", "by: \"50ms\"", &ChangeClock::Strobe::by, Sign::Any);
-    f.required("every", "every: \"10ms\"", &ChangeClock::Strobe::every, Sign::Positive);
-    f.required("lasts", "lasts: \"2s\"", &ChangeClock::Strobe::lasts, Sign::Positive);
-}
-template <class Fields>
-void list_fields(const Fields& f, const ChangeClock&) {
-    f.required("target", kTarget, &ChangeClock::target);
-    f("step", &ChangeClock::step, Sign::Any);
-    f("drift_ppm", &ChangeClock::drift_ppm, kDriftPpm);
-    f("drift_for", &ChangeClock::drift_for);
-    f("freeze_for", &ChangeClock::freeze_for, Sign::Positive);
-    f("strobe", &ChangeClock::strobe);
-}
-template <class Fields>
-void list_fields(const Fields& f, const ChangeMembership&) {
-    f("set", &ChangeMembership::set);
-    f("add", &ChangeMembership::add);
-    f("as", &ChangeMembership::add_as);
-    f("remove", &ChangeMembership::remove);
-    f("may_be_nobody", &ChangeMembership::may_be_nobody);
-}
-template <class Fields>
-void list_fields(const Fields& f, const TransferLeadership&) {
-    f("to", &TransferLeadership::to);
-    f("may_be_nobody", &TransferLeadership::may_be_nobody);
-}
-template <class Fields>
-void list_fields(const Fields& f, const WipeDisk&) {
-    f.required("target", kTarget, &WipeDisk::target);
-    f("members_too", &WipeDisk::members_too);
-}
-template <class Fields>
-void list_fields(const Fields& f, const StallDisk&) {
-    f.required("target", kTarget, &StallDisk::target);
-    f("release_after", &StallDisk::release_after);
-}
+void list_fields(const Fields&, const RunClients&) {}
+
 // Several actions share this type. Each uses only the fields that its message in the schema has.
 template <class Fields>
 void list_fields(const Fields& f, const ChangeDisk& of) {
     const auto change = [](auto member) { return inside(&ChangeDisk::change, member); };
     const auto error = [&](auto member) { return inside(change(&DiskChange::errors), member); };
     const auto place = [&](auto member) { return inside(change(&DiskChange::place), member); };
-    f.required("target", kTarget, &ChangeDisk::target);
+    f("target", &ChangeDisk::target);
+    f("from", &ChangeDisk::from);
     if (of.change.kind == DiskChangeKind::Fail) {
         f("read", error(&SimDisk::Errors::read));
         f("write", error(&SimDisk::Errors::write));
         f("sync", error(&SimDisk::Errors::sync));
-    }
-    if (of.change.kind == DiskChangeKind::Slow) {
+    } else {
         f("write", change(&DiskChange::write));
-        f("bytes_per_second", change(&DiskChange::bytes_per_second), kPositive);
     }
-    if (of.change.kind == DiskChangeKind::Rot) {
-        f("bits", change(&DiskChange::bits), Range{.min = 1, .max = 1000});
-        f("file", place(&RotPlace::file));
-        f("offset", place(&RotPlace::offset));
-        f("entry", place(&RotPlace::entry), kPositive);
-    }
-    if (of.change.kind == DiskChangeKind::Clone) {
-        f.required("from", "from { leader: true }", &ChangeDisk::from);
-    }
+    f("bytes_per_second", change(&DiskChange::bytes_per_second));
+    f("bits", change(&DiskChange::bits));
+    f("file", place(&RotPlace::file));
+    f("offset", place(&RotPlace::offset));
+    f("entry", place(&RotPlace::entry));
     f("where", change(&DiskChange::where));
     f("part", change(&DiskChange::lost));
     f("mend_after", &ChangeDisk::mend_after);
-}
-template <class Fields>
-void list_fields(const Fields& f, const Invoke&) {
-    f("count", &Invoke::count, Range{.min = 1, .max = 1'000'000});
-    f("concurrent", &Invoke::concurrent);
-    f("stick", &Invoke::stick);
-    f("target", &Invoke::server);
 }
 
 // --- Rules between fields ---
@@ -220,8 +131,10 @@ inline void check_fields(const Block& block, Partition* partition) {
                           shape == PartitionShape::Mute || shape == PartitionShape::Deaf;
     const std::string name = block.enumerator("shape");
     if (required && !block.has("target")) {
-        block.error(fmt::format("a partition of shape {} needs a target; add for example {}", name,
-                                kTarget));
+        block.error(
+            fmt::format("a partition of shape {} needs a target; add for example target {{ "
+                        "leader: true }}",
+                        name));
     } else if (!required && shape != PartitionShape::Bridge && block.has("target")) {
         block.error("target",
                     fmt::format("a partition of shape {} takes no target; remove it", name));
@@ -362,10 +275,12 @@ PrintedAction print_action(const Action& action, const LinkQuality& network) {
         const bool same = known.initial.index() == action.index();
         if (!same || kind_of(known.initial) != kind_of(action)) continue;
         const Action usual = initial_of(known, network);
+        const Schema& schema =
+            *scenario::Step::descriptor()->FindFieldByName(known.name)->message_type();
         return std::visit(
             [&]<class Fields>(const Fields& fields) {
                 return PrintedAction{known.name, known.words,
-                                     print_fields(fields, std::get<Fields>(usual))};
+                                     print_fields(fields, std::get<Fields>(usual), schema)};
             },
             action);
     }

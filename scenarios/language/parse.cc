@@ -50,7 +50,7 @@ void read_name(const Block& file, std::string_view file_name, Setup* setup) {
 // Read the number of servers first, because all server numbers are checked against it.
 void read_servers(const Block& file, Setup* setup) {
     file.notes().servers = setup->servers;
-    const bool good = file.read("servers", &setup->servers, Range{.min = 1, .max = kServersMax});
+    const bool good = file.read("servers", &setup->servers);
     file.notes().servers = setup->servers;
     // If the number is unreadable, do not report every server as unknown.
     if (!good && (file.has("servers") || file.damaged())) file.notes().servers = kServersMax;

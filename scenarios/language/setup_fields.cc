@@ -9,6 +9,7 @@
 #include "core/config/fields.h"
 #include "core/config/server_options.h"
 #include "core/config/suggest.h"
+#include "scenario.pb.h"
 #include "scenarios/generate/matrix.h"
 #include "scenarios/language/actions.h"
 #include "scenarios/language/initial_states.h"
@@ -21,17 +22,11 @@ namespace wavetank {
 namespace {
 
 constexpr uint64_t kInitialLogMax = 100'000;
-constexpr uint64_t kPastMax = uint64_t{1} << 40;
 
 }  // namespace
 
 // --- The cluster, and its network, disks and clocks ---
 
-template <class Fields>
-void list_fields(const Fields& f, const OptionsSetup&) {
-    f.required("server", "server: 1", &OptionsSetup::server);
-    f.required("options", "options { window_messages_max: 1 }", &OptionsSetup::options);
-}
 inline void check_fields(const Block& block, OptionsSetup*) {
     const Block options = block.child("options");
     if (options.has("lease_duration")) {
@@ -44,25 +39,6 @@ inline void check_fields(const Block& block, OptionsSetup*) {
     }
 }
 
-template <class Fields>
-void list_fields(const Fields& f, const PrioritySetup&) {
-    f.required("server", "server: 1", &PrioritySetup::server);
-    f.required("priority", "priority: 2", &PrioritySetup::priority,
-               Range{.max = Options::kPriorityMax});
-}
-
-template <class Fields>
-void list_fields(const Fields& f, const SessionsSetup&) {
-    f.required("server", "server: 1", &SessionsSetup::server);
-    f.required("sessions", "sessions { sessions_max: 2 }", &SessionsSetup::sessions);
-}
-
-template <class Fields>
-void list_fields(const Fields& f, const LinkSetup&) {
-    f("from", &LinkSetup::from);
-    f("to", &LinkSetup::to);
-    f.required("quality", "quality { loss: \"10%\" }", &LinkSetup::quality);
-}
 inline void check_fields(const Block& block, LinkSetup* link) {
     if (!link->from || link->from != link->to) return;
     block.error("to", fmt::format("from and to are both server {}; a link joins two servers",
@@ -70,30 +46,10 @@ inline void check_fields(const Block& block, LinkSetup* link) {
 }
 
 template <class Fields>
-void list_fields(const Fields& f, const DiskQuality&) {
-    f("write", &DiskQuality::write);
-    f("bytes_per_second", &DiskQuality::bytes_per_second);
-    f("on_crash", &DiskQuality::on_crash);
-    f("storage", &DiskQuality::storage);
-}
-template <class Fields>
-void list_fields(const Fields& f, const DiskSetup&) {
-    f.required("server", "server: 1", &DiskSetup::server);
-    f.required("quality", "quality { on_crash: LOSE_ALL }", &DiskSetup::quality);
-}
-
-template <class Fields>
-void list_fields(const Fields& f, const ClockSetup& clock) {
-    const ClockQuality& quality = clock.quality;
+void list_fields(const Fields& f, const ClockSetup&) {
     f("server", &ClockSetup::server);
-    f("offset", inside(&ClockSetup::quality, &ClockQuality::offset), Sign::Any);
-    // A clock entry must not be empty, so print this field even for a perfect clock.
-    const auto drift = inside(&ClockSetup::quality, &ClockQuality::drift_ppm);
-    if (quality == ClockQuality()) {
-        f.always("drift_ppm", drift, kDriftPpm);
-    } else {
-        f("drift_ppm", drift, kDriftPpm);
-    }
+    f("offset", inside(&ClockSetup::quality, &ClockQuality::offset));
+    f("drift_ppm", inside(&ClockSetup::quality, &ClockQuality::drift_ppm));
     f("error_bound", inside(&ClockSetup::quality, &ClockQuality::error_bound));
 }
 inline void check_fields(const Block& block, ClockSetup*) {
@@ -154,12 +110,12 @@ inline void read_log(const Block& block, std::vector<Term>* log) {
 }
 
 inline void read_fields(const Block& block, InitialState* initial) {
-    if (block.require("server", "server: 1")) block.read("server", &initial->server);
+    if (block.given("server")) block.read("server", &initial->server);
     read_log(block, &initial->log);
     const Term last = initial->log.empty() ? Term() : initial->log.back();
     Term& term = initial->hard_state.current_term;
     term = last;
-    block.read("term", &term, Range{.max = uint64_t{1} << 40});
+    block.read("term", &term);
     if (last > term) {
         block.error("log", fmt::format("the log ends with term {}, above the server's term {}; "
                                        "raise term or shorten the log",
@@ -171,7 +127,7 @@ inline void read_fields(const Block& block, InitialState* initial) {
     }
 }
 
-inline TextTree print_fields(const InitialState& initial, const InitialState&) {
+inline TextTree print_fields(const InitialState& initial, const InitialState&, const Schema&) {
     TextTree tree;
     const HardState& state = initial.hard_state;
     const Term last = initial.log.empty() ? Term() : initial.log.back();
@@ -184,14 +140,6 @@ inline TextTree print_fields(const InitialState& initial, const InitialState&) {
 
 // --- Clients ---
 
-template <class Fields>
-void list_fields(const Fields& f, const OperationMix&) {
-    f("get", &OperationMix::get);
-    f("put", &OperationMix::put);
-    f("append", &OperationMix::append);
-    f("cas", &OperationMix::cas);
-    f("erase", &OperationMix::erase);
-}
 // Omitted functions are never called.
 inline constexpr OperationMix kNoOperations{.get = 0, .put = 0, .append = 0, .cas = 0, .erase = 0};
 inline void read_fields(const Block& block, OperationMix* mix) {
@@ -202,8 +150,8 @@ inline void check_fields(const Block& block, OperationMix* mix) {
     if (*mix != kNoOperations) return;
     block.error("all weights are 0; give one of get, put, append, cas and erase");
 }
-inline TextTree print_fields(const OperationMix& mix, const OperationMix&) {
-    return print_fields<OperationMix>(mix, kNoOperations);
+inline TextTree print_fields(const OperationMix& mix, const OperationMix&, const Schema& schema) {
+    return print_fields<OperationMix>(mix, kNoOperations, schema);
 }
 
 inline void read_value(const Block& block, const char* field, std::vector<std::string>* commands) {
@@ -216,63 +164,30 @@ inline void read_value(const Block& block, const char* field, std::vector<std::s
 
 template <class Fields>
 void list_fields(const Fields& f, const WorkloadSetup&) {
-    f("count", &WorkloadSetup::clients, Range{.max = 1000});
-    f("lanes", &WorkloadSetup::lanes, Range{.min = 1, .max = 100});
-    f("readers", &WorkloadSetup::readers, Range{.max = 1000});
-    f("operations_max", &WorkloadSetup::operations_max);
-    f("think", &WorkloadSetup::think);
+    f("count", &WorkloadSetup::clients);
+    WAVETANK_EACH_FIELD(WorkloadSetup, lanes, readers, operations_max, think)
     f("command", &WorkloadSetup::commands);
-    f("mix", &WorkloadSetup::mix);
-    f("keys", &WorkloadSetup::keys, kPositive);
-    f("values", &WorkloadSetup::values);
-    f("small_values", &WorkloadSetup::small_values, kPositive);
-    f("value_bytes", &WorkloadSetup::value_bytes, Range{.max = 1 << 20});
-    f("appends_in_a_row_max", &WorkloadSetup::appends_in_a_row_max);
-    f("request_timeout", &WorkloadSetup::request_timeout, Sign::Positive);
-    f("operation_timeout", &WorkloadSetup::operation_timeout, Sign::Positive);
-    f("backoff", &WorkloadSetup::backoff);
-    f("keep_alive", &WorkloadSetup::keep_alive);
-    f("repeats", &WorkloadSetup::repeats, Range{.max = 100});
-    f("watches", &WorkloadSetup::watches);
+    WAVETANK_EACH_FIELD(WorkloadSetup, mix, keys, values, small_values, value_bytes,
+                        appends_in_a_row_max, request_timeout, operation_timeout, backoff,
+                        keep_alive, repeats, watches)
 }
 
 // --- Random faults ---
 
 template <class Fields>
 void list_fields(const Fields& f, const NemesisSetup&) {
-    f("interval", &NemesisSetup::interval);
-    f("duration", &NemesisSetup::duration);
+    WAVETANK_EACH_FIELD(NemesisSetup, interval, duration)
     for (const NemesisFault& fault : kNemesisFaults) f(fault.name, fault.weight);
-    f("crash_at_writes", &NemesisSetup::crash_at_writes);
-    f("follow_up", &NemesisSetup::follow_up);
-    f("slow", &NemesisSetup::slow);
-    f("lossy", &NemesisSetup::lossy);
-    f("corrupt", &NemesisSetup::corrupt);
-    f("slow_write", &NemesisSetup::slow_write);
-    f("voters_min", &NemesisSetup::voters_min, UpToServers{});
-    f("clock_step_max", &NemesisSetup::clock_step_max);
-    f("drift_ppm_max", &NemesisSetup::drift_ppm_max, SignedRange{.min = 0, .max = 999'999});
-    f("keep_majority_running", &NemesisSetup::keep_majority_running);
-    f("active_max", &NemesisSetup::active_max, kPositive);
+    WAVETANK_EACH_FIELD(NemesisSetup, crash_at_writes, follow_up, slow, lossy, corrupt, slow_write,
+                        voters_min, clock_step_max, drift_ppm_max, keep_majority_running,
+                        active_max)
 }
 inline void check_fields(const Block& block, NemesisSetup* nemesis) {
+    block.read("voters_min", &nemesis->voters_min, Range{.min = 1, .max = block.notes().servers});
     if (has_faults(*nemesis) || nemesis->crash_at_writes > 0) return;
     block.error(
         "nemesis has no kind with a weight above 0, so nothing would ever happen; give for "
         "example crash: 1, or leave nemesis out");
-}
-
-template <class Fields>
-void list_fields(const Fields& f, const LivenessSetup&) {
-    f("owed", &LivenessSetup::owed);
-    f("leader_within", &LivenessSetup::leader_within, Sign::Positive);
-    f("commit_within", &LivenessSetup::commit_within, Sign::Positive);
-    f("caught_up_within", &LivenessSetup::caught_up_within, Sign::Positive);
-}
-template <class Fields>
-void list_fields(const Fields& f, const LinearizabilityBudget&) {
-    f("expansions_max", &LinearizabilityBudget::expansions_max, kPositive);
-    f("bytes_max", &LinearizabilityBudget::memory_bytes_max, kPositive);
 }
 
 // --- The whole file ---
@@ -281,34 +196,26 @@ namespace {
 
 template <class Fields>
 void list_cluster(const Fields& f) {
-    f("members", &Setup::members);
-    f("options", &Setup::options);
+    WAVETANK_EACH_FIELD(Setup, members, options)
     f.each("server_options", &Setup::server_options, OptionsSetup{{}, f.now().options});
     f.each("server_priority", &Setup::priorities, PrioritySetup{});
     f("sessions", &Setup::sessions);
     f.each("server_sessions", &Setup::server_sessions, SessionsSetup{{}, f.now().sessions});
-    f("network", &Setup::network);
-    f("client_network", &Setup::client_network);
+    WAVETANK_EACH_FIELD(Setup, network, client_network)
     f.each("link", &Setup::links, LinkSetup{{}, {}, f.now().network});
-    f("encoded_links", &Setup::encoded_links);
-    f("disk", &Setup::disk);
+    WAVETANK_EACH_FIELD(Setup, encoded_links, disk)
     f.each("server_disk", &Setup::disks, DiskSetup{{}, f.now().disk});
 }
 template <class Fields>
 void list_past_and_clients(const Fields& f) {
-    f("past_entries", &Setup::past_entries, Range{.max = kPastMax});
+    WAVETANK_EACH_FIELD(Setup, past_entries)
     f.each("initial", &Setup::initial, InitialState{});
     f("clients", &Setup::workload);
 }
 template <class Fields>
 void list_end(const Fields& f) {
-    f("nemesis", &Setup::nemesis);
-    f("duration", &Setup::duration);
-    f("liveness", &Setup::liveness);
-    f("linearizability", &Setup::linearizability);
-    f("beyond_limit", &Setup::beyond_limit);
-    f("events_max", &Setup::events_max, kPositive);
-    f("oracles", &Setup::oracles);
+    WAVETANK_EACH_FIELD(Setup, nemesis, duration, liveness, linearizability, beyond_limit,
+                        events_max, oracles)
 }
 
 void read_matrix(const Block& block, std::vector<std::string>* leave_out) {
@@ -372,9 +279,11 @@ void read_setup_fields(const Block& file, Setup* setup) {
     if (file.has("matrix")) read_matrix(file.child("matrix"), &setup->matrix_leave_out);
 }
 
-void print_conditions(const Setup& setup, TextTree* tree) {
+void print_conditions(const Setup& given, TextTree* tree) {
+    Setup setup = given;
+    std::erase_if(setup.clocks, [](const auto& clock) { return clock.quality == ClockQuality(); });
     const Setup usual;
-    const FieldPrinter<Setup> f(tree, setup, usual);
+    const FieldPrinter<Setup> f(tree, setup, usual, *scenario::Scenario::descriptor());
     list_cluster(f);
     f.each("clock", &Setup::clocks, ClockSetup());
     list_past_and_clients(f);
@@ -382,7 +291,7 @@ void print_conditions(const Setup& setup, TextTree* tree) {
 
 void print_end(const Setup& setup, TextTree* tree) {
     const Setup usual;
-    list_end(FieldPrinter<Setup>(tree, setup, usual));
+    list_end(FieldPrinter<Setup>(tree, setup, usual, *scenario::Scenario::descriptor()));
     if (setup.matrix_leave_out.empty()) return;
     TextTree matrix;
     matrix.add("leave_out", setup.matrix_leave_out);

@@ -156,7 +156,7 @@ class Timeline {
                 block.error("within", "within needs a when; add one, or use at or after");
             }
         }
-        block.read("within", &step->within, Sign::Positive);
+        block.read("within", &step->within);
     }
 
     void check_mark(const Block& condition) {
@@ -171,8 +171,7 @@ class Timeline {
 
     void repeat(const Block& block, std::vector<Step>* steps) {
         uint32_t times = 0;
-        const bool read =
-            block.require("times", "times: 3") && block.read("times", &times, kPositive);
+        const bool read = block.given("times") && block.read("times", &times);
         const std::vector<Step> round = this->steps(block, true);
         if (round.empty()) block.missing("repeat has no step; add step { ... }");
         if (!read) return;
@@ -228,7 +227,7 @@ void read_fields(const Block& block, Expect* expect) {
     }
 }
 
-TextTree print_fields(const Expect& expect, const Expect&) {
+TextTree print_fields(const Expect& expect, const Expect&, const Schema&) {
     TextTree tree;
     for (const FlagQuestion& known : kFlagQuestions) {
         if (!same_question(expect, known.expect)) continue;
@@ -255,7 +254,7 @@ TextTree print_step(const Step& step, const LinkQuality& network) {
     if (step.at) tree.add("at", *step.at);
     if (step.after) tree.add("after", *step.after);
     if (step.when) {
-        tree.add("when", print_fields(*step.when, {}));
+        tree.add("when", print_fields(*step.when, {}, *scenario::Condition::descriptor()));
         if (step.within != Step().within) tree.add("within", step.within);
     }
     if (!step.label.empty() && !step.label.starts_with("line ")) tree.add("label", step.label);

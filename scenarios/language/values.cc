@@ -12,15 +12,12 @@ namespace {
 
 constexpr std::size_t kQuantilesMax = 1025;
 
-// A distribution with two parameters. If there is no example for the first one, it can be omitted
-// and is zero.
+// A distribution with two parameters.
 struct Distribution {
     LatencyKind kind;
     const char* name;
     const char* first;
-    const char* first_example;
     const char* second;
-    const char* second_example;
 
     // Latency::spread is either the second parameter itself, or its difference from the first.
     bool spread_is_second() const {
@@ -29,35 +26,27 @@ struct Distribution {
     bool has_cap() const { return kind != LatencyKind::Uniform && kind != LatencyKind::Bimodal; }
 };
 constexpr Distribution kDistributions[] = {
-    {LatencyKind::Uniform, "uniform", "min", "", "max", "max: \"5ms\""},
-    {LatencyKind::Exponential, "exponential", "min", "", "mean", "mean: \"5ms\""},
-    {LatencyKind::Normal, "normal", "mean", "mean: \"5ms\"", "deviation", "deviation: \"1ms\""},
-    {LatencyKind::LogNormal, "lognormal", "median", "median: \"5ms\"", "p84", "p84: \"9ms\""},
-    {LatencyKind::Bimodal, "bimodal", "fast", "fast: \"1ms\"", "slow", "slow: \"50ms\""},
+    {LatencyKind::Uniform, "uniform", "min", "max"},
+    {LatencyKind::Exponential, "exponential", "min", "mean"},
+    {LatencyKind::Normal, "normal", "mean", "deviation"},
+    {LatencyKind::LogNormal, "lognormal", "median", "p84"},
+    {LatencyKind::Bimodal, "bimodal", "fast", "slow"},
 };
 
 Latency read_distribution(const Block& block, const Distribution& form) {
     Latency latency{.kind = form.kind};
-    if (form.has_cap()) block.read("cap", &latency.max, Sign::Positive);
-    if (form.kind == LatencyKind::Bimodal && block.require("slow_share", "slow_share: \"5%\"")) {
+    if (form.has_cap()) block.read("cap", &latency.max);
+    if (form.kind == LatencyKind::Bimodal && block.given("slow_share")) {
         read_value(block, "slow_share", &latency.slow);
     }
-    const bool complete =
-        (*form.first_example == '\0' || block.require(form.first, form.first_example)) &&
-        block.require(form.second, form.second_example);
     Duration second;
-    if (!complete || (block.has(form.first) && !block.read(form.first, &latency.base)) ||
-        !block.read(form.second, &second)) {
-        return latency;
-    }
+    const bool good = !block.given(form.first) || block.read(form.first, &latency.base);
+    if (!block.given(form.second) || !block.read(form.second, &second) || !good) return latency;
     if (form.kind != LatencyKind::Normal && second < latency.base) {
         block.error(form.second,
                     fmt::format("{} is {}, below {} {}; it must be at least that", form.second,
                                 to_string(second), form.first, to_string(latency.base)));
         return latency;
-    }
-    if (form.kind == LatencyKind::LogNormal && latency.base.nanos == 0) {
-        block.error(form.first, "median is 0s; it must be longer than that");
     }
     latency.spread = form.spread_is_second() ? second : second - latency.base;
     return latency;
@@ -65,10 +54,7 @@ Latency read_distribution(const Block& block, const Distribution& form) {
 
 Latency read_table(const Block& block) {
     Latency latency{.kind = LatencyKind::Table};
-    if (!block.require("quantile", "quantile: [\"1ms\", \"2ms\", \"9ms\"]") ||
-        !block.read("quantile", &latency.quantiles)) {
-        return latency;
-    }
+    if (!block.given("quantile") || !block.read("quantile", &latency.quantiles)) return latency;
     const auto& values = latency.quantiles;
     if (values.size() < 2 || values.size() > kQuantilesMax) {
         block.error("quantile", fmt::format("quantile has {} values; it must have 2 to {}",
@@ -133,7 +119,7 @@ void read_value(const Block& parent, const char* field, Latency* latency) {
     }
 }
 
-void print_value(TextTree* tree, const char* field, const Latency& latency, const Latency&) {
+void print_value(TextTree* tree, const char* field, const Latency& latency) {
     TextTree block;
     TextTree inner;
     if (latency.kind == LatencyKind::Constant) block.add("constant", latency.base);
@@ -143,7 +129,7 @@ void print_value(TextTree* tree, const char* field, const Latency& latency, cons
     }
     for (const Distribution& known : kDistributions) {
         if (latency.kind != known.kind) continue;
-        const bool may_be_left_out = *known.first_example == '\0';
+        const bool may_be_left_out = known.first == std::string_view("min");
         if (!may_be_left_out || latency.base.nanos != 0) inner.add(known.first, latency.base);
         inner.add(known.second,
                   known.spread_is_second() ? latency.spread : latency.base + latency.spread);
@@ -191,14 +177,14 @@ void read_value(const Block& parent, const char* field, Target* target) {
         if (role != known.name) continue;
         target->kind = known.kind;
         if (known.counted) {
-            read_value(block, known.name, &target->count, UpToServers{});
+            block.read(known.name, &target->count, Range{.min = 1, .max = block.notes().servers});
         } else {
             require_true(block, known.name);
         }
     }
 }
 
-void print_value(TextTree* tree, const char* field, const Target& target, const Target&) {
+void print_value(TextTree* tree, const char* field, const Target& target) {
     TextTree block;
     if (target.kind == TargetKind::Servers) block.add("servers", target.servers);
     for (const TargetRole& role : kTargetRoles) {

@@ -9,40 +9,22 @@
 
 namespace wavetank {
 
-inline constexpr SignedRange kDriftPpm{.min = -999'999, .max = 1'000'000};
-
 void read_value(const Block& block, const char* field, Ratio* value);
 inline std::string written(Ratio value) {
     return in_quotes(to_string(value));
 }
 
 void read_value(const Block& block, const char* field, Latency* value);
-void print_value(TextTree* tree, const char* field, const Latency& value, const Latency& usual);
+void print_value(TextTree* tree, const char* field, const Latency& value);
 
 void read_value(const Block& block, const char* field, Target* value);
-void print_value(TextTree* tree, const char* field, const Target& value, const Target& usual);
+void print_value(TextTree* tree, const char* field, const Target& value);
 
-template <class Fields>
-void list_fields(const Fields& f, const Configuration::Members&) {
-    f.required("voters", "voters: [1, 2, 3]", &Configuration::Members::voters);
-    f("learners", &Configuration::Members::learners);
-}
+WAVETANK_FIELDS(Configuration::Members, voters, learners);
 void check_fields(const Block& block, Configuration::Members* members);
 
-template <class Fields>
-void list_fields(const Fields& f, const LinkQuality&) {
-    f("latency", &LinkQuality::latency);
-    f("loss", &LinkQuality::loss);
-    f("duplicate", &LinkQuality::duplicate);
-    f("reorder", &LinkQuality::reorder);
-    f("reorder_delay", &LinkQuality::reorder_delay);
-    f("bytes_per_second", &LinkQuality::bytes_per_second);
-    f("queue_bytes_max", &LinkQuality::queue_bytes_max, kPositive);
-    f("corrupt", &LinkQuality::corrupt);
-}
-
 void read_fields(const Block& block, Expect* question);
-TextTree print_fields(const Expect& question, const Expect& usual);
+TextTree print_fields(const Expect& question, const Expect& usual, const Schema& schema);
 
 // Reports an error if a flag that only makes sense as true is false.
 void require_true(const Block& block, const char* field);

@@ -302,7 +302,7 @@ void BoundOracle::on_send(const ServerShadow& from, const Send& send) {
     while (!stream.ends.empty() && stream.ends[0] <= stream.match) stream.ends.drop_oldest();
     const LogIndex open_from = std::min(std::max(stream.begin, stream.match), prev);
     const uint64_t bytes = bytes_up_to(from, prev) - bytes_up_to(from, open_from);
-    const InflightWindow::Limits& window = from.options.window;
+    const InflightWindow::Limits window = from.options.window();
     if (stream.ends.size() >= window.messages_max || (bytes >= window.bytes_max && bytes > 0)) {
         findings_.report(
             kBounds,

@@ -2,9 +2,9 @@
 //
 //   - One AppendEntries carries at most entries_per_message_max entries and bytes_per_message_max
 //     bytes. A single larger entry is sent alone.
-//   - Before a follower acknowledges them, a leader sends it at most window.messages_max messages
+//   - Before a follower acknowledges them, a leader sends it at most window_messages_max messages
 //     with entries. It sends the next one only if the unacknowledged ones have less than
-//     window.bytes_max. The count begins anew after a rejection, and where a message does not
+//     window_bytes_max. The count begins anew after a rejection, and where a message does not
 //     continue the one before it.
 //   - A leader accepts commands only while at most uncommitted_bytes_max bytes are uncommitted, or
 //     none are, and at most open_proposals_max entries. Its own count of these bytes is correct.

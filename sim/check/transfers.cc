@@ -89,16 +89,16 @@ void TransferOracle::judge_message(const ServerShadow& from, const Send& send,
     const uint64_t size = std::max<uint64_t>(install.data.size(), send.bytes_to_fetch);
     const uint64_t open = install.offset - std::min(install.offset, known.bytes);
     const uint64_t pieces = (open + size - 1) / options.snapshot_piece_bytes + 1;
-    const bool fits = open == 0 || (open + size <= options.window.bytes_max &&
-                                    pieces <= options.window.messages_max);
+    const bool fits = open == 0 || (open + size <= options.window_bytes_max &&
+                                    pieces <= options.window_messages_max);
     if (fits && size <= options.snapshot_piece_bytes) return;
     findings_.report(kBounds,
                      "server {}, leader of term {}, sends server {} {} bytes of a snapshot, while "
                      "{} bytes are unanswered; the limits are {} bytes a piece, {} pieces and {} "
                      "bytes",
                      from.id, from.memory.term, send.to, size, open,
-                     uint64_t{options.snapshot_piece_bytes}, uint64_t{options.window.messages_max},
-                     options.window.bytes_max);
+                     uint64_t{options.snapshot_piece_bytes}, uint64_t{options.window_messages_max},
+                     options.window_bytes_max);
 }
 
 // Called at the next step after a transfer has begun, because a message of the same step may show

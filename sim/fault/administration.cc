@@ -45,9 +45,9 @@ Configuration::Members Faults::members_after(const ChangeMembership& change,
         const ServerId id = world_.node(position).id();
         const auto& learners = now.learners();
         const bool learner = std::find(learners.begin(), learners.end(), id) != learners.end();
-        if (now.contains(id) && !(learner && change.add_as == MemberKind::Voter)) continue;
+        if (now.contains(id) && !(learner && change.as == MemberKind::Voter)) continue;
         std::erase(members.learners, id);
-        (change.add_as == MemberKind::Learner ? members.learners : members.voters).push_back(id);
+        (change.as == MemberKind::Learner ? members.learners : members.voters).push_back(id);
     }
     for (const uint32_t position : resolve(change.remove)) {
         take_out(members, world_.node(position).id());

@@ -50,18 +50,22 @@ struct Crash {
     CrashMoment moment = CrashMoment::Now;
     std::optional<Duration> restart_after;  // none: until a Restart or the end of the faults
 };
+WAVETANK_FIELDS(Crash, target, moment, restart_after);
 struct Restart {
     Target target;                          // those that are down
     std::optional<SessionLimits> sessions;  // new limits, which they set when they lead
 };
+WAVETANK_FIELDS(Restart, target, sessions);
 // Pauses the process: it handles nothing, its timers do not fire, and its messages wait.
 struct Pause {
     Target target;
     std::optional<Duration> resume_after;
 };
+WAVETANK_FIELDS(Pause, target, resume_after);
 struct Resume {
     Target target;
 };
+WAVETANK_FIELDS(Resume, target);
 
 enum class PartitionShape : uint8_t {
     Isolate,  // each target from all other servers
@@ -80,6 +84,7 @@ struct Partition {
     bool cut_clients = false;
     std::optional<Duration> heal_after = std::nullopt;  // none: until a HealNetwork or the healing
 };
+WAVETANK_FIELDS(Partition, shape, target, cut_clients, heal_after);
 
 enum class LinkChange : uint8_t {
     Cut,      // messages are lost, also those under way
@@ -96,6 +101,7 @@ struct ChangeLinks {
     // Cut, Clog, Quality; none: until another action or the healing ends it
     std::optional<Duration> lasts = std::nullopt;
 };
+WAVETANK_FIELDS(ChangeLinks, from, to, quality, lasts);
 // Ends all partitions, cuts, clogs and changed qualities. Nodes that are down or paused stay so.
 struct HealNetwork {};
 
@@ -114,6 +120,8 @@ struct ChangeClock {
     };
     std::optional<Strobe> strobe;
 };
+WAVETANK_FIELDS(ChangeClock::Strobe, by, every, lasts);
+WAVETANK_FIELDS(ChangeClock, target, step, drift_ppm, drift_for, freeze_for, strobe);
 
 // A membership change, requested from the present leader.
 enum class MemberKind : uint8_t { Voter, Learner };
@@ -121,20 +129,23 @@ struct ChangeMembership {
     // Either exactly these members.
     std::optional<Configuration::Members> set;
     // Or the present members with some added or removed. Servers of `add` that are not members are
-    // added as `add_as`. A learner in `add` is promoted if it is added as a voter.
+    // added as `as`. A learner in `add` is promoted if it is added as a voter.
     Target add;
-    MemberKind add_as = MemberKind::Voter;
+    MemberKind as = MemberKind::Voter;
     Target remove;
     bool may_be_nobody = false;  // there may be no leader; see Target
 };
+WAVETANK_FIELDS(ChangeMembership, set, add, as, remove, may_be_nobody);
 struct TransferLeadership {
     Target to;                   // the first one; none: the leader chooses
     bool may_be_nobody = false;  // there may be no leader; see Target
 };
+WAVETANK_FIELDS(TransferLeadership, to, may_be_nobody);
 // These servers take a snapshot now, however short their log is.
 struct TakeSnapshot {
     Target target;
 };
+WAVETANK_FIELDS(TakeSnapshot, target);
 // Empties the disk of a server that is down and not a member, so that it can be added as a new one.
 // Members are ignored, because they must not lose data. `members_too` includes them, in runs with
 // beyond_limit.
@@ -142,15 +153,18 @@ struct WipeDisk {
     Target target;
     bool members_too = false;
 };
+WAVETANK_FIELDS(WipeDisk, target, members_too);
 // The disks hang: no write becomes durable until they are released, and then all do. A restart of
 // the server does not help.
 struct StallDisk {
     Target target;
     std::optional<Duration> release_after;  // none: until a ReleaseDisk or the healing
 };
+WAVETANK_FIELDS(StallDisk, target, release_after);
 struct ReleaseDisk {
     Target target;
 };
+WAVETANK_FIELDS(ReleaseDisk, target);
 // Changes the disks (disk_change.h). Servers that are down stay down. A server crashes first if its
 // whole disk is replaced or lost. Servers without SQLite are skipped if the change has no effect on
 // them.
@@ -164,15 +178,17 @@ struct ChangeDisk {
 struct ReplaceServer {
     Target target;
 };
+WAVETANK_FIELDS(ReplaceServer, target);
 
-// Extra put operations, first sent to `server`.
+// Extra put operations, first sent to `target`.
 struct Invoke {
     static constexpr uint32_t kConcurrentMax = 1000;  // open at the same time, of all steps
     uint32_t count = 1;
     bool concurrent = true;  // each by its own client; else all by one client, one after another
     bool stick = false;      // the client never tries another server
-    Target server{.kind = TargetKind::Leader, .servers = {}, .count = 1, .may_be_nobody = true};
+    Target target{.kind = TargetKind::Leader, .servers = {}, .count = 1, .may_be_nobody = true};
 };
+WAVETANK_FIELDS(Invoke, count, concurrent, stick, target);
 // The clients of the workload stop invoking operations, or continue.
 struct RunClients {
     bool run = true;

@@ -33,7 +33,7 @@ Expect at_least(Metric metric, uint64_t value) {
 ChangeMembership add(uint32_t id, MemberKind kind) {
     ChangeMembership change;
     change.add = server(id);
-    change.add_as = kind;
+    change.as = kind;
     return change;
 }
 ChangeMembership remove(const Target& target) {

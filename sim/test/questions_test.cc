@@ -31,7 +31,7 @@ class QuestionsTest : public testing::Test {
     void change(uint32_t id, MemberKind kind) {
         ChangeMembership wanted;
         wanted.add = only({id});
-        wanted.add_as = kind;
+        wanted.as = kind;
         w_.faults.carry_out(wanted);
     }
     bool changed(uint64_t times) {

@@ -209,7 +209,7 @@ TEST_F(TimelineTest, ATargetThatIsNobodyIsAFinding) {
         slow,
         TakeSnapshot{leader},
         WipeDisk{first},
-        Invoke{.server = leader}};
+        Invoke{.target = leader}};
     for (const Action& action : actions) {
         const RunRecord record = run({{.action = action, .label = "line 3"}});
         EXPECT_EQ(record.verdict, Verdict::Fail) << action.index();

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/fields.h"
 #include "core/base/time.h"
 #include "sim/world/latency.h"
 #include "sim/world/ratio.h"
@@ -27,6 +28,7 @@ struct OperationMix {
     bool writes() const { return put + append + cas + erase > 0 || get == 0; }
     friend bool operator==(const OperationMix&, const OperationMix&) = default;
 };
+WAVETANK_FIELDS(OperationMix, get, put, append, cas, erase);
 
 // A client that repeats a request after a pause of zero would ask endlessly at one time.
 constexpr Duration kBackoffMin = nanoseconds(1);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/fields.h"
 #include "core/base/ids.h"
 #include "core/raft/durable.h"
 #include "sim/world/latency.h"
@@ -26,6 +27,8 @@ struct LinkQuality {
     uint64_t queue_bytes_max = 1 << 20;  // with a limited bandwidth: further messages are lost
     friend bool operator==(const LinkQuality&, const LinkQuality&) = default;
 };
+WAVETANK_FIELDS(LinkQuality, latency, loss, duplicate, reorder, reorder_delay, bytes_per_second,
+                queue_bytes_max, corrupt);
 
 // What happens to unsynced writes when a node crashes. A write has parts in this order: hard state,
 // piece of a snapshot, snapshot with compaction, truncation, entries.
@@ -50,6 +53,7 @@ struct DiskQuality {
     StorageKind storage = StorageKind::Memory;
     friend bool operator==(const DiskQuality&, const DiskQuality&) = default;
 };
+WAVETANK_FIELDS(DiskQuality, write, bytes_per_second, on_crash, storage);
 
 // A node's own clock: local = offset + true time * (1 + drift).
 struct ClockQuality {

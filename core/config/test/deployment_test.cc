@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/wire/limits.h"
+
 namespace wavetank {
 namespace {
 
@@ -134,6 +136,19 @@ TEST(Deployment, WhatCannotWorkIsRefused) {
                  "heartbeat_interval: \"1h\" }"),
         HasSubstr("f:1:58: error: election_timeout_min is 600ms (the default), not longer"));
     EXPECT_THAT(mistakes("cluster: 1 servers {"), HasSubstr("f:1:"));
+}
+
+// A follower that needs a larger message could never catch up.
+TEST(Deployment, AllowsNoLargerMessagesThanServersAccept) {
+    for (const std::string option : {"bytes_per_message_max", "snapshot_piece_bytes"}) {
+        const auto is_valid = [&](uint64_t bytes) {
+            const std::string text = "cluster: 1 servers { id: 1 host: 'a' port: 1 } options { " +
+                                     option + ": " + std::to_string(bytes) + " }";
+            return parse_deployment(text, "f").ok();
+        };
+        EXPECT_TRUE(is_valid(kServerLimits.payload_bytes_max)) << option;
+        EXPECT_FALSE(is_valid(kServerLimits.payload_bytes_max + 1)) << option;
+    }
 }
 
 }  // namespace

@@ -288,7 +288,7 @@ TEST(Messages, WithImpossibleIndexesAreRefused) {
 // Two leaders may divide a snapshot into pieces of different sizes. Early pieces from one of them
 // must not keep out the missing one.
 TEST(ReceivedSnapshot, EarlyPiecesLeaveRoomForTheMissingOne) {
-    OneCore core({.term = 1, .options = {.window = {.messages_max = 8, .bytes_max = 1}}});
+    OneCore core({.term = 1, .options = {.window_messages_max = 8, .window_bytes_max = 1}});
     const std::string state = "abcdef";
     const auto piece = [&](uint64_t offset, uint64_t size) {
         InstallSnapshot install;
@@ -438,8 +438,8 @@ TEST(Options, SayWhatIsWrong) {
               "valid");
     EXPECT_NE(why_not([](Options& o) { o.entries_per_message_max = 0; }), "valid");
     EXPECT_NE(why_not([](Options& o) { o.bytes_per_message_max = 0; }), "valid");
-    EXPECT_NE(why_not([](Options& o) { o.window.messages_max = 0; }), "valid");
-    EXPECT_NE(why_not([](Options& o) { o.window.bytes_max = 0; }), "valid");
+    EXPECT_NE(why_not([](Options& o) { o.window_messages_max = 0; }), "valid");
+    EXPECT_NE(why_not([](Options& o) { o.window_bytes_max = 0; }), "valid");
     EXPECT_NE(why_not([](Options& o) { o.writes_in_flight_max = 0; }), "valid");
 }
 

@@ -266,7 +266,9 @@ TEST(Progress, AProbeIsRepeatedByTheHeartbeatOnly) {
 // Messages are sent without waiting for answers, up to the window, and continue when there is room
 // again.
 TEST(Progress, WindowByMessages) {
-    OneCore core({.options = {.entries_per_message_max = 1, .window = {3, 1 << 20}}});
+    OneCore core(
+        {.options = {
+             .entries_per_message_max = 1, .window_messages_max = 3, .window_bytes_max = 1 << 20}});
     core.become_leader();
     core.acknowledge_all(2);
     core.propose({"a", "b", "c", "d", "e"});
@@ -282,7 +284,9 @@ TEST(Progress, WindowByMessages) {
 }
 
 TEST(Progress, WindowByBytes) {
-    OneCore core({.options = {.entries_per_message_max = 1, .window = {100, 10}}});
+    OneCore core(
+        {.options = {
+             .entries_per_message_max = 1, .window_messages_max = 100, .window_bytes_max = 10}});
     core.become_leader();
     core.acknowledge_all(2);
     core.propose({"1234", "5678", "9012", "3456"});
@@ -295,7 +299,9 @@ TEST(Progress, WindowByBytes) {
 }
 
 TEST(Progress, AFullWindowStillGetsHeartbeats) {
-    OneCore core({.options = {.entries_per_message_max = 1, .window = {2, 1 << 20}}});
+    OneCore core(
+        {.options = {
+             .entries_per_message_max = 1, .window_messages_max = 2, .window_bytes_max = 1 << 20}});
     core.become_leader();
     core.acknowledge_all(2);
     core.propose({"a", "b", "c"});

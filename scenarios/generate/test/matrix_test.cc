@@ -80,7 +80,7 @@ TEST(Matrix, ARowHasWhatItSays) {
         EXPECT_EQ(row.setup.clocks.size(), has(row, "reads=lease") ? 5u : 0u);
         EXPECT_EQ(options.forward_proposals, has(row, "forwarding=on"));
         EXPECT_EQ(options.follower_reads, has(row, "forwarding=on"));
-        EXPECT_EQ(options.window.messages_max == 1, has(row, "window=1"));
+        EXPECT_EQ(options.window_messages_max == 1, has(row, "window=1"));
         EXPECT_EQ(options.entries_per_message_max == 16, has(row, "window=8"));
         EXPECT_EQ(options.snapshot_entries == 0, has(row, "snapshots=never"));
         EXPECT_EQ(options.snapshot_entries == 3, has(row, "snapshots=3"));
@@ -98,11 +98,11 @@ TEST(Matrix, ARowHasWhatItSays) {
 TEST(Matrix, WhatIsLeftOutStaysAsTheScenarioSays) {
     wavetank::Setup setup = scenario();
     setup.network.loss = Ratio::of(1, 2);
-    setup.options.window.messages_max = 77;
+    setup.options.window_messages_max = 77;
     setup.matrix_leave_out = {"loss", "window"};
     for (const MatrixRow& row : matrix_of(setup)) {
         EXPECT_EQ(row.setup.network.loss, Ratio::of(1, 2));
-        EXPECT_EQ(row.setup.options.window.messages_max, 77u);
+        EXPECT_EQ(row.setup.options.window_messages_max, 77u);
         EXPECT_EQ(row.choices.size(), matrix_factors().size() - 2);
         EXPECT_TRUE(row.setup.matrix_leave_out.empty());
     }

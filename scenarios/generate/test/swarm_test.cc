@@ -199,7 +199,7 @@ TEST(Swarm, EveryFeatureIsOnInSomeSeedsAndOffInOthers) {
         shares.count("one write in flight", options.writes_in_flight_max == 1);
         shares.count("four writes in flight", options.writes_in_flight_max == 4);
         shares.count("cold entries", options.log_memory_entries > 0);
-        shares.count("window of one", options.window.messages_max == 1);
+        shares.count("window of one", options.window_messages_max == 1);
         shares.count("priorities", !setup.priorities.empty());
         shares.count("servers differ", !setup.server_options.empty());
         shares.count("a past", !setup.initial.empty());

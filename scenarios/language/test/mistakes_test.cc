@@ -263,7 +263,7 @@ TEST(Mistakes, Latencies) {
         {"network { latency { uniform { min: \"5ms\" } } }",
          "f:2:21: error: uniform needs \"max\"; add for example max: \"5ms\""},
         {"network { latency { lognormal { median: \"0s\" p84: \"1s\" } } }",
-         "f:2:33: error: median is 0s; it must be longer than that"},
+         "f:2:33: error: median is \"0s\"; it must be longer than that"},
         {"network { latency { table { quantile: [\"1ms\"] } } }",
          "f:2:29: error: quantile has 1 values; it must have 2 to 1025"},
         {"network { latency { table { quantile: [\"2ms\", \"1ms\"] } } }",

@@ -80,8 +80,8 @@ TEST(Parse, Cluster) {
     EXPECT_EQ(setup.options.heartbeat_interval, microseconds(1));
     EXPECT_EQ(setup.options.entries_per_message_max, 1u);
     EXPECT_EQ(setup.options.bytes_per_message_max, 2u);
-    EXPECT_EQ(setup.options.window.messages_max, 3u);
-    EXPECT_EQ(setup.options.window.bytes_max, 4u);
+    EXPECT_EQ(setup.options.window_messages_max, 3u);
+    EXPECT_EQ(setup.options.window_bytes_max, 4u);
     EXPECT_EQ(setup.options.writes_in_flight_max, 5u);
     EXPECT_EQ(setup.options.uncommitted_bytes_max, 6u);
     EXPECT_EQ(setup.options.pending_reads_max, 7u);
@@ -111,7 +111,7 @@ TEST(Parse, Cluster) {
     EXPECT_EQ(setup.liveness.commit_within, seconds(2));
     EXPECT_EQ(setup.liveness.caught_up_within, seconds(3));
     EXPECT_EQ(setup.linearizability.expansions_max, 9u);
-    EXPECT_EQ(setup.linearizability.memory_bytes_max, 10u);
+    EXPECT_EQ(setup.linearizability.bytes_max, 10u);
 }
 
 TEST(Parse, Latencies) {
@@ -318,9 +318,9 @@ TEST(Parse, AdministratorsActions) {
         "change_members { add { servers: [4, 5] } as: LEARNER remove { leader: true } }");
     EXPECT_FALSE(change.set.has_value());
     EXPECT_EQ(change.add.servers, (std::vector<ServerId>{ServerId(4), ServerId(5)}));
-    EXPECT_EQ(change.add_as, MemberKind::Learner);
+    EXPECT_EQ(change.as, MemberKind::Learner);
     EXPECT_EQ(change.remove.kind, TargetKind::Leader);
-    EXPECT_EQ(action_of<ChangeMembership>("change_members { add { random: 1 } }").add_as,
+    EXPECT_EQ(action_of<ChangeMembership>("change_members { add { random: 1 } }").as,
               MemberKind::Voter);
     const auto to = action_of<TransferLeadership>("transfer { to { random_followers: 1 } }").to;
     EXPECT_EQ(to.kind, TargetKind::RandomFollowers);
@@ -450,13 +450,13 @@ TEST(Parse, ClientActions) {
     EXPECT_EQ(usual.count, 1u);
     EXPECT_TRUE(usual.concurrent);
     EXPECT_FALSE(usual.stick);
-    EXPECT_EQ(usual.server.kind, TargetKind::Leader);
+    EXPECT_EQ(usual.target.kind, TargetKind::Leader);
     const auto invoke = action_of<Invoke>(
         "invoke { count: 9 concurrent: false stick: true target { random_followers: 1 } }");
     EXPECT_EQ(invoke.count, 9u);
     EXPECT_FALSE(invoke.concurrent);
     EXPECT_TRUE(invoke.stick);
-    EXPECT_EQ(invoke.server.kind, TargetKind::RandomFollowers);
+    EXPECT_EQ(invoke.target.kind, TargetKind::RandomFollowers);
     EXPECT_FALSE(action_of<RunClients>("stop_clients {}").run);
     EXPECT_TRUE(action_of<RunClients>("start_clients {}").run);
     action_of<Mark>("mark {}");

@@ -104,7 +104,6 @@ server_disk {
 }
 clock { server: 1 offset: "-1ms" }
 clock { server: 2 drift_ppm: -3 }
-clock { server: 3 drift_ppm: 0 }
 clock { server: 4 error_bound: "0s" }
 past_entries: 250
 initial { server: 1 term: 4 voted_for: 5 log: [1, 1, 2] }

@@ -50,7 +50,7 @@ void expect_scenario(const std::string& text, const std::string& where) {
 std::map<std::string, std::set<std::string>> fields_by_message(
     const std::vector<std::string>& lines) {
     const std::regex begins(R"(^\s*message (\w+) \{)");
-    const std::regex field(R"(^\s*(?:optional |repeated )?[\w.]+ (\w+) = \d+;)");
+    const std::regex field(R"(^\s*(?:optional |repeated )?[\w.]+ (\w+) = \d+[; ])");
     std::map<std::string, std::set<std::string>> fields;
     std::string message;
     std::smatch match;

@@ -22,7 +22,7 @@ LinearizabilityReport unknown_report(const KeyPart& part, std::size_t undecided,
         "key \"" + report.key + "\" (" + std::to_string(part.problem.operations().size()) +
         " operations) is undecided after " + std::to_string(expansions) +
         " expansions over all keys, of " + std::to_string(budget.expansions_max) +
-        " allowed, with " + std::to_string(budget.memory_bytes_max) +
+        " allowed, with " + std::to_string(budget.bytes_max) +
         " bytes of memory for an engine; undecided keys: " + std::to_string(undecided) + "\n";
     return report;
 }
@@ -58,7 +58,7 @@ LinearizabilityReport check_linearizability(const std::vector<KvOperation>& oper
             const KeyPart& part = parts[index];
             const DecideLimits limits{
                 budget.expansions_max - std::min(budget.expansions_max, report.expansions),
-                budget.memory_bytes_max};
+                budget.bytes_max};
             const Decision decision = decide_round(part.problem, round, limits);
             report.expansions += decision.expansions;
             if (decision.verdict == Decision::Verdict::Undecided) next.push_back(index);
@@ -66,7 +66,7 @@ LinearizabilityReport check_linearizability(const std::vector<KvOperation>& oper
             if (decision.verdict != Decision::Verdict::Illegal) continue;
             const uint64_t effort = std::min(budget.expansions_max, kEvidenceExpansionsMax);
             Evidence evidence = explain(part.problem, decision, std::string(part.key), operations,
-                                        {effort, budget.memory_bytes_max});
+                                        {effort, budget.bytes_max});
             report.verdict = Linearizability::Illegal;
             report.key = part.key;
             report.operation = evidence.operation;

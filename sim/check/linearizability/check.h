@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/fields.h"
 #include "sim/record/history.h"
 
 namespace wavetank {
@@ -29,8 +30,9 @@ struct LinearizabilityBudget {
     // may take at most the same number again, but never more than kEvidenceExpansionsMax.
     uint64_t expansions_max = 20'000'000;
     // For one algorithm on one key, in addition to the history itself.
-    uint64_t memory_bytes_max = uint64_t{1} << 30;
+    uint64_t bytes_max = uint64_t{1} << 30;
 };
+WAVETANK_FIELDS(LinearizabilityBudget, expansions_max, bytes_max);
 
 constexpr uint64_t kEvidenceExpansionsMax = 1'000'000;
 

@@ -13,7 +13,8 @@ struct Bounds : Story {
             Options& small = options(id);
             small.entries_per_message_max = 2;
             small.bytes_per_message_max = 10;
-            small.window = {.messages_max = 2, .bytes_max = 8};
+            small.window_messages_max = 2;
+            small.window_bytes_max = 8;
             small.uncommitted_bytes_max = 40;
             small.open_proposals_max = 3;
             small.pending_reads_max = 3;

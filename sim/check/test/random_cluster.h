@@ -24,7 +24,8 @@ inline Options tight_options() {
     Options options;
     options.entries_per_message_max = 3;
     options.writes_in_flight_max = 3;
-    options.window = {.messages_max = 4, .bytes_max = 400};
+    options.window_messages_max = 4;
+    options.window_bytes_max = 400;
     options.uncommitted_bytes_max = 2000;
     options.apply_entries_max = 5;
     return options;

@@ -24,7 +24,7 @@ class AdministrationTest : public testing::Test {
     void add(uint32_t id, MemberKind kind) {
         ChangeMembership change;
         change.add = only({id});
-        change.add_as = kind;
+        change.as = kind;
         w_.faults.carry_out(change);
     }
     void remove(uint32_t id) {

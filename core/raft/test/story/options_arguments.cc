@@ -4,7 +4,6 @@
 #include <functional>
 #include <limits>
 
-#include "core/config/server_options.h"
 #include "core/raft/test/story/commands.h"
 
 namespace wavetank::story {
@@ -15,8 +14,8 @@ struct FromArguments {
     Arguments& arguments;
     Options& options;
 
-    template <class Member, class... Rule>
-    void operator()(const char* key, Member member, Rule...) const {
+    template <class Member>
+    void operator()(const char* key, Member member) const {
         read(key, std::invoke(member, options));
     }
     void read(const char* key, Duration& value) const {
