@@ -68,13 +68,12 @@ std::optional<std::string> ClientRules::judge_repetition(uint64_t client,
         return fmt::format("client {} repeats request {} {} times without a pause", client + 1,
                            now.request, now.at_once);
     }
-    const bool sent_on =
-        before.answer == ReplyStatus::NotLeader && before.hint && before.hint != before.server;
+    const bool sent_on = before.hint && before.hint != before.server;
     if (sent_on && now.server != before.hint) {
         return fmt::format("client {} was referred to server {}, but asks server {}", client + 1,
                            before.hint.value(), now.server.value());
     }
-    const bool elsewhere = !before.answer || before.answer == ReplyStatus::NotLeader;
+    const bool elsewhere = before.hint != before.server || before.answer == ReplyStatus::NotLeader;
     if (!elsewhere || servers_ == 1 || now.server != before.server) return std::nullopt;
     return fmt::format("client {} asks server {} again, which {}", client + 1, now.server.value(),
                        before.answer ? "does not lead" : "has not answered");

@@ -1,8 +1,8 @@
 // Checks how clients talk to the cluster (core/client/session.h). A client repeats its request
-// until it has an answer or its time is over, and stops then. If a server does not answer, the
-// client asks another one. If a server names the leader, the client asks the leader. It may repeat
-// a request once without a pause, and must pause before the next repetition. A client that breaks
-// these rules may still get its answers, but late.
+// until it has an answer or its time is over, and stops then. If a server does not answer or lead,
+// the client asks another one. If a server names the leader, the client asks the leader. It may
+// repeat a request once without a pause, and must pause before the next repetition. A client that
+// breaks these rules may still get its answers, but late.
 //
 // A command also says from which number on the client still wants replies. Without this, servers
 // would keep all replies and at last accept no more commands.

@@ -117,7 +117,8 @@ bool ClientSession::close() {
     shared_.lost(session);  // no new command uses it
     ClientRequest request = new_request(RequestKind::CloseSession);
     request.session = session;
-    return ask(std::move(request), give_up_time()).has_value();
+    const std::optional<ClientReply> reply = ask(std::move(request), give_up_time());
+    return reply && reply->status != ReplyStatus::Forbidden;
 }
 
 std::optional<ClientReply> ClientSession::administer(RequestKind kind, std::string_view body) {
@@ -155,7 +156,7 @@ void ClientSession::try_next_server() {
 // do not know.
 bool ClientSession::follow_hint(const ClientReply& reply) {
     const ServerId asked = options_.servers[current_];
-    if (reply.status != ReplyStatus::NotLeader || options_.stick) return false;
+    if (options_.stick) return false;
     if (!reply.leader || reply.leader == asked) return false;
     prefer(reply.leader);
     return options_.servers[current_] == reply.leader;
@@ -205,7 +206,9 @@ std::optional<ClientReply> ClientSession::ask_until_decided(ClientRequest reques
             if (hinted) continue;
         } else {
             hinted = false;
-            if (reply->status == ReplyStatus::NotLeader) try_next_server();
+            // Only a leader is asked again. Another server may be busy because it is cut off.
+            const bool leads = reply->leader == options_.servers[current_];
+            if (reply->status == ReplyStatus::NotLeader || !leads) try_next_server();
         }
         // The reply to an earlier attempt may still arrive during the pause.
         const Instant resume = std::min(give_up, transport_.now() + transport_.backoff(attempts));

@@ -72,8 +72,8 @@ class ClientSession {
     // Keeps the session from expiring. False if it has expired, or if no reply came in time.
     // Suspends.
     bool keep_alive();
-    // Closes the session for all lanes. False if no reply came in time; the session then expires by
-    // itself. Suspends.
+    // Closes the session for all lanes. False if no reply came in time, or if it is forbidden; the
+    // session then expires by itself. Suspends.
     bool close();
 
     // For operators: sends a request of kind Status, ChangeMembers or Transfer. Returns the reply,

@@ -55,8 +55,10 @@ TEST_F(ClientRulesTest, ASilentServerIsNotAskedAgain) {
     EXPECT_EQ(ask(1, 0), "");
     EXPECT_EQ(ask(2, 100), "");
     EXPECT_EQ(ask(2, 200), "client 1 asks server 2 again, which has not answered");
-    answer(ReplyStatus::Busy);
+    answer(ReplyStatus::Busy, 2);
     EXPECT_EQ(ask(2, 210), "");
+    answer(ReplyStatus::Busy);
+    EXPECT_EQ(ask(2, 220), "client 1 asks server 2 again, which does not lead");
 }
 
 TEST_F(ClientRulesTest, AHintIsFollowed) {

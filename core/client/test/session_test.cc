@@ -155,7 +155,20 @@ TEST_F(SessionTest, RepeatsTheSameRequestId) {
     EXPECT_EQ(transport_.clock, Instant{} + milliseconds(601));
 }
 
-TEST_F(SessionTest, BusyAndUnknownAskTheSameServerAgain) {
+TEST_F(SessionTest, ABusyServerThatDoesNotLeadIsLeft) {
+    transport_.servers[1] = says(ReplyStatus::Busy);
+    transport_.servers[2] = says(ReplyStatus::Unknown, 3);
+    transport_.servers[3] = says(ReplyStatus::Ok, 3, "done");
+    EXPECT_EQ(call(), "done");
+    EXPECT_EQ(transport_.whom(), (std::vector<uint32_t>{1, 2, 3}));
+}
+
+TEST_F(SessionTest, AForbiddenCloseIsNoSuccess) {
+    transport_.servers[1] = says(ReplyStatus::Forbidden);
+    EXPECT_FALSE(session_.close());
+}
+
+TEST_F(SessionTest, BusyAndUnknownAskTheSameLeaderAgain) {
     for (const ReplyStatus status : {ReplyStatus::Busy, ReplyStatus::Unknown}) {
         FakeTransport transport;
         SharedSession shared;
