@@ -27,7 +27,8 @@
 namespace wavetank {
 
 // Requests these members, if the current configuration is still the one at `expected`. So if two
-// operators change it at the same time, one of them is refused.
+// operators change it at the same time, one of them is refused. A request for the members that the
+// leader already has, or is on the way to, is not refused.
 struct MembersRequest {
     LogIndex expected;
     Configuration::Members members;  // `outgoing` must be empty

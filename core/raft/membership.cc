@@ -83,7 +83,11 @@ bool Raft::majority_votes(const Members& target) const {
                (peer != nullptr && peer->votes && peer->match_index && is_heard(*peer));
     };
     const auto count = std::count_if(target.voters.begin(), target.voters.end(), ready);
-    return static_cast<std::size_t>(count) > target.voters.size() / 2;
+    if (static_cast<std::size_t>(count) <= target.voters.size() / 2) return false;
+    // The present voters must commit the change. If there are two, we may lead without their
+    // majority, but not in a joint configuration (no_vote.cc).
+    const auto votes = [&](std::size_t slot) { return lead_->progress[slot].votes; };
+    return quorum::quorum_holds(configuration(), votes);
 }
 
 void Raft::propose_configuration(const Configuration& next) {

@@ -94,6 +94,11 @@ class Raft {
     // True if there is something new to save, and no other snapshot is being transferred.
     bool may_take_snapshot() const;
     bool transferring() const { return role_ == Role::Leader && lead_->transfer; }
+    // The goal of the membership change that this leader has accepted and not yet ended.
+    std::optional<Configuration::Members> requested_members() const {
+        if (role_ != Role::Leader || !lead_->change) return std::nullopt;
+        return lead_->change->target;
+    }
     bool write_failed() const { return write_failed_; }
     // Proof that there are two histories of this cluster. This is final, like a failed write: the
     // host must stop the server and tell an operator.

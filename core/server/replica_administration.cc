@@ -52,6 +52,13 @@ Answer answer_to(TransferStatus status) {
     return {ReplyStatus::Unknown};
 }
 
+// True if the leader has these members, or is on the way to them.
+bool is_repeated(const MembersRequest& wanted, const Raft& raft) {
+    Configuration::Members goal = raft.configuration().members();
+    goal.outgoing.clear();
+    return Configuration(wanted.members).members() == raft.requested_members().value_or(goal);
+}
+
 }  // namespace
 
 ServerStatus Replica::status() const {
@@ -90,7 +97,10 @@ void Replica::change_members(const ClientRequest& request) {
         reply(request, ReplyStatus::Refused, "these members are not valid");
         return;
     }
-    if (raft_.role() == Role::Leader && wanted->expected != raft_.configuration_index()) {
+    // A client repeats its request after a change of leaders, or if a reply is lost. The core then
+    // answers Busy until the change is done.
+    const bool outdated = wanted->expected != raft_.configuration_index();
+    if (raft_.role() == Role::Leader && outdated && !is_repeated(*wanted, raft_)) {
         reply(request, ReplyStatus::Refused, "the members have changed since the request was made");
         return;
     }

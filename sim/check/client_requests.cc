@@ -110,8 +110,10 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
     acknowledged = std::max(acknowledged, request.unacknowledged);
 }
 
-void RequestOracle::pass_on(const ServerShadow& server, Requests& requests, const Input& input) {
+void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
+                            const Observation& now) {
     if (!requests.handled) return;
+    const Input& input = *now.input;
     if (std::holds_alternative<BeginSnapshot>(input)) requests.handled->begins_snapshot = true;
     uint64_t ticket = 0;
     if (const auto* propose = std::get_if<Propose>(&input)) ticket = propose->ticket;
@@ -119,7 +121,7 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests, cons
     if (const auto* change = std::get_if<ChangeMembers>(&input)) ticket = change->ticket;
     if (const auto* transfer = std::get_if<Transfer>(&input)) ticket = transfer->ticket;
     if (ticket == 0) return;
-    judge_passed_on(server, *requests.handled, input);
+    judge_passed_on(server, *requests.handled, now);
     requests.waiting.push_back(*std::exchange(requests.handled, std::nullopt));
     requests.waiting.back().ticket = ticket;
     const RequestKind kind = requests.waiting.back().kind;
@@ -138,7 +140,8 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests, cons
 }
 
 void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& request,
-                                    const Input& input) {
+                                    const Observation& now) {
+    const Input& input = *now.input;
     bool as_asked = true;
     if (const auto* transfer = std::get_if<Transfer>(&input)) {
         const auto wanted = decode_transfer_request(request.body.bytes());
@@ -146,7 +149,9 @@ void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& r
     } else if (const auto* change = std::get_if<ChangeMembers>(&input)) {
         const auto wanted = decode_members_request(request.body.bytes());
         as_asked = wanted && wanted->members == change->members;
-        if (wanted && wanted->expected < request.members_since) {
+        // A repeated request is answered at once, and changes nothing.
+        const bool accepted = now.output->changes.empty();
+        if (wanted && wanted->expected < request.members_since && accepted) {
             findings_.report(kRequests,
                              "server {}, leader of term {}, accepts a membership change that was "
                              "based on the members of index {}; since index {} there are others",
@@ -173,7 +178,7 @@ void RequestOracle::become_due(Requests& requests, uint64_t ticket, ReplyStatus 
 void RequestOracle::on_step(const Observation& now) {
     const ServerShadow& server = shadow_.server(now.server);
     Requests& requests = at(now.server);
-    pass_on(server, requests, *now.input);
+    pass_on(server, requests, now);
     // The server may process a slice of a snapshot first.
     if (requests.handled && requests.handled->arrived < shadow_.now) {
         judge_handled(server, requests);

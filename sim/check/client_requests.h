@@ -71,8 +71,9 @@ class RequestOracle {
     };
 
     Requests& at(ServerId id) { return servers_[shadow_.server(id)]; }
-    void pass_on(const ServerShadow& server, Requests& requests, const Input& input);
-    void judge_passed_on(const ServerShadow& server, const Request& request, const Input& input);
+    void pass_on(const ServerShadow& server, Requests& requests, const Observation& now);
+    void judge_passed_on(const ServerShadow& server, const Request& request,
+                         const Observation& now);
     void judge_handled(const ServerShadow& server, Requests& requests);
     void become_due(Requests& requests, uint64_t ticket, ReplyStatus status, LogIndex index);
     void judge_overdue(const ServerShadow& server, Requests& requests);

@@ -2,6 +2,7 @@
 #include "sim/fault/membership_changes.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/sometimes.h"
 
@@ -81,6 +82,13 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     if (!leader) return false;
     const Configuration now = world_.node(*leader).facts().members;
     const Chances possible = chances(now);
+    // The last request arrives again, or that of a second operator who read the same members then.
+    // It is out of date, and must change nothing.
+    const LogIndex index = world_.node(*leader).facts().members_index;
+    if (const auto late = std::exchange(late_, std::nullopt); late && late->expected < index) {
+        world_.ask(*leader, RequestKind::ChangeMembers, encode(*late));
+        return false;
+    }
     if (now.joint() || possible.kinds.empty()) return false;
     const Change change = draw(possible, now);
     const char* why = "";
@@ -88,12 +96,15 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     if (keep_majority_ && !majority_among(change.members, working)) return false;
     if (!faults_.health().may_ask_for(change.members)) return false;
     if (change.joins) prepare(*change.joins);
-    const MembersRequest second{world_.node(*leader).facts().members_index, now.members()};
+    const MembersRequest second{index, now.members()};
     if (!faults_.ask_for(change.members.members())) return false;
     accepted_ = change.members;
     joins_ = change.joins;
     // A second operator has read the configuration at the same time, and requests the old members.
     if (below(bits(), 4) == 0) faults_.ask_for(second);
+    if (below(bits(), 8) == 0 && !world_.node(*leader).of_library()) {
+        late_ = (bits() & 1) != 0 ? second : MembersRequest{index, change.members.members()};
+    }
     return true;
 }
 

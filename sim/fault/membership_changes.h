@@ -56,6 +56,7 @@ class MembershipChanges {
     const bool keep_majority_;
     std::optional<Configuration> accepted_;
     std::optional<uint32_t> joins_;
+    std::optional<MembersRequest> late_;  // is sent instead of the next change
     uint64_t ordinal_ = 0;
 };
 

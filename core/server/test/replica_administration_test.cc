@@ -62,6 +62,19 @@ TEST_F(ReplicaAdministrationTest, MembersChangeAndTheOperatorHearsOfItsEnd) {
     EXPECT_EQ(status(1).configuration.to_string(), "{1,2}");
 }
 
+TEST_F(ReplicaAdministrationTest, ARepeatedChangeIsBusyAndThenDone) {
+    const std::string body = wanted(LogIndex(0), {1, 2});
+    const ClientRequest request{
+        .client = ClientId(9), .kind = RequestKind::ChangeMembers, .body = Payload::copy_of(body)};
+    cluster_.cut(2);
+    ASSERT_TRUE(cluster_.ask(1, request).empty());
+    EXPECT_EQ(cluster_.ask(1, request).at(0).status, ReplyStatus::Busy);
+    cluster_.heal();
+    cluster_.run_for(seconds(1));
+    cluster_.environment(1).replies.clear();  // the first reply is lost
+    EXPECT_EQ(ask(1, RequestKind::ChangeMembers, body).status, ReplyStatus::Ok);
+}
+
 TEST_F(ReplicaAdministrationTest, WhoLookedAtOlderMembersIsRefused) {
     ASSERT_EQ(ask(1, RequestKind::ChangeMembers, wanted(LogIndex(0), {1, 2})).status,
               ReplyStatus::Ok);
