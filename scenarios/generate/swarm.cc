@@ -21,6 +21,7 @@ Setup draw_swarm(uint64_t seed) {
     setup.duration = draws.scaled_time("duration", {milliseconds(100), {20, 40}});
     draw_clients(draws, &setup);
     draw_nemesis(draws, &setup);
+    draw_focus(draws, &setup);
     draw_priorities(draws, &setup);
     draw_past(draws, &setup);
     draw_interrupted_snapshots(draws, &setup);

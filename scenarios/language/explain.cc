@@ -11,6 +11,7 @@
 #include "scenarios/language/actions.h"
 #include "scenarios/language/names.h"
 #include "scenarios/language/print.h"
+#include "sim/start.h"
 
 namespace wavetank {
 namespace {
@@ -120,6 +121,16 @@ std::string words_of_cluster(const Setup& setup) {
     return fmt::format("{}; {} can fail without losing the majority.\n", text, (voters - 1) / 2);
 }
 
+std::string words_of_priorities(const Setup& setup) {
+    std::vector<ServerId> never_lead = initial_members(setup).voters();
+    std::erase_if(never_lead, [&](ServerId id) { return priority_of(setup, id) > 0; });
+    if (never_lead.empty()) return "";
+    return fmt::format(
+        "A majority elects no leader while only voters with priority 0 ({}) have its newest "
+        "entries.\n",
+        words_of(never_lead));
+}
+
 // Says whether the clocks keep the error bounds on which leases depend.
 std::string words_of_clocks(const Setup& setup) {
     std::string text;
@@ -164,8 +175,9 @@ std::string explain_step(const Setup& setup, std::size_t number) {
 }
 
 std::string explain(const Setup& setup) {
-    std::string text = fmt::format("{}\n{}\n\n{}{}", setup.name, setup.story,
-                                   words_of_cluster(setup), words_of_clocks(setup));
+    std::string text =
+        fmt::format("{}\n{}\n\n{}{}{}", setup.name, setup.story, words_of_cluster(setup),
+                    words_of_priorities(setup), words_of_clocks(setup));
     std::size_t number = 0;
     if (!setup.timeline.empty()) text += "\nTimeline\n";
     for (const Step& step : setup.timeline) {

@@ -344,7 +344,12 @@ void wiped(Shadow& shadow, Findings& findings, ServerShadow& server) {
     server.disk.chosen_when_new = shadow.chosen.last_index();
     // Until a leader hears of the loss, it may count on the acknowledgements. The leader that has
     // removed the server may not.
-    const bool member = contains(shadow.choosing_configuration().all(), server.id);
+    const auto has_added = [&](const ServerShadow& other) {
+        return other.memory.role == Role::Leader &&
+               shadow.configuration_of(other).contains(server.id);
+    };
+    const bool member = contains(shadow.choosing_configuration().all(), server.id) ||
+                        std::any_of(shadow.servers().begin(), shadow.servers().end(), has_added);
     for (const auto& [term, index] : lost.acknowledged.items()) {
         LogIndex& before = server.acknowledged_before.of(term);
         before = std::max(before, index);

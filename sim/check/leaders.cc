@@ -59,6 +59,7 @@ void LeaderOracle::on_send(const ServerShadow& from, const Send& send) {
     if (const auto* append = std::get_if<AppendEntries>(&send.message)) {
         const uint64_t count = std::max(append->entries.size(), send.entries_to_fetch);
         judge_recipient(from, leader, send.to);
+        if (append->gives_vote != 0) judge_returned_vote(from, leader, *to);
         if (peer.goes_back && append->prev_log_index > peer.agrees_to) {
             findings_.report(kLeaderWork,
                              "server {}, leader of term {}, sends server {} entries after index "
@@ -170,13 +171,41 @@ bool LeaderOracle::take_vote(const ServerStep& step, Leader& leader,
     if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return false;
     peer.heard = step.server.memory.local_time;
     if (reply.no_vote != 0 && reply.no_vote == peer.no_vote) return peer.votes;  // an old answer
+    if (!peer.votes && reply.no_vote == 0 && reply.success) {
+        leader.news = leader.news || reply.match_index > step.before.commit;
+    }
     peer.votes = reply.no_vote == 0;
     if (peer.votes) return false;
     leader.lacks_votes = true;
     peer.no_vote = reply.no_vote;
+    peer.after_loss = leader.last.next();
     peer.goes_back = false;
     peer.epoch = kNoEpoch;  // until the leader sends something
     return true;
+}
+
+// The peer may have forgotten a vote. No candidate can win with that vote if every majority has a
+// server with an entry from after the loss.
+void LeaderOracle::judge_returned_vote(const ServerShadow& server, const Leader& leader,
+                                       const ServerShadow& to) {
+    const Configuration& members = shadow_.configuration_of(server);
+    // If the members have changed in this step, the message may be from before that.
+    if (server.memory.before.configuration != leader.configuration) return;
+    if (!members.contains(to.id)) return;
+    const Peer& known = leader.peers[to.position];
+    const auto can_elect = [&](const std::vector<ServerId>& half) {
+        const auto lacking = std::count_if(half.begin(), half.end(), [&](ServerId id) {
+            return held_by(server, leader, shadow_.server(id)) < known.after_loss;
+        });
+        return static_cast<std::size_t>(lacking) > half.size() / 2;
+    };
+    const bool lacks = known.match < known.after_loss;
+    if (!lacks && !can_elect(members.voters()) && !can_elect(members.outgoing())) return;
+    findings_.report(kVoteTruth,
+                     "server {}, leader of term {}, gives server {} its vote back, although {} may "
+                     "lack entry {}, the first one since that server has an empty disk",
+                     server.id, leader.term, to.id, lacks ? "that server" : "a majority",
+                     known.after_loss);
 }
 
 void LeaderOracle::take_answer(const ServerStep& step, Leader& leader, const Answer& answer) {
@@ -227,8 +256,8 @@ void LeaderOracle::judge_empty_entry(const ServerStep& step, const Leader& leade
     const EntryTree::Node& newest = shadow_.tree[step.server.memory.log.last()];
     if (newest.index == leader.last || newest.kind != EntryKind::Empty) return;
     const auto* reply = step.received<AppendEntriesReply>();
-    const bool renews =
-        step.server.options.lease_duration.nanos > 0 && leader.last == step.before.commit;
+    const bool renews = step.server.options.lease_duration.nanos > 0 &&
+                        leader.last == step.before.commit && leader.transfer.ticket == 0;
     if (renews || (reply != nullptr && reply->no_vote != 0)) return;
     findings_.report(
         kLeaderWork,

@@ -6,7 +6,7 @@
 // holds it, unless the lease of an earlier leader may still last. It leaves a committed joint
 // configuration in the same step (paper section 6). match_index follows what was acknowledged. It
 // does not decrease within a term while the peer stays a member. Servers without a vote count in no
-// majority.
+// majority. They get their vote back only when no candidate can win with a forgotten vote.
 //
 // --- Replication (paper 5.3) ---
 //
@@ -77,6 +77,7 @@ class LeaderOracle {
         Instant heard;         // by the leader's clock
         uint64_t no_vote = 0;  // the number with which it last said that it has no vote
         bool votes = true;     // otherwise it counts in no majority
+        LogIndex after_loss;   // the first entry since it said that it has no vote
         // Heartbeat intervals in which it has heard the leader and an answer has arrived, since
         // match_index last increased or could not increase.
         uint32_t answers = 0;
@@ -139,6 +140,8 @@ class LeaderOracle {
         bool only_term;  // to a message of an earlier term: the peer has no later term
     };
     bool take_vote(const ServerStep& step, Leader& leader, const AppendEntriesReply& reply);
+    void judge_returned_vote(const ServerShadow& server, const Leader& leader,
+                             const ServerShadow& to);
     void take_answers(const ServerStep& step, Leader& leader);
     void take_rejection(const ServerStep& step, Leader& leader, const AppendEntriesReply& reply);
     void take_answer(const ServerStep& step, Leader& leader, const Answer& answer);

@@ -128,6 +128,18 @@ void TimerOracle::judge_randomness(const ServerStep& step, Timers& timers) {
                      step.server.id, uint64_t{kSameDrawsMax} + 1);
 }
 
+void TimerOracle::judge_without_leader(const ServerStep& step) {
+    for (const Send& send : step.now.output->sends) {
+        const bool asks = std::holds_alternative<ForwardProposal>(send.message) ||
+                          std::holds_alternative<ReadIndex>(send.message);
+        if (!asks) continue;
+        findings_.report(kElectionTimeout,
+                         "server {} (term {}) still passes requests to server {}, although it has "
+                         "heard no leader for an election timeout",
+                         step.server.id, step.now.current_term, send.to);
+    }
+}
+
 void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) {
     const ServerShadow& server = step.server;
     const auto& heard = server.memory.heard_leader;
@@ -135,7 +147,11 @@ void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) {
         step.handled && heard.term == step.now.current_term &&
         heard.at == server.memory.local_time &&
         (step.received<AppendEntries>() != nullptr || step.received<InstallSnapshot>() != nullptr);
-    if (hears) timers.fruitless = 0;
+    if (hears) {
+        timers.fruitless = 0;
+        timers.leader_is_silent = false;
+    }
+    if (timers.leader_is_silent) judge_without_leader(step);
     if (hears || restarts_timeout(step)) {
         const bool later = timers.since < server.memory.local_time;
         begin_timeout(step, timers);
@@ -145,7 +161,9 @@ void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) {
     const bool late = step.woken() && server.memory.local_time >= latest;
     if (!late && step.deadline <= latest) return;
     if (!must_campaign(server)) {
-        if (step.woken()) begin_timeout(step, timers);
+        if (!step.woken()) return;
+        begin_timeout(step, timers);
+        timers.leader_is_silent = true;
         return;
     }
     findings_.report(

@@ -7,7 +7,8 @@
 // server does not campaign earlier, and a voter that may lead does not wait longer. The times must
 // be random: servers with equal timeouts would split the votes again and again. A candidate becomes
 // leader in the step in which it gets the votes of a majority. A pre-candidate campaigns in the
-// step in which it gets the pre-votes of a majority.
+// step in which it gets the pre-votes of a majority. A server that may not campaign stops asking
+// its leader after the timeout.
 //
 // --- Heartbeats (paper 5.2) ---
 //
@@ -46,12 +47,13 @@ class TimerOracle {
         Instant since;
         Duration least;
         Duration most;
-        uint32_t fruitless = 0;       // timeouts since the server last heard from a leader
-        Duration drawn;               // the random part of the last timeout
-        uint32_t drawn_again = 0;     // how often in a row it was the same
-        std::vector<ServerId> votes;  // votes or pre-votes of the present candidacy
-        Instant heartbeat;            // the leader's last heartbeat to all members
-        Instant disk_moved;           // a write was done, or the first one was issued
+        uint32_t fruitless = 0;         // timeouts since the server last heard from a leader
+        bool leader_is_silent = false;  // the timeout has passed, but it may not campaign
+        Duration drawn;                 // the random part of the last timeout
+        uint32_t drawn_again = 0;       // how often in a row it was the same
+        std::vector<ServerId> votes;    // votes or pre-votes of the present candidacy
+        Instant heartbeat;              // the leader's last heartbeat to all members
+        Instant disk_moved;             // a write was done, or the first one was issued
     };
 
     void begin_timeout(const ServerStep& step, Timers& timers);
@@ -59,6 +61,7 @@ class TimerOracle {
     void follow_events(const ServerStep& step, Timers& timers);
     void count_votes(const ServerStep& step, Timers& timers);
     void judge_follower(const ServerStep& step, Timers& timers);
+    void judge_without_leader(const ServerStep& step);
     void judge_randomness(const ServerStep& step, Timers& timers);
     void judge_leader(const ServerStep& step, Timers& timers);
     void judge_heartbeat(const ServerStep& step);

@@ -2,7 +2,6 @@
 #include "sim/fault/disk_health.h"
 
 #include <algorithm>
-#include <functional>
 
 #include "sim/world/members.h"
 
@@ -98,14 +97,16 @@ bool DiskHealth::may_swap(uint32_t position) const {
     const std::vector<Configuration> all = configurations_that_count(world_);
     // Of two voters, one may lose its disk if no change begins at the same time
     // (core/raft/no_vote.cc).
-    const bool changes = std::any_of(asked_.begin(), asked_.end(), [this](const Asked& asked) {
-        return still_leads(asked) && !asked.members.two_voters();
+    const std::vector<ServerId>& voters = all.front().voters();
+    const bool changes = std::any_of(asked_.begin(), asked_.end(), [&](const Asked& asked) {
+        return still_leads(asked) && asked.members.voters() != voters;
     });
-    if (!changes && std::all_of(all.begin(), all.end(), std::mem_fn(&Configuration::two_voters))) {
-        return std::all_of(all.begin(), all.end(), [&](const Configuration& members) {
-            return std::any_of(members.voters().begin(), members.voters().end(),
-                               [&](ServerId id) { return copies[id.value() - 1]; });
-        });
+    const auto same_two = [&](const Configuration& members) {
+        return members.two_voters() && members.voters() == voters;
+    };
+    if (!changes && std::all_of(all.begin(), all.end(), same_two)) {
+        return std::any_of(voters.begin(), voters.end(),
+                           [&](ServerId id) { return copies[id.value() - 1]; });
     }
     return may_lose(position) &&
            std::all_of(all.begin(), all.end(), [&](const Configuration& members) {

@@ -8,6 +8,25 @@
 #include "sim/fault/fault_log.h"
 
 namespace wavetank {
+namespace {
+
+// A number for each kind of write that does more than append commands.
+std::optional<std::size_t> rare_kind_of(const Write& write) {
+    if (write.compaction && write.compaction->whole_log) return 4;
+    if (!write.pieces.empty() && write.pieces.front().meta.bytes > 0) return 5;  // from a leader
+    if (write.truncate_from) return 0;
+    if (!write.pieces.empty()) return 1;
+    if (write.snapshot || write.compaction) return 2;
+    if (write.hard_state) return 3;
+    for (const EntryRange& range : write.append) {
+        for (uint32_t i = 0; i < range.size(); ++i) {
+            if (range[i].kind == EntryKind::Configuration) return 6;
+        }
+    }
+    return std::nullopt;
+}
+
+}  // namespace
 
 Nemesis::Nemesis(World& world, Agenda& agenda, Faults& faults, const NemesisSetup& setup)
     : world_(world),
@@ -195,19 +214,11 @@ std::function<void()> Nemesis::begin_crash(const std::vector<uint32_t>& targets)
 }
 
 bool Nemesis::dies_at(uint32_t position, const Write& write) {
-    const bool installs = write.compaction && write.compaction->whole_log;
-    const bool receives = !write.pieces.empty() && write.pieces.front().meta.bytes > 0;
-    const std::size_t kind = installs                             ? 4
-                             : receives                           ? 5
-                             : write.truncate_from                ? 0
-                             : !write.pieces.empty()              ? 1
-                             : write.snapshot || write.compaction ? 2
-                             : write.hard_state                   ? 3
-                                                                  : writes_.size();
-    if (kind == writes_.size()) return false;
-    const uint64_t before = writes_[kind]++;
+    const std::optional<std::size_t> kind = rare_kind_of(write);
+    if (!kind) return false;
+    const uint64_t before = writes_.at(*kind)++;
     const uint64_t bits =
-        world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(kind), before);
+        world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(*kind), before);
     if (below(bits, setup_.crash_at_writes + before) != 0 || !may_stop({position})) return false;
     const Duration down = duration_.sample(detail());
     const uint64_t fault = below(detail(), 6);

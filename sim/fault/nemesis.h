@@ -83,7 +83,7 @@ class Nemesis {
     std::vector<Duration> clock_ahead_;  // by server: because of the last step of its clock
     uint64_t strike_ordinal_ = 0;
     uint64_t detail_ordinal_ = 0;
-    std::array<uint64_t, 6> writes_{};  // the number of writes of each rare kind so far
+    std::array<uint64_t, 7> writes_{};  // the number of writes of each rare kind so far
 };
 
 }  // namespace wavetank

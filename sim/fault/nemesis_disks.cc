@@ -116,7 +116,9 @@ std::function<void()> Nemesis::begin_roll_back(uint32_t target) {
 // does not replace it. This must do no harm if the others have all that it had, and if it forgets
 // no vote.
 std::function<void()> Nemesis::begin_swap(uint32_t target) {
-    const bool by_copy = (detail() & 1) != 0;
+    // After a copy only the clients' history is checked, so half of the runs have no copies.
+    const bool with_copies = (world_.chance().draw(ChanceKind::SwapWithCopies, 0, 0) & 1) != 0;
+    const bool by_copy = below(detail(), 4) != 0 && with_copies;
     if (by_copy) faults_.change_disk(target, {.kind = DiskChangeKind::Save});
     // An older copy may also have members of which the server alone is a majority.
     const auto kept = [this, target] {

@@ -55,9 +55,9 @@ struct NemesisSetup {
     uint32_t snapshot = 0;         // one server takes a snapshot
     uint32_t corrupt_network = 0;  // all links: `corrupt` of the messages with payloads
     // Crashes or pauses servers, or lets their disks fail, at writes that do more than append
-    // entries: a term or vote, a truncation, a piece of a snapshot, a snapshot. At first one of
-    // this number of writes of each kind, later fewer. 0: none. This is not a weight; these faults
-    // happen in addition to the others.
+    // commands: a term or vote, a configuration, a truncation, a piece of a snapshot, a snapshot.
+    // At first one of this number of writes of each kind, later fewer. 0: none. This is not a
+    // weight; these faults happen in addition to the others.
     uint32_t crash_at_writes = 0;
     // After this share of the membership changes, transfers and snapshots, another fault follows
     // within 50 ms, because many bugs need a fault during such an operation. Often the server that

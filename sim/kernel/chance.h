@@ -41,6 +41,7 @@ enum class ChanceKind : uint32_t {
     StatusRequest,
     LibraryDisk,
     LibraryRandom,
+    SwapWithCopies,
 };
 
 class Chance {

@@ -1,0 +1,69 @@
+// Seeds that concentrate on one feature. Many bugs need a fault in the few milliseconds in which an
+// operation is half done, and then an election. Separate draws rarely give this. So these seeds
+// repeat one operation dozens of times, with short timeouts and faults that last for a few of them.
+#include "scenarios/generate/swarm_parts.h"
+
+namespace wavetank {
+namespace {
+
+using Weight = uint32_t NemesisSetup::*;
+
+// What is repeated, and what happens less often in between.
+struct Focus {
+    Weight often;
+    Weight also;
+};
+constexpr Focus kFocuses[] = {
+    {&NemesisSetup::change_members, &NemesisSetup::transfer},
+    {&NemesisSetup::change_members, &NemesisSetup::crash_leader},
+    {&NemesisSetup::change_members, &NemesisSetup::swap_disk},
+    {&NemesisSetup::swap_disk, &NemesisSetup::change_members},
+    {&NemesisSetup::swap_disk, &NemesisSetup::transfer},
+    {&NemesisSetup::transfer, &NemesisSetup::pause},
+    {&NemesisSetup::clock_step, &NemesisSetup::transfer},
+};
+
+// Each of these leaves a server behind, or ends a term.
+constexpr Weight kInterruptions[] = {
+    &NemesisSetup::crash,   &NemesisSetup::crash_leader,   &NemesisSetup::isolate_leader,
+    &NemesisSetup::one_way, &NemesisSetup::half_dead_link, &NemesisSetup::partition,
+    &NemesisSetup::clog,    &NemesisSetup::stall_disk,
+};
+
+// A round trip with its write takes a good part of an election timeout.
+void set_short_timeouts(Setup* setup) {
+    setup->network.latency = uniform(milliseconds(1), milliseconds(6));
+    setup->network.bytes_per_second = 0;
+    setup->links.clear();
+    setup->disk.write = uniform(microseconds(100), milliseconds(6));
+    setup->disks.clear();
+    setup->options.election_timeout_min = milliseconds(75);
+    setup->options.election_timeout_max = milliseconds(125);
+    setup->options.heartbeat_interval = milliseconds(25);
+    setup->workload.request_timeout = milliseconds(50) + setup->workload.request_timeout / 2;
+}
+
+}  // namespace
+
+void draw_focus(Draws& draws, Setup* setup) {
+    const bool fits = setup->servers >= 2 && setup->disk.storage == StorageKind::Memory;
+    if (!fits || !draws.happens("focus.any", 25)) return;
+    set_short_timeouts(setup);
+    NemesisSetup nemesis;
+    for (uint64_t i = 0; i < 3; ++i) {
+        nemesis.*draws.one_of("focus.interruption", kInterruptions, i) = 1;
+    }
+    const Focus focus = draws.one_of("focus", kFocuses);
+    nemesis.*focus.often = 12;
+    nemesis.*focus.also = 4;
+    nemesis.interval = uniform({}, milliseconds(80));
+    nemesis.duration = uniform({}, draws.scaled_time("focus.lasts", {milliseconds(50), {1, 8}}));
+    nemesis.active_max = 8;
+    nemesis.keep_majority_running = draws.happens("focus.keep_majority_running", 50);
+    if (draws.happens("focus.crash_at_writes", 40)) nemesis.crash_at_writes = 8;
+    if (draws.happens("focus.window_of_one", 30)) setup->options.window_messages_max = 1;
+    nemesis.voters_min = static_cast<uint32_t>(draws.between("focus.voters_min", {1, 2}));
+    setup->nemesis = nemesis;
+}
+
+}  // namespace wavetank
