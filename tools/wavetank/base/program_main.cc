@@ -1,6 +1,7 @@
 // Connects the commands with the process: its words, streams and terminal.
 #include "tools/wavetank/base/program_main.h"
 
+#include <malloc.h>
 #include <unistd.h>
 
 #include <iostream>
@@ -8,8 +9,21 @@
 #include "tools/wavetank/base/dispatch.h"
 
 namespace wavetank {
+namespace {
+
+// Otherwise the C library returns memory to the kernel after each run, and the next run pays for
+// the same pages again.
+void keep_freed_memory() {
+#ifdef __GLIBC__
+    ::mallopt(M_MMAP_THRESHOLD, 4 << 20);
+    ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
+#endif
+}
+
+}  // namespace
 
 int program_main(int count, char** words, ProgramParts parts) {
+    keep_freed_memory();
     const Program program{.name = count > 0 ? words[0] : "wavetank",
                           .engine = parts.engine,
                           .out = std::cout,
