@@ -12,6 +12,10 @@ namespace {
 
 // For changes after which the present seed rarely fails.
 constexpr uint64_t kOtherSeeds = 40;
+// A scenario with more servers or parts than this is worth more runs.
+constexpr uint32_t kFewServers = 3;
+constexpr std::size_t kFewParts = 10;
+constexpr uint64_t kManySeeds = 300;
 constexpr int kDepthMax = 8;
 // A longer list is first cut by groups of its elements, because a run for each takes too long.
 constexpr std::size_t kShortList = 20;
@@ -27,9 +31,16 @@ class Reducer {
             before = now_.text;
             leave_out_groups();
             for (int depth = 1; depth <= kDepthMax && !time_is_over_(); ++depth) leave_out(depth);
-            take_out_servers();
+            take_out_servers(kOtherSeeds, 1);
             if (!time_is_over_()) simplify();
+            if (now_.text == before) leave_out_with_other_seeds();
+            if (now_.text == before) take_out_servers(kManySeeds, kFewServers);
         } while (now_.text != before && !time_is_over_());
+        return now_;
+    }
+
+    FailingScenario with_few_servers() {
+        take_out_servers(kManySeeds, kFewServers);
         return now_;
     }
 
@@ -123,15 +134,29 @@ class Reducer {
         make(simplest);
     }
 
-    void take_out_servers() {
+    // Keeps the text if it fails with the present seed, or with one from 1 to `last_seed`.
+    void try_seeds(const std::string& text, uint64_t last_seed) {
         std::vector<uint64_t> seeds = {now_.seed};
-        for (uint64_t seed = 1; seed <= kOtherSeeds; ++seed) seeds.push_back(seed);
+        for (uint64_t seed = 1; seed <= last_seed; ++seed) seeds.push_back(seed);
+        if (const auto seed = trial_({{text, seeds}})[0]) now_ = {text, *seed};
+    }
+
+    // Many parts only matter for the timing of one seed. The last one is tried first, so the places
+    // of the others stay.
+    void leave_out_with_other_seeds() {
+        const std::vector<Edit> edits = omissions(*message_of(now_.text), 1);
+        if (edits.size() <= kFewParts) return;
+        for (auto edit = edits.rbegin(); edit != edits.rend() && !time_is_over_(); ++edit) {
+            try_seeds(with({*edit}), kOtherSeeds);
+        }
+    }
+
+    void take_out_servers(uint64_t last_seed, uint32_t servers_min) {
         for (uint32_t server = servers_in(*message_of(now_.text)); server > 0; --server) {
             const auto file = message_of(now_.text);
-            if (servers_in(*file) == 1 || time_is_over_()) return;
+            if (servers_in(*file) <= servers_min || time_is_over_()) return;
             take_out_server(server, file.get());
-            const std::string text = file->DebugString();
-            if (const auto seed = trial_({{text, seeds}})[0]) now_ = {text, *seed};
+            try_seeds(file->DebugString(), last_seed);
         }
     }
 
@@ -145,6 +170,11 @@ class Reducer {
 FailingScenario reduce(FailingScenario start, const Trial& trial,
                        const std::function<bool()>& time_is_over) {
     return Reducer(std::move(start), trial, time_is_over).run();
+}
+
+FailingScenario with_few_servers(FailingScenario start, const Trial& trial,
+                                 const std::function<bool()>& time_is_over) {
+    return Reducer(std::move(start), trial, time_is_over).with_few_servers();
 }
 
 FailingScenario leave_out_needless(FailingScenario start, const Trial& trial,

@@ -32,6 +32,11 @@ using Trial = std::function<std::vector<std::optional<uint64_t>>(const std::vect
 FailingScenario reduce(FailingScenario start, const Trial& trial,
                        const std::function<bool()>& time_is_over);
 
+// Only takes out servers, until three are left. This works best while the faults are still random,
+// because each seed then gives other faults.
+FailingScenario with_few_servers(FailingScenario start, const Trial& trial,
+                                 const std::function<bool()>& time_is_over);
+
 // Only leaves out what the failure does not need. The rest stays as it was, with its times.
 FailingScenario leave_out_needless(FailingScenario start, const Trial& trial,
                                    const std::function<bool()>& time_is_over);

@@ -84,6 +84,24 @@ TEST(Reduce, ManyStepsNeedFewRuns) {
     EXPECT_LT(runs, 100U);
 }
 
+// The first seed needs the scenario as it is. Another one only needs the pause.
+TEST(Reduce, AnotherSeedMayNeedLess) {
+    std::string text = "servers: 1 step { pause {} }";
+    for (int i = 0; i < 12; ++i) text += " step { mark {} }";
+    const Trial trial = [&](const std::vector<Attempt>& attempts) {
+        std::vector<std::optional<uint64_t>> failed;
+        for (const Attempt& attempt : attempts) {
+            const bool fails = std::count(attempt.seeds.begin(), attempt.seeds.end(), 7) > 0 &&
+                               attempt.text.starts_with(same("servers: 1 step { pause {} }"));
+            failed.push_back(fails ? std::optional<uint64_t>(7) : std::nullopt);
+        }
+        return failed;
+    };
+    const FailingScenario smallest = reduce({text, 99}, trial, [] { return false; });
+    EXPECT_EQ(smallest.seed, 7U);
+    EXPECT_EQ(smallest.text, same("servers: 1 step { pause {} }"));
+}
+
 TEST(Reduce, EndsInTime) {
     const FailingScenario start{"servers: 5 step { pause { target { servers: 2 } } }", 1};
     EXPECT_EQ(reduce(start, try_all, [] { return true; }).text, start.text);

@@ -57,9 +57,17 @@ std::string file_of(const Program& program, const FailingScenario& smallest, con
     return text + scenario.substr(scenario.find('\n') + 1);
 }
 
-std::size_t lines_in(const Program& program, const FailingScenario& scenario) {
+// Most attempts pass, and would run to their end. A failure that comes much later than the original
+// one is not worth that time.
+uint64_t last_event_to_try(const RunRecord& failure) {
+    const uint64_t events = std::max(failure.events, main_finding(failure)->event);
+    return events == 0 ? UINT64_MAX : std::max<uint64_t>(5'000, events * 2);
+}
+
+// In lines. Random faults are short to write, but a few steps tell the reader more.
+std::size_t size_of(const Program& program, const FailingScenario& scenario) {
     const Setup setup = program.engine->parse(scenario.text, "shrink").value();
-    return lines_of(program.engine->print(setup)).size();
+    return lines_of(program.engine->print(setup)).size() + (setup.nemesis ? 12 : 0);
 }
 
 }  // namespace
@@ -98,17 +106,22 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
     trials.look_for(failure, demands_no_more_than(setup, failure));
     trials.compare_with_own_core(setup);
     const Trial trial = [&](const std::vector<Attempt>& attempts) {
-        return trials.try_all(attempts);
+        return trials.try_all(attempts, last_event_to_try(failure));
     };
     // A quarter of the time is for counting how many seeds fail.
     const auto time_is_over = [&] {
         return trials.time_is_over() || trials.time_left() <= limits.budget / 4;
     };
     FailingScenario smallest{program.engine->print(setup), seed};
+    if (setup.nemesis) {
+        smallest = with_few_servers(smallest, trial, [&] {
+            return time_is_over() || trials.time_left() <= limits.budget * 3 / 4;
+        });
+    }
     // Random faults take a few lines. As steps they may take hundreds, if the time is over early.
     const auto shrink_from = [&](const FailingScenario& start) {
         FailingScenario found = reduce(start, trial, time_is_over);
-        if (lines_in(program, found) <= lines_in(program, smallest)) smallest = std::move(found);
+        if (size_of(program, found) <= size_of(program, smallest)) smallest = std::move(found);
     };
     shrink_from(with_steps(program, trials, smallest).value_or(smallest));
     // With fewer faults, it may be possible now.

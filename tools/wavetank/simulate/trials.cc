@@ -66,7 +66,8 @@ bool Trials::own_core_passes(Setup setup) {
     return passed == tasks.size();
 }
 
-std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>& attempts) {
+std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>& attempts,
+                                                     uint64_t last_event) {
     std::vector<std::size_t> first(attempts.size(), SIZE_MAX);  // its place among the seeds
     const auto place = [&](const RunTask& task) {
         const std::vector<uint64_t>& seeds = attempts[task.file].seeds;
@@ -83,7 +84,7 @@ std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>&
         for (const uint64_t seed : attempts[i].seeds) tasks.push_back({i, seed});
     }
     make_runs(
-        setups, tasks, UINT64_MAX, timeout(),
+        setups, tasks, last_event, timeout(),
         [&](const TaskResult& result) {
             if (cause_of(result.record) != cause_) return;
             first[result.task.file] = std::min(first[result.task.file], place(result.task));

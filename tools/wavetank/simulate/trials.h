@@ -37,8 +37,10 @@ class Trials {
     // shows from now on what a correct program can do: an attempt that is tried alone does not
     // count if our own core fails it.
     void compare_with_own_core(const Setup& setup);
-    // The first failing seed of each attempt, whichever worker is faster; see Trial.
-    std::vector<std::optional<uint64_t>> try_all(const std::vector<Attempt>& attempts);
+    // The first failing seed of each attempt, whichever worker is faster; see Trial. Runs end
+    // after `last_event`.
+    std::vector<std::optional<uint64_t>> try_all(const std::vector<Attempt>& attempts,
+                                                 uint64_t last_event = UINT64_MAX);
 
     // Does other work in a process of its own. Nothing if it crashed or did not finish in time.
     std::optional<RunRecord> apart(const std::function<RunRecord()>& work);
