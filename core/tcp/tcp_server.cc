@@ -23,6 +23,9 @@ namespace {
 // The maximum number of handlers in one turn of the loop, so that a turn ends under any load.
 constexpr int kHandlersPerTurn = 64;
 
+// Handling a request takes about as long as this many bytes of its body.
+constexpr uint64_t kRequestBytes = 256;
+
 uint64_t random_seed() {
     std::random_device device;
     return uint64_t{device()} << 32 | device();
@@ -129,6 +132,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Instant armed_for_ =
         Instant::never();  // the time for which the timer is set; never: it is not set
 
+    uint64_t group_bytes_ = 0;   // of the requests in this turn
     std::vector<Write> writes_;  // of this turn
     WriteId last_write_;         // the newest write given to the worker
     std::atomic<int64_t> silent_since_ =
@@ -209,8 +213,10 @@ Result<bool> RealServer::run() {
     acceptor_.open();
     while (!failure_ && !(stopping_ && may_end())) {
         replica_->hold();
+        group_bytes_ = 0;
         io_->run_one();
-        for (int i = 1; i < kHandlersPerTurn && io_->poll_one() > 0; ++i) {
+        for (int i = 1; i < kHandlersPerTurn && group_bytes_ < kGroupBytes && io_->poll_one() > 0;
+             ++i) {
         }
         if (const auto ticket = companion_ ? companion_->next_read() : std::nullopt) {
             handle(Read{*ticket});
@@ -241,6 +247,7 @@ void RealServer::handle(const Input& input) {
 void RealServer::on_request(const ClientRequest& request) {
     ++counts_.steps;
     replica_->request(request);
+    group_bytes_ += request.body.size() + kRequestBytes;
 }
 
 void RealServer::show_counts() {

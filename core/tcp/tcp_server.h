@@ -5,7 +5,8 @@
 // worker. Each turn of the loop waits until something happens, reads everything that has arrived,
 // and then lets the replica process all of it. The results are sent together: first the messages to
 // other servers, then the writes to the disk, then the replies. So a turn processes everything that
-// arrived during the previous one, and batches grow with the load.
+// arrived during the previous one, and batches grow with the load. A turn ends early if it has a
+// full group of requests (kGroupBytes). The worker combines all groups that wait for the disk.
 //
 // A failed write is final: the server reports it and stops. Somebody must check the disk before the
 // server is started again.

@@ -43,6 +43,8 @@ std::optional<Error> Pipe::on_frame(const Frame& frame) {
     Result<ClientReply> reply = decode_reply(frame.buffer, frame.body);
     if (!reply.ok()) return reply.error();
     user_.on_reply(std::move(reply.value()));
+    // A lane often sends its next request at once.
+    if (dialer_.open() && dialer_.connection().unsent() >= kGroupBytes) flush();
     return std::nullopt;
 }
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/tcp/client/test/cluster_client.h"
+#include "core/tcp/connection.h"
 
 namespace wavetank {
 namespace {
@@ -12,6 +13,24 @@ using ClusterTest = ClusterClientTest;
 TEST_F(ClusterTest, ManyLanesShareASessionAndAConnection) {
     EXPECT_EQ(put_from_lanes(1, 100), 100U);
     expect_all_there(100);
+}
+
+// Client and leader pass these on in many groups, and requests span the ends of groups.
+TEST_F(ClusterTest, ManyLargeRequestsAtOnceArriveWhole) {
+    auto loop = client();
+    SharedSession shared;
+    for (char letter = 'a'; letter <= 'z'; ++letter) {
+        loop->add([&, letter](ClientLoop::Lane& lane) {
+            ClientSession mine = session(*loop, lane, shared);
+            const std::string key(1, letter);
+            for (const std::size_t bytes : {kGroupBytes / 5, kGroupBytes * 2}) {
+                const std::string value(bytes, letter);
+                EXPECT_TRUE(put(mine, key, value));
+                EXPECT_TRUE(get(mine, key) == value) << key;
+            }
+        });
+    }
+    loop->run();
 }
 
 TEST_F(ClusterTest, ALaneSleepsUntilItIsWoken) {
