@@ -17,6 +17,7 @@
 #include "sim/check/raft_oracles.h"
 #include "sim/check/replies.h"
 #include "sim/check/required_actions.h"
+#include "sim/check/restored_disks.h"
 #include "sim/client_rules.h"
 #include "sim/record/oracles.h"
 #include "sim/service.h"
@@ -82,7 +83,7 @@ class Judge final : public Observer, public ClientObserver {
     }
     // The same for the server of a library, if all have caught up.
     void finish_library(ServerId server, LogIndex applied) { library_->finish(server, applied); }
-    // Since then, only the clients' history is checked.
+    // Since then, most oracles are off.
     bool disk_restored() const { return restored_.has_value(); }
     const LeaseFigures& lease_figures() const { return oracles_.lease_figures(); }
     // Describes what the scenario did that no server can handle; empty if there is nothing.
@@ -133,6 +134,7 @@ class Judge final : public Observer, public ClientObserver {
 
     // Observer
     void on_disk_restored(Instant saved) override {
+        restored_disks_.emplace(findings_);
         if (!restored_) restored_ = Restored{saved, {}};
         restored_ = Restored{std::min(saved, restored_->saved), world_->now()};
     }
@@ -140,6 +142,7 @@ class Judge final : public Observer, public ClientObserver {
         oracles_.on_event(number, at);  // also tells the findings
     }
     void on_start(const Options& options, const Recovered& recovered) override {
+        if (restored_) restored_disks_->on_start(options.id);
         if (library_state_) library_state_->on_start(options.id);
         if (!sees_inside()) return;
         oracles_.on_start(options, recovered);
@@ -155,7 +158,7 @@ class Judge final : public Observer, public ClientObserver {
         if (sees_inside()) oracles_.on_write(server, write);
     }
     void on_step(const Observation& now) override {
-        if (restored_) return;
+        if (restored_) return restored_disks_->on_step(now);
         oracles_.on_step(now);
         required_.on_step(now);
     }
@@ -252,13 +255,15 @@ class Judge final : public Observer, public ClientObserver {
     const History* history_ = nullptr;
     std::map<ClientId, uint64_t> invoked_in_;  // the event of each client's last operation
     bool rests_ = false;                       // at the end
-    // Set when a disk was restored from a copy. From then on only the clients' history is checked,
-    // because the oracles remember acknowledgements that the servers have lost.
+    // Set when a disk was restored from a copy. From then on only the clients' history and lost
+    // votes are checked, because the other oracles remember acknowledgements that the servers have
+    // lost.
     struct Restored {
         Instant saved;  // time of the first copy
         Instant at;
     };
     std::optional<Restored> restored_;
+    std::optional<RestoredDiskOracle> restored_disks_;
 };
 
 }  // namespace wavetank

@@ -19,8 +19,9 @@ constexpr Focus kFocuses[] = {
     {&NemesisSetup::change_members, &NemesisSetup::swap_disk},
     {&NemesisSetup::swap_disk, &NemesisSetup::change_members},
     {&NemesisSetup::swap_disk, &NemesisSetup::transfer},
+    {&NemesisSetup::swap_disk, &NemesisSetup::crash_loop},
     {&NemesisSetup::transfer, &NemesisSetup::pause},
-    {&NemesisSetup::clock_step, &NemesisSetup::transfer},
+    {&NemesisSetup::clock_step, &NemesisSetup::clock_freeze},
 };
 
 // Each of these leaves a server behind, or ends a term.
@@ -63,6 +64,25 @@ void draw_focus(Draws& draws, Setup* setup) {
     if (draws.happens("focus.crash_at_writes", 40)) nemesis.crash_at_writes = 8;
     if (draws.happens("focus.window_of_one", 30)) setup->options.window_messages_max = 1;
     nemesis.voters_min = static_cast<uint32_t>(draws.between("focus.voters_min", {1, 2}));
+    setup->nemesis = nemesis;
+}
+
+void draw_large_backlog(Draws& draws, Setup* setup) {
+    const bool fits = setup->servers <= 3 && setup->disk.storage == StorageKind::Memory;
+    if (!fits || !draws.happens("backlog", 2)) return;
+    setup->options = Options();
+    setup->options.writes_in_flight_max = 1;
+    setup->sessions = SessionLimits();
+    setup->workload = WorkloadSetup();
+    set_short_timeouts(setup);
+    setup->workload.mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0};
+    setup->workload.clients = 8;
+    setup->workload.value_bytes = 300'000;
+    setup->workload.think = uniform(setup->duration / 2, setup->duration * 6 / 10);
+    NemesisSetup nemesis;
+    nemesis.interval = uniform({}, milliseconds(200));
+    nemesis.stall_disk = 1;
+    nemesis.keep_majority_running = true;
     setup->nemesis = nemesis;
 }
 

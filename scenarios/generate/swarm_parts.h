@@ -28,6 +28,8 @@ void draw_clients(Draws& draws, Setup* setup);
 void draw_nemesis(Draws& draws, Setup* setup);
 // In some seeds, one operation again and again, between short faults. Requires the nemesis.
 void draw_focus(Draws& draws, Setup* setup);
+// In a few seeds, more entries wait for a stalled disk than one write takes. Requires the nemesis.
+void draw_large_backlog(Draws& draws, Setup* setup);
 // In some seeds, snapshots that are interrupted for long. Requires the clients and the nemesis.
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);
 // In some seeds, disks that are slower than elections. Requires the nemesis.

@@ -107,6 +107,10 @@ void draw_past(Draws& draws, Setup* setup) {
         setup->members ? Configuration(*setup->members).all().size() : setup->servers;
     // A server without this long log needs whole chunks that the others have only on disk.
     const bool long_logs = draws.happens("past.long_logs", 15);
+    if (logs && draws.happens("past.only_on_disk", 40)) {
+        setup->options.log_memory_entries = 1;
+        setup->options.snapshot_trailing_entries = Options().snapshot_trailing_entries;
+    }
     const Draws::Range entries = long_logs ? Draws::Range{200, 400} : Draws::Range{1, 150};
     Past past(draws, entries, setup->members ? setup->members->voters.size() : members, members);
     const uint64_t terms = logs ? draws.between("past.terms", {1, 8}) : 0;

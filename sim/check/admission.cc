@@ -113,10 +113,11 @@ void AdmissionOracle::judge_removed(const ServerStep& step, std::size_t open) {
 
 void AdmissionOracle::judge_overdue(const ServerStep& step, uint64_t ticket) {
     if (ticket == 0) return;
-    findings_.report(kAnswers,
-                     "server {} has committed its log up to index {}, including proposal {}, but "
-                     "does not report it",
-                     step.server.id, step.now.commit_index, ticket);
+    findings_.report(
+        kAnswers,
+        "server {} has committed its log up to index {}, which decides proposal {}, but "
+        "does not report it",
+        step.server.id, step.now.commit_index, ticket);
 }
 
 void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& done,

@@ -98,7 +98,9 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
     const auto* input = std::get_if<Transfer>(step.now.input);
     const auto could_take_over = [&](ServerId id) { return can_succeed(step.server, leader, id); };
     bool has_reason = true;
-    if (status == TransferStatus::Busy) {
+    if (status == TransferStatus::NotLeader) {
+        has_reason = false;
+    } else if (status == TransferStatus::Busy) {
         has_reason = open.ticket != 0 || !has_committed(step, leader);
     } else if (status == TransferStatus::Invalid && input != nullptr) {
         has_reason = input->target ? !could_take_over(input->target)
@@ -326,10 +328,11 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader, Ch
     const Options& options = step.server.options;
     const auto* input = std::get_if<ChangeMembers>(step.now.input);
     bool has_reason = true;
+    // These two say that nothing was done, so they cannot end a change that has begun.
     if (status == ChangeStatus::NotLeader) {
-        has_reason = step.now.role != Role::Leader;
+        has_reason = input != nullptr && step.now.role != Role::Leader;
     } else if (status == ChangeStatus::Busy) {
-        has_reason = may_refuse_change(step, leader);
+        has_reason = input != nullptr && may_refuse_change(step, leader);
     } else if (status == ChangeStatus::Invalid && input != nullptr) {
         has_reason = !is_possible(input->members);
     } else if (status == ChangeStatus::CatchUpFailed) {

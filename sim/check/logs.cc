@@ -224,6 +224,14 @@ void follow_log(Shadow& shadow, Findings& findings, ServerShadow& server, const 
 }
 
 void compare_whole_log(Shadow& shadow, Findings& findings, ServerShadow& server, const Log& log) {
+    // Of entries that are no longer in memory, the log only keeps the terms.
+    for (LogIndex index = log.first_index(); index < log.in_memory_from(); index = index.next()) {
+        const EntryId entry = server.memory.log.find(index);
+        if (log.term_at(index) == shadow.tree[entry].term) continue;
+        findings.report(kLogMatching, "server {} remembers term {} for {}", server.id,
+                        log.term_at(index), shadow.tree.describe(entry));
+        return;
+    }
     const LogIndex common = unchanged_by_content(shadow, server, log);
     if (common == server.memory.log.last_index() && common == log.last_index()) return;
     findings.report(kLogMatching,

@@ -40,7 +40,13 @@ uint64_t OutcomeOracle::overdue(const ServerShadow& server) const {
     if (proposals.empty() || !proposals[0].entry) return 0;
     const LogIndex first = shadow_.tree[proposals[0].entry].index;
     const bool committed = first.plus(proposals[0].count).previous() <= server.memory.commit;
-    return committed ? proposals[0].ticket : 0;
+    if (committed) return proposals[0].ticket;
+    const Term term = shadow_.tree[server.memory.log.at(server.memory.commit)].term;
+    for (std::size_t i = 0; i < proposals.size(); ++i) {
+        // A server reports outcomes by index, so another proposal may have to end first.
+        if (!proposals[i].entry || shadow_.tree[proposals[i].entry].term >= term) return 0;
+    }
+    return proposals[0].ticket;
 }
 
 void OutcomeOracle::proposed(const ServerShadow& server, Asked& asked, const ProposeDone& done) {

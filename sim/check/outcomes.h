@@ -35,8 +35,8 @@ class OutcomeOracle {
     std::size_t open_proposals(const ServerShadow& server) const {
         return asked_[server].proposals.size();
     }
-    // The ticket of the oldest proposal that this server has appended, if all of it is committed;
-    // otherwise zero.
+    // The ticket of the oldest proposal that this server has appended, if its indexes, or an entry
+    // of a later term, are committed; otherwise zero.
     uint64_t overdue(const ServerShadow& server) const;
 
  private:

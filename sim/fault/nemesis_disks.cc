@@ -116,7 +116,7 @@ std::function<void()> Nemesis::begin_roll_back(uint32_t target) {
 // does not replace it. This must do no harm if the others have all that it had, and if it forgets
 // no vote.
 std::function<void()> Nemesis::begin_swap(uint32_t target) {
-    // After a copy only the clients' history is checked, so half of the runs have no copies.
+    // After a copy most oracles are off, so half of the runs have no copies.
     const bool with_copies = (world_.chance().draw(ChanceKind::SwapWithCopies, 0, 0) & 1) != 0;
     const bool by_copy = below(detail(), 4) != 0 && with_copies;
     if (by_copy) faults_.change_disk(target, {.kind = DiskChangeKind::Save});

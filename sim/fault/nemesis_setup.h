@@ -120,7 +120,7 @@ enum class NemesisKind : uint8_t {
 };
 enum class NemesisClass : uint8_t {
     Fault,
-    RestoredDisk,  // rare in the swarm, because afterwards only the clients' history is checked
+    RestoredDisk,  // rare in the swarm, because afterwards most oracles are off
     DiskDamage,    // only for servers with SQLite
     Request,       // of an operator; followed by another fault more often
 };
