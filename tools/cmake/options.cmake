@@ -10,9 +10,10 @@ endif()
 # are slower than plain ones. Assertions (CHECK) are on in every build.
 set(WAVETANK_OPTIMIZE "-O2 -fno-tree-vectorize -g1" CACHE STRING "Flags of the Release build type")
 set(CMAKE_CXX_FLAGS_RELEASE "${WAVETANK_OPTIMIZE}")
-# For code whose speed nobody notices: a third less compile time. With -O1, g++ 12 gives false warnings
+# For code whose speed nobody notices: half the compile time. With it, g++ 12 gives false warnings
 # about optional members.
-set(WAVETANK_OPTIMIZE_COLD -O1 -Wno-maybe-uninitialized CACHE STRING "Further flags of the Release build type for cold layers")
+set(WAVETANK_OPTIMIZE_COLD -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
+    CACHE STRING "Further flags of the Release build type for cold layers")
 
 set(WAVETANK_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
 
