@@ -130,8 +130,11 @@ bool Block::convert(const TextTree::Field& given, uint64_t* value, Range range) 
 
 bool Block::convert(const TextTree::Field& given, int64_t* value) const {
     const auto number = number_of<int64_t>(given.value);
-    const int64_t min = rules_of(given).GetExtension(config::min);
-    const int64_t max = rules_of(given).GetExtension(config::max);
+    const auto& rules = rules_of(given);
+    const int64_t min =
+        rules.HasExtension(config::min) ? rules.GetExtension(config::min) : INT64_MIN;
+    const int64_t max =
+        rules.HasExtension(config::max) ? rules.GetExtension(config::max) : INT64_MAX;
     if (number < min || number > max) {
         return refuse(given, fmt::format("is {}; it must be from {} to {}", number, min, max));
     }

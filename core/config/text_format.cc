@@ -41,16 +41,17 @@ std::string why_removed(std::string_view word) {
 
 std::string judge_text(const std::string& field, const Token& first, const std::string& value) {
     if (first.kind == TokenKind::OpenText) {
-        return "this text is not closed on its line; add the closing quote";
+        return kTextNotClosed;
     }
-    if (first.kind == TokenKind::Symbol && value.size() == 1) {
+    if (first.kind == TokenKind::Symbol && value == first.text) {
         return fmt::format("\"{}\" takes a text in quotes, found {}", field, value);
     }
     if (first.kind != TokenKind::Text) {
         return fmt::format("\"{0}\" takes a text in quotes; write {0}: \"{1}\"", field, value);
     }
     for (std::size_t at = value.find('\\'); at != value.npos; at = value.find('\\', at + 2)) {
-        if (std::string_view("abfnrtv\\?'\"01234567").find(value[at + 1]) != value.npos) continue;
+        if (std::string_view("abfnrtvxuU\\?'\"01234567").find(value[at + 1]) != value.npos)
+            continue;
         return fmt::format("\"{}\" has an unknown escape \\{}; for a backslash write \\\\", field,
                            value[at + 1]);
     }
@@ -75,7 +76,8 @@ std::string judge_number(const std::string& field, const std::string& value) {
     const char* end = value.data() + value.size();
     const auto read = std::from_chars(value.data(), end, number);
     const bool whole = read.ec == std::errc() && read.ptr == end;
-    if (value.size() > 1 && value[0] == '0' && value.find('.') == value.npos) {
+    const std::string digits = value.substr(value.starts_with('-') ? 1 : 0);
+    if (digits.size() > 1 && digits[0] == '0' && value.find('.') == value.npos) {
         return fmt::format("\"{}\" is {}; write a decimal number without leading zeros", field,
                            value);
     }
@@ -282,7 +284,8 @@ class Parser {
     bool value(const Frame& frame, const FieldDescriptor* field, const Token& name) {
         const Token first = token();
         TextTree::Field given{std::string(name.text), "", {}, name.place};
-        const Descriptor* type = field == nullptr ? nullptr : field->message_type();
+        const Descriptor* type =
+            field == nullptr || first.is('[') ? nullptr : field->message_type();
         if (first.opens()) {
             ++at_;
             read({type, given.name, &frame, &given.blocks.emplace_back()});
@@ -293,7 +296,7 @@ class Parser {
         if (field == nullptr) return false;
         const bool fits = type != nullptr && first.opens();
         const std::string wrong =
-            fits ? "" : judge(*field, first, type == nullptr && first.opens() ? "{" : given.value);
+            fits ? "" : judge(*field, first, first.opens() ? std::string(first.text) : given.value);
         if (wrong.empty()) {
             frame.tree->fields.push_back(std::move(given));
             return true;

@@ -27,6 +27,9 @@ std::size_t quoted(std::string_view rest, TokenKind* kind) {
 }
 
 Mistake never_closed(const std::vector<Token>& tokens, std::size_t open) {
+    for (const Token& token : tokens) {  // it may contain the bracket
+        if (token.kind == TokenKind::OpenText) return {token.place, kTextNotClosed};
+    }
     // A block is identified by the name before its bracket; there may be a colon between them.
     std::size_t name = open;
     while (name > 0 && name + 2 > open && tokens[name].kind != TokenKind::Name) --name;
@@ -42,6 +45,7 @@ Mistake never_closed(const std::vector<Token>& tokens, std::size_t open) {
 }  // namespace
 
 std::vector<Token> tokenize(std::string_view text) {
+    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // a byte order mark
     std::vector<Token> tokens;
     int line = 1;
     std::size_t line_start = 0;
@@ -70,6 +74,8 @@ std::vector<Token> tokenize(std::string_view text) {
             length = std::min(rest.find_first_not_of(kWord), rest.size());
         } else if (rest[0] == '"' || rest[0] == '\'') {
             length = quoted(rest, &kind);
+        } else {  // one character of UTF-8
+            while (length < rest.size() && (rest[length] & 0xC0) == 0x80) ++length;
         }
         tokens.push_back({kind, rest.substr(0, length), place});
         at += length;

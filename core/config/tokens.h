@@ -10,6 +10,9 @@
 
 namespace wavetank {
 
+inline constexpr char kTextNotClosed[] =
+    "this text is not closed on its line; add the closing quote";
+
 // A position in a text. Lines and columns start at 1; columns count bytes.
 struct Place {
     int line = 1;

@@ -67,7 +67,7 @@ struct ClientReply {
     ClientId client;
     uint64_t request = 0;
     ReplyStatus status = ReplyStatus::Ok;
-    ServerId leader;    // NotLeader: the leader if known, otherwise zero
+    ServerId leader;    // if the server knows it, otherwise zero
     SessionId session;  // OpenSession
     std::string body;
     friend bool operator==(const ClientReply&, const ClientReply&) = default;

@@ -101,7 +101,9 @@ void Replica::change_members(const ClientRequest& request) {
     // answers Busy until the change is done.
     const bool outdated = wanted->expected != raft_.configuration_index();
     if (raft_.role() == Role::Leader && outdated && !is_repeated(*wanted, raft_)) {
-        reply(request, ReplyStatus::Refused, "the members have changed since the request was made");
+        reply(request, ReplyStatus::Refused,
+              "the members have changed since the request was made, perhaps by its own first step; "
+              "look at them, and ask again");
         return;
     }
     const uint64_t ticket = next_ticket_++;

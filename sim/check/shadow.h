@@ -125,13 +125,14 @@ class Shadow {
         return half_majority(configuration.voters(), holds) &&
                (!configuration.joint() || half_majority(configuration.outgoing(), holds));
     }
-    // For example "{1,3} of {1,2,3}" or "none of {1,2,3}": the servers for which `holds` is true,
-    // and the voters.
+    // For example "{1,3} of {1,2,3}" or "none of {1,2,3}": the voters for which `holds` is true,
+    // and all voters.
     template <class Holds>
     std::string who(const Configuration& configuration, Holds holds) {
         Configuration::Members members;
         for (ServerShadow& server : servers_) {
-            if (holds(server)) members.voters.push_back(server.id);
+            if (votes_in(configuration, server.id) && holds(server))
+                members.voters.push_back(server.id);
         }
         const Configuration voters(
             {.voters = configuration.voters(), .outgoing = configuration.outgoing()});

@@ -129,7 +129,7 @@ void LibraryServer::reply(uint64_t request, std::string_view bytes) {
 void LibraryServer::refuse(uint64_t request, ServerId leader) {
     const bool itself = leader.value() == host_.id;
     const ClientReply reply{.status = itself ? ReplyStatus::Busy : ReplyStatus::NotLeader,
-                            .leader = itself ? ServerId() : leader};
+                            .leader = leader};
     acts_.emplace_back(Answer{.request = request, .reply = reply, .refuses = true});
 }
 

@@ -280,6 +280,7 @@ void LibraryServer::carry_out(const Answer& answer) {
     ClientReply reply = answer.reply;
     reply.client = asker.mapped().client;
     reply.request = asker.mapped().request;
+    if (reply.status == ReplyStatus::Busy) reply.leader = node_.id();
     const bool done = reply.status == ReplyStatus::Ok;
     if (done && kind == RequestKind::Transfer) world_.on_library_transfer();
     if (reply.request != 0) node_.reply(std::move(reply));

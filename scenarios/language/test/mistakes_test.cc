@@ -57,6 +57,19 @@ TEST(Mistakes, UnknownNames) {
     });
 }
 
+TEST(Mistakes, WhatEditorsAndOtherProgramsWrite) {
+    EXPECT_EQ(errors_of("\xEF\xBB\xBFstory: \"\\x41\\u00e4\""), "no error");
+    const Example examples[] = {
+        {"clock [[ drift_ppm: 1 ]]", "found ["},
+        {"clock { drift_ppm: -010 }", "leading zeros"},
+        {"clock { offset: \"1s }", "closing quote"},
+        {"duration: “1s”", "found “"},
+    };
+    for (const auto& [text, part] : examples) {
+        EXPECT_NE(errors_of("story: 's' " + text).find(part), std::string::npos) << text;
+    }
+}
+
 TEST(Mistakes, TenAreShownAndTheOthersCounted) {
     std::string many = "story: \"s\"\n";
     for (int i = 0; i < 15; ++i) many += "server: 3\n";

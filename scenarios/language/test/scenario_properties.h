@@ -26,9 +26,8 @@ inline bool try_as_scenario(std::string_view text) {
         CHECK(line <= lines);
         return false;
     }
-    // Other tools can read the file, too.
-    message_of(std::string(text));
     const std::string printed = print_scenario(read.value());
+    message_of(printed);  // Protobuf's own parser reads it, too
     const auto again = parse_scenario(printed, "fuzz.textproto");
     CHECK(again.ok());
     CHECK(print_scenario(again.value()) == printed);
