@@ -6,7 +6,8 @@ add_subdirectory(load)
 wavetank_layer(NAME tools/wavetank
     SOURCES application_main.cc
     DEPS core/application core/applications/key_value tools/wavetank/base tools/wavetank/cluster
-         tools/wavetank/load tools/wavetank/simulate)
+         tools/wavetank/load tools/wavetank/simulate
+    TEST_DEPS core/storage)
 
 add_executable(wavetank main.cc)
 target_link_libraries(wavetank PRIVATE wavetank_tools_wavetank)

@@ -47,8 +47,8 @@ examples:
   wavetank hunt --for 8h
   wavetank hunt leader_crash --for 5m --causes 1
 
-exit code: 0 nothing was ever found, 1 there are causes, 64 wrong usage, 74 the
-folder could not be written
+exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
+are causes; 64 wrong usage; 74 the folder could not be written
 )";
 
 struct HuntRequest {
@@ -112,6 +112,26 @@ Result<int> write_pages(const Program& program, HuntResults& results) {
     return 0;
 }
 
+// True if the small scenario of a cause still fails. Another build of the program may be right.
+bool still_fails(const Program& program, const KnownCause& known) {
+    if (known.file.empty()) return true;
+    const Result<Setup> setup = program.engine->parse(known.text, known.file);
+    if (!setup.ok()) return true;
+    Trials trials(program, {});
+    const RunRecord record = trials.record_of(setup.value(), known.file_seed);
+    return trials.signal() != 0 || record.verdict != Verdict::Pass;  // after a signal, who knows
+}
+
+// Causes of earlier hunts that seem to be fixed. A new failure with such a cause shows that it is
+// not.
+std::set<std::string> passing_causes(const Program& program, HuntResults& results) {
+    std::set<std::string> passing;
+    for (const KnownCause& known : results.causes()) {
+        if (!still_fails(program, known)) passing.insert(known.cause);
+    }
+    return passing;
+}
+
 class Hunt {
  public:
     Hunt(const Program& program, const HuntRequest& request, HuntResults& results,
@@ -121,8 +141,11 @@ class Hunt {
           results_(results),
           scenarios_(std::move(scenarios)),
           first_(uint64_t{std::random_device()()} << 30),
-          progress_(program.err, program.err_is_terminal, 0, request.budget) {
-        for (const KnownCause& known : results.causes()) causes_.insert(known.cause);
+          progress_(program.err, program.err_is_terminal, 0, request.budget),
+          passing_(passing_causes(program, results)) {
+        for (const KnownCause& known : results.causes()) {
+            if (!passing_.contains(known.cause)) causes_.insert(known.cause);
+        }
         known_ = causes_.size();
     }
 
@@ -137,6 +160,7 @@ class Hunt {
     }
 
     const Novelty& novelty() const { return novelty_; }
+    const std::set<std::string>& passing() const { return passing_; }
 
  private:
     using Clock = std::chrono::steady_clock;
@@ -207,6 +231,7 @@ class Hunt {
         if (finding == nullptr || record.verdict != Verdict::Fail) return;
         record.seed = result.task.seed;
         record.scenario = scenarios_[result.task.file].name;
+        if (passing_.erase(cause_key(record)) > 0) lost_ |= !results_.forget(cause_key(record));
         lost_ |= !results_.add_failure(record, *finding);
         if (!causes_.insert(cause_key(record)).second) return;
         progress_.line(fmt::format("{}: {}", finding->oracle, first_line(finding->message)));
@@ -219,6 +244,7 @@ class Hunt {
     const uint64_t first_;  // other machines search elsewhere
     const Clock::time_point started_ = Clock::now();
     ProgressLine progress_;
+    std::set<std::string> passing_;
     VerdictCounts counts_;
     std::set<std::string> causes_;
     std::size_t known_ = 0;  // causes of earlier hunts
@@ -228,6 +254,7 @@ class Hunt {
 };
 
 constexpr uint64_t kCurveParts = 10;
+constexpr uint64_t kRunsForEstimates = 200;  // with fewer, almost everything is new
 
 // Good and Turing: the share of what was seen once estimates the share of what is unseen.
 std::string chance_of_more(const std::vector<KnownCause>& causes, uint64_t runs) {
@@ -239,21 +266,11 @@ std::string chance_of_more(const std::vector<KnownCause>& causes, uint64_t runs)
 
 // Whether a longer search of the same kind would reach more.
 void print_novelty(const Program& program, const Novelty& novelty) {
-    if (novelty.runs() < kCurveParts) return;
+    if (novelty.runs() < kRunsForEstimates) return;
     program.out << fmt::format(
         "\n      new combinations of rare code paths, in each tenth of this search:\n"
         "        {}\n      the next 100 runs: about {} more\n",
         fmt::join(novelty.curve(kCurveParts), " "), 100 * novelty.seen_once() / novelty.runs());
-}
-
-// True if the small scenario of a cause still fails. Another build of the program may be right.
-bool still_fails(const Program& program, const KnownCause& known) {
-    if (known.file.empty()) return true;
-    const Result<Setup> setup = program.engine->parse(known.text, known.file);
-    if (!setup.ok()) return true;
-    Trials trials(program, {});
-    const RunRecord record = trials.record_of(setup.value(), known.file_seed);
-    return trials.signal() != 0 || record.verdict != Verdict::Pass;  // after a signal, who knows
 }
 
 void print_cause(const Program& program, const KnownCause& known, bool only_one) {
@@ -280,10 +297,11 @@ void print_cause(const Program& program, const KnownCause& known, bool only_one)
 }
 
 // Returns the exit code.
-int print_results(const Program& program, HuntResults& results, bool interrupted) {
+int print_results(const Program& program, HuntResults& results,
+                  const std::set<std::string>& passing, bool interrupted) {
     std::vector<KnownCause> causes = results.causes();
     const std::size_t all = causes.size();
-    std::erase_if(causes, [&](const KnownCause& known) { return !still_fails(program, known); });
+    std::erase_if(causes, [&](const KnownCause& known) { return passing.contains(known.cause); });
     const uint64_t runs = results.runs();
     program.out << fmt::format("{}  {} in {}{}\n",
                                verdict_word(!causes.empty() ? Verdict::Fail
@@ -297,7 +315,7 @@ int print_results(const Program& program, HuntResults& results, bool interrupted
         program.out << fmt::format("\n      {} of an earlier hunt: this program passes now\n",
                                    counted(all - causes.size(), "cause", "causes"));
     }
-    if (runs > 0) {
+    if (runs >= kRunsForEstimates) {
         program.out << fmt::format("\n      another cause in the next run: {}\n",
                                    chance_of_more(causes, runs));
     }
@@ -318,22 +336,26 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments) {
         return kExitNotWritten;
     }
     for (const std::string& other : request.value().others) {
-        if (const auto error = results.value().merge(other)) return *error;
+        const std::set<std::string> outdated = passing_causes(program, results.value());
+        if (const auto error = results.value().merge(other, outdated)) return *error;
     }
     Novelty novelty;
+    std::set<std::string> passing;
     Result<int> signal = 0;
     if (request.value().others.empty()) {
         Hunt hunt(program, request.value(), results.value(), selected.value().scenarios);
         signal = hunt.run();
         novelty = hunt.novelty();
+        passing = hunt.passing();
     } else {
+        passing = passing_causes(program, results.value());
         signal = write_pages(program, results.value());
     }
     if (!signal.ok()) {
         program.err << signal.error().message << "\n";
         return kExitNotWritten;
     }
-    const int code = print_results(program, results.value(), signal.value() != 0);
+    const int code = print_results(program, results.value(), passing, signal.value() != 0);
     print_novelty(program, novelty);
     return signal.value() != 0 ? kExitSignal + signal.value() : code;
 }

@@ -86,13 +86,22 @@ std::optional<Error> HuntResults::add_scenario(const KnownCause& known, const st
     return problem();
 }
 
-std::optional<Error> HuntResults::merge(const std::string& folder) {
+bool HuntResults::forget(std::string_view cause) {
+    return write("DELETE FROM scenarios WHERE cause = ?1", cause) &&
+           write("DELETE FROM failures WHERE cause = ?1", cause);
+}
+
+std::optional<Error> HuntResults::merge(const std::string& folder,
+                                        const std::set<std::string>& outdated) {
     if (!std::filesystem::exists(folder + kFile)) {
         return Error{fmt::format("'{}' does not exist: no hunt has been there", folder + kFile)};
     }
     {
         Result<HuntResults> other = open(folder);
         if (!other.ok()) return other.error();
+        for (const KnownCause& known : other.value().causes()) {
+            if (outdated.contains(known.cause) && !forget(known.cause)) return problem();
+        }
         std::vector<std::string> have;
         for (const KnownCause& known : causes()) {
             if (!known.file.empty()) have.push_back(known.cause);

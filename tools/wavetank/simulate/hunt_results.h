@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,8 +37,10 @@ class HuntResults {
     // Also writes the file.
     std::optional<Error> add_scenario(const KnownCause& known, const std::string& text,
                                       uint64_t seed);
-    // Adds the results of another folder.
-    std::optional<Error> merge(const std::string& folder);
+    // Removes its failures and its scenario. The files stay.
+    bool forget(std::string_view cause);
+    // Adds the results of another folder. They replace our own ones for `outdated` causes.
+    std::optional<Error> merge(const std::string& folder, const std::set<std::string>& outdated);
 
     uint64_t runs();
     // The most frequent one first.

@@ -48,7 +48,7 @@ std::vector<Edit> faults_in(const google::protobuf::Message& file) {
         for (const char* word : {"expect {", "when {", "mark {"}) {
             judges |= text.find(word) != std::string::npos;
         }
-        if (is_one && !judges && edit.path.back() != kWhole) faults.push_back(std::move(edit));
+        if (is_one && !judges) faults.push_back(std::move(edit));
     }
     return faults;
 }
@@ -58,8 +58,10 @@ std::vector<Edit> settings_in(const google::protobuf::Message& file) {
     std::vector<Edit> settings;
     for (Edit& edit : omissions(file, 2)) {
         const std::string text = text_of(file, edit);
-        for (const char* block : {"network {", "disk {", "options {", "nemesis {"}) {
-            if (text.starts_with(block)) settings.push_back(std::move(edit));
+        for (const char* block : {"network {", "disk {", "options {", "nemesis {",
+                                  "client_network {", "sessions {", "clock {"}) {
+            if (text.starts_with(block) && !text.starts_with("clock { server:"))
+                settings.push_back(std::move(edit));
         }
     }
     return settings;

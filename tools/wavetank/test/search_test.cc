@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/storage/sqlite.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -120,6 +121,30 @@ TEST_F(SearchTest, HuntsInAFolderContinueAndCanBeMerged) {
     const Ended moved = search("hunt calm.textproto --for 1s --dir three");
     EXPECT_THAT(moved.out, HasSubstr("run three/timeline.textproto\n"));
     EXPECT_EQ(search("run three/timeline.textproto").code, 1);
+}
+
+TEST_F(SearchTest, ACauseThatComesAgainIsNotFixed) {
+    const std::string hunt = "hunt impatient.textproto --causes 1 --for 10s --dir one";
+    ASSERT_EQ(search(hunt).code, 1);
+    {
+        // As after a fix that only helps the small scenario.
+        auto results = SqliteDatabase::open({folder_ + "/one/hunt.db", ""}, SQLITE_OPEN_READWRITE);
+        ASSERT_FALSE(results.value().execute("UPDATE scenarios SET text = 'story: \"Passes.\"'"));
+    }
+    std::filesystem::copy(folder_ + "/one", folder_ + "/two");
+    EXPECT_EQ(search("hunt calm.textproto --for 1s --dir one").code, 0);
+    const Ended again = search(hunt);
+    EXPECT_EQ(again.code, 1);
+    EXPECT_THAT(again.out, HasSubstr("run one/timeline_2.textproto\n"));
+    EXPECT_EQ(search("hunt --dir two --merge one").code, 1);
+}
+
+TEST_F(SearchTest, ExplainNamesTheOnlyFault) {
+    write("short.textproto",
+          "story: \"There is no time for an election.\" duration: \"1s\"\n"
+          "liveness { leader_within: \"1ms\" }\n"
+          "step { at: \"1s\" crash { target { all: true } } }");
+    EXPECT_THAT(search("explain 1 short.textproto").out, HasSubstr("- At 1s: crash all servers"));
 }
 
 TEST_F(SearchTest, HuntTellsWhatIsWrong) {
