@@ -99,6 +99,11 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
                 {"run it again", again}};
     }
     std::vector<NextCommand> out;
+    if (died(entry.record)) out.push_back(stack_command(session, entry));
+    const bool failed = entry.record.verdict == Verdict::Fail;
+    if (failed) out.push_back({kExplain, command_line("explain", session, entry)});
+    out.push_back({"run it again", again});
+    if (failed) out.push_back(shrink);
     const std::string replay = replay_command_line(session, entry);
     if (finding != nullptr) {
         const uint64_t event = finding->event;
@@ -110,9 +115,6 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
                            fmt::format("{} --until {} --server {}", replay, event, server)});
         }
     }
-    if (died(entry.record)) out.push_back(stack_command(session, entry));
-    if (entry.record.verdict == Verdict::Fail) out.push_back(shrink);
-    out.push_back({"run it again", again});
     return out;
 }
 

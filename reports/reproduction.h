@@ -21,7 +21,8 @@ struct NextCommand {
     std::string purpose;  // for example "what led to it"
     std::string command;
 };
-// The commands that explain a run that did not pass, and then the one that runs it again.
+inline constexpr char kExplain[] = "the faults that it needs, and a page with all logs";
+// The commands for a run that did not pass, the most useful one first.
 std::vector<NextCommand> explaining_commands(const Session& session, const RunEntry& entry);
 
 // Text for the file next to the record: the same commands, and one that compares the digest.

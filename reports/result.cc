@@ -16,6 +16,7 @@
 namespace wavetank {
 namespace {
 
+constexpr std::size_t kScreenLines = 24;
 constexpr std::size_t kEvidenceLinesMax = 6;
 constexpr std::size_t kOtherCausesMax = 2;
 constexpr std::string_view kIndent = "      ";
@@ -179,7 +180,20 @@ std::string first_cause_text(const Session& session, const Cause& cause) {
     for (const std::string& line : facts_table(run.record.story, kTextWidth - 2)) {
         out += fmt::format("{}  {}\n", kIndent, line);
     }
-    return out + "\n" + commands_text(explaining_commands(session, run));
+    return out;
+}
+
+// Puts as many commands between the texts as the screen has room for, and at least one.
+std::string with_commands(const std::string& before, std::vector<NextCommand> commands,
+                          const std::string& after) {
+    const auto whole = [&] { return before + "\n" + commands_text(commands) + after; };
+    while (commands.size() > 1 && lines_of(whole()).size() > kScreenLines) commands.pop_back();
+    std::string text = whole();
+    for (std::size_t at = 0;
+         lines_of(text).size() > kScreenLines && (at = text.find("\n\n")) != text.npos;) {
+        text.erase(at, 1);
+    }
+    return text;
 }
 
 std::string other_causes_text(const Session& session, std::span<const Cause> causes) {
@@ -218,8 +232,12 @@ std::string result_text(const Session& session, const ResultStyle& style) {
     if (style.brief) return out + other_causes_text(session, causes);
     if (causes.empty()) return session.runs.empty() ? out : out + passed_text(session);
     out += first_cause_text(session, causes[0]);
-    if (causes.size() == 1) return out;
-    return out + "\n" + other_causes_text(session, std::span(causes).subspan(1));
+    std::vector<NextCommand> commands = explaining_commands(session, *causes[0].runs[0]);
+    if (style.is_explained) {
+        std::erase_if(commands, [](const NextCommand& next) { return next.purpose == kExplain; });
+    }
+    const std::string others = other_causes_text(session, std::span(causes).subspan(1));
+    return with_commands(out, commands, others.empty() ? "" : "\n" + others);
 }
 
 }  // namespace wavetank

@@ -11,8 +11,9 @@
 namespace wavetank {
 
 struct ResultStyle {
-    bool colour = false;  // for the first word
-    bool brief = false;   // only one line, and more lines for each cause of failures
+    bool colour = false;        // for the first word
+    bool brief = false;         // only one line, and more lines for each cause of failures
+    bool is_explained = false;  // this is the output of `wavetank explain`
 };
 // "PASS", "FAIL" or "UNKNOWN": the first word of every result.
 std::string verdict_word(Verdict verdict, bool colour);

@@ -66,9 +66,18 @@ TEST(Result, AFailureIsTheRuleTheEvidenceAndTheCommand) {
             "                  content than that\n"));
     EXPECT_THAT(text,
                 HasSubstr("wavetank replay 17 scenarios/storm.textproto --narrate 513..553\n"));
-    EXPECT_THAT(text, HasSubstr(" --until 553 --server 3\n"));
+    EXPECT_THAT(text, HasSubstr("wavetank explain 17 scenarios/storm.textproto\n"));
     EXPECT_THAT(text, HasSubstr("crash: storm, seed 90\n"));
     EXPECT_LE(lines_of(text).size(), 24u);
+}
+
+TEST(Result, ALongStoryLeavesRoomForTheMostUsefulCommand) {
+    Session session = failing_session();
+    for (RunEntry& run : session.runs) run.record.story.assign(7, {"server 1", "crashes", 5});
+    const std::string text = result_text(session, {});
+    EXPECT_THAT(text, HasSubstr("wavetank explain 17"));
+    EXPECT_LE(lines_of(text).size(), 24u);
+    EXPECT_EQ(result_text(session, {.is_explained = true}).find("wavetank explain"), text.npos);
 }
 
 TEST(Causes, OneOracleCanFindSeveral) {

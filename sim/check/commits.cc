@@ -127,7 +127,7 @@ void other_commits(Shadow& shadow, Findings& findings, const ServerShadow& serve
                     {fact(server.id, "had its log confirmed by the leader up to index {}",
                           heard ? server.memory.verified.end : LogIndex()),
                      fact(server.id, "commits entries up to index {}", commit)},
-                    "server {} commits entries that its leader may still replace", server.id);
+                    "server {} commits entries that its leader has not confirmed", server.id);
 }
 
 // All servers must apply the same entry at an index, with the same result; `now` is not like

@@ -136,7 +136,7 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
         "server {}, leader of term {}, ends a transfer to server {} (0: any) after {} "
         "with status {} without a reason",
         own, leader.term, input != nullptr ? input->target : open.target,
-        to_string(input != nullptr ? Duration{} : step.server.memory.local_time - open.since),
+        rounded(input != nullptr ? Duration{} : step.server.memory.local_time - open.since),
         static_cast<uint64_t>(status));
 }
 
@@ -224,9 +224,9 @@ void LeaderOracle::judge_asked_target(const ServerStep& step, Leader& leader) {
                      "server {}, leader of term {}, has tried to transfer its leadership for {} "
                      "and does not give up, {}",
                      step.server.id, leader.term,
-                     to_string(step.server.memory.local_time - open.since),
+                     rounded(step.server.memory.local_time - open.since),
                      gone ? "although the target cannot lead any more"
-                          : "although it must after " + to_string(limit));
+                          : "although it must after " + rounded(limit));
 }
 
 void LeaderOracle::judge_change(const ServerStep& step, Leader& leader) {
@@ -275,7 +275,7 @@ void LeaderOracle::judge_patience(const ServerStep& step, Leader& leader) {
                      "server {}, leader of term {}, has waited {} for new voters that do not get "
                      "closer, and does not end the membership change; it must after {} election "
                      "timeouts",
-                     server.id, leader.term, to_string(waited), static_cast<uint64_t>(timeouts));
+                     server.id, leader.term, rounded(waited), static_cast<uint64_t>(timeouts));
     open.marked = server.memory.local_time;
 }
 

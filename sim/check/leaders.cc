@@ -355,7 +355,7 @@ void LeaderOracle::judge_end(const ServerStep& step, const Leader& leader) {
             findings_.report(kQuorumCheck,
                              "server {} steps down from term {} because no majority answers, but a "
                              "majority answered {} ago; the limit is {}",
-                             server.id, leader.term, to_string(silence), to_string(patience));
+                             server.id, leader.term, rounded(silence), rounded(patience));
         }
         const auto& sends = step.now.output->sends;
         const bool asks = std::any_of(sends.begin(), sends.end(), [](const Send& send) {

@@ -119,7 +119,7 @@ void ReadOracle::answered(const ServerShadow& server, const Answer& answer) {
     if (answer.index < read.chosen) {
         findings_.report(
             kReadIndex,
-            {cluster_fact("has committed index {} when the read is requested", read.chosen),
+            {cluster_fact("had committed index {} before the read was requested", read.chosen),
              fact(server.id, "answers the read with the state at index {}", answer.index)},
             "server {} ({}, term {}) answers a read with an old state{}", server.id,
             name_of(server.memory.role), server.memory.term, shadow_.broken_contract());
@@ -174,7 +174,7 @@ void ReadOracle::judge_lease(const ServerShadow& leader, const Answer& answer) {
                          "server {}, leader of term {}, answers a read under its lease with index "
                          "{}, but by its clock its last committed entry may be older than {}",
                          leader.id, leader.memory.term, answer.index,
-                         to_string(leader.options.lease_duration));
+                         rounded(leader.options.lease_duration));
     }
     for (const auto& [term, choices] : shadow_.choices().items()) {
         if (term <= leader.memory.term) continue;
@@ -237,7 +237,7 @@ void ReadOracle::judge_patience(const ServerShadow& server, const Observation& n
         kLeaseExclusivity,
         "server {}, leader of term {}, commits its first entry {} too early: until then an earlier "
         "leader could answer reads under its lease, because of index {}",
-        server.id, now.current_term, to_string(appended.earliest() + lease - shadow_.now), newest);
+        server.id, now.current_term, rounded(appended.earliest() + lease - shadow_.now), newest);
 }
 
 void ReadOracle::judge_first_choice(Term term) {
@@ -254,7 +254,7 @@ void ReadOracle::judge_first_choice(Term term) {
             kLeaseExclusivity,
             "the leader of term {} commits its first entry, but server {}, which believes it leads "
             "term {}, could answer reads under its lease for another {}{}",
-            term, server.id, server.memory.term, to_string(left), shadow_.broken_contract());
+            term, server.id, server.memory.term, rounded(left), shadow_.broken_contract());
     }
     const auto& read = last_lease_read_;
     if (!read.term || read.term >= term) return;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "sim/check/elections.h"
 #include "sim/record/oracles.h"
 
@@ -16,7 +17,7 @@ constexpr Duration kWideEnough = milliseconds(1);
 
 std::string timer_of(const ServerStep& step) {
     if (step.deadline == Instant::never()) return "not set";
-    return "set to " + to_string(step.deadline - step.server.memory.local_time);
+    return "set to " + rounded(step.deadline - step.server.memory.local_time);
 }
 
 }  // namespace
@@ -66,8 +67,8 @@ void TimerOracle::follow_events(const ServerStep& step, Timers& timers) {
                 findings_.report(kElectionTimeout,
                                  "server {} (term {}) campaigns {} after it has heard its leader, "
                                  "voted or campaigned; it must wait at least {}",
-                                 server.id, step.now.current_term, to_string(waited),
-                                 to_string(timers.least));
+                                 server.id, step.now.current_term, rounded(waited),
+                                 rounded(timers.least));
             }
             ++timers.fruitless;
             timers.votes.clear();
@@ -171,7 +172,7 @@ void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) {
         "server {} ({}, term {}) has heard no leader for {}, and its timer is {}; it must "
         "campaign after {} at the latest",
         server.id, name_of(step.now.role), step.now.current_term,
-        to_string(server.memory.local_time - timers.since), timer_of(step), to_string(timers.most));
+        rounded(server.memory.local_time - timers.since), timer_of(step), rounded(timers.most));
 }
 
 void TimerOracle::judge_heartbeat(const ServerStep& step) {
@@ -195,7 +196,7 @@ void TimerOracle::judge_leader(const ServerStep& step, Timers& timers) {
     findings_.report(
         kHeartbeats,
         "server {}, leader of term {}, has a timer that is {}, but its heartbeat interval is {}",
-        server.id, step.now.current_term, timer_of(step), to_string(interval));
+        server.id, step.now.current_term, timer_of(step), rounded(interval));
 }
 
 void TimerOracle::judge_disk(const ServerStep& step, Timers& timers) {
@@ -208,7 +209,7 @@ void TimerOracle::judge_disk(const ServerStep& step, Timers& timers) {
         findings_.report(
             kQuorumCheck,
             "server {} continues to lead term {}, although its disk has finished no write for {}",
-            server.id, step.now.current_term, to_string(still));
+            server.id, step.now.current_term, rounded(still));
     }
     for (const Event& event : step.now.output->events) {
         const auto* left = std::get_if<SteppedDown>(&event);
@@ -218,7 +219,7 @@ void TimerOracle::judge_disk(const ServerStep& step, Timers& timers) {
         findings_.report(kQuorumCheck,
                          "server {} steps down from term {} because its disk does not respond, but "
                          "it finished a write {} ago; the limit is {}",
-                         server.id, left->term, to_string(still), to_string(limit));
+                         server.id, left->term, rounded(still), rounded(limit));
     }
     const bool first = step.now.output->write.id && server.disk.unsynced_count == 1;
     const bool done = step.handled && std::holds_alternative<Written>(*step.now.input);

@@ -178,7 +178,7 @@ void TransferOracle::snapshot_taken(const ServerShadow& server, const Observatio
                              "by one up to {} while it sends it to server {}, which has {} bytes "
                              "of it and got the last ones {} ago",
                              server.id, server.memory.term, known.snapshot, now.snapshot, id,
-                             known.bytes, to_string(server.memory.local_time - known.moved));
+                             known.bytes, rounded(server.memory.local_time - known.moved));
         }
         const LogIndex base = now.log->base().index;
         if (!known.catches_up_to || base <= known.match) continue;
@@ -188,7 +188,7 @@ void TransferOracle::snapshot_taken(const ServerShadow& server, const Observatio
             "server {}, leader of term {}, removes its log up to index {}, although server {} got "
             "a snapshot {} ago and now needs the entries from index {} on",
             server.id, server.memory.term, base, id,
-            to_string(server.memory.local_time - known.arrived), known.match.next());
+            rounded(server.memory.local_time - known.arrived), known.match.next());
     }
 }
 

@@ -68,8 +68,12 @@ void tell_append(Teller& teller, LogIndex index, Term term, const Found& appende
     };
     const std::string to =
         soon.empty() ? "" : phrase(", which {} {}", servers_of(soon), receive(soon));
-    StoryStep& step = teller.choose(Teller::Main, {&first},
-                                    "appends " + entry + content_of(teller, index, term) + to);
+    // The leader of an earlier term may have appended it before the run began.
+    const Found led = teller.find(Kind::Leads, [](const Moment&) { return true; });
+    const bool is_old = !led.empty() && led.front()->term > term;
+    StoryStep& step = teller.choose(
+        Teller::Main, {&first},
+        (is_old ? "receives " : "appends ") + entry + content_of(teller, index, term) + to);
     for (const Moment* m : soon) step.places.push_back({m->event, m->server});
     if (!later.empty()) {
         teller.choose(Teller::Main, later, phrase("{} {}", receive(later), entry));
@@ -127,7 +131,9 @@ void tell_entry(Teller& teller) {
     }
     tell_removals(teller, index, appended.empty() ? 0 : appended.front()->event);
     const Found committed = teller.find(Kind::Commits, has);
+    std::set<ServerId> told;  // a server learns it again after each restart
     for (const Moment* m : committed) {
+        if (!told.insert(m->server).second) continue;
         if (m->event == teller.end()) continue;  // that is the finding itself
         if (m != committed.front() && !teller.names(m->server)) continue;
         teller.choose(m == committed.front() ? Teller::Main : Teller::Detail, {m},

@@ -236,7 +236,7 @@ void Moments::note_entry(LogIndex index, const Entry& entry) {
     }
     const auto command = decode_session_command(entry.payload.bytes());
     if (entry.kind == EntryKind::Empty || !command) {
-        known.words = "empty, the first entry of a leader";
+        known.words = "empty";
         return;
     }
     known.command = {command->session, command->sequence};

@@ -16,6 +16,7 @@ using Kind = Moment::Kind;
 using Found = Teller::Found;
 
 constexpr std::size_t kFaultsMax = 3;
+constexpr std::size_t kStoryMin = 4;
 
 // What an oracle looks at.
 enum class About : uint8_t {
@@ -45,13 +46,13 @@ const Chain& chain_of(About about) {
         {About::Entries, {tell_entry, tell_leader, tell_server}, {Network, Disk}},
         {About::Elections, {tell_votes, tell_link, tell_server}, {Network, Disk}, true},
         {About::Disks, {tell_writes, tell_entry_or_votes, tell_server}, {Disk}},
-        {About::Reads, {tell_read, tell_leader, tell_entry}, {Network, Clock, Stall}},
+        {About::Reads, {tell_read, tell_leader, tell_entry}, {Network, Clock, Stall, Disk}},
         {About::Members, {tell_members, tell_leader}, {}},
         {About::Snapshots, {tell_link, tell_server, tell_leader}, {Disk}},
         {About::Commands, {tell_commands, tell_server}, {Network}},
         {About::Progress, {tell_waiting, tell_leader}, {Network, Disk, Stall}},
         {About::Messages, {tell_link, tell_entry, tell_leader}, {Network}},
-        {About::Timers, {tell_votes, tell_server}, {Network, Clock, Stall}},
+        {About::Timers, {tell_votes, tell_server}, {Network, Clock, Stall, Disk}},
         {About::Run, {tell_last_leaders}, {Network, Disk, Clock, Stall}, true},
     };
     return kChains[static_cast<std::size_t>(about)];
@@ -221,6 +222,10 @@ void tell_faults(Teller& teller, const std::vector<FaultKind>& kinds, uint64_t b
         }
         const Moment& first = *deeds.front();
         if (deeds.back()->event != first.event) what += phrase(" in event {}", deeds.back()->event);
+        if (!first.server && deeds.back()->event != first.event) {
+            what =
+                phrase("{}; {} in event {}", first.words, deeds.back()->words, deeds.back()->event);
+        }
         const bool of_disk = first.kind == Kind::DiskFails || first.kind == Kind::Wiped;
         StoryStep& step = teller.choose(of_disk ? Teller::Main : Teller::Fault, {&first}, what);
         if (!first.server) step.fact.who = "network";
@@ -254,6 +259,10 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding) {
     // What may have delayed them.
     if (old_messages) faults.insert(faults.end(), {FaultKind::Network, FaultKind::Stall});
     tell_faults(teller, faults, beginning);
+    // A short story also says how the cluster came into its state.
+    for (const auto part : {tell_members, tell_leader}) {
+        if (teller.size() < kStoryMin) part(teller);
+    }
     return teller.steps();
 }
 

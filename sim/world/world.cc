@@ -400,9 +400,11 @@ void World::resume(uint32_t position) {
 
 void World::change_clock(uint32_t position, Duration step, const int64_t* drift_ppm) {
     Node& node = *nodes_[position];
+    const bool changes =
+        step != Duration{} || (drift_ppm != nullptr && *drift_ppm != node.clock().drift_ppm());
     node.clock().step(now_, step);
     if (drift_ppm != nullptr) node.clock().set_drift(now_, *drift_ppm);
-    if (tracing()) trace_fault(node, FaultKind::Clock, "its clock is changed");
+    if (tracing() && changes) trace_fault(node, FaultKind::Clock, "its clock is changed");
     node.rearm(step < Duration{});
     ++condition_version_;
 }

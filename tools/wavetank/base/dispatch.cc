@@ -75,7 +75,11 @@ int unknown_command(const Program& program, const std::string& word) {
     for (const Subcommand* command : program.commands) names.emplace_back(command->name);
     const std::string suggestion = nearest(word, names);
     std::string message = fmt::format("there is no command '{}'", word);
-    if (!suggestion.empty()) message += fmt::format("; did you mean '{}'?", suggestion);
+    if (word == "bisect") {
+        message += "; in a clone, run: tools/bisect GOOD BAD FILE SEED";
+    } else if (!suggestion.empty()) {
+        message += fmt::format("; did you mean '{}'?", suggestion);
+    }
     return usage_error(program, "", message);
 }
 

@@ -166,7 +166,9 @@ Result<int> run_explain(const Program& program, const Arguments& arguments) {
         return kExitNotWritten;
     }
     const bool is_page = &format == &formats()[0];
-    program.out << result_text(session, {.colour = program.out_has_colour, .brief = !is_page})
+    program.out << result_text(
+                       session,
+                       {.colour = program.out_has_colour, .brief = !is_page, .is_explained = true})
                 << fmt::format("{} {}\n", file, format.use);
     if (!is_page) return kExitPassed;
     const uint32_t jobs = std::max(1U, std::thread::hardware_concurrency());

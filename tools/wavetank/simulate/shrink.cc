@@ -52,6 +52,7 @@ std::string file_of(const Program& program, const FailingScenario& smallest, con
     }
     std::string text;
     for (const std::string& line : wrapped(comment, 96)) text += "# " + line + "\n";
+    text += "# Keep the first line: `wavetank run` takes its seed if none is given.\n";
     // Without the first line, the name is that of the file.
     const std::string scenario = program.engine->print(setup);
     return text + scenario.substr(scenario.find('\n') + 1);
