@@ -41,7 +41,7 @@ void Raft::on_message(ServerId from, const AppendEntriesReply& reply) {
     const bool had_no_vote = !progress.votes;
     if (starts_anew(from, progress, reply)) return;
     const bool gets_vote = had_no_vote && progress.votes;
-    if (reply.round > progress.acknowledged_round) {
+    if (progress.votes && reply.round > progress.acknowledged_round) {
         progress.acknowledged_round = reply.round;
         confirm_reads();
     }

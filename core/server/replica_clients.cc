@@ -189,6 +189,8 @@ void Replica::answer_command(const WaitingWrite& write, bool just_applied) {
         case SessionTable::Lookup::Verdict::Stale:
             return;  // nobody waits for the reply
         case SessionTable::Lookup::Verdict::Other:
+            // Or the command was carried out, and its id was forgotten and used again after that.
+            if (!just_applied) return reply(write, ReplyStatus::Unknown);
             reply(write, ReplyStatus::Refused, kOtherCommand);
             return;
         case SessionTable::Lookup::Verdict::NoSession:

@@ -254,7 +254,7 @@ void LeaderOracle::judge_patience(const ServerStep& step, Leader& leader) {
     const EntryTree::Node& last = shadow_.tree[server.memory.log.last()];
     const Configuration& members = shadow_.tree[last.configuration].configuration;
     const bool waits =
-        !members.joint() && shadow_.tree.index_of(last.configuration) <= step.now.commit_index &&
+        !members.joint() && shadow_.tree.index_of(last.configuration) <= step.before.commit &&
         std::any_of(open.members.voters.begin(), open.members.voters.end(), [&](ServerId id) {
             return !votes_in(members, id) &&
                    (shadow_.find_server(id) == nullptr || peer(leader, id).match < open.mark);

@@ -92,8 +92,9 @@ void LeaderOracle::on_match(const ServerShadow& server, ServerId id, LogIndex ma
     const ServerShadow* known = shadow_.find_server(id);
     if (!leader.term || known == nullptr) return;
     const Peer& peer = leader.peers[known->position];
-    // It begins anew with a peer that has no vote.
-    const bool begins_anew = !match && !known->disk.hard_state.joined;
+    // It begins anew with a peer that has no vote, or had none when it answered.
+    const bool begins_anew = !match && (!known->disk.hard_state.joined ||
+                                        known->lost_acknowledged(leader.term, peer.match));
     if (match < peer.match && !begins_anew) {
         findings_.report(
             kLeaderWork,
@@ -216,7 +217,7 @@ void LeaderOracle::take_answer(const ServerStep& step, Leader& leader, const Ans
     if (answer.only_term) peer.heard = step.server.memory.local_time;
     if (answer.epoch != peer.epoch) return;
     peer.heard = step.server.memory.local_time;
-    peer.round = std::max(peer.round, answer.round);
+    if (peer.votes) peer.round = std::max(peer.round, answer.round);
     if (answer.match > peer.match && step.leads_on()) {
         findings_.report(kLeaderWork,
                          "server {}, leader of term {}, hears that server {} has its log up to "

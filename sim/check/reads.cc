@@ -229,7 +229,7 @@ void ReadOracle::judge_patience(const ServerShadow& server, const Observation& n
     const Duration lease = server.options.lease_duration;
     if (leadership == nullptr || leadership->server != server.id || lease.nanos == 0) return;
     const LogIndex newest = shadow_.tree[leadership->elected_with].index;
-    if (!newest || newest < now.log->base().index) return;
+    if (!newest || (newest != now.log->base().index && !now.log->in_memory(newest))) return;
     const ClockReading appended = now.log->base_at(newest).clock;
     if (!appended.bounded() || appended.earliest() + lease <= shadow_.now) return;
     if (!shadow_.broken_contract().empty()) return;

@@ -126,18 +126,22 @@ class Shadow {
                (!configuration.joint() || half_majority(configuration.outgoing(), holds));
     }
     // For example "{1,3} of {1,2,3}" or "none of {1,2,3}": the voters for which `holds` is true,
-    // and all voters.
+    // all voters, and other servers for which it is true.
     template <class Holds>
     std::string who(const Configuration& configuration, Holds holds) {
         Configuration::Members members;
+        Configuration::Members others;
         for (ServerShadow& server : servers_) {
-            if (votes_in(configuration, server.id) && holds(server))
-                members.voters.push_back(server.id);
+            if (!holds(server)) continue;
+            (votes_in(configuration, server.id) ? members : others).voters.push_back(server.id);
         }
         const Configuration voters(
             {.voters = configuration.voters(), .outgoing = configuration.outgoing()});
         const bool none = members.voters.empty();
-        return (none ? "none" : Configuration(members).to_string()) + " of " + voters.to_string();
+        return (none ? "none" : Configuration(members).to_string()) + " of " + voters.to_string() +
+               (others.voters.empty()
+                    ? ""
+                    : " (not counting " + Configuration(others).to_string() + ")");
     }
 
     // --- Leaders and chosen entries ---

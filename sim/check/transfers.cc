@@ -160,7 +160,9 @@ void TransferOracle::members_changed(const ServerShadow& leader) {
     const Configuration& before = shadow_.tree[leader.memory.before.configuration].configuration;
     for (const ServerShadow& peer : shadow_.servers()) {
         // The transfer to a removed server goes on for a short time.
-        if (!before.contains(peer.id)) transfer(leader, peer) = {};
+        const bool joins =
+            !before.contains(peer.id) && shadow_.configuration_of(leader).contains(peer.id);
+        if (joins) transfer(leader, peer) = {};
     }
 }
 

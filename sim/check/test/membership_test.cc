@@ -82,7 +82,7 @@ TEST(ConfigurationSafety, StrangersDoNotCount) {  // known bug E11
     story.take(1, 4, 1, 2);
     story.sync(4);
     story.commit(1, 2);
-    story.expect("durable quorum", "it on disk at {1,4} of {1,2,3}");
+    story.expect("durable quorum", "it on disk at {1} of {1,2,3} (not counting {4})");
 }
 
 TEST(ConfigurationSafety, StrangersElectNobody) {  // known bug E11
@@ -91,7 +91,8 @@ TEST(ConfigurationSafety, StrangersElectNobody) {  // known bug E11
     story.grant(4, 2, 2);
     story.grant(5, 2, 2);
     story.win(2);
-    story.expect("election safety", "has votes for it on disk at {2,4,5} of {1,2,3}");
+    story.expect("election safety",
+                 "has votes for it on disk at {2} of {1,2,3} (not counting {4,5})");
 }
 
 TEST(ConfigurationSafety, LearnersDoNotCount) {
@@ -104,7 +105,7 @@ TEST(ConfigurationSafety, LearnersDoNotCount) {
     story.sync(5);
     story.expect_clean();
     story.commit(1, 2);
-    story.expect("durable quorum", "it on disk at {1,4,5} of {1,2,3}");
+    story.expect("durable quorum", "it on disk at {1} of {1,2,3} (not counting {4,5})");
 }
 
 TEST(ConfigurationSafety, NoChangeBeforeAnEntryOfTheOwnTerm) {  // known bug M01

@@ -45,7 +45,7 @@ TEST(ReadIndex, NotBelowWhatWasChosen) {  // known bug L02: the leader is depose
     story.commit(2, 2);
     story.ask(1, 7);
     story.done(1, {7, true, LogIndex(1), false});
-    story.expect("read index", "has committed index 2 when the read is requested");
+    story.expect("read index", "had committed index 2 before the read was requested");
 }
 
 TEST(ReadIndex, ALaterChoiceDoesNotMatter) {
@@ -180,7 +180,7 @@ TEST(LeaseExclusivity, OnlyWhileTheNewestEntryIsYoung) {  // known bug L04
     story.pass(milliseconds(120));
     story.round(1, 2, 1);
     story.done(1, {7, true, LogIndex(2), true});
-    story.expect("lease exclusivity", "its last committed entry may be older than 100ms");
+    story.expect("lease exclusivity", "its last committed entry may be older than 100 ms");
 }
 
 TEST(LeaseExclusivity, NotWhenALaterLeaderHasChosen) {  // the read would miss that entry

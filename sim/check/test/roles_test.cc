@@ -149,7 +149,7 @@ TEST(Candidacy, PreVotesOfStrangersDoNotCount) {
     s.term = Term(1);
     s.vote = s.id;
     story.step(1, {BecameCandidate{Term(1)}});
-    story.expect("candidacy", "only from {1,4,5} of {1,2,3}");
+    story.expect("candidacy", "only from {1} of {1,2,3} (not counting {4,5})");
 }
 
 TEST(Candidacy, OnlyVotersCampaign) {
@@ -213,7 +213,8 @@ TEST(Candidacy, AndDoesNotCountItself) {
     story.campaign(1, 2);
     story.grant(2, 1, 2);
     story.win(1);
-    story.expect("election safety", "cluster has votes for it on disk at {1,2} of {2,3}");
+    story.expect("election safety",
+                 "cluster has votes for it on disk at {2} of {2,3} (not counting {1})");
 }
 
 TEST(LeaderStickiness, ARecentLeaderIsNotDeposed) {  // known bug M13

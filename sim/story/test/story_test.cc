@@ -177,7 +177,7 @@ TEST(Story, TellsTheEndOfPartitionsOnce) {
     Moment last = end;
     last.event = 15;
     EXPECT_EQ(told({cut, end, last}, finding),
-              "network isolate 2 and end of a partition in event 15\n");
+              "network isolate 2; end of a partition in event 15\n");
 }
 
 TEST(Story, EndsWithTheMessageThatArrivedThen) {
