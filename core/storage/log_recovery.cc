@@ -109,6 +109,8 @@ void LogWalker::walk(LogContent::File& file, std::string_view bytes) {
 }
 
 bool LogWalker::continues(const BatchHeader& header, uint64_t at) {
+    // A file begins with the complete state. An empty batch there was written to the wrong place.
+    if (at == 0 && header.size == 0) return false;
     if (header.follows(content_.last)) return true;
     if (at > 0 || header.number <= content_.last.number) return false;
     // Batches before this one are missing. They may have been in files that were used again.

@@ -110,6 +110,23 @@ TEST_F(LogFileStorageTest, PutsTheLogBackIntoTheDatabase) {
     EXPECT_EQ(refusal<LogInDatabase>(), "");
 }
 
+// It has the highest number, so it could be taken for the beginning of an empty log.
+TEST_F(LogFileStorageTest, RefusesASealThatWasWrittenToTheBeginningOfAFile) {
+    ASSERT_NO_FATAL_FAILURE(open());
+    commit({append(1, 1, {command(1, "xxx")})});
+    ASSERT_FALSE(storage_->seal());
+    storage_.reset();
+    constexpr std::size_t kSector = BatchHeader::kSectorBytes;
+    const std::string name = newest_log_file();
+    std::string log = directory_.read(name);
+    const std::size_t seal = log.rfind("WvTkLog1");
+    ASSERT_GT(seal, log.find("xxx"));
+    log.replace(0, kSector, log.substr(seal, kSector));
+    log.replace(seal, kSector, kSector, '\0');
+    directory_.write(name, log);
+    EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("the log's files"));
+}
+
 // A crash before the transaction that removes the log from the database.
 TEST_F(LogFileStorageTest, AnInterruptedMoveBeginsAgain) {
     const Recovered before = make_database();

@@ -1,5 +1,4 @@
-// Every scenario of the library can be parsed and has a story. Protobuf's own parser also accepts
-// it, because the second step of parsing uses it.
+// Every scenario of the library can be parsed and has a story.
 #include <gtest/gtest.h>
 
 #include "core/base/text.h"
