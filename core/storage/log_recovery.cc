@@ -24,6 +24,7 @@ class LogWalker {
     std::optional<Error> read(Candidate& candidate);
     // Reads the batches that continue the log.
     void walk(LogContent::File& file, std::string_view bytes);
+    static bool begins_file(std::string_view records);
     // True if the log continues with this batch, or begins again with it.
     bool continues(const BatchHeader& header, uint64_t at);
     void apply(std::string_view records, const LogContent::File& file);
@@ -88,7 +89,8 @@ void LogWalker::walk(LogContent::File& file, std::string_view bytes) {
         // The transaction of the last batch may be missing after a crash.
         const bool unfinished = header->in_transaction && header->number > source_.known.number;
         if (unfinished) unfinished_ = header->number;
-        if (!records || unfinished || !continues(*header, file.end)) break;
+        if (!records || unfinished || (file.end == 0 && !begins_file(*records))) break;
+        if (!continues(*header, file.end)) break;
         if (header->number == source_.known.number && header->check != source_.known.check) {
             damaged(fmt::format("batch {} in {} is not the one that the database knows",
                                 header->number, file.name));
@@ -108,9 +110,13 @@ void LogWalker::walk(LogContent::File& file, std::string_view bytes) {
     }
 }
 
+// A file begins with the complete state. Any other batch there was written to the wrong place.
+bool LogWalker::begins_file(std::string_view records) {
+    const std::optional<LogRecord> first = next_record(records);
+    return first && first->count == 0;
+}
+
 bool LogWalker::continues(const BatchHeader& header, uint64_t at) {
-    // A file begins with the complete state. An empty batch there was written to the wrong place.
-    if (at == 0 && header.size == 0) return false;
     if (header.follows(content_.last)) return true;
     if (at > 0 || header.number <= content_.last.number) return false;
     // Batches before this one are missing. They may have been in files that were used again.

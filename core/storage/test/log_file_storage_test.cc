@@ -127,6 +127,19 @@ TEST_F(LogFileStorageTest, RefusesASealThatWasWrittenToTheBeginningOfAFile) {
     EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("the log's files"));
 }
 
+// The entries alone would be a log without the term and the vote.
+TEST_F(LogFileStorageTest, RefusesEntriesThatWereWrittenToTheBeginningOfAFile) {
+    ASSERT_NO_FATAL_FAILURE(open());
+    commit({append(1, 1, {command(1, "xxx")})});
+    const std::string name = newest_log_file();
+    std::string log = directory_.read(name);
+    storage_.reset();
+    constexpr std::size_t kSector = BatchHeader::kSectorBytes;
+    log.replace(0, kSector, log.substr(log.rfind("WvTkLog1"), kSector));
+    directory_.write(name, log);
+    EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("the log's files"));
+}
+
 // A crash before the transaction that removes the log from the database.
 TEST_F(LogFileStorageTest, AnInterruptedMoveBeginsAgain) {
     const Recovered before = make_database();
