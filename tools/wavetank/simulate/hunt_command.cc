@@ -48,7 +48,7 @@ examples:
   wavetank hunt leader_crash --for 5m --causes 1
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 64 wrong usage; 74 the folder could not be written
+are causes; 2 no run was judged; 64 wrong usage; 74 the folder is not writable
 )";
 
 struct HuntRequest {
@@ -161,6 +161,7 @@ class Hunt {
 
     const Novelty& novelty() const { return novelty_; }
     const std::set<std::string>& passing() const { return passing_; }
+    bool has_judged() const { return counts_.passed + counts_.failed > 0; }
 
  private:
     using Clock = std::chrono::steady_clock;
@@ -242,9 +243,9 @@ class Hunt {
     HuntResults& results_;
     const std::vector<Selected> scenarios_;
     const uint64_t first_;  // other machines search elsewhere
-    const Clock::time_point started_ = Clock::now();
     ProgressLine progress_;
     std::set<std::string> passing_;
+    const Clock::time_point started_ = Clock::now();
     VerdictCounts counts_;
     std::set<std::string> causes_;
     std::size_t known_ = 0;  // causes of earlier hunts
@@ -296,20 +297,20 @@ void print_cause(const Program& program, const KnownCause& known, bool only_one)
     }
 }
 
-// Returns the exit code.
+// Returns the exit code. `doubt` says why it proves nothing if no cause was found.
 int print_results(const Program& program, HuntResults& results,
-                  const std::set<std::string>& passing, bool interrupted) {
+                  const std::set<std::string>& passing, std::string_view doubt) {
     std::vector<KnownCause> causes = results.causes();
     const std::size_t all = causes.size();
     std::erase_if(causes, [&](const KnownCause& known) { return passing.contains(known.cause); });
     const uint64_t runs = results.runs();
     program.out << fmt::format("{}  {} in {}{}\n",
-                               verdict_word(!causes.empty() ? Verdict::Fail
-                                            : interrupted   ? Verdict::Unknown
-                                                            : Verdict::Pass,
+                               verdict_word(!causes.empty()  ? Verdict::Fail
+                                            : !doubt.empty() ? Verdict::Unknown
+                                                             : Verdict::Pass,
                                             program.out_has_colour),
                                counted(causes.size(), "cause", "causes"),
-                               counted(runs, "run", "runs"), interrupted ? "; interrupted" : "");
+                               counted(runs, "run", "runs"), doubt);
     for (const KnownCause& known : causes) print_cause(program, known, causes.size() == 1);
     if (all > causes.size()) {
         program.out << fmt::format("\n      {} of an earlier hunt: this program passes now\n",
@@ -319,7 +320,8 @@ int print_results(const Program& program, HuntResults& results,
         program.out << fmt::format("\n      another cause in the next run: {}\n",
                                    chance_of_more(causes, runs));
     }
-    return causes.empty() ? kExitPassed : kExitFailed;
+    if (!causes.empty()) return kExitFailed;
+    return doubt.empty() ? kExitPassed : kExitUnknown;
 }
 
 Result<int> run_hunt(const Program& program, const Arguments& arguments) {
@@ -340,6 +342,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments) {
         if (const auto error = results.value().merge(other, outdated)) return *error;
     }
     Novelty novelty;
+    bool judged = true;
     std::set<std::string> passing;
     Result<int> signal = 0;
     if (request.value().others.empty()) {
@@ -347,6 +350,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments) {
         signal = hunt.run();
         novelty = hunt.novelty();
         passing = hunt.passing();
+        judged = hunt.has_judged();
     } else {
         passing = passing_causes(program, results.value());
         signal = write_pages(program, results.value());
@@ -355,7 +359,8 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments) {
         program.err << signal.error().message << "\n";
         return kExitNotWritten;
     }
-    const int code = print_results(program, results.value(), passing, signal.value() != 0);
+    const char* doubt = signal.value() != 0 ? "; interrupted" : judged ? "" : "; no run was judged";
+    const int code = print_results(program, results.value(), passing, doubt);
     print_novelty(program, novelty);
     return signal.value() != 0 ? kExitSignal + signal.value() : code;
 }

@@ -103,9 +103,8 @@ std::optional<Error> HuntResults::merge(const std::string& folder,
             if (outdated.contains(known.cause) && !forget(known.cause)) return problem();
         }
         std::vector<std::string> have;
-        for (const KnownCause& known : causes()) {
-            if (!known.file.empty()) have.push_back(known.cause);
-        }
+        // Also those without a scenario: that of the other folder may be outdated.
+        for (const KnownCause& known : causes()) have.push_back(known.cause);
         for (const KnownCause& known : other.value().causes()) {
             const bool is_new = std::find(have.begin(), have.end(), known.cause) == have.end();
             if (known.file.empty() || !is_new) continue;

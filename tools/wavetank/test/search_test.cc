@@ -148,6 +148,8 @@ TEST_F(SearchTest, ExplainNamesTheOnlyFault) {
 }
 
 TEST_F(SearchTest, HuntTellsWhatIsWrong) {
+    write("unjudged.textproto", "story: \"Nothing is checked.\" oracles: false");
+    EXPECT_EQ(search("hunt unjudged.textproto --for 1s").code, 2);
     EXPECT_THAT(search("hunt --merge nowhere").err, HasSubstr("no hunt has been there"));
     EXPECT_EQ(search("hunt --dir impatient.textproto --for 1s").code, 74);
 }
