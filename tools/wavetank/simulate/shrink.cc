@@ -40,10 +40,16 @@ std::string file_of(const Program& program, const FailingScenario& smallest, con
                     std::optional<std::size_t> failing_seeds) {
     Setup setup = program.engine->parse(smallest.text, "shrunk").value();
     setup.story = std::string(rule_of(finding.oracle));
-    // Without the defect, the server may not be down. Then the scenario must pass.
+    // Without the defect, the server may not be down. With another seed, there may be no leader
+    // yet. Then the scenario must pass.
     for (Step& step : setup.timeline) {
         auto* restart = step.action ? std::get_if<Restart>(&*step.action) : nullptr;
         if (restart != nullptr) restart->target.may_be_nobody = true;
+        if (!step.action || finding.oracle == "timeline") continue;
+        if (auto* change = std::get_if<ChangeMembership>(&*step.action))
+            change->may_be_nobody = true;
+        if (auto* transfer = std::get_if<TransferLeadership>(&*step.action))
+            transfer->may_be_nobody = true;
     }
     std::string comment = fmt::format("{}{}", kFailsWithSeed.substr(2), smallest.seed);
     if (failing_seeds) {
