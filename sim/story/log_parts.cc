@@ -214,7 +214,8 @@ void tell_members(Teller& teller) {
     std::sort(changes.begin(), changes.end());
     const std::size_t first = changes.size() - std::min(changes.size(), kChangesMax);
     for (std::size_t i = first; i < changes.size(); ++i) {
-        const auto [index, term] = changes[i].second;
+        const LogIndex index = changes[i].second.first;
+        const Term term = changes[i].second.second;
         const Found appended = teller.find(Kind::Appends, [&](const Moment& m) {
             return m.term == term && m.from <= index && index <= m.to;
         });

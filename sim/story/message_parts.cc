@@ -73,7 +73,7 @@ void tell_link(Teller& teller) {
         std::find_if(servers.begin(), servers.end(), [&](ServerId id) { return id && id != one; });
     if (other == servers.end()) return;
     for (const auto& [from, to] : {std::pair{one, *other}, std::pair{*other, one}}) {
-        const auto wanted = [&](const Said& said) {
+        const auto wanted = [&, from = from, to = to](const Said& said) {
             return said.from.server == from && said.to.server == to &&
                    said.kind != SaidKind::Sign && said.kind != SaidKind::Other &&
                    said.last_came != teller.end();
