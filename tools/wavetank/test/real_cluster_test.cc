@@ -139,6 +139,8 @@ TEST_F(RealClusterTest, MembersComeAndGo) {
     ASSERT_EQ(added.code, 0) << added.err;
     EXPECT_THAT(client("member list").out, HasSubstr("   4  voter"));
     ASSERT_EQ(client("transfer 4").code, 0);
+    // The transfer is answered when the old leader steps down. A read waits for the new one.
+    EXPECT_EQ(client("get k").out, "v\n");
     EXPECT_THAT(client("status").out, testing::ContainsRegex("\n *4 +leader"));
     EXPECT_EQ(client("snapshot 3").code, 0);
     ASSERT_EQ(client("member remove 1").code, 0);
