@@ -41,6 +41,7 @@ class LogWalker {
     LogContent content_;
     uint64_t unfinished_ = 0;  // a batch without its transaction
     BatchHeader later_;  // that with the highest number, of those which are not part of the log
+    bool later_is_whole_ = false;  // its records are intact, too
 };
 
 Result<std::vector<LogWalker::Candidate>> LogWalker::candidates() {
@@ -110,10 +111,11 @@ void LogWalker::walk(LogContent::File& file, std::string_view bytes) {
     }
 }
 
-// A file begins with the complete state. Any other batch there was written to the wrong place.
+// A file begins with the complete state and nothing else. Any other batch there was written to the
+// wrong place.
 bool LogWalker::begins_file(std::string_view records) {
     const std::optional<LogRecord> first = next_record(records);
-    return first && first->count == 0;
+    return first && first->count == 0 && records.empty();
 }
 
 bool LogWalker::continues(const BatchHeader& header, uint64_t at) {
@@ -173,7 +175,9 @@ void LogWalker::look_for_later(std::string_view bytes) {
     for (; bytes.size() >= BatchHeader::kSectorBytes;
          bytes.remove_prefix(BatchHeader::kSectorBytes)) {
         const std::optional<BatchHeader> header = read_header(bytes, source_.key);
-        if (header && header->number > later_.number) later_ = *header;
+        if (!header || header->number <= later_.number) continue;
+        later_ = *header;
+        later_is_whole_ = read_records(*header, bytes).has_value();
     }
 }
 
@@ -193,6 +197,10 @@ void LogWalker::finish() {
             fmt::format("the log's files can be read up to batch {}, but batch {} is there, "
                         "which was written after the missing ones were durable",
                         end.number, later_.number));
+    }
+    // A torn batch is not whole. If a whole one was not read, it is in the wrong place.
+    if (later_.follows(end) && later_is_whole_ && later_.number != unfinished_) {
+        damaged(fmt::format("batch {} is in the wrong place in the log's files", later_.number));
     }
     if (end.number < source_.known.number) {
         damaged(fmt::format("the log's files end with batch {}, but the database knows batch {}",

@@ -140,6 +140,37 @@ TEST_F(LogFileStorageTest, RefusesEntriesThatWereWrittenToTheBeginningOfAFile) {
     EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("the log's files"));
 }
 
+// A batch with a vote looks like the first batch of a file. The next one is in the old file.
+TEST_F(LogFileStorageTest, RefusesAVoteThatWasWrittenToTheBeginningOfAnotherFile) {
+    ASSERT_NO_FATAL_FAILURE(open());
+    commit({append(1, 1, {command(1, "xxx")})});
+    Write vote;
+    vote.id = WriteId(2);
+    vote.hard_state = HardState{Term(2), ServerId(2), true};
+    commit({vote});
+    commit({append(3, 2, {command(2, "acknowledged")})});
+    const std::string name = newest_log_file();
+    std::string log = directory_.read(name);
+    storage_.reset();
+    constexpr std::size_t kSector = BatchHeader::kSectorBytes;
+    const std::size_t batch = (log.find("acknowledged") / kSector - 1) * kSector;
+    directory_.write("log-000099", log.substr(batch, kSector) + std::string(kSector, '\0'));
+    directory_.write(name, log.replace(batch, kSector, kSector, '\0'));
+    EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("is in the wrong place"));
+}
+
+// No later batch proves that it was durable, but a crash cannot have put it there.
+TEST_F(LogFileStorageTest, RefusesALastBatchInTheWrongPlace) {
+    ASSERT_NO_FATAL_FAILURE(open());
+    commit({append(1, 1, {command(1, "xxx")})});
+    const std::string name = newest_log_file();
+    std::string log = directory_.read(name);
+    storage_.reset();
+    log.insert(log.rfind("WvTkLog1"), BatchHeader::kSectorBytes, '\0');
+    directory_.write(name, log);
+    EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("is in the wrong place"));
+}
+
 // A crash before the transaction that removes the log from the database.
 TEST_F(LogFileStorageTest, AnInterruptedMoveBeginsAgain) {
     const Recovered before = make_database();
