@@ -66,8 +66,8 @@ void Replica::read(const ClientRequest& request) {
 }
 
 // A repeated command that was already carried out is answered without a new entry. Nobody waits for
-// the reply to an older command. If the session is missing here, that means nothing: this server
-// may be behind.
+// the reply to an older command. Only the log can refuse a command, because this server may be
+// behind: it may lack the session, or still have a request id that the cluster has forgotten.
 void Replica::write(const ClientRequest& request) {
     if (request.sequence == 0) return;  // our clients start at 1
     const auto known = state_.sessions().find(request.session, request.sequence);
@@ -75,10 +75,6 @@ void Replica::write(const ClientRequest& request) {
     if (known.verdict == SessionTable::Lookup::Verdict::Repeated) {
         SOMETIMES("a repeated request is answered from the session table");
         reply(request, ReplyStatus::Ok, *known.reply);
-        return;
-    }
-    if (known.verdict == SessionTable::Lookup::Verdict::Other) {
-        reply(request, ReplyStatus::Refused, kOtherCommand);
         return;
     }
     propose(request, SessionCommandKind::Command);

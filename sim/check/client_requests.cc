@@ -297,7 +297,6 @@ void RequestOracle::judge_at_once(const ServerShadow& server, const Requests& re
                      request.begins_snapshot;
     } else if (reply.status == ReplyStatus::Refused) {
         has_reason = request.kind == RequestKind::ChangeMembers ||
-                     has_request_id(request.session) ||
                      (request.kind == RequestKind::TakeSnapshot && !request.begins_snapshot);
     } else if (reply.status == ReplyStatus::NotLeader || reply.status == ReplyStatus::Unknown) {
         has_reason = false;  // the server has not asked its core

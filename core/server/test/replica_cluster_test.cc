@@ -382,6 +382,22 @@ TEST_F(ReplicaClusterTest, ARepeatedRequestIdIsAnsweredAsTheFirstTimeByEveryServ
     EXPECT_EQ(cluster_->read(3, "k"), std::string(31, 'x'));
 }
 
+TEST_F(ReplicaClusterTest, AServerThatIsBehindDoesNotRefuseARequestId) {
+    SmallCluster::Setup with = setup();
+    with.sessions.request_ids_max = 1;
+    use(with);
+    const auto ask = [&](uint32_t server, const char* id, const Payload& command) {
+        const CommandName name = name_by_request_id(id, command.bytes());
+        return cluster_->write(server, name.session, name.sequence, command).at(0).status;
+    };
+    EXPECT_EQ(ask(1, "order 1", append("k", "x")), ReplyStatus::Ok);
+    cluster_->run_for(milliseconds(100));
+    cluster_->cut(3);
+    EXPECT_EQ(ask(1, "order 2", append("k", "y")), ReplyStatus::Ok);  // the first id is forgotten
+    EXPECT_EQ(ask(1, "order 1", append("k", "z")), ReplyStatus::Ok);
+    EXPECT_EQ(ask(3, "order 1", append("k", "z")), ReplyStatus::NotLeader);
+}
+
 // --- Outcomes ---
 
 // A follower forwards a command, and answers it from its own state machine.
