@@ -42,12 +42,11 @@ constexpr struct {
     {"highest_commit", &RunRecord::highest_commit},
 };
 
-// Calls `f` with each number of the record that the schema has, and with its field.
+// Calls `f` with each number of the record, its name, and its field; null if the schema has none.
 template <class Record, class F>
 void for_each_number(Record& record, const F& f) {
     const auto visit = [&](const char* name, auto& value) {
-        const auto* field = format::RunRecord::descriptor()->FindFieldByName(name);
-        if (field != nullptr) f(value, field);
+        f(value, name, format::RunRecord::descriptor()->FindFieldByName(name));
     };
     for (const RunCount& count : kRunCounts) visit(count.name, record.*count.value);
     for (const auto& number : kNumbers) visit(number.name, record.*number.value);
@@ -95,9 +94,14 @@ void fill(format::RunRecord& out, const RunRecord& record) {
         added.set_missing_because(check.missing_because);
     }
     out.set_digest(digest_text(record.digest));
-    for_each_number(record, [&](uint64_t value, const auto* field) {
+    for_each_number(record, [&](uint64_t value, const char* name, const auto* field) {
         const auto* fields = out.GetReflection();
-        if (has_32_bits(field)) {
+        if (field == nullptr) {
+            if (value == 0) return;
+            format::Count& count = *out.add_other_counts();
+            count.set_name(name);
+            count.set_value(value);
+        } else if (has_32_bits(field)) {
             fields->SetUInt32(&out, field, json_number(value));
         } else {
             fields->SetUInt64(&out, field, value);
@@ -152,7 +156,11 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
         record.checks.push_back({check.what(), check.missing_because()});
     }
     record.digest = *digest;
-    for_each_number(record, [&](uint64_t& value, const auto* field) {
+    for_each_number(record, [&](uint64_t& value, const char* name, const auto* field) {
+        for (const format::Count& count : in.other_counts()) {
+            if (count.name() == name) value = count.value();
+        }
+        if (field == nullptr) return;
         const auto* fields = in.GetReflection();
         value = has_32_bits(field) ? fields->GetUInt32(in, field) : fields->GetUInt64(in, field);
     });

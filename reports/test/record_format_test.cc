@@ -86,6 +86,17 @@ TEST(RecordFormat, ComesBackFromBytesAndJson) {
     expect_same(record, from_json.value());
 }
 
+TEST(RecordFormat, HasEveryCount) {
+    RunRecord record;
+    uint64_t next = 0;
+    for (const RunCount& count : kRunCounts) record.*count.value = ++next;
+    const Result<RunRecord> back = record_from_json(record_to_json(record));
+    ASSERT_TRUE(back.ok());
+    for (const RunCount& count : kRunCounts) {
+        EXPECT_EQ(back.value().*count.value, record.*count.value) << count.name;
+    }
+}
+
 TEST(RecordFormat, NonsenseIsAnError) {
     EXPECT_FALSE(decode_record("\xff\xff").ok());
     EXPECT_FALSE(record_from_json("{").ok());

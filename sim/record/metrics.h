@@ -1,7 +1,7 @@
 // The metrics of a run: what the simulated cluster counts, and what the timeline of a scenario can
-// ask for. A new count is a member of RunCounts and a row of kRunCounts. With that it can be part
-// of the run record (if reports/run_record.proto has a field of that name) and of `run --details`.
-// As a row of kMetrics, with a word in scenarios/language/timeline.proto, scenarios can use it.
+// ask for. A new count is a member of RunCounts and a row of kRunCounts. With that it is part of
+// the run record and of `run --details`. As a row of kMetrics, with a word in
+// scenarios/language/timeline.proto, scenarios can use it.
 #pragma once
 
 #include <cstddef>
