@@ -27,7 +27,8 @@ Duration time_to_find_leader(const Setup& setup) {
                (!link.reorder.never() &&
                 largest_latency(link.reorder_delay) > clients.request_timeout);
     };
-    const bool lossy = loses(setup.network) || loses(setup.client_network);
+    const bool lossy =
+        loses(setup.network) || loses(setup.client_network) || !setup.message_faults.empty();
     return round * (lossy ? 8 : 2) + slowest_exchange(setup) * 3;
 }
 

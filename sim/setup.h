@@ -82,6 +82,7 @@ struct Setup {
     // compared.
     bool encoded_links = false;
     std::vector<LinkSetup> links;
+    std::vector<MessageFault> message_faults;
     DiskQuality disk;
     std::vector<DiskSetup> disks;
     std::vector<ClockSetup> clocks;

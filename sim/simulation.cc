@@ -154,6 +154,8 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
 }
 
 void Simulation::Impl::apply_link_setups() {
+    world_.network().plan(setup_.message_faults);
+    world_.network().log_to(options_.message_faults);
     for (const LinkSetup& link : setup_.links) {
         for (uint32_t from = 0; from < setup_.servers; ++from) {
             for (uint32_t to = 0; to < setup_.servers; ++to) {

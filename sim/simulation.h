@@ -28,6 +28,8 @@ struct RunOptions {
     Observer* observer = nullptr;
     // If set, receives the random faults of the run as steps of a timeline (sim/fault/fault_log.h).
     std::vector<Step>* faults = nullptr;
+    // If set, receives the faults of single messages (Network::log_to).
+    std::vector<MessageFault>* message_faults = nullptr;
     // Called at once for each violation. The record also contains them all, if the run ends
     // normally.
     std::function<void(const Finding&)> on_finding = nullptr;

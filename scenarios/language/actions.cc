@@ -23,13 +23,14 @@ struct NamedAction {
 ChangeLinks links(LinkChange change) {
     return {.change = change, .from = {}, .to = {}, .quality = {}};
 }
-ChangeDisk disk(DiskChangeKind kind) {
-    ChangeDisk change;
-    change.change.kind = kind;
-    return change;
+std::vector<NamedAction> with_disk_changes(std::vector<NamedAction> actions) {
+    for (const DiskChangeFacts& facts : kDiskChanges) {
+        actions.push_back({facts.name, facts.request, ChangeDisk{.change = {.kind = facts.kind}}});
+    }
+    return actions;
 }
 const std::vector<NamedAction>& all_actions() {
-    static const std::vector<NamedAction> kActions = {
+    static const std::vector<NamedAction> kActions = with_disk_changes({
         {"crash", "crash {target}", Crash{}},
         {"restart", "restart {target}", Restart{}},
         {"pause", "pause {target}", Pause{}},
@@ -48,28 +49,13 @@ const std::vector<NamedAction>& all_actions() {
         {"wipe_disk", "wipe the disk of {target}", WipeDisk{}},
         {"stall_disk", "stall the disk of {target}", StallDisk{}},
         {"release_disk", "release the disk of {target}", ReleaseDisk{}},
-        {"fail_disk", "fail calls to the disk of {target}", disk(DiskChangeKind::Fail)},
-        {"fill_disk", "fill the disk of {target}", disk(DiskChangeKind::Fill)},
-        {"slow_disk", "slow the disk of {target} down", disk(DiskChangeKind::Slow)},
-        {"mend_disk", "mend the disk of {target}", disk(DiskChangeKind::Mend)},
-        {"rot_disk", "change bits on the disk of {target}", disk(DiskChangeKind::Rot)},
-        {"misplace_write", "misplace the next write to the disk of {target}",
-         disk(DiskChangeKind::Misplace)},
-        {"save_disk", "remember the disk of {target}", disk(DiskChangeKind::Save)},
-        {"roll_back_disk", "roll the disk of {target} back to what is remembered",
-         disk(DiskChangeKind::RollBack)},
-        {"restore_disk", "restore the disk of {target} from what is remembered",
-         disk(DiskChangeKind::Restore)},
-        {"clone_disk", "give {target} a copy of the disk of {from}", disk(DiskChangeKind::Clone)},
-        {"lose_disk", "lose the disk of {target}", disk(DiskChangeKind::Lose)},
-        {"lose_log", "lose the newest part of the log of {target}", disk(DiskChangeKind::LoseLog)},
         {"replace_server", "let the operator replace {target}", ReplaceServer{}},
         {"invoke", "invoke extra puts", Invoke{}},
         {"stop_clients", "stop the clients", RunClients{false}},
         {"start_clients", "let the clients go on", RunClients{true}},
         {"mark", "set the mark", Mark{}},
         {"expect", "expect", Expect{}},
-    };
+    });
     return kActions;
 }
 

@@ -10,6 +10,12 @@ template <>
 inline constexpr EnumName<CrashRule> kNames<CrashRule>[] = {
     {"LOSE_ALL", CrashRule::LoseAll}, {"IN_ORDER", CrashRule::InOrder}, {"TORN", CrashRule::Torn}};
 template <>
+inline constexpr EnumName<MessageFate> kNames<MessageFate>[] = {
+    {"LOST", MessageFate::Lost},
+    {"DUPLICATED", MessageFate::Duplicated},
+    {"REORDERED", MessageFate::Reordered},
+    {"CORRUPTED", MessageFate::Corrupted}};
+template <>
 inline constexpr EnumName<StorageKind> kNames<StorageKind>[] = {
     {"MEMORY", StorageKind::Memory},
     {"SQLITE", StorageKind::Sqlite},

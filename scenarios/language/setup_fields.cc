@@ -45,6 +45,18 @@ inline void check_fields(const Block& block, LinkSetup* link) {
                                   link->to.value()));
 }
 
+inline void check_fields(const Block& block, MessageFault* fault) {
+    if (block.has("from") == block.has("from_client") ||
+        block.has("to") == block.has("to_client")) {
+        block.error(
+            "a message has one sender and one receiver; give from or from_client, and to or "
+            "to_client");
+    } else if (fault->from == fault->to) {
+        block.error(
+            "a message goes between two different servers, or between a client and a server");
+    }
+}
+
 template <class Fields>
 void list_fields(const Fields& f, const ClockSetup&) {
     f("server", &ClockSetup::server);
@@ -203,6 +215,7 @@ void list_cluster(const Fields& f) {
     f.each("server_sessions", &Setup::server_sessions, SessionsSetup{{}, f.now().sessions});
     WAVETANK_EACH_FIELD(Setup, network, client_network)
     f.each("link", &Setup::links, LinkSetup{{}, {}, f.now().network});
+    f.each("message_fault", &Setup::message_faults, MessageFault{});
     WAVETANK_EACH_FIELD(Setup, encoded_links, disk)
     f.each("server_disk", &Setup::disks, DiskSetup{{}, f.now().disk});
 }

@@ -448,10 +448,9 @@ void Faults::carry_out(const HealNetwork&) {
 
 void Faults::end_all() {
     carry_out(HealNetwork{});
+    world_.network().plan({});
     const auto calm = [this](Network::Direction link) {
-        LinkQuality quality = world_.network().standing(link);
-        quality.loss = quality.duplicate = quality.corrupt = quality.reorder = Ratio();
-        world_.network().set_standing(link, quality);
+        world_.network().set_standing(link, without_random_faults(world_.network().standing(link)));
     };
     for (uint32_t a = 0; a < world_.servers(); ++a) {
         for (uint32_t b = 0; b < world_.network().endpoints(); ++b) {

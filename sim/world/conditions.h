@@ -29,6 +29,23 @@ struct LinkQuality {
 };
 WAVETANK_FIELDS(LinkQuality, latency, loss, duplicate, reorder, reorder_delay, bytes_per_second,
                 queue_bytes_max, corrupt);
+inline LinkQuality without_random_faults(LinkQuality quality) {
+    quality.loss = quality.duplicate = quality.corrupt = quality.reorder = Ratio();
+    return quality;
+}
+
+// What happens to one message, whatever the quality of its link is. Each end is a server or a
+// client; the other field is zero.
+enum class MessageFate : uint8_t { Lost, Duplicated, Reordered, Corrupted };
+struct MessageFault {
+    ServerId from;
+    uint32_t from_client = 0;
+    ServerId to;
+    uint32_t to_client = 0;
+    uint64_t number = 0;  // among all messages in this direction, from 1
+    MessageFate fate = MessageFate::Lost;
+};
+WAVETANK_FIELDS(MessageFault, from, from_client, to, to_client, number, fate);
 
 // What happens to unsynced writes when a node crashes. A write has parts in this order: hard state,
 // piece of a snapshot, snapshot with compaction, truncation, entries.

@@ -1,5 +1,7 @@
 // Changes to the disk of a node, and the state that a disk is in. Most changes need a disk with the
 // files of SQLite (sim_disk.h), because a memory storage has no bits that could be damaged.
+// A new change is a row of kDiskChanges, a case in SqliteHost::change, and an action in
+// scenarios/language/timeline.proto.
 #pragma once
 
 #include <cstddef>
@@ -28,40 +30,75 @@ enum class DiskChangeKind : uint8_t {
 };
 struct DiskChangeFacts {
     DiskChangeKind kind;
-    const char* words;          // before the names of servers
+    const char* name;           // of its action in scenarios/language/timeline.proto
+    const char* request;        // explains the action
+    const char* words;          // in the trace, before the names of servers
     bool needs_sqlite = false;  // no effect on memory storages
     bool needs_stop = false;    // replaces files, so the server must be down
     bool may_damage = false;    // the server may have to be replaced
 };
 inline constexpr DiskChangeFacts kDiskChanges[] = {
-    {.kind = DiskChangeKind::Fail, .words = "disk calls fail on"},
-    {.kind = DiskChangeKind::Fill, .words = "disk full on", .needs_sqlite = true},
-    {.kind = DiskChangeKind::Slow, .words = "disk slow on"},
-    {.kind = DiskChangeKind::Mend, .words = "disk repaired on"},
+    {.kind = DiskChangeKind::Fail,
+     .name = "fail_disk",
+     .request = "fail calls to the disk of {target}",
+     .words = "disk calls fail on"},
+    {.kind = DiskChangeKind::Fill,
+     .name = "fill_disk",
+     .request = "fill the disk of {target}",
+     .words = "disk full on",
+     .needs_sqlite = true},
+    {.kind = DiskChangeKind::Slow,
+     .name = "slow_disk",
+     .request = "slow the disk of {target} down",
+     .words = "disk slow on"},
+    {.kind = DiskChangeKind::Mend,
+     .name = "mend_disk",
+     .request = "mend the disk of {target}",
+     .words = "disk repaired on"},
     {.kind = DiskChangeKind::Rot,
+     .name = "rot_disk",
+     .request = "change bits on the disk of {target}",
      .words = "bits change on the disk of",
      .needs_sqlite = true,
      .may_damage = true},
     {.kind = DiskChangeKind::Misplace,
+     .name = "misplace_write",
+     .request = "misplace the next write to the disk of {target}",
      .words = "next write misplaced on the disk of",
      .needs_sqlite = true,
      .may_damage = true},
-    {.kind = DiskChangeKind::Save, .words = "disk copied on"},
+    {.kind = DiskChangeKind::Save,
+     .name = "save_disk",
+     .request = "remember the disk of {target}",
+     .words = "disk copied on"},
     {.kind = DiskChangeKind::RollBack,
+     .name = "roll_back_disk",
+     .request = "roll the disk of {target} back to what is remembered",
      .words = "disk set back to an earlier state on",
      .needs_sqlite = true,
      .needs_stop = true,
      .may_damage = true},
     {.kind = DiskChangeKind::Restore,
+     .name = "restore_disk",
+     .request = "restore the disk of {target} from what is remembered",
      .words = "disk restored from the saved copy on",
      .needs_stop = true},
     {.kind = DiskChangeKind::Clone,
+     .name = "clone_disk",
+     .request = "give {target} a copy of the disk of {from}",
      .words = "disk replaced by a copy of another one on",
      .needs_sqlite = true,
      .needs_stop = true,
      .may_damage = true},
-    {.kind = DiskChangeKind::Lose, .words = "disk lost on", .needs_stop = true, .may_damage = true},
+    {.kind = DiskChangeKind::Lose,
+     .name = "lose_disk",
+     .request = "lose the disk of {target}",
+     .words = "disk lost on",
+     .needs_stop = true,
+     .may_damage = true},
     {.kind = DiskChangeKind::LoseLog,
+     .name = "lose_log",
+     .request = "lose the newest part of the log of {target}",
      .words = "newest part of the log lost on",
      .needs_sqlite = true,
      .needs_stop = true,

@@ -65,6 +65,29 @@ std::vector<EventQueue::What> Network::release(Direction direction) {
     return std::exchange(link.held, {});
 }
 
+void Network::plan(const std::vector<MessageFault>& faults) {
+    const auto endpoint = [this](ServerId server, uint32_t client) {
+        return (server ? server.value() : servers_ + client) - 1;
+    };
+    planned_.clear();
+    for (const MessageFault& fault : faults) {
+        const Direction direction{endpoint(fault.from, fault.from_client),
+                                  endpoint(fault.to, fault.to_client)};
+        planned_.emplace(place_of(direction), fault.number, fault.fate);
+    }
+}
+
+inline bool Network::happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number) {
+    if (!by_chance && (planned_.empty() || !planned_.contains({place, number, fate}))) return false;
+    if (log_ == nullptr) return true;
+    const auto server = [this](uint32_t end) { return ServerId(end < servers_ ? end + 1 : 0); };
+    const auto client = [this](uint32_t end) { return end < servers_ ? 0 : end + 1 - servers_; };
+    const uint32_t from = place >> 16;
+    const uint32_t to = place & UINT16_MAX;
+    log_->push_back({server(from), client(from), server(to), client(to), number, fate});
+    return true;
+}
+
 // A link with a limited bandwidth sends one message after another. Messages that do not fit into
 // its queue are lost.
 bool Network::pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves) {
@@ -83,25 +106,28 @@ Network::Arrivals Network::draw(Link& link, uint32_t place, Instant now, uint64_
     const LinkProfile& profile = *link.profile;
     const LinkQuality& quality = profile.quality;
     const uint64_t ordinal = link.ordinal++;
-    const auto happens = [&](Ratio ratio, ChanceKind kind) {
-        return !ratio.never() && ratio.happens(chance_.draw(kind, place, ordinal));
+    const auto drawn = [&](Ratio ratio, ChanceKind kind, uint64_t name) {
+        return !ratio.never() && ratio.happens(chance_.draw(kind, place, name));
     };
-    if (happens(quality.loss, ChanceKind::LinkLoss)) return {};
+    const auto is = [&](MessageFate fate, bool by_chance, uint32_t copy = 0) {
+        return copy > 0 ? by_chance : happens(fate, by_chance, place, ordinal + 1);
+    };
+    if (is(MessageFate::Lost, drawn(quality.loss, ChanceKind::LinkLoss, ordinal))) return {};
     Instant leaves = now;
     if (bytes > 0 && !pass_bottleneck(link, now, bytes, leaves)) return {};
 
     Arrivals arrivals;
-    arrivals.count = happens(quality.duplicate, ChanceKind::LinkDuplicate) ? 2 : 1;
+    const bool twice = drawn(quality.duplicate, ChanceKind::LinkDuplicate, ordinal);
+    arrivals.count = is(MessageFate::Duplicated, twice) ? 2 : 1;
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
         const uint64_t name = ordinal * 2 + copy;
-        const auto happens_to_copy = [&](Ratio ratio, ChanceKind kind) {
-            return !ratio.never() && ratio.happens(chance_.draw(kind, place, name));
-        };
-        if (happens_to_copy(quality.corrupt, ChanceKind::LinkCorrupt)) {
+        if (is(MessageFate::Corrupted, drawn(quality.corrupt, ChanceKind::LinkCorrupt, name),
+               copy)) {
             arrivals.corrupt_bits[copy] =
                 chance_.draw(ChanceKind::LinkCorruptByte, place, name) | 1;
         }
-        if (happens_to_copy(quality.reorder, ChanceKind::LinkReorder)) {
+        if (is(MessageFate::Reordered, drawn(quality.reorder, ChanceKind::LinkReorder, name),
+               copy)) {
             arrivals.at[copy] =
                 leaves +
                 profile.latency.sample(chance_.draw(ChanceKind::LinkLatency, place, name)) +

@@ -6,6 +6,8 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
+#include <tuple>
 #include <vector>
 
 #include "core/base/check.h"
@@ -58,13 +60,19 @@ class Network {
             ++link.ordinal;  // lost messages count too: a cut must not change later random choices
             return {};
         }
-        if (link.profile->only_delays) {
+        if (link.profile->only_delays && planned_.empty()) {
             const uint64_t name = link.ordinal++ * 2;
             return {1, {arrival_in_order(link, place_of(direction), name, now), {}}, {}};
         }
         const uint64_t bytes = link.profile->quality.bytes_per_second == 0 ? 0 : bytes_of();
         return draw(link, place_of(direction), now, bytes);
     }
+
+    // These faults happen in addition to the random ones. They replace those of an earlier call.
+    void plan(const std::vector<MessageFault>& faults);
+    // Adds each fault of a message to `faults`, which must outlive the network. As planned faults
+    // on links without random ones, they give the same run, unless one has hit a second copy.
+    void log_to(std::vector<MessageFault>* faults) { log_ = faults; }
 
     // Usually no link is cut or clogged, and then no link has to be checked.
     bool is_cut(Direction direction) const { return cuts_ > 0 && link_of(direction).cuts > 0; }
@@ -133,6 +141,7 @@ class Network {
         return link.last_arrival;
     }
     Arrivals draw(Link& link, uint32_t place, Instant now, uint64_t bytes);
+    bool happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number);
     bool pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves);
     const LinkProfile* profile_of(const LinkQuality& quality);
 
@@ -141,6 +150,8 @@ class Network {
     const Chance& chance_;
     std::vector<std::unique_ptr<LinkProfile>> profiles_;  // every quality seen so far
     std::vector<Link> links_;
+    std::set<std::tuple<uint32_t, uint64_t, MessageFate>> planned_;  // place, number, fate
+    std::vector<MessageFault>* log_ = nullptr;
     uint64_t version_ = 0;
     uint64_t cuts_ = 0;       // of all links
     uint64_t clogs_ = 0;      // links

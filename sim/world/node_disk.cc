@@ -32,6 +32,7 @@ std::optional<Recovered> Node::recover() {
 }
 
 std::optional<Error> Node::change_disk(const DiskChange& change, const Node* other) {
+    if (facts_of(change.kind).needs_stop) CHECK(!running());
     switch (change.kind) {
         case DiskChangeKind::Slow:
             disk_slow_until_ = Instant::never();
@@ -49,14 +50,8 @@ std::optional<Error> Node::change_disk(const DiskChange& change, const Node* oth
             if (library_) library_->on_disk_speed();
             break;
         case DiskChangeKind::Lose:
-            CHECK(!running());
             disk_state_ = DiskState::Lost;
             if (library_ && world_.observer() != nullptr) world_.observer()->on_wiped(id());
-            break;
-        case DiskChangeKind::RollBack:
-        case DiskChangeKind::Clone:
-        case DiskChangeKind::LoseLog:
-            CHECK(!running());
             break;
         case DiskChangeKind::Save:
             saved_ = storage_;
@@ -64,7 +59,6 @@ std::optional<Error> Node::change_disk(const DiskChange& change, const Node* oth
             saved_at_ = world_.now();
             break;
         case DiskChangeKind::Restore:
-            CHECK(!running());
             storage_ = saved_;
             disk_state_ = DiskState::Sound;
             if (world_.observer() != nullptr) {
@@ -81,8 +75,8 @@ std::optional<Error> Node::change_disk(const DiskChange& change, const Node* oth
         case DiskChangeKind::Rot:
             changes_bits_ = library_ != nullptr;
             break;
-        case DiskChangeKind::Misplace:
-            break;
+        default:
+            break;  // it only changes files
     }
     if (!sqlite_ || (other != nullptr && !other->sqlite_)) return std::nullopt;
     if (!running()) sqlite_->close();

@@ -292,6 +292,12 @@ TEST(Mistakes, ServersAndLogs) {
          "f:2:8: error: there is no server 6; servers are numbered 1 to 5"},
         {"link { from: 2 to: 2 quality { loss: \"1%\" } }",
          "f:2:16: error: from and to are both server 2; a link joins two servers"},
+        {"message_fault { from: 2 number: 1 fate: LOST }",
+         "f:2:1: error: a message has one sender and one receiver; give from or from_client, and "
+         "to or to_client"},
+        {"message_fault { from_client: 1 to_client: 2 number: 1 fate: LOST }",
+         "f:2:1: error: a message goes between two different servers, or between a client and a "
+         "server"},
         {"step { crash { target { random: 6 } } }",
          "f:2:25: error: random is 6; it must be from 1 to 5"},
         {"initial { log: [1] }",

@@ -91,6 +91,8 @@ network {
 client_network { latency { normal { mean: "5ms" deviation: "1ms" cap: "9ms" } } }
 link { from: 1 to: 2 quality { loss: "0%" } }
 link { quality { latency { lognormal { median: "1ms" p84: "2ms" cap: "1m" } } } }
+message_fault { from: 1 to_client: 2 number: 3 fate: LOST }
+message_fault { from_client: 2 to: 1 number: 4 fate: REORDERED }
 encoded_links: true
 disk { write { bimodal { fast: "1ms" slow: "9ms" slow_share: "5%" } } on_crash: LOSE_ALL }
 server_disk {

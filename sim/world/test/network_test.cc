@@ -45,6 +45,36 @@ TEST_F(NetworkTest, LosesItsShare) {
     for (int i = 0; i < 100; ++i) EXPECT_EQ(send(dead, Instant{}).count, 0U);
 }
 
+TEST_F(NetworkTest, APlannedFaultHitsOneMessage) {
+    Network net = network(fixed(milliseconds(1)));
+    net.plan({{.from = ServerId(1), .to = ServerId(2), .number = 2, .fate = MessageFate::Lost},
+              {.from_client = 2, .to = ServerId(1), .number = 1, .fate = MessageFate::Duplicated}});
+    EXPECT_EQ(send(net, Instant{}).count, 1U);
+    EXPECT_EQ(send(net, Instant{}).count, 0U);
+    EXPECT_EQ(send(net, Instant{}).count, 1U);
+    EXPECT_EQ(send(net, Instant{}, 100, {3, 0}).count, 1U);
+    EXPECT_EQ(send(net, Instant{}, 100, {4, 0}).count, 2U);
+}
+
+TEST_F(NetworkTest, TheLoggedFaultsGiveTheSameArrivals) {
+    LinkQuality quality;
+    quality.loss = quality.reorder = quality.corrupt = Ratio::of(1, 5);
+    std::vector<MessageFault> faults;
+    Network random = network(quality);
+    random.log_to(&faults);
+    std::vector<Network::Arrivals> expected;
+    for (int i = 0; i < 100; ++i) expected.push_back(send(random, Instant{}, 100, {1, 4}));
+    EXPECT_GT(faults.size(), 20U);
+    Network planned = network({});
+    planned.plan(faults);
+    for (const Network::Arrivals& drawn : expected) {
+        const Network::Arrivals arrivals = send(planned, Instant{}, 100, {1, 4});
+        EXPECT_EQ(arrivals.count, drawn.count);
+        EXPECT_EQ(arrivals.at[0], drawn.at[0]);
+        EXPECT_EQ(arrivals.corrupt_bits[0], drawn.corrupt_bits[0]);
+    }
+}
+
 TEST_F(NetworkTest, RepeatsItsShare) {
     LinkQuality quality = fixed(milliseconds(1));
     quality.duplicate = Ratio::of(1, 10);
