@@ -13,13 +13,17 @@ constexpr uint64_t kPerMille = 1000;
 
 }  // namespace
 
-Draws::Draws(uint64_t seed) : seed_(mix(seed, hash_bytes("draws"))) {}
+Draws::Draws(uint64_t seed, uint64_t variation)
+    : seed_(mix(seed, hash_bytes("draws"))), variation_(variation) {}
 
 uint64_t Draws::bits(std::string_view decision, uint64_t ordinal) {
     const uint64_t name = hash_bytes(decision);
     const bool first_time = drawn_.insert({name, ordinal}).second;
     CHECK(first_time);
-    return mix(mix(seed_, name), ordinal);
+    const uint64_t drawn = mix(mix(seed_, name), ordinal);
+    if (variation_ == 0) return drawn;
+    const uint64_t again = mix(drawn, variation_);
+    return below(again, 8) == 0 ? mix(again, name) : drawn;
 }
 
 uint64_t Draws::between(std::string_view decision, Range range, uint64_t ordinal) {

@@ -18,7 +18,8 @@ namespace wavetank {
 
 class Draws {
  public:
-    explicit Draws(uint64_t seed);
+    // In a `variation` above zero, one decision in eight is drawn again, and the others stay.
+    explicit Draws(uint64_t seed, uint64_t variation = 0);
 
     // 64 random bits. Two draws with the same name would always be equal, so each name may be drawn
     // only once. `ordinal` distinguishes draws of the same kind, such as one for each server.
@@ -50,6 +51,7 @@ class Draws {
 
  private:
     uint64_t seed_;
+    uint64_t variation_;
     std::set<std::pair<uint64_t, uint64_t>> drawn_;  // (hash of the name, ordinal)
 };
 

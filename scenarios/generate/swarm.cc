@@ -6,12 +6,11 @@
 #include <algorithm>
 
 #include "scenarios/generate/swarm_parts.h"
-#include "sim/recovery_time.h"
 
 namespace wavetank {
 
 Setup draw_swarm(uint64_t seed) {
-    Draws draws(seed);
+    Draws draws(seed % kSwarmSeeds, seed / kSwarmSeeds);
     Setup setup;
     setup.name = fmt::format("swarm_{}", seed);
     setup.story = fmt::format("Drawn by the swarm from seed {}.", seed);
@@ -38,10 +37,6 @@ Setup draw_swarm(uint64_t seed) {
     // and more elections may follow.
     setup.liveness.commit_within = seconds(60) + setup.options.election_timeout_max * 10 + past;
     setup.liveness.caught_up_within = seconds(60) + past;
-    // Without faults, the run lasts until clients can be answered.
-    if (!setup.nemesis) {
-        setup.duration = std::max(setup.duration, std::min(recovery_time(setup), seconds(10)));
-    }
     draw_clocks(draws, &setup);
     draw_server_options(draws, &setup);
     draw_server_sessions(draws, &setup);

@@ -22,6 +22,9 @@
 
 namespace wavetank {
 
+// The seed `s + n * kSwarmSeeds` gives the n-th variation of the setup of seed `s`.
+inline constexpr uint64_t kSwarmSeeds = uint64_t{1} << 56;
+
 // Depends only on the seed. The setup is named "swarm_<seed>", and a scenario file can express all
 // of it.
 Setup draw_swarm(uint64_t seed);

@@ -4,6 +4,7 @@
 
 #include "scenarios/generate/clock_error.h"
 #include "scenarios/generate/swarm_parts.h"
+#include "sim/recovery_time.h"
 
 namespace wavetank {
 namespace {
@@ -199,6 +200,11 @@ void draw_clocks(Draws& draws, Setup* setup) {
     const Clocks clocks = draws.one_of("clocks", kClocks);
     if (setup->nemesis) draw_clock_faults(draws, clocks, &*setup->nemesis);
     if (setup->nemesis && !has_faults(*setup->nemesis)) setup->nemesis.reset();
+    // Only now is it known whether there are faults. Without any, the run lasts until clients can
+    // be answered.
+    if (!setup->nemesis) {
+        setup->duration = std::max(setup->duration, std::min(recovery_time(*setup), seconds(10)));
+    }
     for (uint32_t server = 1; server <= setup->servers; ++server) {
         if (clocks == Clocks::Exact) setup->clocks.push_back({ServerId(server), {}});
         if (clocks == Clocks::Bounded) draw_bounded_clock(draws, setup, server);

@@ -19,6 +19,14 @@ TEST(Draws, DependOnSeedNameAndOrdinalAlone) {
     EXPECT_NE(Draws(8).bits("servers"), servers);
 }
 
+TEST(Draws, AVariationChangesAFewDecisions) {
+    Draws seed(7);
+    Draws variation(7, 3);
+    int changed = 0;
+    for (uint64_t i = 0; i < 800; ++i) changed += seed.bits("a", i) != variation.bits("a", i);
+    EXPECT_NEAR(changed, 100, 30);
+}
+
 // These are the current values of a seed. If they change, every recorded seed has another meaning.
 TEST(Draws, StayAsTheyAre) {
     EXPECT_EQ(Draws(1).bits("cluster.servers"), 11973875675820957805u);

@@ -35,6 +35,14 @@ TEST(Swarm, DependsOnTheSeedAlone) {
     EXPECT_NE(draw_swarm(5).options, draw_swarm(6).options);
 }
 
+// These seeds first draw faults of clocks only, and then exact clocks.
+TEST(Swarm, ARunWithoutFaultsHasTimeForAnAnswer) {
+    for (const uint64_t seed : {18402U, 38813U}) {
+        EXPECT_FALSE(draw_swarm(seed).nemesis);
+        EXPECT_EQ(draw_swarm(seed).duration, seconds(10));
+    }
+}
+
 TEST(Swarm, OptionsAndMembersAreValid) {
     for (uint64_t seed = 0; seed < kSeeds; ++seed) {
         const wavetank::Setup setup = draw_swarm(seed);
