@@ -38,7 +38,6 @@ std::string general_help(const Program& program) {
     }
     return out + fmt::format(R"(
 example: {}
-
 'wavetank COMMAND --help' shows its options, 'wavetank --version' the build.
 )",
                              purpose.example);
@@ -75,11 +74,7 @@ int unknown_command(const Program& program, const std::string& word) {
     for (const Subcommand* command : program.commands) names.emplace_back(command->name);
     const std::string suggestion = nearest(word, names);
     std::string message = fmt::format("there is no command '{}'", word);
-    if (word == "bisect") {
-        message += "; in a clone, run: tools/bisect GOOD BAD FILE SEED";
-    } else if (!suggestion.empty()) {
-        message += fmt::format("; did you mean '{}'?", suggestion);
-    }
+    if (!suggestion.empty()) message += fmt::format("; did you mean '{}'?", suggestion);
     return usage_error(program, "", message);
 }
 

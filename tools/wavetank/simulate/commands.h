@@ -14,13 +14,14 @@ extern const Subcommand kExplainCommand;  // writes the page of a run, for a bro
 extern const Subcommand kHuntCommand;     // searches for a time, and keeps what it finds
 extern const Subcommand kNewCommand;      // writes a small Raft of one's own
 extern const Subcommand kDiffCommand;     // the first event at which two builds differ
+extern const Subcommand kBisectCommand;   // the first commit with which a run fails
 extern const Subcommand kCheckCommand;    // parses scenarios and explains them
 extern const Subcommand
     kCheckHistoryCommand;  // checks a history that clients of any system recorded
 
 inline std::vector<const Subcommand*> simulation_commands() {
-    return {&kRunCommand,  &kReplayCommand, &kExplainCommand,      &kShrinkCommand, &kHuntCommand,
-            &kDiffCommand, &kCheckCommand,  &kCheckHistoryCommand, &kNewCommand};
+    return {&kRunCommand,  &kReplayCommand, &kExplainCommand, &kShrinkCommand,       &kHuntCommand,
+            &kDiffCommand, &kBisectCommand, &kCheckCommand,   &kCheckHistoryCommand, &kNewCommand};
 }
 
 }  // namespace wavetank

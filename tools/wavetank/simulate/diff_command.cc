@@ -3,14 +3,8 @@
 // Digests do not cover every detail, so the words of the events before are compared, too.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <map>
 #include <set>
 #include <sstream>
@@ -25,6 +19,7 @@
 #include "tools/wavetank/simulate/explain.h"
 #include "tools/wavetank/simulate/one_run.h"
 #include "tools/wavetank/simulate/selection.h"
+#include "tools/wavetank/simulate/shell.h"
 #include "tools/wavetank/simulate/system_option.h"
 
 namespace wavetank {
@@ -51,13 +46,8 @@ the older program could not make the run, or the page could not be written
 // What a shell command prints. Nothing if it cannot run, or is used in a wrong way; other codes
 // tell a verdict.
 std::optional<std::string> output_of(const std::string& command) {
-    std::FILE* output = ::popen(command.c_str(), "r");
-    if (output == nullptr) return std::nullopt;
-    std::string text;
-    for (int c = std::fgetc(output); c != EOF; c = std::fgetc(output)) text += static_cast<char>(c);
-    const int status = ::pclose(output);
-    const bool told = WIFEXITED(status) && WEXITSTATUS(status) <= 2;
-    return told ? std::optional(text) : std::nullopt;
+    const ShellResult result = run_in_shell(command);
+    return result.code <= kExitUnknown ? std::optional(result.output) : std::nullopt;
 }
 
 // The words of the events around the first one whose digest differs. A difference in a detail that
@@ -85,33 +75,12 @@ uint64_t event_of(const std::string& line) {
     return words >> event >> second >> point && point == '.' ? event : 0;
 }
 
-// A file for something that the older program reads or writes; it may print anything else. The file
-// does not exist before somebody writes it.
-class TemporaryFile {
- public:
-    explicit TemporaryFile(const std::string& name) {
-        if (::mkdtemp(folder_.data()) != nullptr) path_ = folder_ + "/" + name;
-    }
-    ~TemporaryFile() {
-        std::error_code ignored;
-        if (!path_.empty()) std::filesystem::remove_all(folder_, ignored);
-    }
-    TemporaryFile(const TemporaryFile&) = delete;
-    TemporaryFile& operator=(const TemporaryFile&) = delete;
-
-    const std::string& path() const { return path_; }
-    std::string content() const { return read_file(path_).value_or(""); }
-
- private:
-    std::string folder_ = std::filesystem::temp_directory_path().string() + "/wavetank_diff_XXXXXX";
-    std::string path_;  // empty if there is no folder
-};
-
 // The digests and the result; without the lines.
 Result<Told> old_run(const std::string& replay) {
-    const TemporaryFile file("digests");
-    const auto output = output_of(replay + " --write-event-digests " + shell_quoted(file.path()));
-    Result<EventDigests> digests = read_event_digests(file.path());
+    const TemporaryFolder folder;
+    const std::string file = folder.path_of("digests");
+    const auto output = output_of(replay + " --write-event-digests " + shell_quoted(file));
+    Result<EventDigests> digests = read_event_digests(file);
     if (!output || !digests.ok()) return Error{"this command did not make the run:\n  " + replay};
     Told told{.digests = std::move(digests.value().digests), .lines = {}, .result = {}};
     for (const std::string_view line : lines_of(*output)) {
@@ -177,15 +146,18 @@ uint64_t print_difference(const Program& program, const Told& old, const Told& n
 // Writes both pages into one, each open at this event.
 std::optional<std::string> write_pages(const std::string& path, const std::string& old_explain,
                                        const OneRun& run, const Session& session, uint64_t event) {
-    const TemporaryFile old("old.html");
-    const TemporaryFile now("new.html");
-    if (!output_of(old_explain + " --to " + shell_quoted(old.path())) || old.content().empty()) {
+    const TemporaryFolder folder;
+    const std::string old = folder.path_of("old.html");
+    const std::string now = folder.path_of("new.html");
+    if (!output_of(old_explain + " --to " + shell_quoted(old)) ||
+        read_file(old).value_or("").empty()) {
         return "this command did not make the page:\n  " + old_explain;
     }
-    if (auto problem = write_run_apart(now.path(), formats()[0], run, session, session.runs[0])) {
+    if (auto problem = write_run_apart(now, formats()[0], run, session, session.runs[0])) {
         return problem;
     }
-    return write_file(path, pages_side_by_side(old.content(), now.content(), event));
+    return write_file(
+        path, pages_side_by_side(read_file(old).value_or(""), read_file(now).value_or(""), event));
 }
 
 // Both quoted for a shell.
@@ -267,13 +239,14 @@ Result<int> run_diff(const Program& program, const Arguments& arguments) {
     const Setup setup = setup_of(*program.engine, scenario.value(), seed);
     Older older{.program = shell_quoted(arguments.words[0]), .scenario = scenario.value().words};
     // The older program may draw another scenario from this seed.
-    const TemporaryFile drawn("swarm.textproto");
+    const TemporaryFolder folder;
+    const std::string drawn = folder.path_of("swarm.textproto");
     if (run.value().selection.swarm) {
-        if (auto problem = write_file(drawn.path(), program.engine->print(setup))) {
+        if (auto problem = write_file(drawn, program.engine->print(setup))) {
             program.err << *problem << "\n";
             return kExitNotWritten;
         }
-        older.scenario = shell_quoted(drawn.path());
+        older.scenario = shell_quoted(drawn);
     }
     return compare(program, scenario.value(), {*program.engine, setup, seed}, older,
                    arguments.text("to"));

@@ -23,6 +23,7 @@
 #include "tools/wavetank/simulate/selection.h"
 #include "tools/wavetank/simulate/shrink.h"
 #include "tools/wavetank/simulate/system_option.h"
+#include "tools/wavetank/simulate/variations.h"
 #include "tools/wavetank/simulate/worker_pool.h"
 
 namespace wavetank {
@@ -37,8 +38,8 @@ each cause there is a small scenario that fails like it, and a page for it.
   --for TIME    search so long; default: 10m. A new cause takes up to a minute
   --causes N    stop after N different causes; default: 5
   --dir DIR     keep the results here; default: hunt. A later hunt continues
-  --merge DIR   add the results of another folder, and search no more; may be
-                repeated
+  --merge DIR   only add the results of another folder; may be repeated
+  --guided      every second run varies one that has reached something new
   --jobs N      use so many processes; default: the number of cores
   --system LIBRARY, --upgrade LIBRARY
                 as for 'run'. Use a folder of its own (--dir)
@@ -48,7 +49,7 @@ examples:
   wavetank hunt leader_crash --for 5m --causes 1
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 2 no run was judged; 64 wrong usage; 74 the folder is not writable
+are causes; 2 no run was judged; 64 wrong usage; 74 the folder cannot be used
 )";
 
 struct HuntRequest {
@@ -58,12 +59,18 @@ struct HuntRequest {
     std::string folder = "hunt";
     std::vector<std::string> others;  // to merge
     uint32_t jobs = 1;
+    bool guided = false;
 };
 
 Result<HuntRequest> read_hunt_request(const Arguments& given) {
     HuntRequest request;
     request.selection.paths = given.words;
     request.selection.swarm = given.words.empty();
+    request.guided = given.has("guided");
+    if (request.guided && !request.selection.swarm) {
+        return Error{
+            "--guided varies the scenarios of the swarm; give no scenario, or leave it out"};
+    }
     request.jobs = std::max(1U, std::thread::hardware_concurrency());
     if (given.has("dir")) request.folder = given.text("dir");
     if (given.has("merge")) request.others = given.options.at("merge");
@@ -140,7 +147,7 @@ class Hunt {
           request_(request),
           results_(results),
           scenarios_(std::move(scenarios)),
-          first_(uint64_t{std::random_device()()} << 30),
+          first_((uint64_t{std::random_device()()} << 30) % kSwarmSeeds),
           progress_(program.err, program.err_is_terminal, 0, request.budget),
           passing_(passing_causes(program, results)) {
         for (const KnownCause& known : results.causes()) {
@@ -171,6 +178,14 @@ class Hunt {
                causes_.size() - known_ >= request_.causes;
     }
 
+    RunTask next_task() {
+        varies_ = request_.guided && !varies_;
+        if (const auto seed = varies_ ? variations_.next() : std::nullopt) return {0, *seed};
+        const uint64_t number = next_++;
+        return {static_cast<uint32_t>(number % scenarios_.size()),
+                first_ + number / scenarios_.size()};
+    }
+
     // Until a new cause is found.
     Result<int> search() {
         const std::size_t before = causes_.size();
@@ -178,9 +193,7 @@ class Hunt {
             {.workers = request_.jobs, .one_run_each = !program_.engine->system().empty()},
             {.next = [&]() -> std::optional<RunTask> {
                  if (is_over() || lost_ || causes_.size() > before) return std::nullopt;
-                 const uint64_t number = next_++;
-                 return RunTask{static_cast<uint32_t>(number % scenarios_.size()),
-                                first_ + number / scenarios_.size()};
+                 return next_task();
              },
              .run =
                  [&](const RunTask& task, const LiveReport& report) {
@@ -226,7 +239,7 @@ class Hunt {
 
     void take(TaskResult result) {
         RunRecord& record = result.record;
-        novelty_.add(record);
+        if (novelty_.add(record) && request_.guided) variations_.add(result.task.seed);
         add(counts_, record.verdict);
         const Finding* finding = main_finding(record);
         if (finding == nullptr || record.verdict != Verdict::Fail) return;
@@ -250,6 +263,8 @@ class Hunt {
     std::set<std::string> causes_;
     std::size_t known_ = 0;  // causes of earlier hunts
     Novelty novelty_;
+    Variations variations_;
+    bool varies_ = false;  // the last task was meant to be a variation
     uint64_t next_ = 0;
     bool lost_ = false;  // a result could not be written
 };
@@ -298,12 +313,10 @@ void print_cause(const Program& program, const KnownCause& known, bool only_one)
 }
 
 // Returns the exit code. `doubt` says why it proves nothing if no cause was found.
-int print_results(const Program& program, HuntResults& results,
+int print_results(const Program& program, std::vector<KnownCause> causes, uint64_t runs,
                   const std::set<std::string>& passing, std::string_view doubt) {
-    std::vector<KnownCause> causes = results.causes();
     const std::size_t all = causes.size();
     std::erase_if(causes, [&](const KnownCause& known) { return passing.contains(known.cause); });
-    const uint64_t runs = results.runs();
     program.out << fmt::format("{}  {} in {}{}\n",
                                verdict_word(!causes.empty()  ? Verdict::Fail
                                             : !doubt.empty() ? Verdict::Unknown
@@ -360,7 +373,13 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments) {
         return kExitNotWritten;
     }
     const char* doubt = signal.value() != 0 ? "; interrupted" : judged ? "" : "; no run was judged";
-    const int code = print_results(program, results.value(), passing, doubt);
+    const std::vector<KnownCause> causes = results.value().causes();
+    const uint64_t runs = results.value().runs();
+    if (const auto& error = results.value().read_error()) {
+        program.err << error->message << "\n";
+        return kExitNotWritten;
+    }
+    const int code = print_results(program, causes, runs, passing, doubt);
     print_novelty(program, novelty);
     return signal.value() != 0 ? kExitSignal + signal.value() : code;
 }
@@ -370,7 +389,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments) {
 const Subcommand kHuntCommand{
     .name = "hunt",
     .summary = "search for bugs for a time, and keep what is found",
-    .options = "system= upgrade= for= causes= dir= merge=+ jobs=",
+    .options = "system= upgrade= for= causes= dir= merge=+ jobs= guided",
     .run = [](const Program& program,
               const Arguments& arguments) { return run_with_system(program, arguments, run_hunt); },
     .help = kHuntHelp};

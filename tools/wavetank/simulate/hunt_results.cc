@@ -45,7 +45,11 @@ Result<HuntResults> HuntResults::open(const std::string& folder) {
     if (auto error = database.value().execute(kSchema)) return *error;
     Result<SqliteStatement> causes = database.value().prepare(kCauses);
     if (!causes.ok()) return causes.error();
-    return HuntResults(folder, std::move(database.value()), std::move(causes.value()));
+    HuntResults results(folder, std::move(database.value()), std::move(causes.value()));
+    results.causes();
+    results.runs();
+    if (results.read_error_) return *results.read_error_;
+    return results;
 }
 
 template <class... Values>
@@ -110,6 +114,7 @@ std::optional<Error> HuntResults::merge(const std::string& folder,
             if (known.file.empty() || !is_new) continue;
             if (const auto error = add_scenario(known, known.text, known.file_seed)) return error;
         }
+        if (other.value().read_error()) return other.value().read_error();
     }
     if (!write("ATTACH ?1 AS other", std::string_view(folder + kFile))) return problem();
     return database_.execute(
@@ -119,12 +124,14 @@ std::optional<Error> HuntResults::merge(const std::string& folder,
 
 uint64_t HuntResults::runs() {
     const Result<int64_t> runs = database_.integer("SELECT coalesce(sum(runs), 0) FROM searched");
+    if (!runs.ok()) read_error_ = runs.error();
     return runs.ok() ? static_cast<uint64_t>(runs.value()) : 0;
 }
 
 std::vector<KnownCause> HuntResults::causes() {
     std::vector<KnownCause> causes;
-    while (causes_.step() == SqliteStatement::Step::Row) {
+    SqliteStatement::Step step;
+    while ((step = causes_.step()) == SqliteStatement::Step::Row) {
         const SqliteStatement& row = causes_;
         const std::string name(row.bytes(6));
         causes.push_back({.cause = std::string(row.bytes(0)),
@@ -137,6 +144,7 @@ std::vector<KnownCause> HuntResults::causes() {
                           .file_seed = static_cast<uint64_t>(row.integer(7)),
                           .text = std::string(row.bytes(8))});
     }
+    if (step == SqliteStatement::Step::Failed) read_error_ = database_.error("read");
     return causes;
 }
 

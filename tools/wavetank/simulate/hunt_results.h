@@ -28,7 +28,7 @@ struct KnownCause {
 // An error of the database ends the hunt, because its results would be lost.
 class HuntResults {
  public:
-    // Creates the folder if necessary. An error if another hunt uses it.
+    // Creates the folder if necessary. An error if another hunt uses it, or if it is damaged.
     static Result<HuntResults> open(const std::string& folder);
 
     // `first` identifies the search.
@@ -42,9 +42,11 @@ class HuntResults {
     // Adds the results of another folder. They replace our own ones for `outdated` causes.
     std::optional<Error> merge(const std::string& folder, const std::set<std::string>& outdated);
 
+    // What these two return is not complete if there is a read_error() afterwards.
     uint64_t runs();
     // The most frequent one first.
     std::vector<KnownCause> causes();
+    const std::optional<Error>& read_error() const { return read_error_; }
     Error problem() const { return database_.error("write to"); }
 
  private:
@@ -57,6 +59,7 @@ class HuntResults {
     std::string folder_;
     SqliteDatabase database_;
     SqliteStatement causes_;
+    std::optional<Error> read_error_;
 };
 
 }  // namespace wavetank

@@ -16,7 +16,8 @@ namespace wavetank {
 
 class Novelty {
  public:
-    void add(const RunRecord& record) {
+    // True if the run has reached a new combination.
+    bool add(const RunRecord& record) {
         ++runs_;
         const std::vector<std::string>& reached = record.sometimes_reached;  // sorted
         for (std::size_t i = 0; i < reached.size(); ++i) {
@@ -24,6 +25,7 @@ class Novelty {
                 if (++times_[{reached[i], reached[j]}] == 1) new_at_.push_back(runs_);
             }
         }
+        return !new_at_.empty() && new_at_.back() == runs_;
     }
     uint64_t runs() const { return runs_; }
     // The number of new combinations in each of `parts` equal parts of the search.

@@ -16,6 +16,9 @@
 namespace wavetank {
 namespace {
 
+// With more faults of single messages than this, a probability is easier to read.
+constexpr std::size_t kMessageFaultsMax = 3;
+
 // Those of the seeds 1..100 that fail.
 std::vector<uint64_t> failing_seeds(Trials& trials, const std::string& text) {
     std::vector<Attempt> attempts;
@@ -77,30 +80,62 @@ std::size_t size_of(const Program& program, const FailingScenario& scenario) {
     return lines_of(program.engine->print(setup)).size() + (setup.nemesis ? 12 : 0);
 }
 
-}  // namespace
-
-std::optional<FailingScenario> with_steps(const Program& program, Trials& trials,
-                                          const FailingScenario& scenario) {
-    Setup setup = program.engine->parse(scenario.text, "shrink").value();
-    if (!setup.nemesis || !setup.timeline.empty()) return std::nullopt;
-    const RunRecord failure = trials.record_of(setup, scenario.seed);
+// Makes the run once more, and returns the scenario as `rewrite` has changed it, with a seed for
+// which it fails in the same way. `rewrite` gets a function that makes the run with its options.
+using MakeRun = std::function<void(const RunOptions&)>;
+std::optional<FailingScenario> rewritten(
+    const Program& program, Trials& trials, uint64_t seed, Setup setup,
+    const std::function<void(const MakeRun&, Setup*)>& rewrite) {
+    const RunRecord failure = trials.record_of(setup, seed);
     const Finding* death = death_in(failure);
     if (death != nullptr && death->event == 0) return std::nullopt;
     const uint64_t last = death == nullptr ? UINT64_MAX : death->event;
     // A server that crashes its process may do so earlier this time.
-    const auto explicit_faults = trials.apart([&] {
-        std::vector<Step> steps;
-        program.engine->run(setup, scenario.seed, {.faults = &steps}, {.event = last});
-        setup.timeline = std::move(steps);
-        setup.nemesis.reset();
+    const auto changed = trials.apart([&] {
+        rewrite(
+            [&](const RunOptions& options) {
+                program.engine->run(setup, seed, options, {.event = last});
+            },
+            &setup);
         return RunRecord{.scenario = program.engine->print(setup)};
     });
-    if (!explicit_faults) return std::nullopt;
-    Attempt attempt{explicit_faults->scenario, {scenario.seed}};
-    for (uint64_t seed = 1; seed <= 40; ++seed) attempt.seeds.push_back(seed);
-    const std::optional<uint64_t> seed = trials.try_all({attempt})[0];
-    if (!seed) return std::nullopt;
-    return FailingScenario{attempt.text, *seed};
+    if (!changed) return std::nullopt;
+    Attempt attempt{changed->scenario, {seed}};
+    for (uint64_t other = 1; other <= 40; ++other) attempt.seeds.push_back(other);
+    const std::optional<uint64_t> failing = trials.try_all({attempt})[0];
+    if (!failing) return std::nullopt;
+    return FailingScenario{attempt.text, *failing};
+}
+
+// The same scenario with the random faults of its links as faults of single messages, if it has
+// any, and if it still fails.
+std::optional<FailingScenario> with_message_faults(const Program& program, Trials& trials,
+                                                   const FailingScenario& scenario) {
+    const Setup random = program.engine->parse(scenario.text, "shrink").value();
+    Setup calm = random;
+    calm.network = without_random_faults(calm.network);
+    calm.client_network = without_random_faults(calm.client_network);
+    for (LinkSetup& link : calm.links) link.quality = without_random_faults(link.quality);
+    if (program.engine->print(calm) == program.engine->print(random)) return std::nullopt;
+    return rewritten(program, trials, scenario.seed, random, [&](const MakeRun& run, Setup* setup) {
+        calm.message_faults.clear();
+        run({.message_faults = &calm.message_faults});
+        *setup = calm;
+    });
+}
+
+}  // namespace
+
+std::optional<FailingScenario> with_steps(const Program& program, Trials& trials,
+                                          const FailingScenario& scenario) {
+    const Setup random = program.engine->parse(scenario.text, "shrink").value();
+    if (!random.nemesis || !random.timeline.empty()) return std::nullopt;
+    return rewritten(program, trials, scenario.seed, random, [](const MakeRun& run, Setup* setup) {
+        std::vector<Step> steps;
+        run({.faults = &steps});
+        setup->timeline = std::move(steps);
+        setup->nemesis.reset();
+    });
 }
 
 SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t seed,
@@ -135,8 +170,22 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
     if (!time_is_over()) {
         if (const auto steps = with_steps(program, trials, smallest)) shrink_from(*steps);
     }
-    const std::vector<uint64_t> failing = failing_seeds(trials, smallest.text);
+    std::vector<uint64_t> failing = failing_seeds(trials, smallest.text);
     const bool counted = !trials.time_is_over();
+    // Single messages tell the reader most. But the file is also a test, which must not depend on
+    // the timing of one seed.
+    if (const auto messages =
+            time_is_over() ? std::nullopt : with_message_faults(program, trials, smallest)) {
+        const FailingScenario found = reduce(*messages, trial, time_is_over);
+        const Setup few = program.engine->parse(found.text, "shrink").value();
+        if (few.message_faults.size() <= kMessageFaultsMax && !time_is_over()) {
+            const std::vector<uint64_t> also = failing_seeds(trials, found.text);
+            if (2 * also.size() >= failing.size() && !trials.time_is_over()) {
+                smallest = found;
+                failing = also;
+            }
+        }
+    }
     if (counted && !failing.empty()) smallest.seed = failing.front();
     const Setup small = program.engine->parse(smallest.text, "shrunk").value();
     const RunRecord again = trials.record_of(small, smallest.seed);

@@ -139,6 +139,31 @@ TEST_F(SearchTest, ACauseThatComesAgainIsNotFixed) {
     EXPECT_EQ(search("hunt --dir two --merge one").code, 1);
 }
 
+TEST_F(SearchTest, DamagedResultsAreNotTakenForNoCauses) {
+    ASSERT_EQ(search("hunt impatient.textproto --causes 1 --for 60s --dir one").code, 1);
+    int64_t page = 0;
+    int64_t page_bytes = 0;
+    {
+        auto results = SqliteDatabase::open({folder_ + "/one/hunt.db", ""}, SQLITE_OPEN_READWRITE);
+        page = results.value()
+                   .integer("SELECT rootpage FROM sqlite_schema WHERE name = 'failures'")
+                   .value();
+        page_bytes = results.value().integer("PRAGMA page_size").value();
+    }
+    std::string bytes = read("one/hunt.db");
+    bytes.at(static_cast<std::size_t>((page - 1) * page_bytes)) = 'x';
+    write("one/hunt.db", bytes);
+    const Ended damaged = search("hunt calm.textproto --for 1s --dir one");
+    EXPECT_EQ(damaged.code, 74);
+    EXPECT_THAT(damaged.err, HasSubstr("one/hunt.db"));
+    EXPECT_NE(search("hunt --dir two --merge one").code, 0);
+}
+
+TEST_F(SearchTest, AGuidedHuntIsForTheSwarm) {
+    EXPECT_EQ(search("hunt --guided --for 1s").code, 0);
+    EXPECT_EQ(search("hunt --guided calm.textproto").code, 64);
+}
+
 TEST_F(SearchTest, ExplainNamesTheOnlyFault) {
     write("short.textproto",
           "story: \"There is no time for an election.\" duration: \"1s\"\n"

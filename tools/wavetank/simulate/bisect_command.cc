@@ -1,0 +1,246 @@
+// `wavetank bisect`: builds commits in a temporary clone, and makes the same run with each of them.
+// `git rev-list --bisect-all` says which commit tells most. The user's repository is only read.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include "core/base/text.h"
+#include "tools/wavetank/base/signal_guard.h"
+#include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/selection.h"
+#include "tools/wavetank/simulate/shell.h"
+
+namespace wavetank {
+namespace {
+
+constexpr const char* kBisectHelp = R"(usage: wavetank bisect GOOD BAD SEED SCENARIO [OPTIONS]
+       wavetank bisect GOOD BAD SEED --swarm [OPTIONS]
+       wavetank bisect GOOD BAD FAILURE_FOLDER [OPTIONS]
+
+Names the first commit with which a run fails. GOOD and BAD are commits of the
+git repository in which you stand. Each commit that is tried is built in a
+temporary clone; one that cannot be built or gives no verdict is left out.
+
+  --build COMMAND   builds a commit, at the top of the clone; default: the
+                    commands that build build/release/wavetank
+  --program PATH    the program that COMMAND builds, such as your application
+  --system PATH     or the library that it builds; this program then runs it
+
+examples:
+  wavetank bisect v0.1 HEAD out/failures/swarm-seed-7
+  wavetank bisect v1.2 HEAD 19 --swarm --build make --system libraft.so
+
+exit code: 0 the commit was found; 1 GOOD does not pass, or BAD does not fail;
+2 it is one of several commits; 64 wrong usage or file; 74 git has failed
+)";
+
+constexpr const char* kOwnBuild =
+    "cmake --preset release && cmake --build build/release --target wavetank";
+constexpr std::size_t kLogLines = 8;
+constexpr std::size_t kSuspectsShown = 15;
+
+// The first line that a git command prints; nothing if it fails.
+std::optional<std::string> git(const std::string& words) {
+    const ShellResult result = run_in_shell("git " + words + " 2>/dev/null");
+    if (result.code != 0) return std::nullopt;
+    return result.output.substr(0, result.output.find('\n'));
+}
+
+Result<std::string> commit_named(const std::string& name) {
+    const auto commit =
+        git("rev-parse --verify --end-of-options " + shell_quoted(name + "^{commit}"));
+    if (!commit) return Error{fmt::format("'{}' is no commit of this git repository", name)};
+    return *commit;
+}
+
+std::string title_of(const std::string& commit) {
+    const auto title = git("log -1 --no-show-signature --format='%h %s' " + commit);
+    return printable(title.value_or(commit));
+}
+
+class Bisection {
+ public:
+    struct Commands {
+        std::string clone;  // its folder
+        std::string build;
+        std::string run;
+    };
+    Bisection(const Program& program, Commands commands)
+        : program_(program), commands_(std::move(commands)) {}
+
+    // Returns the exit code.
+    int run(const std::string& good, std::string bad) {
+        if (!is(bad, Verdict::Fail) || !is(good, Verdict::Pass)) return ended_with(kExitFailed);
+        std::string passing = good;
+        std::set<std::string> left_out;
+        while (signals_.caught() == 0) {
+            const ShellResult list =
+                run_in_shell(fmt::format("git rev-list --bisect-all {} --not {}", bad, passing));
+            if (list.code != 0) return ended_with(kExitNotWritten);
+            std::vector<std::string> suspects;
+            for (const std::string_view line : lines_of(list.output)) {
+                suspects.emplace_back(line.substr(0, line.find(' ')));
+            }
+            const auto next = std::find_if(suspects.begin(), suspects.end(), [&](const auto& each) {
+                return each != bad && !left_out.contains(each);
+            });
+            if (next == suspects.end()) return print(suspects);
+            const Verdict verdict = verdict_with(*next);
+            if (verdict == Verdict::Pass) passing += " " + *next;
+            if (verdict == Verdict::Fail) bad = *next;
+            if (verdict == Verdict::Unknown) left_out.insert(*next);
+        }
+        return ended_with(kExitUnknown);
+    }
+
+ private:
+    int ended_with(int code) const {
+        return signals_.caught() != 0 ? kExitSignal + signals_.caught() : code;
+    }
+
+    int in_clone(const std::string& command) {
+        const ShellResult result = run_in_shell(
+            fmt::format("cd {} && ({}\n) 2>&1 </dev/null", shell_quoted(commands_.clone), command));
+        log_ = result.output;
+        return result.code;
+    }
+
+    Verdict verdict_with(const std::string& commit) {
+        program_.err << fmt::format("{:<62.60}", title_of(commit)) << std::flush;
+        const bool built = in_clone("git checkout -q -f --detach " + commit) == 0 &&
+                           signals_.caught() == 0 && in_clone(commands_.build) == 0;
+        const int code = built && signals_.caught() == 0 ? in_clone(commands_.run) : kExitUnknown;
+        const Verdict verdict = code == kExitPassed   ? Verdict::Pass
+                                : code == kExitFailed ? Verdict::Fail
+                                                      : Verdict::Unknown;
+        program_.err << (signals_.caught() != 0     ? "interrupted"
+                         : !built                   ? "cannot be built"
+                         : verdict == Verdict::Pass ? "passes"
+                         : verdict == Verdict::Fail ? "fails"
+                                                    : "no verdict")
+                     << "\n";
+        return verdict;
+    }
+
+    // With a wrong end, the search would name a commit that has nothing to do with the failure.
+    bool is(const std::string& commit, Verdict expected) {
+        const Verdict verdict = verdict_with(commit);
+        if (signals_.caught() != 0) return false;
+        if (verdict == expected) return true;
+        program_.err << (expected == Verdict::Fail ? "\nthe run must fail with BAD"
+                                                   : "\nthe run must pass with GOOD")
+                     << "; the last command ended with:\n";
+        const std::vector<std::string_view> lines = lines_of(log_);
+        for (std::size_t i = lines.size() - std::min(lines.size(), kLogLines); i < lines.size();
+             ++i) {
+            program_.err << "  " << lines[i] << "\n";
+        }
+        return false;
+    }
+
+    int print(const std::vector<std::string>& suspects) const {
+        if (suspects.size() == 1) {
+            program_.out << fmt::format(
+                "the first commit with which the run fails:\n  {}\n\nwhat it changes:\n  git show "
+                "{:.12}\n",
+                title_of(suspects[0]), suspects[0]);
+            return kExitPassed;
+        }
+        program_.out << fmt::format("it is one of {} commits, because some gave no verdict:\n",
+                                    suspects.size());
+        for (std::size_t i = 0; i < std::min(suspects.size(), kSuspectsShown); ++i) {
+            program_.out << "  " << title_of(suspects[i]) << "\n";
+        }
+        if (suspects.size() > kSuspectsShown) program_.out << "  ...\n";
+        return kExitUnknown;
+    }
+
+    const Program& program_;
+    const Commands commands_;
+    const SignalGuard signals_{SignalGuard::Second::Ends};
+    std::string log_;  // the output of the last command
+};
+
+// The command that makes the run in the clone. The scenario is copied to `file`, because other
+// commits may not have it, or may draw another one.
+Result<std::string> run_command_of(const Program& program, const Arguments& given,
+                                   const std::string& file) {
+    Result<ChosenRun> run = read_chosen_run(given);
+    if (!run.ok()) return run.error();
+    const auto selected = load_selection(*program.engine, run.value().selection);
+    if (!selected.ok()) return selected.error();
+    const Result<Selected> scenario = the_scenario(selected.value(), &run.value());
+    if (!scenario.ok()) return scenario.error();
+    const uint64_t seed = *run.value().seed;
+    if (const auto problem = write_file(file, text_of(*program.engine, scenario.value(), seed))) {
+        return Error{*problem};
+    }
+    const auto path = [](const std::string& inside) { return shell_quoted("./" + inside); };
+    if (!given.has("system")) {
+        return fmt::format(
+            "{} run {} --seed {}",
+            path(given.has("program") ? given.text("program") : "build/release/wavetank"),
+            shell_quoted(file), seed);
+    }
+    // The swarm draws what the library can do.
+    return fmt::format("{} run {} --seed {} --system {}",
+                       shell_quoted(std::filesystem::read_symlink("/proc/self/exe").string()),
+                       run.value().selection.swarm ? "--swarm" : shell_quoted(file), seed,
+                       path(given.text("system")));
+}
+
+std::optional<Error> check_bisect_options(const Arguments& given) {
+    if (given.words.size() < 3) return Error{"give a good commit, a bad commit, and the run"};
+    if (auto error = exclusive(given, "program", "system")) return error;
+    for (const char* built : {"program", "system"}) {
+        if (!given.has(built)) continue;
+        if (!given.has("build"))
+            return Error{fmt::format("--{} needs --build, which makes it", built)};
+        if (given.text(built).starts_with('/')) {
+            return Error{fmt::format(
+                "--{} is built in a clone; give its path from the top of the repository", built)};
+        }
+    }
+    return std::nullopt;
+}
+
+Result<int> run_bisect(const Program& program, const Arguments& arguments) {
+    if (auto error = check_bisect_options(arguments)) return *error;
+    const auto top = git("rev-parse --show-toplevel");
+    if (!top) return Error{"this needs git, and a working folder inside a git repository"};
+    const Result<std::string> good = commit_named(arguments.words[0]);
+    const Result<std::string> bad = commit_named(arguments.words[1]);
+    if (!good.ok() || !bad.ok()) return good.ok() ? bad.error() : good.error();
+    if (good.value() == bad.value() ||
+        !git(fmt::format("merge-base --is-ancestor {} {}", good.value(), bad.value()))) {
+        return Error{fmt::format("'{}' does not come before '{}'; give the good commit first",
+                                 arguments.words[0], arguments.words[1])};
+    }
+    const TemporaryFolder folder;
+    Arguments rest = arguments;
+    rest.words.erase(rest.words.begin(), rest.words.begin() + 2);
+    const Result<std::string> run =
+        run_command_of(program, rest, folder.path_of("scenario.textproto"));
+    if (!run.ok()) return run.error();
+    const std::string clone = folder.path_of("clone");
+    const ShellResult cloned = run_in_shell(fmt::format("git clone -q --shared --no-checkout {} {}",
+                                                        shell_quoted(*top), shell_quoted(clone)));
+    if (cloned.code != 0) return kExitNotWritten;  // git has said why
+    Bisection bisection(program,
+                        {.clone = clone,
+                         .build = arguments.has("build") ? arguments.text("build") : kOwnBuild,
+                         .run = run.value()});
+    return bisection.run(good.value(), bad.value());
+}
+
+}  // namespace
+
+const Subcommand kBisectCommand{.name = "bisect",
+                                .summary = "name the first commit with which a run fails",
+                                .options = "swarm matrix row= build= program= system=",
+                                .run = run_bisect,
+                                .help = kBisectHelp};
+
+}  // namespace wavetank

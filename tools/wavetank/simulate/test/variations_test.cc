@@ -1,0 +1,33 @@
+// Which seeds a guided hunt tries.
+#include "tools/wavetank/simulate/variations.h"
+
+#include <gtest/gtest.h>
+
+#include <set>
+
+namespace wavetank {
+namespace {
+
+TEST(Variations, TheNewestSeedIsVariedFirst) {
+    Variations variations;
+    EXPECT_FALSE(variations.next());
+    variations.add(5);
+    variations.add(9);
+    EXPECT_EQ(variations.next(), 9 + kSwarmSeeds);
+    EXPECT_EQ(variations.next(), 9 + 2 * kSwarmSeeds);
+}
+
+TEST(Variations, EndEvenIfEachOneIsNew) {
+    Variations variations;
+    variations.add(5);
+    std::set<uint64_t> seeds;
+    while (const auto seed = variations.next()) {
+        EXPECT_EQ(*seed % kSwarmSeeds, 5U);
+        ASSERT_TRUE(seeds.insert(*seed).second);
+        variations.add(*seed);
+    }
+    EXPECT_EQ(seeds.size(), 32U);
+}
+
+}  // namespace
+}  // namespace wavetank
