@@ -69,6 +69,13 @@ bool has_past(const Setup& setup) {
                        [](const InitialState& server) { return !server.log.empty(); });
 }
 
+bool swaps_disks(const Setup& setup) {
+    return (setup.nemesis && setup.nemesis->swap_disk > 0) ||
+           std::any_of(setup.timeline.begin(), setup.timeline.end(), [](const Step& step) {
+               return step.action && std::holds_alternative<SwapDisk>(*step.action);
+           });
+}
+
 }  // namespace
 
 bool leaders_can_win(const Setup& setup) {
@@ -86,8 +93,7 @@ ServiceJudge::ServiceJudge(const Setup& setup)
     : usual_limit_(recovery_time(setup) + time_to_find_leader(setup)),
       limit_(usual_limit_),
       judged_(setup.system.empty() && leaders_can_win(setup) && !has_past(setup) &&
-              all_may_lead(setup) && !setup.beyond_limit &&
-              (!setup.nemesis || setup.nemesis->swap_disk == 0)),
+              all_may_lead(setup) && !setup.beyond_limit && !swaps_disks(setup)),
       each_(room_for_all(setup)),
       clients_(streams(setup.workload)) {}
 

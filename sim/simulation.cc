@@ -39,7 +39,8 @@ std::unique_ptr<SystemLibrary> loaded(const std::string& path) {
 // its timeline, random faults, or servers that begin with logs. Such faults and logs (which may
 // still give a lease) can leave no time for an answer.
 bool tests_without_clients(const Setup& setup) {
-    return setup.nemesis || setup.past_entries > 0 || !setup.initial.empty() ||
+    return setup.workload.may_be_unanswered || setup.nemesis || setup.past_entries > 0 ||
+           !setup.initial.empty() ||
            std::any_of(setup.timeline.begin(), setup.timeline.end(),
                        [](const Step& step) { return step.when.has_value(); });
 }

@@ -76,7 +76,9 @@ std::string need_of(const Action& action, const SystemSetup& system) {
     if (std::holds_alternative<ReplaceServer>(action)) {
         return system.takes_orders ? "" : "membership changes";
     }
-    if (std::holds_alternative<WipeDisk>(action)) return "servers that start with an empty disk";
+    if (std::holds_alternative<WipeDisk>(action) || std::holds_alternative<SwapDisk>(action)) {
+        return "servers that start with an empty disk";
+    }
     const auto* disk = std::get_if<ChangeDisk>(&action);
     return disk != nullptr ? need_of(disk->change, system) : "";
 }

@@ -49,6 +49,7 @@ const std::vector<NamedAction>& all_actions() {
         {"wipe_disk", "wipe the disk of {target}", WipeDisk{}},
         {"stall_disk", "stall the disk of {target}", StallDisk{}},
         {"release_disk", "release the disk of {target}", ReleaseDisk{}},
+        {"swap_disk", "swap the disk of {target}", SwapDisk{}},
         {"replace_server", "let the operator replace {target}", ReplaceServer{}},
         {"invoke", "invoke extra puts", Invoke{}},
         {"stop_clients", "stop the clients", RunClients{false}},

@@ -110,7 +110,25 @@ void Faults::carry_out(const ReplaceServer& replace) {
     for (const uint32_t position : targets) replacements_.begin(position);
 }
 
+void Faults::carry_out(const SwapDisk& swap) {
+    bool any = false;
+    for (const uint32_t position : resolve(swap.target)) {
+        // A server cannot notice that it has lost a vote or a configuration.
+        const MemoryStorage& now = world_.node(position).storage();
+        const MemoryStorage& copy = world_.node(position).saved_storage();
+        const bool lacks_only_entries =
+            copy.hard_state() == now.hard_state() &&
+            copy.configuration().configuration == now.configuration().configuration;
+        if (!health_.may_swap(position) || (swap.older_copy && !lacks_only_entries)) continue;
+        any = true;
+        swap_disk(position, swap.older_copy);
+    }
+    if (!any) report(swap.target, "the cluster cannot do without what is on these disks");
+}
+
 void Faults::swap_disk(uint32_t position, bool by_copy) {
+    log(SwapDisk{target_of({position}), by_copy});
+    FaultLog* const fault_log = log_to(nullptr);
     health_.swapped(position);
     world_.crash(position);
     if (by_copy) {
@@ -119,6 +137,7 @@ void Faults::swap_disk(uint32_t position, bool by_copy) {
         world_.wipe(position);
     }
     try_disk(position);
+    log_to(fault_log);
 }
 
 void Faults::try_disk(uint32_t position) {

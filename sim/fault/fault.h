@@ -174,6 +174,13 @@ struct ChangeDisk {
     Target from;                         // Clone: the source; the first one
     std::optional<Duration> mend_after;  // Fail, Fill, Slow; none: until a Mend or the healing
 };
+// The servers start again with an empty disk, or with the saved copy, and nobody replaces them.
+// Servers are skipped if the cluster could not survive that (DiskHealth::may_swap).
+struct SwapDisk {
+    Target target;
+    bool older_copy = false;
+};
+WAVETANK_FIELDS(SwapDisk, target, older_copy);
 // The operator replaces these servers, which can take long (replacements.h).
 struct ReplaceServer {
     Target target;
@@ -207,10 +214,10 @@ struct Expect {
     uint64_t max = UINT64_MAX;
 };
 
-using Action =
-    std::variant<Crash, Restart, Pause, Resume, Partition, ChangeLinks, HealNetwork, ChangeClock,
-                 ChangeMembership, TransferLeadership, TakeSnapshot, WipeDisk, StallDisk,
-                 ReleaseDisk, ChangeDisk, ReplaceServer, Invoke, RunClients, Mark, Expect>;
+using Action = std::variant<Crash, Restart, Pause, Resume, Partition, ChangeLinks, HealNetwork,
+                            ChangeClock, ChangeMembership, TransferLeadership, TakeSnapshot,
+                            WipeDisk, StallDisk, ReleaseDisk, ChangeDisk, SwapDisk, ReplaceServer,
+                            Invoke, RunClients, Mark, Expect>;
 
 // A step of the timeline and its time. Steps happen in order; each waits for the one before it.
 struct Step {

@@ -121,7 +121,14 @@ void FaultLog::begin(Instant at, const OngoingFaults::Place& place,
 void FaultLog::end(Instant at, uint64_t number) {
     const auto found = std::find_if(faults_.rbegin(), faults_.rend(),
                                     [&](const Fault& fault) { return fault.number == number; });
-    if (number != 0 && found != faults_.rend()) found->lasts = at - found->at;
+    if (number != 0 && found != faults_.rend()) found->lasts = std::max(at, found->at) - found->at;
+}
+
+void FaultLog::move_behind_event(std::size_t first) {
+    for (std::size_t i = first; i < faults_.size(); ++i) {
+        faults_[i].at = faults_[i].at + nanoseconds(1);
+        if (auto* crash = std::get_if<Crash>(&faults_[i].action)) crash->moment = CrashMoment::Now;
+    }
 }
 
 std::vector<Step> FaultLog::steps() const {
@@ -151,6 +158,8 @@ std::vector<Step> FaultLog::steps() const {
         }
         for (const ChangeLinks& change : links.actions()) add(at, change);
     }
+    std::stable_sort(steps.begin(), steps.end(),
+                     [](const Step& a, const Step& b) { return a.at < b.at; });
     return steps;
 }
 

@@ -2,8 +2,7 @@
 // the nemesis usually gives the same run, because chance is keyed: no draw depends on another one.
 // Each step can then be removed alone, to find out which faults a failure needs.
 //
-// Not included: crashes in the middle of a write that was chosen for it (they happen at the
-// server's next event instead), and disks that are swapped without an operator.
+// The run may differ if an operator has replaced a server, or if a fault began inside an event.
 #pragma once
 
 #include <optional>
@@ -27,6 +26,11 @@ class FaultLog {
                uint64_t number);
     // Does nothing if there is no such fault.
     void end(Instant at, uint64_t number);
+
+    // Steps happen between events. So faults that began inside the present event, those from number
+    // `first` on, are logged a nanosecond later.
+    void move_behind_event(std::size_t first);
+    std::size_t size() const { return faults_.size(); }
 
     // In the order in which they began.
     std::vector<Step> steps() const;

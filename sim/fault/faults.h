@@ -45,6 +45,7 @@ class Faults {
     void carry_out(const StallDisk& stall);
     void carry_out(const ReleaseDisk& release);
     void carry_out(const ChangeDisk& change);
+    void carry_out(const SwapDisk& swap);
     void carry_out(const ReplaceServer& replace);
     // Describes why the last action was not possible, unless its target allows that: too few
     // servers were selected, the action has no effect on them, or there is no leader. Empty if

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/sometimes.h"
+#include "sim/fault/fault_log.h"
 
 namespace wavetank {
 
@@ -111,7 +112,12 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
 // Starts the server that will be added, with its old disk or an empty one. A library keeps the old
 // disk: in most Rafts, a former member that has forgotten its votes must get another id.
 void MembershipChanges::prepare(uint32_t position) {
-    if (world_.node(position).of_library()) return world_.start(position);
+    const Target target = target_of({position});
+    const auto start = [&] {
+        if (!world_.node(position).running()) faults_.log(Restart{target, {}});
+        world_.start(position);
+    };
+    if (world_.node(position).of_library()) return start();
     const bool anew = (bits() & 1) != 0 || !faults_.health().sound(position);
     if (anew) {
         if (world_.node(position).storage().hard_state().current_term) {
@@ -119,10 +125,12 @@ void MembershipChanges::prepare(uint32_t position) {
         }
         world_.crash(position);
         world_.wipe(position);
+        faults_.log(Crash{target, CrashMoment::Now, {}});
+        faults_.log(WipeDisk{target});
     } else if (world_.node(position).storage().hard_state().current_term) {
         SOMETIMES("a former member is added with its old disk");
     }
-    world_.start(position);
+    start();
 }
 
 }  // namespace wavetank

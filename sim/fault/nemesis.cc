@@ -42,7 +42,11 @@ Nemesis::Nemesis(World& world, Agenda& agenda, Faults& faults, const NemesisSetu
 void Nemesis::start() {
     if (setup_.crash_at_writes > 0) {
         world_.set_fate([this](uint32_t position, const Write& write) {
-            return !stopped_ && dies_at(position, write);
+            FaultLog* const log = faults_.ongoing().log();
+            const std::size_t logged = log != nullptr ? log->size() : 0;
+            const bool dies = !stopped_ && dies_at(position, write);
+            if (log != nullptr) log->move_behind_event(logged);
+            return dies;
         });
     }
     plan_next();
@@ -442,7 +446,7 @@ std::function<void()> Nemesis::begin_transfer() {
             to.servers.push_back(world_.node(*needed_).id());
         }
         faults_.carry_out(TransferLeadership{to});
-        to.may_be_nobody = true;
+        to.may_be_nobody = !to.servers.empty();
         faults_.log(TransferLeadership{to, true});
     }
     return [] {};

@@ -315,6 +315,8 @@ TEST(Liveness, AnswersAfterTheRecoveryAreNotEnough) {
     EXPECT_GT(record.operations_ok, 0U);
     EXPECT_EQ(record.verdict, Verdict::Unknown) << what_was_found(record);
     EXPECT_TRUE(has_finding(record, "judgement", "answered before the recovery"));
+    setup.workload.may_be_unanswered = true;
+    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
 }
 
 TEST(Liveness, CrashedAndCutOffServersComeBack) {

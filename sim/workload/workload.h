@@ -66,6 +66,8 @@ struct WorkloadSetup {
     // How many times a write without an answer is repeated. Writes then have request ids, and the
     // client repeats them like a process that was restarted.
     uint32_t repeats = 0;
+    // A run counts as a test even if the first answer comes in the recovery.
+    bool may_be_unanswered = false;
     Ratio watches;          // reads after which the client also waits until the value changes
     Duration keep_alive{};  // time until an idle session is kept alive; zero: it may expire
 };

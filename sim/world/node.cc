@@ -128,6 +128,8 @@ inline void Node::look_for_damage() {
     if (read_failed_ || (sqlite_ && sqlite_->found_damage())) {
         stop("finds that its disk cannot be read");
     } else if (replica_->stuck()) {
+        const bool snapshot_can_be_loaded = !replica_->snapshot_refused();
+        CHECK(snapshot_can_be_loaded);
         CHECK(replica_->raft().forked());
         stop("finds that there are two histories");
         disk_state_ = DiskState::Forked;

@@ -64,6 +64,7 @@ class Node final : public Environment {
     // Takes effect when the server starts.
     void set_session_limits(const SessionLimits& limits) { sessions_ = limits; }
     const MemoryStorage& storage() const { return storage_; }
+    const MemoryStorage& saved_storage() const { return saved_; }
     NodeClock& clock() { return clock_; }
     const NodeClock& clock() const { return clock_; }
     int64_t standing_drift_ppm() const { return standing_drift_ppm_; }

@@ -11,8 +11,10 @@
 
 #include "core/base/text.h"
 #include "scenario.pb.h"
+#include "scenarios/generate/swarm.h"
 #include "scenarios/language/files.h"
 #include "scenarios/language/parse.h"
+#include "sim/simulation.h"
 
 namespace wavetank {
 namespace {
@@ -33,6 +35,28 @@ TEST(Print, EveryFileOfTheLibraryComesBack) {
         ASSERT_TRUE(setup.ok()) << setup.error().message;
         expect_round_trip(setup.value());
     }
+}
+
+// `shrink` and `explain` depend on this. A few runs differ (sim/fault/fault_log.h).
+TEST(Print, RandomFaultsComeBackAsSteps) {
+    int with_faults = 0;
+    int same = 0;
+    for (uint64_t seed = 1; seed <= 100; ++seed) {
+        wavetank::Setup setup = draw_swarm(seed);
+        if (!setup.nemesis || !setup.timeline.empty()) continue;
+        std::vector<Step> steps;
+        const RunRecord random = run_simulation(setup, seed, {.faults = &steps});
+        setup.timeline = steps;
+        setup.nemesis.reset();
+        const auto again = parse_scenario(print_scenario(setup), "printed");
+        ASSERT_TRUE(again.ok()) << seed << ": " << again.error().message;
+        const RunRecord planned = run_simulation(again.value(), seed);
+        EXPECT_NE(planned.verdict, Verdict::Fail) << seed << planned.findings[0].message;
+        ++with_faults;
+        same += planned.messages_sent == random.messages_sent ? 1 : 0;
+    }
+    EXPECT_GT(with_faults, 50);
+    EXPECT_GE(same * 100, with_faults * 90) << same << " of " << with_faults;
 }
 
 // Every field of the schema with a value that is not its default, in canonical form.
@@ -132,6 +156,7 @@ clients {
     keep_alive: "3s"
     repeats: 2
     watches: "10%"
+    may_be_unanswered: true
 }
 step { at: "1s" after: "2s" when { leader_exists: true } within: "1s" label: "first" mark {} }
 step { crash { target { servers: [1, 2] may_be_nobody: true } moment: AT_EVENT } }
@@ -180,6 +205,7 @@ step { restore_disk { target { all: true } } }
 step { clone_disk { target { leader: true } from { servers: [3] } } }
 step { lose_disk { target { all: true } } }
 step { lose_log { target { all: true } part: END } }
+step { swap_disk { target { all: true } older_copy: true } }
 step { replace_server { target { all: true } } }
 step { expect { disk_stops: 1 } }
 step { expect { disks_refused: 2 since_mark: true } }

@@ -19,15 +19,22 @@ namespace {
 // With more faults of single messages than this, a probability is easier to read.
 constexpr std::size_t kMessageFaultsMax = 3;
 
-// Those of the seeds 1..100 that fail.
-std::vector<uint64_t> failing_seeds(Trials& trials, const std::string& text) {
+// How the runs with the seeds 1..100 end.
+struct Sample {
+    std::vector<uint64_t> failing;
+    bool some_are_unknown = false;
+};
+// Nothing if the time is over.
+std::optional<Sample> sample_of(Trials& trials, const std::string& text) {
     std::vector<Attempt> attempts;
     for (uint64_t seed = 1; seed <= 100; ++seed) attempts.push_back({text, {seed}});
-    std::vector<uint64_t> failing;
+    const uint64_t unknown = trials.unknown_runs();
+    Sample sample;
     for (const auto& seed : trials.try_all(attempts)) {
-        if (seed) failing.push_back(*seed);
+        if (seed) sample.failing.push_back(*seed);
     }
-    return failing;
+    sample.some_are_unknown = trials.unknown_runs() > unknown;
+    return trials.time_is_over() ? std::nullopt : std::optional(sample);
 }
 
 // The first line of the message. A crash has more of them, and a line number would be that of
@@ -37,10 +44,10 @@ std::string in_one_line(const std::string& message) {
     return message.substr(begin, message.find('\n', begin) - begin);
 }
 
-// The scenario as a file for people, with its failure as a comment. `failing_seeds`: nothing if
-// they were not counted.
+// The scenario as a file for people, with its failure as a comment. `sample`: nothing if there was
+// no time for it.
 std::string file_of(const Program& program, const FailingScenario& smallest, const Finding& finding,
-                    std::optional<std::size_t> failing_seeds) {
+                    const std::optional<Sample>& sample) {
     Setup setup = program.engine->parse(smallest.text, "shrunk").value();
     setup.story = std::string(rule_of(finding.oracle));
     // Without the defect, the server may not be down. With another seed, there may be no leader
@@ -54,9 +61,11 @@ std::string file_of(const Program& program, const FailingScenario& smallest, con
         if (auto* transfer = std::get_if<TransferLeadership>(&*step.action))
             transfer->may_be_nobody = true;
     }
+    // Random faults excuse a cluster that answers nobody. The steps that replace them must, too.
+    if (sample && sample->some_are_unknown) setup.workload.may_be_unanswered = true;
     std::string comment = fmt::format("{}{}", kFailsWithSeed.substr(2), smallest.seed);
-    if (failing_seeds) {
-        comment += fmt::format(", and with {} of the seeds 1..100: {}", *failing_seeds,
+    if (sample) {
+        comment += fmt::format(", and with {} of the seeds 1..100: {}", sample->failing.size(),
                                in_one_line(finding.message));
     }
     std::string text;
@@ -170,29 +179,30 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
     if (!time_is_over()) {
         if (const auto steps = with_steps(program, trials, smallest)) shrink_from(*steps);
     }
-    std::vector<uint64_t> failing = failing_seeds(trials, smallest.text);
-    const bool counted = !trials.time_is_over();
-    // Single messages tell the reader most. But the file is also a test, which must not depend on
-    // the timing of one seed.
-    if (const auto messages =
-            time_is_over() ? std::nullopt : with_message_faults(program, trials, smallest)) {
-        const FailingScenario found = reduce(*messages, trial, time_is_over);
+    std::optional<Sample> sample = sample_of(trials, smallest.text);
+    // Single messages tell the reader most. But the file is also a test, which should fail with
+    // many seeds.
+    const auto messages =
+        time_is_over() ? std::nullopt : with_message_faults(program, trials, smallest);
+    if (messages && sample) {
+        const Duration until = trials.time_left() - limits.budget / 10;
+        const FailingScenario found =
+            reduce(*messages, trial, [&] { return time_is_over() || trials.time_left() <= until; });
         const Setup few = program.engine->parse(found.text, "shrink").value();
-        if (few.message_faults.size() <= kMessageFaultsMax && !time_is_over()) {
-            const std::vector<uint64_t> also = failing_seeds(trials, found.text);
-            if (2 * also.size() >= failing.size() && !trials.time_is_over()) {
-                smallest = found;
-                failing = also;
-            }
+        const bool is_short = few.message_faults.size() <= kMessageFaultsMax && !time_is_over();
+        const auto other = is_short ? sample_of(trials, found.text) : std::nullopt;
+        if (other && 2 * other->failing.size() >= sample->failing.size()) {
+            smallest = found;
+            sample = other;
         }
     }
-    if (counted && !failing.empty()) smallest.seed = failing.front();
+    if (sample && !sample->failing.empty()) smallest.seed = sample->failing.front();
     const Setup small = program.engine->parse(smallest.text, "shrunk").value();
     const RunRecord again = trials.record_of(small, smallest.seed);
     // Nothing after a signal, or if the time is over.
-    const Finding* finding = counted ? main_finding(again) : nullptr;
+    const Finding* finding = sample ? main_finding(again) : nullptr;
     std::string text = finding != nullptr
-                           ? file_of(program, smallest, *finding, failing.size())
+                           ? file_of(program, smallest, *finding, sample)
                            : file_of(program, smallest, *main_finding(failure), std::nullopt);
     trials.clear_progress();
     return {std::move(text), smallest.seed, trials.figures(), trials.signal()};

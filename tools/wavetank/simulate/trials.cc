@@ -137,6 +137,7 @@ void Trials::make_runs(const std::vector<Setup>& setups, const std::vector<RunTa
                         .done =
                             [&](const TaskResult& result) {
                                 ++runs_;
+                                if (result.record.verdict == Verdict::Unknown) ++unknown_runs_;
                                 done(result);
                             },
                         .tick = [&] { show_progress(); }});

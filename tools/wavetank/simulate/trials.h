@@ -45,7 +45,8 @@ class Trials {
     // Does other work in a process of its own. Nothing if it crashed or did not finish in time.
     std::optional<RunRecord> apart(const std::function<RunRecord()>& work);
 
-    int signal() const { return signal_; }  // that ended the runs; or zero
+    uint64_t unknown_runs() const { return unknown_runs_; }  // so far, with that verdict
+    int signal() const { return signal_; }                   // that ended the runs; or zero
     bool time_is_over() const { return interrupted_ || time_left() <= Duration{}; }
     Duration time_left() const;
     std::string figures() const;  // "431 runs in 5.2 s"
@@ -71,6 +72,7 @@ class Trials {
     Wanted wanted_;
     uint64_t events_max_ = UINT64_MAX;
     uint64_t runs_ = 0;
+    uint64_t unknown_runs_ = 0;
     bool waits_for_one_ = false;  // and has not said so yet
     bool interrupted_ = false;
     int signal_ = 0;

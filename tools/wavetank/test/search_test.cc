@@ -48,6 +48,17 @@ TEST_F(SearchTest, ShrinkLeavesWhatTheFailureNeeds) {
     EXPECT_EQ(search("run small.textproto --seed 1").code, 1);
 }
 
+// A client does not repeat its request in time.
+TEST_F(SearchTest, ShrinkNamesTheMessagesThatWereLost) {
+    write("lossy.textproto", R"(story: "Nothing is lost." servers: 1
+        client_network { loss: "60%" }
+        clients { count: 1 request_timeout: "3s" }
+        step { when { operations_ok: 1 } within: "2s" })");
+    const Ended shrunk = search("shrink 1 lossy.textproto");
+    EXPECT_THAT(shrunk.out, HasSubstr("message_fault {")) << shrunk.err;
+    EXPECT_THAT(shrunk.out, Not(HasSubstr("loss:")));
+}
+
 TEST_F(SearchTest, ExplainNamesWhatTheFailureNeeds) {
     write("second_term.textproto",
           "story: \"There is no second term.\"\n"
