@@ -30,7 +30,13 @@ class LogWalker {
     void apply(std::string_view records, const LogContent::File& file);
     void apply(const StoredState& state);
     void apply_run(const LogRecord& record);
-    void look_for_later(std::string_view bytes);
+    void look_for_later(const LogContent::File& file, std::string_view bytes);
+    struct Stray {
+        BatchHeader header;
+        std::string file;
+        uint64_t at;
+    };
+    bool may_be_torn(const Stray& stray) const;
     void finish();
     void damaged(std::string what) {
         if (!content_.damage) content_.damage = Error{std::move(what)};
@@ -39,9 +45,8 @@ class LogWalker {
 
     const LogSource& source_;
     LogContent content_;
-    uint64_t unfinished_ = 0;  // a batch without its transaction
-    BatchHeader later_;  // that with the highest number, of those which are not part of the log
-    bool later_is_whole_ = false;  // its records are intact, too
+    uint64_t unfinished_ = 0;   // a batch without its transaction
+    std::vector<Stray> later_;  // intact headers that may be newer than the end of the log
 };
 
 Result<std::vector<LogWalker::Candidate>> LogWalker::candidates() {
@@ -72,7 +77,7 @@ std::optional<Error> LogWalker::read(Candidate& candidate) {
     const Result<std::size_t> got = candidate.file.file->read(0, bytes);
     if (!got.ok()) return got.error();
     walk(candidate.file, bytes);
-    look_for_later(std::string_view(bytes).substr(candidate.file.end));
+    look_for_later(candidate.file, bytes);
     if (candidate.file.end == 0) {
         content_.others.push_back(candidate.file.name);
     } else {
@@ -171,14 +176,20 @@ void LogWalker::apply_run(const LogRecord& record) {
     content_.state.log_end = last();
 }
 
-void LogWalker::look_for_later(std::string_view bytes) {
-    for (; bytes.size() >= BatchHeader::kSectorBytes;
-         bytes.remove_prefix(BatchHeader::kSectorBytes)) {
-        const std::optional<BatchHeader> header = read_header(bytes, source_.key);
-        if (!header || header->number <= later_.number) continue;
-        later_ = *header;
-        later_is_whole_ = read_records(*header, bytes).has_value();
+void LogWalker::look_for_later(const LogContent::File& file, std::string_view bytes) {
+    constexpr std::size_t kSector = BatchHeader::kSectorBytes;
+    for (uint64_t at = file.end; at + kSector <= bytes.size(); at += kSector) {
+        const std::optional<BatchHeader> header = read_header(bytes.substr(at), source_.key);
+        if (header && header->number > content_.last.number)
+            later_.push_back({*header, file.name, at});
     }
+}
+
+// A crash can only leave the header of the next batch where that batch belongs: at the end of the
+// last file. The first batch of a new file is one sector, so it is never torn.
+bool LogWalker::may_be_torn(const Stray& stray) const {
+    return !content_.files.empty() && stray.file == content_.files.back().name &&
+           stray.at == content_.files.back().end;
 }
 
 void LogWalker::finish() {
@@ -192,15 +203,17 @@ void LogWalker::finish() {
                             unfinished_));
         }
     }
-    if (later_.number > end.number && !later_.follows(end)) {
-        damaged(
-            fmt::format("the log's files can be read up to batch {}, but batch {} is there, "
-                        "which was written after the missing ones were durable",
-                        end.number, later_.number));
-    }
-    // A torn batch is not whole. If a whole one was not read, it is in the wrong place.
-    if (later_.follows(end) && later_is_whole_ && later_.number != unfinished_) {
-        damaged(fmt::format("batch {} is in the wrong place in the log's files", later_.number));
+    for (const Stray& stray : later_) {
+        if (stray.header.number <= end.number) continue;
+        if (!stray.header.follows(end)) {
+            damaged(
+                fmt::format("the log's files can be read up to batch {}, but batch {} is there, "
+                            "which was written after the missing ones were durable",
+                            end.number, stray.header.number));
+        } else if (!may_be_torn(stray)) {
+            damaged(fmt::format("batch {} is in the wrong place, at byte {} of {}",
+                                stray.header.number, stray.at, stray.file));
+        }
     }
     if (end.number < source_.known.number) {
         damaged(fmt::format("the log's files end with batch {}, but the database knows batch {}",

@@ -8,7 +8,7 @@
 // So if the batch after the last intact one was torn by a crash, no later batch exists. An intact
 // header of a later batch proves that the unreadable one was durable. The last batch of all stays
 // in doubt: if it is damaged, it looks as if it had been torn. An empty batch after it, the seal,
-// ends this doubt. An intact batch in the wrong place is always damage.
+// ends this doubt. A header of the next batch in any other place is damage.
 #pragma once
 
 #include <memory>

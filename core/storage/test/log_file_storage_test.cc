@@ -159,16 +159,25 @@ TEST_F(LogFileStorageTest, RefusesAVoteThatWasWrittenToTheBeginningOfAnotherFile
     EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("is in the wrong place"));
 }
 
-// No later batch proves that it was durable, but a crash cannot have put it there.
+// No later batch proves that it was durable, but a crash cannot have put it there. It is also
+// refused if only its first sector has moved, and if a torn batch with its number is in its place.
 TEST_F(LogFileStorageTest, RefusesALastBatchInTheWrongPlace) {
     ASSERT_NO_FATAL_FAILURE(open());
-    commit({append(1, 1, {command(1, "xxx")})});
+    commit({append(1, 1, {command(1, std::string(2000, 'x'))})});
     const std::string name = newest_log_file();
-    std::string log = directory_.read(name);
+    const std::string log = directory_.read(name);
     storage_.reset();
-    log.insert(log.rfind("WvTkLog1"), BatchHeader::kSectorBytes, '\0');
-    directory_.write(name, log);
-    EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("is in the wrong place"));
+    constexpr std::size_t kSector = BatchHeader::kSectorBytes;
+    const std::size_t batch = log.rfind("WvTkLog1");
+    for (const std::size_t moved : {kSector, 5 * kSector}) {
+        for (const std::size_t left : {std::size_t{0}, kSector}) {
+            std::string changed = log + std::string(20 * kSector, '\0');
+            changed.replace(batch + 10 * kSector, moved, log.substr(batch, moved));
+            changed.replace(batch + left, kSector, kSector, '\0');
+            directory_.write(name, changed);
+            EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("is in the wrong place"));
+        }
+    }
 }
 
 // A crash before the transaction that removes the log from the database.
