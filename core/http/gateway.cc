@@ -14,7 +14,7 @@ namespace wavetank {
 namespace {
 
 // The number of connections accepted beyond the limit. They have short time limits, and only health
-// probes are answered on them. Further connections are closed.
+// probes are answered on them. A further one takes the place of the oldest of them.
 constexpr std::size_t kSurplusMax = 64;
 // Time to close the session when no request is in progress. If it is too short, the session expires
 // by itself.
@@ -59,7 +59,8 @@ class RealGateway final : public Gateway, public HttpConnection::User {
         std::shared_ptr<HttpConnection> connection;
         asio::ip::address from;
         bool surplus = false;  // accepted beyond the limit
-        bool stream = false;   // the answer to its request goes on, or is waited for
+        std::chrono::steady_clock::time_point since;
+        bool stream = false;  // the answer to its request goes on, or is waited for
         std::optional<Wait> wait = {};
     };
 
@@ -73,6 +74,7 @@ class RealGateway final : public Gateway, public HttpConnection::User {
     void accept();
     void enter(tcp::socket socket);
     bool make_room(const asio::ip::address& from, bool stream);
+    bool end_oldest_surplus();
     std::function<void(HttpAnswer)> begin_wait(HttpConnection& from,
                                                std::function<void(HttpAnswer)> done);
     void end_wait(HttpConnection* from, uint64_t number, HttpAnswer answer);
@@ -199,7 +201,8 @@ void RealGateway::enter(tcp::socket socket) {
     const asio::ip::address from = socket.remote_endpoint(gone).address();
     if (gone) return;
     const bool surplus = !make_room(from, false);
-    if (surplus && connections_.size() >= setup_.limits.connections_max + kSurplusMax) return;
+    const bool full = connections_.size() >= setup_.limits.connections_max + kSurplusMax;
+    if (surplus && full && !end_oldest_surplus()) return;
     HttpLimits limits = setup_.limits;
     if (surplus) {
         limits.idle_timeout = limits.patience;
@@ -207,8 +210,22 @@ void RealGateway::enter(tcp::socket socket) {
         limits.request_timeout = limits.patience;
     }
     const auto connection = HttpConnection::make(std::move(socket), limits, *this);
-    connections_[connection.get()] = {connection, from, surplus};
+    connections_[connection.get()] = {connection, from, surplus, std::chrono::steady_clock::now()};
     connection->start();
+}
+
+// A probe is answered at once, so the oldest one is no probe. False if all wait for our answer.
+bool RealGateway::end_oldest_surplus() {
+    HttpConnection* oldest = nullptr;
+    auto oldest_from = std::chrono::steady_clock::time_point::max();
+    for (const auto& [key, connected] : connections_) {
+        if (!connected.surplus || !key->gives_way_from() || connected.since >= oldest_from)
+            continue;
+        oldest = key;
+        oldest_from = connected.since;
+    }
+    if (oldest != nullptr) oldest->end();
+    return oldest != nullptr;
 }
 
 // True if another connection or stream from this address fits into the limits. To make room, this

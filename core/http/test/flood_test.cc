@@ -98,6 +98,21 @@ TEST(HttpFloodTest, WhereThereIsNoPlaceAProbeIsAnswered) {
     EXPECT_EQ(cluster.caller(9).call("GET", "/livez").status, 200U);
 }
 
+TEST(HttpFloodTest, SlowBodiesDoNotLockOutAProbe) {
+    GatewayCluster cluster(1);
+    cluster.setup.limits.connections_max = 4;
+    cluster.setup.limits.patience = seconds(30);
+    cluster.open();
+    std::deque<HttpCaller> slow;
+    for (int i = 0; i < 100; ++i) {
+        slow.emplace_back(cluster.gateway->port(), static_cast<uint8_t>(1 + i % 4));
+        slow.back().send(std::string(kHalfARequest) +
+                         "Expect: 100-continue\r\nContent-Length: 9\r\n\r\n");
+        ASSERT_EQ(slow.back().hear(true).status, 100U);
+    }
+    EXPECT_EQ(cluster.caller().call("GET", "/livez").status, 200U);
+}
+
 TEST(HttpFloodTest, OneAddressDoesNotGetAllConnections) {
     GatewayCluster cluster(1);
     cluster.setup.limits.connections_max = 8;
