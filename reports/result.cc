@@ -19,6 +19,7 @@ namespace {
 constexpr std::size_t kScreenLines = 24;
 constexpr std::size_t kEvidenceLinesMax = 6;
 constexpr std::size_t kOtherCausesMax = 2;
+constexpr std::size_t kStoryEventsMin = 4;  // even if they do not fit on the screen
 constexpr std::string_view kIndent = "      ";
 constexpr std::size_t kTextWidth = kScreenColumns - kIndent.size();
 
@@ -171,13 +172,20 @@ std::string runs_of(const Cause& cause) {
         printable(shortest.scenario), shortest.seed);
 }
 
-std::string first_cause_text(const Session& session, const Cause& cause) {
+// `left_out`: the number of events at the beginning of the story that are not shown.
+std::string first_cause_text(const Session& session, const Cause& cause, std::size_t left_out) {
     const RunEntry& run = *cause.runs[0];
     std::string out = paragraph(rule_of(cause.oracle));
     if (session.runs.size() > 1) out += paragraph(runs_of(cause));
     if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding);
-    if (!run.record.story.empty()) out += fmt::format("\n{}how it came about:\n", kIndent);
-    for (const std::string& line : facts_table(run.record.story, kTextWidth - 2)) {
+    const std::vector<Fact> story(run.record.story.begin() + static_cast<std::ptrdiff_t>(left_out),
+                                  run.record.story.end());
+    if (!story.empty()) {
+        const std::string more =
+            fmt::format(" (explain shows {} before this)", counted(left_out, "event", "events"));
+        out += fmt::format("\n{}how it came about{}:\n", kIndent, left_out == 0 ? "" : more);
+    }
+    for (const std::string& line : facts_table(story, kTextWidth - 2)) {
         out += fmt::format("{}  {}\n", kIndent, line);
     }
     return out;
@@ -185,12 +193,12 @@ std::string first_cause_text(const Session& session, const Cause& cause) {
 
 // Puts as many commands between the texts as the screen has room for, and at least one.
 std::string with_commands(const std::string& before, std::vector<NextCommand> commands,
-                          const std::string& after) {
+                          const std::string& after, std::size_t room) {
     const auto whole = [&] { return before + "\n" + commands_text(commands) + after; };
-    while (commands.size() > 1 && lines_of(whole()).size() > kScreenLines) commands.pop_back();
+    while (commands.size() > 1 && lines_of(whole()).size() > room) commands.pop_back();
     std::string text = whole();
     for (std::size_t at = 0;
-         lines_of(text).size() > kScreenLines && (at = text.find("\n\n")) != text.npos;) {
+         lines_of(text).size() > room && (at = text.find("\n\n")) != text.npos;) {
         text.erase(at, 1);
     }
     return text;
@@ -231,13 +239,21 @@ std::string result_text(const Session& session, const ResultStyle& style) {
     if (!missing.empty()) out += paragraph(missing);
     if (style.brief) return out + other_causes_text(session, causes);
     if (causes.empty()) return session.runs.empty() ? out : out + passed_text(session);
-    out += first_cause_text(session, causes[0]);
-    std::vector<NextCommand> commands = explaining_commands(session, *causes[0].runs[0]);
+    const RunEntry& run = *causes[0].runs[0];
+    std::vector<NextCommand> commands = explaining_commands(session, run);
     if (style.is_explained) {
         std::erase_if(commands, [](const NextCommand& next) { return next.purpose == kExplain; });
+        commands.resize(std::min<std::size_t>(commands.size(), 1));  // more text follows
     }
     const std::string others = other_causes_text(session, std::span(causes).subspan(1));
-    return with_commands(out, commands, others.empty() ? "" : "\n" + others);
+    const std::size_t room = kScreenLines - std::min(style.lines_after, kScreenLines);
+    for (std::size_t left_out = 0;; ++left_out) {
+        const std::string text = with_commands(out + first_cause_text(session, causes[0], left_out),
+                                               commands, others.empty() ? "" : "\n" + others, room);
+        const bool may_leave_out =
+            !style.is_explained && run.record.story.size() > left_out + kStoryEventsMin;
+        if (lines_of(text).size() <= room || !may_leave_out) return text;
+    }
 }
 
 }  // namespace wavetank

@@ -35,17 +35,14 @@ std::unique_ptr<SystemLibrary> loaded(const std::string& path) {
     std::abort();
 }
 
-// True if a run tests something even if no client is answered before the recovery: conditions of
-// its timeline, random faults, or servers that begin with logs. Such faults and logs (which may
-// still give a lease) can leave no time for an answer.
+}  // namespace
+
 bool tests_without_clients(const Setup& setup) {
     return setup.workload.may_be_unanswered || setup.nemesis || setup.past_entries > 0 ||
            !setup.initial.empty() ||
            std::any_of(setup.timeline.begin(), setup.timeline.end(),
                        [](const Step& step) { return step.when.has_value(); });
 }
-
-}  // namespace
 
 class Simulation::Impl {
  public:
@@ -413,8 +410,8 @@ void Simulation::Impl::judge() {
     if (has_clients && answered == 0) {
         findings_.unknown("judgement",
                           "no client operation was answered before the recovery, so nothing was "
-                          "tested; if the scenario is meant to have no clients, say clients { "
-                          "count: 0 }");
+                          "tested; if that is intended, say clients { count: 0 }, or clients { "
+                          "may_be_unanswered: true } if there is a recovery");
     }
 }
 

@@ -66,6 +66,11 @@ class Simulation {
     std::unique_ptr<Impl> impl_;
 };
 
+// True if a run tests something even if no client is answered before the recovery: conditions of
+// its timeline, random faults, or servers that begin with logs. Such faults and logs (which may
+// still give a lease) can leave no time for an answer.
+bool tests_without_clients(const Setup& setup);
+
 // Performs a whole run.
 RunRecord run_simulation(const Setup& setup, uint64_t seed, const RunOptions& options = {});
 

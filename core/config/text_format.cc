@@ -138,7 +138,9 @@ void find_blocks(const Descriptor& type, const std::string& field,
     for (int i = 0; i < type.field_count(); ++i) {
         const Descriptor* inner = type.field(i)->message_type();
         if (inner == nullptr) continue;
-        if (inner->FindFieldByName(field) != nullptr) blocks->push_back(type.field(i)->name());
+        const std::string& name = type.field(i)->name();
+        const bool is_new = std::find(blocks->begin(), blocks->end(), name) == blocks->end();
+        if (is_new && inner->FindFieldByName(field) != nullptr) blocks->push_back(name);
         find_blocks(*inner, field, seen, blocks);
     }
 }

@@ -10,7 +10,8 @@
 namespace wavetank {
 
 Setup draw_swarm(uint64_t seed) {
-    Draws draws(seed % kSwarmSeeds, seed / kSwarmSeeds);
+    const bool varies = seed >= variation_of(0, 1);
+    Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
     Setup setup;
     setup.name = fmt::format("swarm_{}", seed);
     setup.story = fmt::format("Drawn by the swarm from seed {}.", seed);

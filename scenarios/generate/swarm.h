@@ -22,8 +22,12 @@
 
 namespace wavetank {
 
-// The seed `s + n * kSwarmSeeds` gives the n-th variation of the setup of seed `s`.
-inline constexpr uint64_t kSwarmSeeds = uint64_t{1} << 56;
+// Seeds from 2^62 on are variations of the seeds below kVariedSeeds: most of the setup is the same.
+// Requires 0 < number < 64. If `seed` is a variation, the result is another one of its origin.
+inline constexpr uint64_t kVariedSeeds = uint64_t{1} << 56;
+constexpr uint64_t variation_of(uint64_t seed, uint64_t number) {
+    return (64 + number) * kVariedSeeds + seed % kVariedSeeds;
+}
 
 // Depends only on the seed. The setup is named "swarm_<seed>", and a scenario file can express all
 // of it.

@@ -77,7 +77,7 @@ void draw_snapshots(Draws& draws, Options* options) {
                                              ? draws.scaled("snapshot_trailing_entries", {1, 200})
                                              : 0;
     // A server that compacts its log at once may have less of it than its leader expects.
-    if (draws.happens("snapshot_at_once", 12)) {
+    if (draws.happens("snapshot_at_once", 18)) {
         options->snapshot_entries = draws.between("snapshot_at_once.entries", {1, 3});
         options->snapshot_trailing_entries = 0;
     }

@@ -11,6 +11,8 @@
 #include "scenario.pb.h"
 #include "scenarios/language/setup_fields.h"
 #include "scenarios/language/timeline.h"
+#include "sim/start.h"
+#include "sim/workload/clients.h"
 
 namespace wavetank {
 namespace {
@@ -56,6 +58,19 @@ void read_servers(const Block& file, Setup* setup) {
     if (!good && (file.has("servers") || file.damaged())) file.notes().servers = kServersMax;
 }
 
+// Steps may add clients, so their number is only known at the end.
+void check_clients_of_messages(const Block& file, const Setup& setup) {
+    const uint64_t clients = Clients::positions(setup.workload, extra_clients_for(setup.timeline));
+    for (const Block& fault : file.children("message_fault")) {
+        for (const char* field : {"from_client", "to_client"}) {
+            uint64_t client = 0;
+            if (!fault.read(field, &client) || client <= clients) continue;
+            fault.error(field,
+                        fmt::format("there is no client {}; clients are numbered from 1", client));
+        }
+    }
+}
+
 Setup read_setup(const Block& file, std::string_view file_name) {
     Setup setup;
     read_servers(file, &setup);
@@ -63,6 +78,7 @@ Setup read_setup(const Block& file, std::string_view file_name) {
     read_story(file, &setup);
     read_setup_fields(file, &setup);
     read_timeline(file, &setup);
+    if (file.notes().mistakes.empty()) check_clients_of_messages(file, setup);
     return setup;
 }
 

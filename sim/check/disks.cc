@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "sim/check/commits.h"
 #include "sim/check/elections.h"
 #include "sim/check/logs.h"
@@ -58,7 +59,7 @@ std::string describe(const Shadow& shadow, const Image& image) {
     std::string words =
         fmt::format("term {}, vote {}, log up to {}", image.hard_state.current_term.value(),
                     image.hard_state.voted_for.value(), shadow.tree.describe(image.last).words);
-    if (image.base) words += fmt::format(" without the first {}", image.base.value());
+    if (image.base) words += fmt::format(", compacted up to {}", image.base.value());
     if (image.snapshot != nullptr) {
         words += fmt::format(", snapshot up to {}", image.snapshot->index().value());
     }
@@ -319,7 +320,8 @@ void recovery(Shadow& shadow, Findings& findings, ServerShadow& server,
             findings.report(
                 kRecovery,
                 {fact(server.id, "had this on disk before it stopped: {}", synced_state),
-                 fact(server.id, "would have this after {} more writes: {}", uint64_t{unsynced},
+                 fact(server.id, "would have this after {}: {}",
+                      counted(unsynced, "more write", "more writes"),
                       describe(shadow, image_of(disk))),
                  fact(server.id, "finds this when it starts: {}", describe(shadow, image))},
                 "server {} finds a state on its disk that no crash can have left", server.id);

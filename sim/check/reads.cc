@@ -163,18 +163,28 @@ void ReadOracle::judge_leader(const ServerShadow& leader, const Waiting& read,
 void ReadOracle::judge_lease(const ServerShadow& leader, const Answer& answer) {
     ++figures_.reads;
     last_lease_read_ = {leader.memory.term, shadow_.now, leader.options.lease_duration};
+    const ClockReading& clock = leader.memory.clock_reading;
     if (leader.options.lease_duration.nanos == 0) {
         findings_.report(kLeaseExclusivity,
                          "server {}, leader of term {}, answers a read under a lease, but has none",
                          leader.id, leader.memory.term);
-    } else if (leader.memory.lease.term != leader.memory.term ||
-               !leader.memory.clock_reading.bounded() ||
-               leader.memory.clock_reading.latest() >= leader.memory.lease.until) {
+    } else if (leader.memory.lease.term != leader.memory.term || !clock.bounded()) {
+        findings_.report(
+            kLeaseExclusivity,
+            "server {}, leader of term {}, answers a read under its lease with index "
+            "{}, but {}",
+            leader.id, leader.memory.term, answer.index,
+            clock.bounded()
+                ? "it has committed no entry since it was elected or its clock was set back"
+                : "the error of its clock is unknown");
+    } else if (clock.latest() >= leader.memory.lease.until) {
+        const Duration lease = leader.options.lease_duration;
         findings_.report(kLeaseExclusivity,
-                         "server {}, leader of term {}, answers a read under its lease with index "
-                         "{}, but by its clock its last committed entry may be older than {}",
-                         leader.id, leader.memory.term, answer.index,
-                         rounded(leader.options.lease_duration));
+                         "server {}, leader of term {}, answers a read under its lease of {}, but "
+                         "its last committed entry may be {} old (its clock may be wrong by {})",
+                         leader.id, leader.memory.term, rounded(lease),
+                         rounded(clock.latest() - leader.memory.lease.until + lease),
+                         rounded(clock.error));
     }
     for (const auto& [term, choices] : shadow_.choices().items()) {
         if (term <= leader.memory.term) continue;

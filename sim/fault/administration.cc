@@ -69,6 +69,12 @@ void Faults::carry_out(const ChangeMembership& change) {
             if (!now.contains(id)) set_up(id.value() - 1);
         }
     }
+    // The leader may not know yet that a disk was swapped, so it cannot refuse this itself.
+    if (health_.any_incomplete_swap() && !health_.may_ask_for(Configuration(next))) {
+        report(change.may_be_nobody,
+               "this change needs a server that has no vote yet after swap_disk");
+        return;
+    }
     ask_for(next);
 }
 

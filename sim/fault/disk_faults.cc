@@ -111,19 +111,26 @@ void Faults::carry_out(const ReplaceServer& replace) {
 }
 
 void Faults::carry_out(const SwapDisk& swap) {
-    bool any = false;
     for (const uint32_t position : resolve(swap.target)) {
-        // A server cannot notice that it has lost a vote or a configuration.
         const MemoryStorage& now = world_.node(position).storage();
         const MemoryStorage& copy = world_.node(position).saved_storage();
-        const bool lacks_only_entries =
+        // A server can notice that it has lost entries, but not a vote or a configuration.
+        const bool noticed =
             copy.hard_state() == now.hard_state() &&
             copy.configuration().configuration == now.configuration().configuration;
-        if (!health_.may_swap(position) || (swap.older_copy && !lacks_only_entries)) continue;
-        any = true;
-        swap_disk(position, swap.older_copy);
+        const std::string server = "server " + std::to_string(position + 1);
+        if (swap.older_copy && !noticed) {
+            report(
+                swap.target,
+                "save_disk has made no copy with the present term, vote and members of " + server);
+        } else if (!health_.untouched()) {
+            report(swap.target, "no disk can be swapped after one was damaged or lost");
+        } else if (!health_.may_swap(position)) {
+            report(swap.target, "too few other servers have a vote and all entries of " + server);
+        } else {
+            swap_disk(position, swap.older_copy);
+        }
     }
-    if (!any) report(swap.target, "the cluster cannot do without what is on these disks");
 }
 
 void Faults::swap_disk(uint32_t position, bool by_copy) {

@@ -44,6 +44,13 @@ bool DiskHealth::complete(uint32_t position) const {
     return disk.hard_state().joined && disk.last_index() >= *swapped_[position];
 }
 
+bool DiskHealth::any_incomplete_swap() const {
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        if (swapped_[i] && !complete(i)) return true;
+    }
+    return false;
+}
+
 bool DiskHealth::counts(uint32_t position) const {
     return complete(position) && world_.node(position).may_lead();
 }

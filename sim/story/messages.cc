@@ -56,7 +56,8 @@ struct Describe {
             return {SaidKind::Log,
                     phrase("an acknowledgement of its log up to entry {}", m.match_index)};
         }
-        return {SaidKind::Log, phrase("a rejection of entries after {}", m.rejected_index)};
+        return {SaidKind::Log, phrase("a rejection of entries after {}, with the hint {}",
+                                      m.rejected_index, m.hint_index)};
     }
     Words operator()(const InstallSnapshot& m) const {
         const std::string snapshot = phrase("snapshot up to entry {}", m.meta.index());

@@ -228,7 +228,8 @@ void tell_faults(Teller& teller, const std::vector<FaultKind>& kinds, uint64_t b
         }
         const bool of_disk = first.kind == Kind::DiskFails || first.kind == Kind::Wiped;
         StoryStep& step = teller.choose(of_disk ? Teller::Main : Teller::Fault, {&first}, what);
-        if (!first.server) step.fact.who = "network";
+        if (!first.server)
+            step.fact.who = first.fault == FaultKind::Network ? "network" : "cluster";
     }
 }
 
@@ -262,6 +263,10 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding) {
     // A short story also says how the cluster came into its state.
     for (const auto part : {tell_members, tell_leader}) {
         if (teller.size() < kStoryMin) part(teller);
+    }
+    if (teller.size() == 1) {
+        tell_server(teller);
+        tell_faults(teller, faults, 0);
     }
     return teller.steps();
 }

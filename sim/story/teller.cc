@@ -63,7 +63,7 @@ void Teller::choose_sent(Weight weight, const Said& said) {
                               : answers ? "answers"
                                         : "sends",
                               words_of(said.to), said.words);
-    if (said.times > 1) what += phrase(", {} times until event {}", said.times, said.last);
+    if (said.times > 1) what += phrase(" ({} times, until event {})", said.times, said.last);
     if (!answers && said.came == 0) what += ", which has not arrived";
     choose(weight, {words_of(said.from), std::move(what), said.first},
            {said.first, asks ? said.to.server : said.from.server})

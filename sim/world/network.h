@@ -70,8 +70,8 @@ class Network {
 
     // These faults happen in addition to the random ones. They replace those of an earlier call.
     void plan(const std::vector<MessageFault>& faults);
-    // Adds each fault of a message to `faults`, which must outlive the network. As planned faults
-    // on links without random ones, they give the same run, unless one has hit a second copy.
+    // Adds each fault of a message to `faults`, which must outlive the network. A run in which
+    // they replace the random faults is the same run. Only the first copy of a message is logged.
     void log_to(std::vector<MessageFault>* faults) { log_ = faults; }
 
     // Usually no link is cut or clogged, and then no link has to be checked.

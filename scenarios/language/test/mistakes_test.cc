@@ -292,6 +292,8 @@ TEST(Mistakes, ServersAndLogs) {
          "f:2:8: error: there is no server 6; servers are numbered 1 to 5"},
         {"link { from: 2 to: 2 quality { loss: \"1%\" } }",
          "f:2:16: error: from and to are both server 2; a link joins two servers"},
+        {"message_fault { from_client: 99 to: 1 number: 1 fate: LOST }",
+         "f:2:17: error: there is no client 99; clients are numbered from 1"},
         {"message_fault { from: 2 number: 1 fate: LOST }",
          "f:2:1: error: a message has one sender and one receiver; give from or from_client, and "
          "to or to_client"},

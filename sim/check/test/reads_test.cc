@@ -180,7 +180,7 @@ TEST(LeaseExclusivity, OnlyWhileTheNewestEntryIsYoung) {  // known bug L04
     story.pass(milliseconds(120));
     story.round(1, 2, 1);
     story.done(1, {7, true, LogIndex(2), true});
-    story.expect("lease exclusivity", "its last committed entry may be older than 100 ms");
+    story.expect("lease exclusivity", "its last committed entry may be 127 ms old");
 }
 
 TEST(LeaseExclusivity, NotWhenALaterLeaderHasChosen) {  // the read would miss that entry

@@ -240,9 +240,9 @@ TEST(Story, TellsWhoWaitsSinceWhen) {
         text += fmt::format("{}: {} {}\n", step.fact.event, step.fact.who, step.fact.what);
     }
     EXPECT_NE(text.find("10: client 8 asks server 2:"), std::string::npos) << text;
-    EXPECT_NE(text.find(", 5 times until event 18"), std::string::npos) << text;
-    EXPECT_NE(text.find("11: server 2 answers client 8: the session has expired, 5 times until "
-                        "event 19"),
+    EXPECT_NE(text.find(" (5 times, until event 18)"), std::string::npos) << text;
+    EXPECT_NE(text.find("11: server 2 answers client 8: the session has expired (5 times, until "
+                        "event 19)"),
               std::string::npos)
         << text;
 }

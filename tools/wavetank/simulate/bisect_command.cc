@@ -1,16 +1,21 @@
 // `wavetank bisect`: builds commits in a temporary clone, and makes the same run with each of them.
 // `git rev-list --bisect-all` says which commit tells most. The user's repository is only read.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <span>
 
 #include "core/base/text.h"
+#include "reports/causes.h"
+#include "reports/record_format.h"
 #include "tools/wavetank/base/signal_guard.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/selection.h"
 #include "tools/wavetank/simulate/shell.h"
+#include "tools/wavetank/simulate/system_option.h"
 
 namespace wavetank {
 namespace {
@@ -21,7 +26,8 @@ constexpr const char* kBisectHelp = R"(usage: wavetank bisect GOOD BAD SEED SCEN
 
 Names the first commit with which a run fails. GOOD and BAD are commits of the
 git repository in which you stand. Each commit that is tried is built in a
-temporary clone; one that cannot be built or gives no verdict is left out.
+temporary clone. It is left out if it cannot be built, gives no verdict, or
+breaks another rule than BAD does.
 
   --build COMMAND   builds a commit, at the top of the clone; default: the
                     commands that build build/release/wavetank
@@ -38,6 +44,8 @@ exit code: 0 the commit was found; 1 GOOD does not pass, or BAD does not fail;
 
 constexpr const char* kOwnBuild =
     "cmake --preset release && cmake --build build/release --target wavetank";
+// With these variables, git would change the user's repository instead of the clone.
+constexpr const char* kForgetRepository = "unset $(git rev-parse --local-env-vars); ";
 constexpr std::size_t kLogLines = 8;
 constexpr std::size_t kSuspectsShown = 15;
 
@@ -66,6 +74,7 @@ class Bisection {
         std::string clone;  // its folder
         std::string build;
         std::string run;
+        std::string result;  // a file for the JSON of the run
     };
     Bisection(const Program& program, Commands commands)
         : program_(program), commands_(std::move(commands)) {}
@@ -101,27 +110,51 @@ class Bisection {
     }
 
     int in_clone(const std::string& command) {
-        const ShellResult result = run_in_shell(
-            fmt::format("cd {} && ({}\n) 2>&1 </dev/null", shell_quoted(commands_.clone), command));
+        const ShellResult result =
+            run_in_shell(fmt::format("{}cd {} && ({}\n) 2>&1 </dev/null", kForgetRepository,
+                                     shell_quoted(commands_.clone), command));
         log_ = result.output;
         return result.code;
     }
 
+    // The oracle that has failed the last run; empty if its result does not say it.
+    std::string failed_oracle() const {
+        const Result<Session> session = session_from_json(read_file(commands_.result).value_or(""));
+        if (!session.ok() || session.value().runs.empty()) return "";
+        const Finding* finding = main_finding(session.value().runs[0].record);
+        return finding == nullptr ? "" : finding->oracle;
+    }
+
+    struct Tried {
+        Verdict verdict;
+        std::string words;
+    };
+    Tried build_and_run(const std::string& commit) {
+        const std::string checkout = fmt::format(
+            "git checkout -q -f --detach {} && git submodule -q update --init --recursive --force",
+            commit);
+        for (const std::string& command : {checkout, commands_.build}) {
+            if (signals_.caught() == 0 && in_clone(command) == 0) continue;
+            const std::vector<std::string_view> lines = lines_of(log_);
+            const auto last = std::span(lines).last(std::min(lines.size(), kLogLines));
+            log_ = fmt::format("{}\n", fmt::join(last, "\n"));
+            return {Verdict::Unknown, "cannot be built"};
+        }
+        const int code = in_clone(fmt::format("rm -f {1}; {0} --json {1}", commands_.run,
+                                              shell_quoted(commands_.result)));
+        if (code == kExitPassed) return {Verdict::Pass, "passes"};
+        if (code != kExitFailed) return {Verdict::Unknown, "no verdict"};
+        const std::string oracle = failed_oracle();
+        if (!oracle_) oracle_ = oracle;
+        if (oracle != *oracle_) return {Verdict::Unknown, "left out: " + oracle};
+        return {Verdict::Fail, oracle.empty() ? "fails" : "fails: " + oracle};
+    }
+
     Verdict verdict_with(const std::string& commit) {
-        program_.err << fmt::format("{:<62.60}", title_of(commit)) << std::flush;
-        const bool built = in_clone("git checkout -q -f --detach " + commit) == 0 &&
-                           signals_.caught() == 0 && in_clone(commands_.build) == 0;
-        const int code = built && signals_.caught() == 0 ? in_clone(commands_.run) : kExitUnknown;
-        const Verdict verdict = code == kExitPassed   ? Verdict::Pass
-                                : code == kExitFailed ? Verdict::Fail
-                                                      : Verdict::Unknown;
-        program_.err << (signals_.caught() != 0     ? "interrupted"
-                         : !built                   ? "cannot be built"
-                         : verdict == Verdict::Pass ? "passes"
-                         : verdict == Verdict::Fail ? "fails"
-                                                    : "no verdict")
-                     << "\n";
-        return verdict;
+        program_.err << fmt::format("{:<46.44}", title_of(commit)) << std::flush;
+        const Tried tried = build_and_run(commit);
+        program_.err << (signals_.caught() != 0 ? "interrupted" : printable(tried.words)) << "\n";
+        return tried.verdict;
     }
 
     // With a wrong end, the search would name a commit that has nothing to do with the failure.
@@ -129,13 +162,11 @@ class Bisection {
         const Verdict verdict = verdict_with(commit);
         if (signals_.caught() != 0) return false;
         if (verdict == expected) return true;
-        program_.err << (expected == Verdict::Fail ? "\nthe run must fail with BAD"
-                                                   : "\nthe run must pass with GOOD")
-                     << "; the last command ended with:\n";
+        program_.err << (expected == Verdict::Fail ? "\nthe run must fail with BAD:\n"
+                                                   : "\nthe run must pass with GOOD:\n");
         const std::vector<std::string_view> lines = lines_of(log_);
-        for (std::size_t i = lines.size() - std::min(lines.size(), kLogLines); i < lines.size();
-             ++i) {
-            program_.err << "  " << lines[i] << "\n";
+        for (const auto line : std::span(lines).first(std::min(lines.size(), kLogLines))) {
+            program_.err << line << "\n";
         }
         return false;
     }
@@ -148,7 +179,7 @@ class Bisection {
                 title_of(suspects[0]), suspects[0]);
             return kExitPassed;
         }
-        program_.out << fmt::format("it is one of {} commits, because some gave no verdict:\n",
+        program_.out << fmt::format("it is one of {} commits, because some were left out:\n",
                                     suspects.size());
         for (std::size_t i = 0; i < std::min(suspects.size(), kSuspectsShown); ++i) {
             program_.out << "  " << title_of(suspects[i]) << "\n";
@@ -160,7 +191,8 @@ class Bisection {
     const Program& program_;
     const Commands commands_;
     const SignalGuard signals_{SignalGuard::Second::Ends};
-    std::string log_;  // the output of the last command
+    std::string log_;                    // the output of the last command
+    std::optional<std::string> oracle_;  // that fails the run with BAD
 };
 
 // The command that makes the run in the clone. The scenario is copied to `file`, because other
@@ -193,6 +225,7 @@ Result<std::string> run_command_of(const Program& program, const Arguments& give
 
 std::optional<Error> check_bisect_options(const Arguments& given) {
     if (given.words.size() < 3) return Error{"give a good commit, a bad commit, and the run"};
+    if (auto error = missing_system(given)) return error;
     if (auto error = exclusive(given, "program", "system")) return error;
     for (const char* built : {"program", "system"}) {
         if (!given.has(built)) continue;
@@ -219,19 +252,25 @@ Result<int> run_bisect(const Program& program, const Arguments& arguments) {
                                  arguments.words[0], arguments.words[1])};
     }
     const TemporaryFolder folder;
+    const std::string clone = folder.path_of("clone");
+    if (clone.empty()) {
+        program.err << "cannot make a temporary folder; is TMPDIR right?\n";
+        return kExitNotWritten;
+    }
     Arguments rest = arguments;
     rest.words.erase(rest.words.begin(), rest.words.begin() + 2);
     const Result<std::string> run =
         run_command_of(program, rest, folder.path_of("scenario.textproto"));
     if (!run.ok()) return run.error();
-    const std::string clone = folder.path_of("clone");
-    const ShellResult cloned = run_in_shell(fmt::format("git clone -q --shared --no-checkout {} {}",
-                                                        shell_quoted(*top), shell_quoted(clone)));
+    const ShellResult cloned =
+        run_in_shell(fmt::format("{}git clone -q --shared --no-checkout {} {}", kForgetRepository,
+                                 shell_quoted(*top), shell_quoted(clone)));
     if (cloned.code != 0) return kExitNotWritten;  // git has said why
     Bisection bisection(program,
                         {.clone = clone,
                          .build = arguments.has("build") ? arguments.text("build") : kOwnBuild,
-                         .run = run.value()});
+                         .run = run.value(),
+                         .result = folder.path_of("result.json")});
     return bisection.run(good.value(), bad.value());
 }
 

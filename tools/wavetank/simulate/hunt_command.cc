@@ -69,7 +69,7 @@ Result<HuntRequest> read_hunt_request(const Arguments& given) {
     request.guided = given.has("guided");
     if (request.guided && !request.selection.swarm) {
         return Error{
-            "--guided varies the scenarios of the swarm; give no scenario, or leave it out"};
+            "--guided varies the scenarios of the swarm; it cannot be used with a SCENARIO"};
     }
     request.jobs = std::max(1U, std::thread::hardware_concurrency());
     if (given.has("dir")) request.folder = given.text("dir");
@@ -147,7 +147,7 @@ class Hunt {
           request_(request),
           results_(results),
           scenarios_(std::move(scenarios)),
-          first_((uint64_t{std::random_device()()} << 30) % kSwarmSeeds),
+          first_(uint64_t{std::random_device()()} << (request.guided ? 24 : 30)),
           progress_(program.err, program.err_is_terminal, 0, request.budget),
           passing_(passing_causes(program, results)) {
         for (const KnownCause& known : results.causes()) {
@@ -248,14 +248,15 @@ class Hunt {
         if (passing_.erase(cause_key(record)) > 0) lost_ |= !results_.forget(cause_key(record));
         lost_ |= !results_.add_failure(record, *finding);
         if (!causes_.insert(cause_key(record)).second) return;
-        progress_.line(fmt::format("{}: {}", finding->oracle, first_line(finding->message)));
+        progress_.line(
+            fmt::format("{}: a new cause; looking for a small scenario", finding->oracle));
     }
 
     const Program& program_;
     const HuntRequest& request_;
     HuntResults& results_;
     const std::vector<Selected> scenarios_;
-    const uint64_t first_;  // other machines search elsewhere
+    const uint64_t first_;  // other machines search elsewhere; guided: below kVariedSeeds
     ProgressLine progress_;
     std::set<std::string> passing_;
     const Clock::time_point started_ = Clock::now();

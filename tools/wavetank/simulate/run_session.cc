@@ -65,7 +65,6 @@ RunSession::RunSession(const Program& program, RunRequest request, SelectedScena
     if (!program.engine->system().empty()) {
         session_.system = words_of(program.engine->system());
         session_.selection += " " + session_.system;
-        if (!request_.quiet) notes_ += system_note(program.engine->system());
     }
     if (scenarios_.size() == 1 && scenarios_[0].setup) session_.story = scenarios_[0].setup->story;
     session_.build = build_info();
@@ -304,9 +303,15 @@ std::optional<std::string> RunSession::write_reports() {
 
 void RunSession::print_result() {
     const std::string coverage = request_.coverage ? coverage_text(session_) : "";
+    // A failure needs the screen, and says itself what was checked.
+    const bool has_room = request_.details || verdict_of(session_) != Verdict::Fail;
+    if (!program_.engine->system().empty() && !request_.quiet && has_room) {
+        notes_ += system_note(program_.engine->system());
+    }
     if (!request_.details) {
-        program_.out << result_text(session_,
-                                    {.colour = program_.out_has_colour, .brief = request_.quiet})
+        program_.out << result_text(session_, {.colour = program_.out_has_colour,
+                                               .brief = request_.quiet,
+                                               .lines_after = lines_of(notes_).size()})
                      << notes_ << coverage << std::flush;
         return;
     }

@@ -12,7 +12,7 @@ struct ShellResult {
 };
 ShellResult run_in_shell(const std::string& command);
 
-// Removed with all its files at the end. If it cannot be made, nobody can write to its paths.
+// Removed with all its files at the end.
 class TemporaryFolder {
  public:
     TemporaryFolder();
@@ -20,7 +20,7 @@ class TemporaryFolder {
     TemporaryFolder(const TemporaryFolder&) = delete;
     TemporaryFolder& operator=(const TemporaryFolder&) = delete;
 
-    // Empty if there is no folder.
+    // Empty if the folder could not be made.
     std::string path_of(const std::string& name) const;
 
  private:

@@ -7,6 +7,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/facts.h"
 #include "reports/reproduction.h"
 #include "sim/record/oracles.h"
 #include "tools/wavetank/simulate/demands.h"
@@ -22,18 +23,18 @@ constexpr std::size_t kMessageFaultsMax = 3;
 // How the runs with the seeds 1..100 end.
 struct Sample {
     std::vector<uint64_t> failing;
-    bool some_are_unknown = false;
+    uint64_t fewest_answers = 0;  // to clients, in one run
 };
 // Nothing if the time is over.
 std::optional<Sample> sample_of(Trials& trials, const std::string& text) {
     std::vector<Attempt> attempts;
     for (uint64_t seed = 1; seed <= 100; ++seed) attempts.push_back({text, {seed}});
-    const uint64_t unknown = trials.unknown_runs();
+    trials.take_fewest_answers();
     Sample sample;
     for (const auto& seed : trials.try_all(attempts)) {
         if (seed) sample.failing.push_back(*seed);
     }
-    sample.some_are_unknown = trials.unknown_runs() > unknown;
+    sample.fewest_answers = trials.take_fewest_answers();
     return trials.time_is_over() ? std::nullopt : std::optional(sample);
 }
 
@@ -44,36 +45,59 @@ std::string in_one_line(const std::string& message) {
     return message.substr(begin, message.find('\n', begin) - begin);
 }
 
-// The scenario as a file for people, with its failure as a comment. `sample`: nothing if there was
-// no time for it.
-std::string file_of(const Program& program, const FailingScenario& smallest, const Finding& finding,
-                    const std::optional<Sample>& sample) {
-    Setup setup = program.engine->parse(smallest.text, "shrunk").value();
-    setup.story = std::string(rule_of(finding.oracle));
+// Changes nothing in the failing run, but lets a correct program pass with all seeds.
+void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup* setup) {
     // Without the defect, the server may not be down. With another seed, there may be no leader
-    // yet. Then the scenario must pass.
-    for (Step& step : setup.timeline) {
-        auto* restart = step.action ? std::get_if<Restart>(&*step.action) : nullptr;
-        if (restart != nullptr) restart->target.may_be_nobody = true;
-        if (!step.action || finding.oracle == "timeline") continue;
+    // yet.
+    for (Step& step : setup->timeline) {
+        if (!step.action) continue;
+        if (auto* restart = std::get_if<Restart>(&*step.action))
+            restart->target.may_be_nobody = true;
+        if (finding.oracle == "timeline") continue;
+        if (auto* swap = std::get_if<SwapDisk>(&*step.action)) swap->target.may_be_nobody = true;
         if (auto* change = std::get_if<ChangeMembership>(&*step.action))
             change->may_be_nobody = true;
         if (auto* transfer = std::get_if<TransferLeadership>(&*step.action))
             transfer->may_be_nobody = true;
     }
-    // Random faults excuse a cluster that answers nobody. The steps that replace them must, too.
-    if (sample && sample->some_are_unknown) setup.workload.may_be_unanswered = true;
+    // A run in which the faults leave no time for an answer would be UNKNOWN. The recovery answers
+    // the open operations and one more.
+    WorkloadSetup& clients = setup->workload;
+    const uint64_t open = uint64_t{clients.clients} * clients.lanes + clients.readers;
+    const bool has_faults = !setup->timeline.empty() || !setup->client_network.loss.never();
+    if (open > 0 && has_faults && fewest_answers <= open + 1 && !tests_without_clients(*setup)) {
+        clients.may_be_unanswered = true;
+    }
+}
+
+// The scenario as a file for people, with its failure and the story of it as a comment. `sample`:
+// nothing if there was no time for it.
+std::string file_of(const Program& program, const FailingScenario& smallest, const Finding& finding,
+                    const std::optional<Sample>& sample, const std::vector<Fact>& story) {
+    Setup setup = program.engine->parse(smallest.text, "shrunk").value();
+    setup.story = std::string(rule_of(finding.oracle));
+    allow_for_other_runs(finding, sample ? sample->fewest_answers : 0, &setup);
     std::string comment = fmt::format("{}{}", kFailsWithSeed.substr(2), smallest.seed);
     if (sample) {
         comment += fmt::format(", and with {} of the seeds 1..100: {}", sample->failing.size(),
                                in_one_line(finding.message));
     }
     std::string text;
-    for (const std::string& line : wrapped(comment, 96)) text += "# " + line + "\n";
+    for (const std::string& line : wrapped(comment, kScreenColumns - 2)) text += "# " + line + "\n";
+    for (const std::string& line : facts_table(story, kScreenColumns - 4))
+        text += "#   " + line + "\n";
     text += "# Keep the first line: `wavetank run` takes its seed if none is given.\n";
     // Without the first line, the name is that of the file.
     const std::string scenario = program.engine->print(setup);
     return text + scenario.substr(scenario.find('\n') + 1);
+}
+
+// Empty if the run crashes again, or if there is no time.
+std::vector<Fact> story_apart(const Program& program, Trials& trials, const Setup& setup,
+                              uint64_t seed, const Finding& finding) {
+    const auto told = trials.apart(
+        [&] { return RunRecord{.story = program.engine->story(setup, seed, finding)}; });
+    return told ? told->story : std::vector<Fact>();
 }
 
 // Most attempts pass, and would run to their end. A failure that comes much later than the original
@@ -89,8 +113,9 @@ std::size_t size_of(const Program& program, const FailingScenario& scenario) {
     return lines_of(program.engine->print(setup)).size() + (setup.nemesis ? 12 : 0);
 }
 
-// Makes the run once more, and returns the scenario as `rewrite` has changed it, with a seed for
-// which it fails in the same way. `rewrite` gets a function that makes the run with its options.
+// Turns random decisions into explicit ones. `rewrite` makes the run once more, with options that
+// log these decisions, and changes the setup. Returns the result if it still fails, perhaps with
+// another seed.
 using MakeRun = std::function<void(const RunOptions&)>;
 std::optional<FailingScenario> rewritten(
     const Program& program, Trials& trials, uint64_t seed, Setup setup,
@@ -202,8 +227,9 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
     // Nothing after a signal, or if the time is over.
     const Finding* finding = sample ? main_finding(again) : nullptr;
     std::string text = finding != nullptr
-                           ? file_of(program, smallest, *finding, sample)
-                           : file_of(program, smallest, *main_finding(failure), std::nullopt);
+                           ? file_of(program, smallest, *finding, sample,
+                                     story_apart(program, trials, small, smallest.seed, *finding))
+                           : file_of(program, smallest, *main_finding(failure), std::nullopt, {});
     trials.clear_progress();
     return {std::move(text), smallest.seed, trials.figures(), trials.signal()};
 }

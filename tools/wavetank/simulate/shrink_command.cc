@@ -100,9 +100,10 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments) {
         program.err << fmt::format("seed {} does not fail\n", seed);
         return kExitFailed;
     }
-    program.err << fmt::format("from {} to {} lines, {}\n",
-                               lines_of(program.engine->print(setup)).size(),
-                               lines_of(smallest.text).size(), smallest.figures);
+    program.err << fmt::format(
+        "from {} to {} lines, {}\n", lines_of(program.engine->print(setup)).size(),
+        lines_of(smallest.text.substr(smallest.text.find("\nstory:") + 1)).size(),
+        smallest.figures);
     if (file.empty()) {
         program.out << smallest.text << std::flush;
         return code;

@@ -85,15 +85,20 @@ Result<SystemSetup> system_of(const Arguments& arguments) {
 
 }  // namespace
 
+std::optional<Error> missing_system(const Arguments& arguments) {
+    for (const std::string& word : arguments.words) {
+        if (arguments.has("system") || !is_of_other_system(word)) continue;
+        return Error{fmt::format("'{}' is a run with --system; give that option again ({}/{})",
+                                 word, word, kReproduceFile)};
+    }
+    return std::nullopt;
+}
+
 Result<int> run_with_system(const Program& program, const Arguments& arguments,
                             CommandFunction command) {
     if (!arguments.has("system")) {
         if (arguments.has("upgrade")) return Error{"--upgrade needs --system"};
-        for (const std::string& word : arguments.words) {
-            if (!is_of_other_system(word)) continue;
-            return Error{fmt::format("'{}' is a run with --system; give that option again ({}/{})",
-                                     word, word, kReproduceFile)};
-        }
+        if (auto error = missing_system(arguments)) return *error;
         return command(program, arguments);
     }
     if (!program.examples.empty()) {

@@ -14,6 +14,9 @@ using CommandFunction = Result<int> (*)(const Program& program, const Arguments&
 Result<int> run_with_system(const Program& program, const Arguments& arguments,
                             CommandFunction command);
 
+// An error if the arguments name a failure of a library, but not that library.
+std::optional<Error> missing_system(const Arguments& arguments);
+
 // The options that give this system, for a shell; empty for our own core.
 std::string words_of(const SystemSetup& system);
 // What is checked in such runs, for people.

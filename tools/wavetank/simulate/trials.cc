@@ -116,31 +116,31 @@ void Trials::make_runs(const std::vector<Setup>& setups, const std::vector<RunTa
     if (tasks.empty() || time_is_over()) return;
     std::size_t next = 0;
     const auto workers = std::min<std::size_t>(limits_.jobs, tasks.size());
-    const Result<int> signal =
-        run_in_workers({.workers = static_cast<uint32_t>(workers),
-                        .timeout = timeout,
-                        .time_for_all = search_started_ ? std::optional(time_left()) : std::nullopt,
-                        .one_run_each = !program_.engine->system().empty()},
-                       {.next = [&]() -> std::optional<RunTask> {
-                            while (next < tasks.size() && !wanted(tasks[next])) ++next;
-                            if (next == tasks.size()) return std::nullopt;
-                            return tasks[next++];
-                        },
-                        .run =
-                            [&](const RunTask& task, const LiveReport& report) {
-                                return program_.engine
-                                    ->run(setups[task.file], task.seed,
-                                          {.on_finding = report.found, .events = report.events},
-                                          {.event = last_event})
-                                    .record;
-                            },
-                        .done =
-                            [&](const TaskResult& result) {
-                                ++runs_;
-                                if (result.record.verdict == Verdict::Unknown) ++unknown_runs_;
-                                done(result);
-                            },
-                        .tick = [&] { show_progress(); }});
+    const Result<int> signal = run_in_workers(
+        {.workers = static_cast<uint32_t>(workers),
+         .timeout = timeout,
+         .time_for_all = search_started_ ? std::optional(time_left()) : std::nullopt,
+         .one_run_each = !program_.engine->system().empty()},
+        {.next = [&]() -> std::optional<RunTask> {
+             while (next < tasks.size() && !wanted(tasks[next])) ++next;
+             if (next == tasks.size()) return std::nullopt;
+             return tasks[next++];
+         },
+         .run =
+             [&](const RunTask& task, const LiveReport& report) {
+                 return program_.engine
+                     ->run(setups[task.file], task.seed,
+                           {.on_finding = report.found, .events = report.events},
+                           {.event = last_event})
+                     .record;
+             },
+         .done =
+             [&](const TaskResult& result) {
+                 ++runs_;
+                 fewest_answers_ = std::min(fewest_answers_, result.record.operations_ok);
+                 done(result);
+             },
+         .tick = [&] { show_progress(); }});
     interrupted_ = !signal.ok() || signal.value() != 0;
     if (signal.ok()) signal_ = signal.value();
 }

@@ -8,6 +8,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "scenarios/reduce/reduce.h"
@@ -45,8 +46,9 @@ class Trials {
     // Does other work in a process of its own. Nothing if it crashed or did not finish in time.
     std::optional<RunRecord> apart(const std::function<RunRecord()>& work);
 
-    uint64_t unknown_runs() const { return unknown_runs_; }  // so far, with that verdict
-    int signal() const { return signal_; }                   // that ended the runs; or zero
+    // The fewest answers that clients got in a run since the last call.
+    uint64_t take_fewest_answers() { return std::exchange(fewest_answers_, UINT64_MAX); }
+    int signal() const { return signal_; }  // that ended the runs; or zero
     bool time_is_over() const { return interrupted_ || time_left() <= Duration{}; }
     Duration time_left() const;
     std::string figures() const;  // "431 runs in 5.2 s"
@@ -72,7 +74,7 @@ class Trials {
     Wanted wanted_;
     uint64_t events_max_ = UINT64_MAX;
     uint64_t runs_ = 0;
-    uint64_t unknown_runs_ = 0;
+    uint64_t fewest_answers_ = UINT64_MAX;
     bool waits_for_one_ = false;  // and has not said so yet
     bool interrupted_ = false;
     int signal_ = 0;

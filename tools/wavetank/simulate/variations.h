@@ -14,13 +14,15 @@ namespace wavetank {
 class Variations {
  public:
     // The run of this seed, which may be a variation, has reached something new.
-    void add(uint64_t seed) { waiting_.insert(waiting_.end(), kForEachNewRun, seed % kSwarmSeeds); }
+    void add(uint64_t seed) {
+        waiting_.insert(waiting_.end(), kForEachNewRun, seed % kVariedSeeds);
+    }
     // No seed is returned twice.
     std::optional<uint64_t> next() {
         while (!waiting_.empty()) {
             const uint64_t seed = waiting_.back();
             waiting_.pop_back();
-            if (made_[seed] < kOfOneSeedMax) return seed + ++made_[seed] * kSwarmSeeds;
+            if (made_[seed] < kOfOneSeedMax) return variation_of(seed, ++made_[seed]);
         }
         return std::nullopt;
     }

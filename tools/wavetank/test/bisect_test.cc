@@ -74,6 +74,25 @@ TEST_F(BisectTest, TriesBothEnds) {
     EXPECT_THAT(bisect("first nowhere").err, HasSubstr("'nowhere' is no commit"));
 }
 
+TEST_F(BisectTest, LeavesOutACommitThatBreaksAnotherRule) {
+    // The program runs this scenario instead of the given one.
+    const auto runs = [](const std::string& scenario) {
+        return "echo 'story: \"x\" " + scenario +
+               "' >s.textproto\n"
+               "printf '#!/bin/sh\\nshift 2; exec " WAVETANK_PROGRAM
+               " run s.textproto \"$@\"' >program\n"
+               "chmod +x program";
+    };
+    commit("first", runs(""));
+    for (const char* title : {"other", "still", "again"}) commit(title, runs("events_max: 5"));
+    commit("repaired", runs(""));
+    commit("culprit", runs("step { expect { leader_exists: true } }"));
+    const Ended found = bisect("first culprit");
+    EXPECT_EQ(found.code, 0) << found.err;
+    EXPECT_THAT(found.out, HasSubstr(" culprit\n"));
+    EXPECT_THAT(found.err, HasSubstr("left out: progress"));
+}
+
 TEST_F(BisectTest, RunsTheLibraryOfEachCommit) {
     write("short.textproto", "story: \"x\" duration: \"5s\"");
     commit("first", "cp " WAVETANK_STUDENT " raft.so");

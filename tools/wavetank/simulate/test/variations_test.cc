@@ -13,8 +13,8 @@ TEST(Variations, TheNewestSeedIsVariedFirst) {
     EXPECT_FALSE(variations.next());
     variations.add(5);
     variations.add(9);
-    EXPECT_EQ(variations.next(), 9 + kSwarmSeeds);
-    EXPECT_EQ(variations.next(), 9 + 2 * kSwarmSeeds);
+    EXPECT_EQ(variations.next(), variation_of(9, 1));
+    EXPECT_EQ(variations.next(), variation_of(9, 2));
 }
 
 TEST(Variations, EndEvenIfEachOneIsNew) {
@@ -22,7 +22,7 @@ TEST(Variations, EndEvenIfEachOneIsNew) {
     variations.add(5);
     std::set<uint64_t> seeds;
     while (const auto seed = variations.next()) {
-        EXPECT_EQ(*seed % kSwarmSeeds, 5U);
+        EXPECT_EQ(*seed % kVariedSeeds, 5U);
         ASSERT_TRUE(seeds.insert(*seed).second);
         variations.add(*seed);
     }
