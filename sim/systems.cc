@@ -117,20 +117,16 @@ void without_own_faults(Setup* setup) {
     if (!setup->nemesis) return;
     if (!setup->system.takes_orders) {
         for (uint32_t NemesisSetup::*weight :
-             {&NemesisSetup::change_members, &NemesisSetup::transfer, &NemesisSetup::snapshot,
-              &NemesisSetup::lose_disk}) {
+             {&NemesisSetup::change_members, &NemesisSetup::transfer, &NemesisSetup::snapshot}) {
             (*setup->nemesis).*weight = 0;
         }
     }
-    if (!setup->system.handles_disk_errors) {
-        setup->nemesis->fail_disk = setup->nemesis->fill_disk = 0;
+    for (const NemesisFault& fault : kNemesisFaults) {
+        if (!fault.disk_change) continue;
+        const DiskChange change{.kind = *fault.disk_change};
+        if (!need_of(change, setup->system).empty()) (*setup->nemesis).*fault.weight = 0;
     }
-    if (!setup->system.handles_disk_damage) setup->nemesis->rot_disk = 0;
-    for (uint32_t NemesisSetup::*weight :
-         {&NemesisSetup::misplace_write, &NemesisSetup::roll_back_disk, &NemesisSetup::clone_disk,
-          &NemesisSetup::lose_log, &NemesisSetup::swap_disk, &NemesisSetup::crash_at_writes}) {
-        (*setup->nemesis).*weight = 0;
-    }
+    setup->nemesis->swap_disk = setup->nemesis->crash_at_writes = 0;
     if (!has_faults(*setup->nemesis)) setup->nemesis.reset();
 }
 

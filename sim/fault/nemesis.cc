@@ -72,7 +72,8 @@ void Nemesis::strike() {
     for (; drawn >= setup_.*fault->weight; ++fault) drawn -= setup_.*fault->weight;
 
     needed_.reset();
-    std::function<void()> end = begin(fault->kind);
+    std::function<void()> end =
+        fault->disk_change ? begin_disk_fault(*fault->disk_change) : begin(fault->kind);
     if (!end) return;
     if (fault->of == NemesisClass::Request && !setup_.follow_up.never()) follow_up();
     end_after(duration_.sample(world_.chance().draw(ChanceKind::NemesisDuration, 0, ordinal)),
@@ -158,18 +159,10 @@ std::function<void()> Nemesis::begin(NemesisKind kind) {
             return begin_snapshot(any_server());
         case NemesisKind::CorruptNetwork:
             return begin_corruption();
-        case NemesisKind::FailDisk:
-        case NemesisKind::FillDisk:
-        case NemesisKind::SlowDisk:
-        case NemesisKind::RotDisk:
-        case NemesisKind::MisplaceWrite:
-        case NemesisKind::RollBackDisk:
-        case NemesisKind::CloneDisk:
-        case NemesisKind::LoseDisk:
-        case NemesisKind::LoseLog:
-            return begin_disk_fault(kind);
         case NemesisKind::SwapDisk:
             return begin_swap(any_server());
+        default:
+            CHECK(false);  // a change of a disk
     }
     return {};
 }

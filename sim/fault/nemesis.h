@@ -47,7 +47,7 @@ class Nemesis {
     std::function<void()> begin_stall(uint32_t target);
     std::function<void()> begin_snapshot(uint32_t target);
     std::function<void()> begin_transfer();
-    std::function<void()> begin_disk_fault(NemesisKind kind);
+    std::function<void()> begin_disk_fault(DiskChangeKind kind);
     std::function<void()> begin_failing_disk(uint32_t target, const DiskChange& change);
     std::function<void()> begin_changed_bits(uint32_t target, const DiskChange& change);
     std::function<void()> begin_damage(uint32_t target, const DiskChange& change);

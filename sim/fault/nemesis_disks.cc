@@ -6,8 +6,8 @@ namespace wavetank {
 
 // Does nothing if the fault needs SQLite and no server uses it. For a library, the setup only has
 // faults that it can have.
-std::function<void()> Nemesis::begin_disk_fault(NemesisKind kind) {
-    const bool any_storage = kind == NemesisKind::FailDisk || kind == NemesisKind::SlowDisk;
+std::function<void()> Nemesis::begin_disk_fault(DiskChangeKind kind) {
+    const bool any_storage = kind == DiskChangeKind::Fail || kind == DiskChangeKind::Slow;
     std::vector<uint32_t> servers;
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         const Node& node = world_.node(i);
@@ -16,43 +16,36 @@ std::function<void()> Nemesis::begin_disk_fault(NemesisKind kind) {
     }
     if (servers.empty()) return {};
     const uint32_t target = servers[below(detail(), servers.size())];
-    DiskChange change;
+    DiskChange change{.kind = kind};
     switch (kind) {
-        case NemesisKind::FailDisk:
+        case DiskChangeKind::Fail:
             return begin_failing_disk(target, some_errors());
-        case NemesisKind::FillDisk:
-            change.kind = DiskChangeKind::Fill;
+        case DiskChangeKind::Fill:
             return begin_failing_disk(target, change);
-        case NemesisKind::SlowDisk:
-            change.kind = DiskChangeKind::Slow;
+        case DiskChangeKind::Slow:
             change.write = setup_.slow_write;
             return begin_failing_disk(target, change);
-        case NemesisKind::RotDisk:
-            change.kind = DiskChangeKind::Rot;
+        case DiskChangeKind::Rot:
             change.bits = 1 + static_cast<uint32_t>(below(detail(), 4));
             if (world_.node(target).of_library()) return begin_changed_bits(target, change);
             return begin_damage(target, change);
-        case NemesisKind::MisplaceWrite:
-            change.kind = DiskChangeKind::Misplace;
+        case DiskChangeKind::Misplace:
             change.where =
                 (detail() & 1) != 0 ? SimDisk::Misplaced::Nowhere : SimDisk::Misplaced::Elsewhere;
             return begin_damage(target, change);
-        case NemesisKind::CloneDisk:
-            change.kind = DiskChangeKind::Clone;
+        case DiskChangeKind::Clone:
             change.from = servers[below(detail(), servers.size())];
             return change.from == target ? std::function<void()>() : begin_damage(target, change);
-        case NemesisKind::LoseDisk:
-            change.kind = DiskChangeKind::Lose;
+        case DiskChangeKind::Lose:
             if (!faults_.can_replace(target)) return {};
             return begin_damage(target, change);
-        case NemesisKind::LoseLog:
-            change.kind = DiskChangeKind::LoseLog;
+        case DiskChangeKind::LoseLog:
             change.lost = static_cast<LogPart>(below(detail(), 3));
             return begin_damage(target, change);
-        case NemesisKind::RollBackDisk:
+        case DiskChangeKind::RollBack:
             return begin_roll_back(target);
         default:
-            return {};
+            return begin_damage(target, change);
     }
 }
 

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "core/base/time.h"
 #include "sim/world/conditions.h"
+#include "sim/world/disk_change.h"
 
 namespace wavetank {
 
@@ -83,7 +85,7 @@ struct NemesisSetup {
 };
 
 // A kind of fault. A new one needs a weight in NemesisSetup and in the scenario schema, a row here,
-// and a case in Nemesis::begin.
+// and a case in Nemesis::begin, unless it is a change of a disk.
 enum class NemesisKind : uint8_t {
     Crash,
     CrashLeader,
@@ -129,6 +131,7 @@ struct NemesisFault {
     const char* name;  // in scenario files
     uint32_t NemesisSetup::*weight;
     NemesisClass of = NemesisClass::Fault;
+    std::optional<DiskChangeKind> disk_change = {};  // which it makes on one server
 };
 // The order in which kinds are drawn. New kinds must be added at the end, so that a seed still
 // gives the same run.
@@ -155,19 +158,26 @@ inline constexpr NemesisFault kNemesisFaults[] = {
     {NemesisKind::Transfer, "transfer", &NemesisSetup::transfer, NemesisClass::Request},
     {NemesisKind::Snapshot, "snapshot", &NemesisSetup::snapshot, NemesisClass::Request},
     {NemesisKind::CorruptNetwork, "corrupt_network", &NemesisSetup::corrupt_network},
-    {NemesisKind::FailDisk, "fail_disk", &NemesisSetup::fail_disk},
-    {NemesisKind::FillDisk, "fill_disk", &NemesisSetup::fill_disk, NemesisClass::DiskDamage},
-    {NemesisKind::SlowDisk, "slow_disk", &NemesisSetup::slow_disk},
-    {NemesisKind::RotDisk, "rot_disk", &NemesisSetup::rot_disk, NemesisClass::DiskDamage},
+    {NemesisKind::FailDisk, "fail_disk", &NemesisSetup::fail_disk, NemesisClass::Fault,
+     DiskChangeKind::Fail},
+    {NemesisKind::FillDisk, "fill_disk", &NemesisSetup::fill_disk, NemesisClass::DiskDamage,
+     DiskChangeKind::Fill},
+    {NemesisKind::SlowDisk, "slow_disk", &NemesisSetup::slow_disk, NemesisClass::Fault,
+     DiskChangeKind::Slow},
+    {NemesisKind::RotDisk, "rot_disk", &NemesisSetup::rot_disk, NemesisClass::DiskDamage,
+     DiskChangeKind::Rot},
     {NemesisKind::MisplaceWrite, "misplace_write", &NemesisSetup::misplace_write,
-     NemesisClass::DiskDamage},
+     NemesisClass::DiskDamage, DiskChangeKind::Misplace},
     {NemesisKind::RollBackDisk, "roll_back_disk", &NemesisSetup::roll_back_disk,
-     NemesisClass::DiskDamage},
-    {NemesisKind::CloneDisk, "clone_disk", &NemesisSetup::clone_disk, NemesisClass::DiskDamage},
-    {NemesisKind::LoseDisk, "lose_disk", &NemesisSetup::lose_disk, NemesisClass::DiskDamage},
+     NemesisClass::DiskDamage, DiskChangeKind::RollBack},
+    {NemesisKind::CloneDisk, "clone_disk", &NemesisSetup::clone_disk, NemesisClass::DiskDamage,
+     DiskChangeKind::Clone},
+    {NemesisKind::LoseDisk, "lose_disk", &NemesisSetup::lose_disk, NemesisClass::DiskDamage,
+     DiskChangeKind::Lose},
     {NemesisKind::IsolateLeaders, "isolate_leaders", &NemesisSetup::isolate_leaders},
     {NemesisKind::SwapDisk, "swap_disk", &NemesisSetup::swap_disk, NemesisClass::RestoredDisk},
-    {NemesisKind::LoseLog, "lose_log", &NemesisSetup::lose_log, NemesisClass::DiskDamage},
+    {NemesisKind::LoseLog, "lose_log", &NemesisSetup::lose_log, NemesisClass::DiskDamage,
+     DiskChangeKind::LoseLog},
 };
 
 // True if any kind of fault is enabled.
