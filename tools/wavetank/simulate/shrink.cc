@@ -92,11 +92,17 @@ std::string file_of(const Program& program, const FailingScenario& smallest, con
     return text + scenario.substr(scenario.find('\n') + 1);
 }
 
-// Empty if the run crashes again, or if there is no time.
+// Empty if the run crashes, or if there is no time. The run is made again, because the record from
+// a worker does not name the commands and clients that its finding is about.
 std::vector<Fact> story_apart(const Program& program, Trials& trials, const Setup& setup,
-                              uint64_t seed, const Finding& finding) {
-    const auto told = trials.apart(
-        [&] { return RunRecord{.story = program.engine->story(setup, seed, finding)}; });
+                              uint64_t seed) {
+    const auto told = trials.apart([&] {
+        const RunRecord record = program.engine->run(setup, seed, {}, {}).record;
+        const Finding* finding = main_finding(record);
+        return finding == nullptr
+                   ? RunRecord()
+                   : RunRecord{.story = program.engine->story(setup, seed, *finding)};
+    });
     return told ? told->story : std::vector<Fact>();
 }
 
@@ -228,7 +234,7 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
     const Finding* finding = sample ? main_finding(again) : nullptr;
     std::string text = finding != nullptr
                            ? file_of(program, smallest, *finding, sample,
-                                     story_apart(program, trials, small, smallest.seed, *finding))
+                                     story_apart(program, trials, small, smallest.seed))
                            : file_of(program, smallest, *main_finding(failure), std::nullopt, {});
     trials.clear_progress();
     return {std::move(text), smallest.seed, trials.figures(), trials.signal()};
