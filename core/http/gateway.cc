@@ -214,7 +214,8 @@ void RealGateway::enter(tcp::socket socket) {
     connection->start();
 }
 
-// A probe is answered at once, so the oldest one is no probe. False if all wait for our answer.
+// A probe on a new connection is answered before that is the oldest one. False if all wait for our
+// answer.
 bool RealGateway::end_oldest_surplus() {
     HttpConnection* oldest = nullptr;
     auto oldest_from = std::chrono::steady_clock::time_point::max();

@@ -130,9 +130,10 @@ class Bisection {
         std::string words;
     };
     Tried build_and_run(const std::string& commit) {
-        const std::string checkout = fmt::format(
-            "git checkout -q -f --detach {} && git submodule -q update --init --recursive --force",
-            commit);
+        // The build may not need a submodule that is missing.
+        const std::string checkout = "git checkout -q -f --detach " + commit +
+                                     " && { git -c protocol.file.allow=always submodule -q update "
+                                     "--init --recursive --force || true; }";
         for (const std::string& command : {checkout, commands_.build}) {
             if (signals_.caught() == 0 && in_clone(command) == 0) continue;
             const std::vector<std::string_view> lines = lines_of(log_);
@@ -223,6 +224,16 @@ Result<std::string> run_command_of(const Program& program, const Arguments& give
                        path(given.text("system")));
 }
 
+// Submodules are cloned from the user's copies of them, so no other repository is needed.
+bool make_clone(const std::string& top, const std::string& clone) {
+    const std::string use_copy = fmt::format(R"(git config -f {} "submodule.$name.url" "$PWD")",
+                                             shell_quoted(clone + "/.git/config"));
+    const std::string command = fmt::format(
+        "{0}git clone -q --shared --no-checkout {1} {2} && git -C {1} submodule -q foreach {3}",
+        kForgetRepository, shell_quoted(top), shell_quoted(clone), shell_quoted(use_copy));
+    return run_in_shell(command).code == 0;
+}
+
 std::optional<Error> check_bisect_options(const Arguments& given) {
     if (given.words.size() < 3) return Error{"give a good commit, a bad commit, and the run"};
     if (auto error = missing_system(given)) return error;
@@ -262,10 +273,7 @@ Result<int> run_bisect(const Program& program, const Arguments& arguments) {
     const Result<std::string> run =
         run_command_of(program, rest, folder.path_of("scenario.textproto"));
     if (!run.ok()) return run.error();
-    const ShellResult cloned =
-        run_in_shell(fmt::format("{}git clone -q --shared --no-checkout {} {}", kForgetRepository,
-                                 shell_quoted(*top), shell_quoted(clone)));
-    if (cloned.code != 0) return kExitNotWritten;  // git has said why
+    if (!make_clone(*top, clone)) return kExitNotWritten;  // git has said why
     Bisection bisection(program,
                         {.clone = clone,
                          .build = arguments.has("build") ? arguments.text("build") : kOwnBuild,

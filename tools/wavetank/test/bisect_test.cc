@@ -62,6 +62,23 @@ TEST_F(BisectTest, DoesNotGuessBetweenCommitsWithoutAVerdict) {
     EXPECT_THAT(found.out, Not(HasSubstr(" first\n")));
 }
 
+TEST_F(BisectTest, BuildsWithSubmodules) {
+    const std::string git = "git -c user.name=a -c user.email=a@b -c commit.gpgsign=false ";
+    ASSERT_EQ(
+        in_folder("git init -q elsewhere && cd elsewhere && touch needed && git add . && " + git,
+                  "commit -q -m one")
+            .code,
+        0);
+    ASSERT_EQ(
+        in_folder("git -c protocol.file.allow=always", "submodule -q add ./elsewhere part").code,
+        0);
+    std::filesystem::remove_all(folder_ + "/elsewhere");
+    commit("first", "test -f part/needed || exit 1\n" + ends_with(0));
+    commit("culprit", ends_with(1));
+    const Ended found = bisect("first culprit");
+    EXPECT_EQ(found.code, 0) << found.err;
+}
+
 TEST_F(BisectTest, TriesBothEnds) {
     commit("first", ends_with(1));
     commit("second", ends_with(1));
