@@ -33,7 +33,10 @@ bool DiskHealth::untouched() const {
 }
 
 void DiskHealth::swapped(uint32_t position) {
-    swapped_[position] = world_.node(position).storage().last_index();
+    const LogIndex last = world_.node(position).storage().last_index();
+    // What an earlier swap has taken may still be missing.
+    const LogIndex missing = complete(position) ? last : swapped_[position].value_or(last);
+    swapped_[position] = std::max(last, missing);
 }
 
 // A server that has started with an empty disk has no vote.
