@@ -27,7 +27,7 @@ class FaultLog {
     // Does nothing if there is no such fault.
     void end(Instant at, uint64_t number);
 
-    // Steps happen between events. So faults that began inside the present event, are logged a
+    // Steps happen between events. So faults that began inside the present event are logged a
     // nanosecond later. `first` is the size() before them.
     void move_behind_event(std::size_t first);
     std::size_t size() const { return faults_.size(); }
