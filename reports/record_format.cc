@@ -100,7 +100,7 @@ void fill(format::RunRecord& out, const RunRecord& record) {
             if (value == 0) return;
             format::Count& count = *out.add_other_counts();
             count.set_name(name);
-            count.set_value(value);
+            count.set_value(json_number(value));
         } else if (has_32_bits(field)) {
             fields->SetUInt32(&out, field, json_number(value));
         } else {

@@ -90,7 +90,10 @@ TEST(RecordFormat, HasEveryCount) {
     RunRecord record;
     uint64_t next = 0;
     for (const RunCount& count : kRunCounts) record.*count.value = ++next;
-    const Result<RunRecord> back = record_from_json(record_to_json(record));
+    const std::string json = record_to_json(record);
+    EXPECT_NE(json.find("\"value\": " + std::to_string(record.corrupted)), std::string::npos)
+        << json;
+    const Result<RunRecord> back = record_from_json(json);
     ASSERT_TRUE(back.ok());
     for (const RunCount& count : kRunCounts) {
         EXPECT_EQ(back.value().*count.value, record.*count.value) << count.name;

@@ -303,7 +303,7 @@ std::optional<std::string> RunSession::write_reports() {
 
 void RunSession::print_result() {
     const std::string coverage = request_.coverage ? coverage_text(session_) : "";
-    // A failure needs the screen, and says itself what was checked.
+    // A failure needs the whole screen. What was checked matters most if nothing was found.
     const bool has_room = request_.details || verdict_of(session_) != Verdict::Fail;
     if (!program_.engine->system().empty() && !request_.quiet && has_room) {
         notes_ += system_note(program_.engine->system());
