@@ -216,7 +216,7 @@ class Judge final : public Observer, public ClientObserver {
         availability_.on_complete(ok, world_->now());
         const uint64_t client = operation.client.value() - 1;
         report(client_rules_.on_complete(client, ok, operation.invoked_at, world_->now()),
-               subject_of(operation.client));
+               operation.client);
         if (restored_) return;
         judge_service();
         service_.on_complete(client, ok, world_->now());
@@ -224,8 +224,7 @@ class Judge final : public Observer, public ClientObserver {
         if (ok && !library_) acknowledged_writes_.on_acknowledged(operation);
     }
     void on_ask(uint32_t client, ServerId to, const ClientRequest& request) override {
-        report(client_rules_.on_request(client, to, request, world_->now()),
-               subject_of(ClientId(client + 1)));
+        report(client_rules_.on_request(client, to, request, world_->now()), ClientId(client + 1));
     }
     void on_answer(uint32_t client, const ClientReply& reply) override {
         client_rules_.on_reply(client, reply, world_->now());
@@ -233,8 +232,8 @@ class Judge final : public Observer, public ClientObserver {
 
  private:
     bool sees_inside() const { return !restored_ && !library_; }
-    void report(const std::optional<std::string>& complaint, const Subject& subject = {}) {
-        if (complaint) findings_.report("service", *complaint, {}, subject);
+    void report(const std::optional<std::string>& complaint, ClientId client) {
+        if (complaint) findings_.report("service", *complaint, {}, subject_of(client));
     }
 
     RaftOracles oracles_;

@@ -13,9 +13,7 @@ void AdmissionOracle::on_step(const ServerStep& step, const Waiting& waiting) {
     }
     for (const ReadDone& done : step.now.output->reads) judge_read(step, done, waiting.reads);
     std::vector<PassedOn>& passed_on = servers_[step.server].passed_on;
-    const bool asks = std::holds_alternative<Propose>(*step.now.input) ||
-                      std::holds_alternative<Read>(*step.now.input);
-    if (asks && step.now.role != Role::Leader) note_passed_on(step, passed_on);
+    if (asks(step) && step.now.role != Role::Leader) note_passed_on(step, passed_on);
     if (!passed_on.empty()) judge_passed_on(step, passed_on);
 }
 
@@ -91,9 +89,7 @@ void AdmissionOracle::judge_failed(const Observation& now) {
 
 void AdmissionOracle::judge_removed(const ServerStep& step, std::size_t open) {
     const ServerShadow& server = step.server;
-    Instant& led_at = servers_[step.server].led_at;
-    if (step.before.role == Role::Leader) led_at = server.memory.local_time;
-    if (open == 0 || step.now.role == Role::Leader) return;
+    const Instant led_at = servers_[step.server].led_at;
     const auto& events = step.now.output->events;
     const bool led = std::any_of(events.begin(), events.end(), [](const Event& event) {
         const auto* down = std::get_if<SteppedDown>(&event);
@@ -136,7 +132,7 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
         uint64_t bytes = 0;
         for (const Payload& command : propose->commands) bytes += command.size();
         has_reason = open >= server.options.open_proposals_max ||
-                     (step.leads_on() && leaders_.may_refuse_commands(step, bytes));
+                     (step.leads_on && leaders_.may_refuse_commands(step, bytes));
     } else if (done.status == ProposeStatus::NotLeader) {
         const auto& heard = server.memory.heard_leader;
         const bool hears =
@@ -155,7 +151,7 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
 
 void AdmissionOracle::judge_read(const ServerStep& step, const ReadDone& done,
                                  std::size_t waiting) {
-    if (done.ok || !step.leads_on() || waiting >= step.server.options.pending_reads_max) return;
+    if (done.ok || !step.leads_on || waiting >= step.server.options.pending_reads_max) return;
     findings_.report(kRefusals,
                      "server {}, leader of term {}, refuses read {}, although only {} reads wait",
                      step.server.id, step.now.current_term, done.ticket, uint64_t{waiting});

@@ -34,10 +34,21 @@ class AdmissionOracle {
         std::size_t reads;  // only used if the step answers reads
     };
     void on_step(const ServerStep& step, const Waiting& waiting);
+    // False if on_step would do nothing, as for most steps.
+    bool has_work(const ServerStep& step) const {
+        const Output& output = *step.now.output;
+        return asks(step) || !output.proposed.empty() || !output.reads.empty() ||
+               !servers_[step.server].passed_on.empty();
+    }
     // `ticket` names a proposal that is committed but was not reported; zero if there is none.
     void judge_overdue(const ServerStep& step, uint64_t ticket);
     // A removed server does not learn the outcome of its `open` proposals, and must say so.
-    void judge_removed(const ServerStep& step, std::size_t open);
+    void follow_removal(const ServerStep& step, std::size_t open) {
+        if (step.before.role == Role::Leader) {
+            servers_[step.server].led_at = step.server.memory.local_time;
+        }
+        if (open > 0 && step.now.role != Role::Leader) judge_removed(step, open);
+    }
     // A server whose disk has failed must not take part in the protocol any more.
     void judge_failed(const Observation& now);
     void report_read(const ServerStep& step, uint64_t ticket);
@@ -52,6 +63,11 @@ class AdmissionOracle {
         uint64_t commands = 0;  // their number, for a proposal
         LogIndex last;          // index of the last one, once the leader has accepted them
     };
+    static bool asks(const ServerStep& step) {
+        return std::holds_alternative<Propose>(*step.now.input) ||
+               std::holds_alternative<Read>(*step.now.input);
+    }
+    void judge_removed(const ServerStep& step, std::size_t open);
     void judge_proposal(const ServerStep& step, const ProposeDone& done, std::size_t open);
     void judge_read(const ServerStep& step, const ReadDone& done, std::size_t waiting);
     struct Server {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/base/visit.h"
 #include "sim/check/elections.h"
 #include "sim/record/oracles.h"
 
@@ -24,7 +25,7 @@ LogIndex may_agree_up_to(const Shadow& shadow, const ServerShadow& server, LogIn
 void AnswerOracle::unanswered(const ServerStep& step, ServerId from) {
     findings_.report(kAnswers, "server {} ({}, term {}) does not answer {} of server {}",
                      step.server.id, name_of(step.now.role), step.now.current_term,
-                     name_of(std::get<Recv>(*step.now.input).message), from);
+                     name_of(step.recv->message), from);
 }
 
 bool AnswerOracle::hears_leader(const ServerStep& step, ServerId candidate) const {
@@ -242,7 +243,7 @@ void AnswerOracle::hear(const ServerStep& step, ServerId from, const ForwardProp
         return;
     }
     if (reply->accepted || request.term != step.now.current_term || request.entries.empty() ||
-        !step.leads_on()) {
+        !step.leads_on) {
         return;
     }
     if (leaders_.may_refuse_commands(step, request.entries.payload_bytes())) return;
@@ -319,13 +320,18 @@ void AnswerOracle::collect_due(const ServerStep& step, Due& due) {
     due.round = 0;
 }
 
-void AnswerOracle::judge_disk_at_rest(const ServerStep& step) {
+inline void AnswerOracle::judge_disk_at_rest(const ServerStep& step) {
     const ServerShadow& server = step.server;
     const HardState& stored = server.disk.hard_state;
     const bool same = stored.current_term == step.now.current_term &&
                       stored.voted_for == step.now.voted_for &&
                       server.disk.log.last() == server.memory.log.last();
-    if (same) return;
+    if (!same) report_unwritten(step);
+}
+
+void AnswerOracle::report_unwritten(const ServerStep& step) {
+    const ServerShadow& server = step.server;
+    const HardState& stored = server.disk.hard_state;
     const auto state = [&](Term term, ServerId vote, const LogShadow& log) {
         return phrase("term {}, {} and {}", term, vote ? phrase("a vote for {}", vote) : "no vote",
                       shadow_.tree.describe_log(log.last()));
@@ -348,9 +354,9 @@ void AnswerOracle::on_step(const ServerStep& step) {
             due.asked_with = step.server.memory.log.last_index();
         }
     }
-    const auto* recv = step.handled ? std::get_if<Recv>(step.now.input) : nullptr;
-    if (recv != nullptr && !step.refused) {
-        std::visit([&](const auto& message) { hear(step, recv->from, message); }, recv->message);
+    if (step.recv != nullptr && !step.refused) {
+        const auto hear_it = [&](const auto& message) { hear(step, step.recv->from, message); };
+        visit_inline(hear_it, step.recv->message);
     }
     deadlines_[step.server] = step.deadline;
     // The server may process a slice of a snapshot before it learns that a write is done.

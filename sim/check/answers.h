@@ -76,6 +76,7 @@ class AnswerOracle {
     void collect_due(const ServerStep& step, Due& due);
     void collect_vote_requests(const ServerStep& step, Due& due);
     void judge_disk_at_rest(const ServerStep& step);
+    [[gnu::cold]] void report_unwritten(const ServerStep& step);
     // True if the server hears from a leader, and so refuses its vote to others (thesis 4.2.3).
     bool hears_leader(const ServerStep& step, ServerId candidate) const;
     // The same for certain. A leader whose timer is due must check its majority first.

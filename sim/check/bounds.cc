@@ -36,7 +36,8 @@ BoundOracle::Stream& BoundOracle::stream_of(const ServerShadow& leader, const Se
     return streams_[row + peer.position];
 }
 
-BoundOracle::Peer& BoundOracle::peer_of(const ServerShadow& leader, const ServerShadow& peer) {
+inline BoundOracle::Peer& BoundOracle::peer_of(const ServerShadow& leader,
+                                               const ServerShadow& peer) {
     const std::size_t row = leader.position * shadow_.servers().size();
     Peer& known = peers_[row + peer.position];
     if (known.term != leader.memory.term) known = Peer{.term = leader.memory.term};
@@ -129,8 +130,7 @@ LogIndex BoundOracle::needed_by_peers(const ServerShadow& leader) {
     return needed;
 }
 
-void BoundOracle::on_write(const ServerShadow& server, const Write& write) {
-    if (write.pieces.empty() && !write.snapshot) return;
+void BoundOracle::snapshot_written(const ServerShadow& server, const Write& write) {
     Policy& policy = policies_[server];
     policy.sign = server.memory.announced_applied;
     if (!write.snapshot) return;
@@ -160,7 +160,7 @@ bool BoundOracle::has_snapshot_in_hand(const ServerShadow& server, const Observa
     const bool writes =
         disk.unsynced_count >= server.options.writes_in_flight_max ||
         std::any_of(first, first + static_cast<std::ptrdiff_t>(disk.unsynced_count),
-                    [](const UnsyncedWrite& write) { return write.rare.has_value(); });
+                    [](const UnsyncedWrite& write) { return write.rare != nullptr; });
     const auto& sends = now.output->sends;
     const bool begins_to_send = std::any_of(sends.begin(), sends.end(), [](const Send& send) {
         return std::holds_alternative<InstallSnapshot>(send.message);
@@ -198,6 +198,7 @@ void BoundOracle::judge_snapshots(const ServerShadow& server, const Observation&
         judge_cause(server, now, policy);
         policy.asked = false;
     }
+    if (server.options.snapshot_entries == 0 && server.options.snapshot_bytes == 0) return;
     if (has_snapshot_in_hand(server, now)) policy.sign = now.last_applied;
     const LogIndex from = std::min(std::max(policy.sign, now.snapshot), now.last_applied);
     if (from == now.last_applied || now.output->more_to_apply) return;
@@ -255,8 +256,8 @@ void BoundOracle::disk_moved(const ServerShadow& server, const Observation& now)
         server.id, now.current_term, uint64_t{now.deferred_messages});
 }
 
-void BoundOracle::judge_size(const ServerShadow& from, const Send& send, LogIndex prev,
-                             uint64_t count) {
+inline void BoundOracle::judge_size(const ServerShadow& from, const Send& send, LogIndex prev,
+                                    uint64_t count) {
     const uint64_t bytes = bytes_up_to(from, prev.plus(count)) - bytes_up_to(from, prev);
     const Options& options = from.options;
     const bool too_big = count > 1 && bytes > options.bytes_per_message_max;

@@ -46,8 +46,9 @@ class BoundOracle {
     // The step has changed the log or the commit index of a leader. `server` is still as before the
     // step.
     void leader_moved(const ServerShadow& server, const Observation& now, EntryId last_before);
-    // The server issues a write to its disk. `server` is still as before the step.
-    void on_write(const ServerShadow& server, const Write& write);
+    // The server issues a write with a snapshot or pieces of one. `server` is still as before the
+    // step.
+    void snapshot_written(const ServerShadow& server, const Write& write);
     // The server has a newer snapshot than before the step.
     void snapshot_taken(const ServerShadow& server, const Observation& now);
     // Called after a step that applied entries or began a snapshot.

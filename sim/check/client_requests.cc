@@ -112,7 +112,6 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
 
 void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
                             const Observation& now) {
-    if (!requests.handled) return;
     const Input& input = *now.input;
     if (std::holds_alternative<BeginSnapshot>(input)) requests.handled->begins_snapshot = true;
     uint64_t ticket = 0;
@@ -129,6 +128,7 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
     const bool writes = is_write(kind);
     const uint64_t limit =
         writes ? server.options.open_proposals_max : server.options.pending_reads_max + uint64_t{1};
+    if (requests.waiting.size() <= limit) return;
     const auto waiting = static_cast<uint64_t>(std::count_if(
         requests.waiting.begin(), requests.waiting.end(), [&](const Request& request) {
             return is_write(request.kind) == writes && !is_for_operators(request.kind) &&
@@ -175,10 +175,8 @@ void RequestOracle::become_due(Requests& requests, uint64_t ticket, ReplyStatus 
     ++requests.due;
 }
 
-void RequestOracle::on_step(const Observation& now) {
-    const ServerShadow& server = shadow_.server(now.server);
-    Requests& requests = at(now.server);
-    pass_on(server, requests, now);
+void RequestOracle::follow(const ServerShadow& server, Requests& requests, const Observation& now) {
+    if (requests.handled) pass_on(server, requests, now);
     // The server may process a slice of a snapshot first.
     if (requests.handled && requests.handled->arrived < shadow_.now) {
         judge_handled(server, requests);

@@ -41,7 +41,10 @@ class RequestOracle {
     // The server crashes during this event, so its replies may be incomplete.
     void on_dying(ServerId server) { at(server).dying = true; }
     // Called when the shadow shows the state after the step.
-    void on_step(const Observation& now);
+    void on_step(const ServerShadow& server, const Observation& now) {
+        Requests& requests = servers_[server];
+        if (requests.handled || !requests.waiting.empty()) follow(server, requests, now);
+    }
     void on_reply(ServerId server, const ClientReply& reply);
 
  private:
@@ -71,6 +74,7 @@ class RequestOracle {
     };
 
     Requests& at(ServerId id) { return servers_[shadow_.server(id)]; }
+    void follow(const ServerShadow& server, Requests& requests, const Observation& now);
     void pass_on(const ServerShadow& server, Requests& requests, const Observation& now);
     void judge_passed_on(const ServerShadow& server, const Request& request,
                          const Observation& now);

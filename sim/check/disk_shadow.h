@@ -2,6 +2,7 @@
 // writes that are not synced yet. Writes take effect by the rules of core/raft/durable.h.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -25,7 +26,7 @@ struct UnsyncedWrite {
         EntryId replaced_by;           // the last entry of the log that replaces the whole log
         bool whole_log = false;
     };
-    std::optional<Rare> rare;
+    std::unique_ptr<const Rare> rare;
     LogIndex truncate_from;        // zero: nothing is removed
     LogIndex first;                // index of the first of `entries`
     std::vector<EntryId> entries;  // appended

@@ -216,7 +216,7 @@ void judge_configuration(const Shadow& shadow, Findings& findings, const ServerS
         server.id, recovered.configuration.to_string(), initial.to_string());
 }
 
-UnsyncedWrite::Rare rare_parts(const Write& write, EntryId replaced_by) {
+std::unique_ptr<UnsyncedWrite::Rare> rare_parts(const Write& write, EntryId replaced_by) {
     UnsyncedWrite::Rare parts;
     parts.pieces = write.pieces;
     parts.snapshot = write.snapshot;
@@ -225,7 +225,7 @@ UnsyncedWrite::Rare rare_parts(const Write& write, EntryId replaced_by) {
         parts.whole_log = write.compaction->whole_log;
         parts.replaced_by = replaced_by;
     }
-    return parts;
+    return std::make_unique<UnsyncedWrite::Rare>(std::move(parts));
 }
 
 }  // namespace

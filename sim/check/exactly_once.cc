@@ -30,8 +30,10 @@ ExactlyOnce::Session& ExactlyOnce::add(SessionId id) {
 
 std::vector<ExactlyOnce::Executed>::const_iterator ExactlyOnce::place_in(const Session& session,
                                                                          uint64_t sequence) {
+    const std::vector<Executed>& all = session.commands;
+    const bool recent = all.size() >= 2 && all[all.size() - 2].sequence < sequence;
     return std::lower_bound(
-        session.commands.begin(), session.commands.end(), sequence,
+        recent ? all.end() - 1 : all.begin(), all.end(), sequence,
         [](const Executed& command, uint64_t wanted) { return command.sequence < wanted; });
 }
 

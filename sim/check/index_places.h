@@ -19,10 +19,12 @@ class IndexPlaces {
 
     // 0 for index 0, 1 for the first known entry, and so on; kNone for an entry before that.
     uint64_t of(LogIndex index) const {
-        if (index.value() > unknown_) return index.value() - unknown_;
+        if (has(index)) return index.value() - unknown_;
         return index ? kNone : 0;
     }
     // The inverse of `of`.
+    // True for the indexes of entries that have a position.
+    bool has(LogIndex index) const { return index.value() > unknown_; }
     LogIndex index_at(uint64_t place) const { return LogIndex(place == 0 ? 0 : place + unknown_); }
 
  private:

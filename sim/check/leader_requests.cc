@@ -168,7 +168,7 @@ void LeaderOracle::judge_asked_target(const ServerStep& step, Leader& leader) {
     Request& open = leader.transfer;
     const Options& options = step.server.options;
     const LogIndex last = step.server.memory.log.last_index();
-    if (!step.leads_on()) {
+    if (!step.leads_on) {
         findings_.report(
             kAnswers,
             "server {} no longer leads term {} and does not report the result of transfer {}",
@@ -235,7 +235,7 @@ void LeaderOracle::judge_change(const ServerStep& step, Leader& leader) {
     const ConfigurationId in_force = shadow_.tree[step.server.memory.log.last()].configuration;
     const bool done = shadow_.tree.index_of(in_force) <= step.now.commit_index &&
                       shadow_.tree[in_force].configuration.members() == leader.change.members;
-    if (step.leads_on() && !done) {
+    if (step.leads_on && !done) {
         judge_patience(step, leader);
         return;
     }

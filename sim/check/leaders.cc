@@ -116,9 +116,8 @@ void LeaderOracle::begin_term(const ServerStep& step, Leader& leader) {
 }
 
 // The leader knows nothing of a server that joins, or joins again.
-void LeaderOracle::take_configuration(const ServerStep& step, Leader& leader) {
-    const ConfigurationId in_force = shadow_.tree[step.server.memory.log.last()].configuration;
-    if (in_force == leader.configuration) return;
+void LeaderOracle::take_configuration(const ServerStep& step, Leader& leader,
+                                      ConfigurationId in_force) {
     const Configuration& before = shadow_.tree[leader.configuration].configuration;
     const Configuration& after = shadow_.tree[in_force].configuration;
     if (after.joint()) judge_new_voters(step, leader, after);
@@ -138,11 +137,13 @@ void LeaderOracle::take_configuration(const ServerStep& step, Leader& leader) {
     leader.configuration = in_force;
     leader.configured = step.server.memory.local_time;
     leader.all_told = false;
+    leader.may_be_idle = {0, leader.peers.size()};
 }
 
 // The messages of the previous step have been sent by now, so no peer may be waiting for entries.
-void LeaderOracle::judge_idle_peers(const ServerStep& step, const Leader& leader) {
-    for (std::size_t position = 0; position < leader.peers.size(); ++position) {
+void LeaderOracle::judge_idle_peers(const ServerStep& step, Leader& leader) {
+    const auto [first, end] = std::exchange(leader.may_be_idle, {});
+    for (std::size_t position = first; position < end; ++position) {
         const Peer& idle = leader.peers[position];
         const bool waits = idle.match >= idle.sent && idle.match < leader.last &&
                            idle.match.next() >= leader.in_memory_from;
@@ -158,59 +159,9 @@ void LeaderOracle::judge_idle_peers(const ServerStep& step, const Leader& leader
     }
 }
 
-// True if the leader needs nothing else of this answer: a peer without a vote counts in no
-// majority, and the leader begins anew with it when it first says so.
-bool LeaderOracle::take_vote(const ServerStep& step, Leader& leader,
-                             const AppendEntriesReply& reply) {
-    if (reply.no_vote == 0 && !leader.lacks_votes) return false;
-    const ServerShadow* from = shadow_.find_server(std::get<Recv>(*step.now.input).from);
-    if (from == nullptr || reply.term != leader.term || reply.only_term() || step.refused) {
-        return false;
-    }
-    Peer& peer = leader.peers[from->position];
-    if (reply.epoch != peer.epoch) return false;
-    if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return false;
-    peer.heard = step.server.memory.local_time;
-    if (reply.no_vote != 0 && reply.no_vote == peer.no_vote) return peer.votes;  // an old answer
-    if (!peer.votes && reply.no_vote == 0 && reply.success) {
-        leader.news = leader.news || reply.match_index > step.before.commit;
-    }
-    peer.votes = reply.no_vote == 0;
-    if (peer.votes) return false;
-    leader.lacks_votes = true;
-    peer.no_vote = reply.no_vote;
-    peer.after_loss = leader.last.next();
-    peer.goes_back = false;
-    peer.epoch = kNoEpoch;  // until the leader sends something
-    return true;
-}
-
-// The peer may have forgotten a vote. No candidate can win with that vote if every majority has a
-// server with an entry from after the loss.
-void LeaderOracle::judge_returned_vote(const ServerShadow& server, const Leader& leader,
-                                       const ServerShadow& to) {
-    const Configuration& members = shadow_.configuration_of(server);
-    // If the members have changed in this step, the message may be from before that.
-    if (server.memory.before.configuration != leader.configuration) return;
-    if (!members.contains(to.id)) return;
-    const Peer& known = leader.peers[to.position];
-    const auto can_elect = [&](const std::vector<ServerId>& half) {
-        const auto lacking = std::count_if(half.begin(), half.end(), [&](ServerId id) {
-            return held_by(server, leader, shadow_.server(id)) < known.after_loss;
-        });
-        return static_cast<std::size_t>(lacking) > half.size() / 2;
-    };
-    const bool lacks = known.match < known.after_loss;
-    if (!lacks && !can_elect(members.voters()) && !can_elect(members.outgoing())) return;
-    findings_.report(kVoteTruth,
-                     "server {}, leader of term {}, gives server {} its vote back, although {} may "
-                     "lack entry {}, the first one since that server has an empty disk",
-                     server.id, leader.term, to.id, lacks ? "that server" : "a majority",
-                     known.after_loss);
-}
-
-void LeaderOracle::take_answer(const ServerStep& step, Leader& leader, const Answer& answer) {
-    const ServerShadow* from = shadow_.find_server(std::get<Recv>(*step.now.input).from);
+inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
+                                      const Answer& answer) {
+    const ServerShadow* from = shadow_.find_server(step.recv->from);
     if (from == nullptr || answer.term != leader.term || step.refused) return;
     if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return;
     Peer& peer = leader.peers[from->position];
@@ -218,7 +169,7 @@ void LeaderOracle::take_answer(const ServerStep& step, Leader& leader, const Ans
     if (answer.epoch != peer.epoch) return;
     peer.heard = step.server.memory.local_time;
     if (peer.votes) peer.round = std::max(peer.round, answer.round);
-    if (answer.match > peer.match && step.leads_on()) {
+    if (answer.match > peer.match && step.leads_on) {
         findings_.report(kLeaderWork,
                          "server {}, leader of term {}, hears that server {} has its log up to "
                          "index {}, but keeps the match index {}",
@@ -255,7 +206,7 @@ LogIndex LeaderOracle::held_by(const ServerShadow& server, const Leader& leader,
 // the lease; then nothing else is under way.
 void LeaderOracle::judge_empty_entry(const ServerStep& step, const Leader& leader) {
     const EntryTree::Node& newest = shadow_.tree[step.server.memory.log.last()];
-    if (newest.index == leader.last || newest.kind != EntryKind::Empty) return;
+    if (newest.kind != EntryKind::Empty) return;
     const auto* reply = step.received<AppendEntriesReply>();
     const bool renews = step.server.options.lease_duration.nanos > 0 &&
                         leader.last == step.before.commit && leader.transfer.ticket == 0;
@@ -269,19 +220,20 @@ void LeaderOracle::judge_empty_entry(const ServerStep& step, const Leader& leade
 
 // The leader commits exactly what a majority of the servers with a vote holds. Those without a vote
 // follow any leader, so they do not count.
-void LeaderOracle::judge_commit(const ServerStep& step, Leader& leader) {
+void LeaderOracle::judge_commit(const ServerStep& step, const Leader& leader) {
     const ServerShadow& server = step.server;
     const LogIndex commit = step.now.commit_index;
     const bool advances = commit > step.before.commit;
-    const bool may_advance =
-        std::exchange(leader.news, false) && commit < server.memory.log.last_index();
-    if (!advances && !may_advance) return;
-    // Most answers allow no commit, so count first and sort only if necessary.
+    const bool may_advance = leader.news && commit < server.memory.log.last_index();
+    // Count first, and sort only if the commit index may be wrong.
     const Configuration& members = shadow_.tree[leader.configuration].configuration;
-    const auto holds_more = [&](const ServerShadow& voter) {
-        return held_by(server, leader, voter) > commit;
+    const auto majority_holds = [&](LogIndex index) {
+        return shadow_.majority(members, [&](const ServerShadow& voter) {
+            return held_by(server, leader, voter) >= index;
+        });
     };
-    if (!advances && !shadow_.majority(members, holds_more)) return;
+    const bool too_high = advances && !majority_holds(commit);
+    if (!too_high && !(may_advance && majority_holds(commit.next()))) return;
     const LogIndex held = reached_by_majority(
         members, server.memory.log.last_index(),
         [&](ServerId id) { return held_by(server, leader, shadow_.server(id)); });
@@ -328,7 +280,6 @@ void LeaderOracle::judge_membership(const ServerStep& step) {
 
 void LeaderOracle::judge_quorum(const ServerStep& step, const Leader& leader) {
     const ServerShadow& server = step.server;
-    if (!step.woken() || !step.leads_on()) return;
     const Instant now = server.memory.local_time;
     const auto hears = [&](const ServerShadow& voter) {
         const Peer& known = leader.peers[voter.position];
@@ -408,7 +359,7 @@ void LeaderOracle::judge_told(const ServerStep& step, Leader& leader) {
 // only for an answer to the newest message, because an older answer may be out of date.
 void LeaderOracle::take_rejection(const ServerStep& step, Leader& leader,
                                   const AppendEntriesReply& reply) {
-    const ServerShadow* from = shadow_.find_server(std::get<Recv>(*step.now.input).from);
+    const ServerShadow* from = shadow_.find_server(step.recv->from);
     if (from == nullptr || reply.term != leader.term || step.refused) return;
     Peer& peer = leader.peers[from->position];
     if (reply.epoch != peer.epoch || reply.rejected_index <= peer.match) return;
@@ -428,11 +379,13 @@ void LeaderOracle::take_rejection(const ServerStep& step, Leader& leader,
     }
 }
 
-void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
+inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
     leader.news = step.handled && std::holds_alternative<Written>(*step.now.input) &&
                   durable_end(step.server) > step.before.commit;
     if (const std::optional<Match> match = std::exchange(leader.match, std::nullopt)) {
-        Peer& peer = leader.peers[shadow_.server(match->peer).position];
+        const std::size_t position = shadow_.server(match->peer).position;
+        Peer& peer = leader.peers[position];
+        if (match->index != peer.match) leader.may_be_idle = {position, position + 1};
         if (match->index > peer.match) {
             leader.news = match->index > step.before.commit;
             peer.answers = 0;
@@ -451,18 +404,27 @@ void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
     }
 }
 
-void LeaderOracle::on_step(const ServerStep& step) {
-    clock_error_ = std::max(clock_error_, step.now.clock.error);
-    Leader& leader = leaders_[step.server];
+inline bool LeaderOracle::has_requests(const ServerStep& step, const Leader& leader) {
+    const Output& output = *step.now.output;
+    return leader.transfer.ticket != 0 || leader.change.ticket != 0 || !output.transfers.empty() ||
+           !output.changes.empty() || std::holds_alternative<Transfer>(*step.now.input) ||
+           std::holds_alternative<ChangeMembers>(*step.now.input);
+}
+
+void LeaderOracle::follow(const ServerStep& step, Leader& leader) {
     if (leader.term && leader.term == step.before.term) {
-        if (step.now.role == Role::Leader) judge_idle_peers(step, leader);
+        if (step.now.role == Role::Leader && leader.may_be_idle.second > 0)
+            judge_idle_peers(step, leader);
         take_answers(step, leader);
-        if (step.leads_on()) {
-            judge_commit(step, leader);
-            judge_empty_entry(step, leader);
+        if (step.leads_on) {
+            if (leader.news || step.now.commit_index > step.before.commit)
+                judge_commit(step, leader);
+            if (step.server.memory.log.last_index() != leader.last) judge_empty_entry(step, leader);
         }
-        judge_transfer(step, leader);
-        judge_change(step, leader);
+        if (has_requests(step, leader)) {
+            judge_transfer(step, leader);
+            judge_change(step, leader);
+        }
     }
     if (step.now.role != Role::Leader) {
         if (leader.term) judge_end(step, leader);
@@ -470,19 +432,22 @@ void LeaderOracle::on_step(const ServerStep& step) {
         return;
     }
     if (leader.term != step.now.current_term) begin_term(step, leader);
-    take_configuration(step, leader);
+    const ConfigurationId in_force = shadow_.tree[step.server.memory.log.last()].configuration;
+    if (in_force != leader.configuration) take_configuration(step, leader, in_force);
     // With the first heartbeat after that time, the leader stops sending to removed members.
     const Options& options = step.server.options;
     const Duration telling = options.election_timeout_max + options.heartbeat_interval;
     if (step.woken() && step.server.memory.local_time - leader.configured >= telling) {
         leader.all_told = true;
     }
-    judge_quorum(step, leader);
-    if (step.now.commit_index > step.before.commit && step.leads_on()) {
+    if (step.woken() && step.leads_on) judge_quorum(step, leader);
+    if (step.now.commit_index > step.before.commit && step.leads_on) {
         judge_membership(step);
         judge_told(step, leader);
     }
-    leader.last = step.server.memory.log.last_index();
+    const LogIndex last = step.server.memory.log.last_index();
+    if (last != leader.last) leader.may_be_idle = {0, leader.peers.size()};
+    leader.last = last;
     leader.in_memory_from = step.now.log->in_memory_from();
 }
 

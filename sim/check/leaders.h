@@ -27,6 +27,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "sim/check/findings.h"
@@ -41,7 +42,11 @@ class LeaderOracle {
     LeaderOracle(Shadow& shadow, Findings& findings)
         : shadow_(shadow), findings_(findings), leaders_(shadow) {}
 
-    void on_step(const ServerStep& step);
+    void on_step(const ServerStep& step) {
+        clock_error_ = std::max(clock_error_, step.now.clock.error);
+        Leader& leader = leaders_[step.server];
+        if (leader.term || step.now.role == Role::Leader) follow(step, leader);
+    }
     void on_send(const ServerShadow& from, const Send& send);
     void on_match(const ServerShadow& leader, ServerId peer, LogIndex match);
 
@@ -114,6 +119,9 @@ class LeaderOracle {
         std::vector<ServerId> departed;  // removed members that no commit has reached yet
         Instant departed_at;             // when the last one of them was removed
         bool all_told = false;           // the time for telling removed members is over
+        // The positions, from the first to before the second, of the peers that may have begun to
+        // wait for entries in its last step: the one that has answered, or all.
+        std::pair<std::size_t, std::size_t> may_be_idle;
         std::optional<Match> match;
         bool news = false;         // this step may allow a new commit
         bool lacks_votes = false;  // some peer has said in this term that it has no vote
@@ -128,9 +136,11 @@ class LeaderOracle {
     // True if this voter may lead after `server`: it has a vote, and its priority is not zero.
     bool can_succeed(const ServerShadow& server, const Leader& leader, ServerId id) const;
     void judge_recipient(const ServerShadow& from, const Leader& leader, ServerId to);
+    // The server leads before the step or after it.
+    void follow(const ServerStep& step, Leader& leader);
     void begin_term(const ServerStep& step, Leader& leader);
-    void take_configuration(const ServerStep& step, Leader& leader);
-    void judge_idle_peers(const ServerStep& step, const Leader& leader);
+    void take_configuration(const ServerStep& step, Leader& leader, ConfigurationId in_force);
+    void judge_idle_peers(const ServerStep& step, Leader& leader);
     // An answer of the present replication epoch.
     struct Answer {
         Term term;
@@ -149,7 +159,7 @@ class LeaderOracle {
     // vote.
     LogIndex held_by(const ServerShadow& server, const Leader& leader,
                      const ServerShadow& voter) const;
-    void judge_commit(const ServerStep& step, Leader& leader);
+    void judge_commit(const ServerStep& step, const Leader& leader);
     void judge_empty_entry(const ServerStep& step, const Leader& leader);
     void judge_membership(const ServerStep& step);
     void judge_quorum(const ServerStep& step, const Leader& leader);
@@ -160,6 +170,8 @@ class LeaderOracle {
     template <typename Asked, typename Done>
     void follow_requests(const ServerStep& step, Leader& leader, Request& open,
                          const std::vector<Done>& ends);
+    // True if a transfer or a membership change is open, or is requested or ends in this step.
+    static bool has_requests(const ServerStep& step, const Leader& leader);
     void judge_transfer(const ServerStep& step, Leader& leader);
     // `status` ends the open request, or refuses the one that came in this step.
     void judge_answer(const ServerStep& step, const Leader& leader, TransferStatus status);

@@ -15,27 +15,29 @@ class LogShadow {
  public:
     LogShadow() = default;
     // A log that ends with `id` at `index`. The entries before are not known.
-    LogShadow(LogIndex index, EntryId id) : places_(index), ids_{EntryId(), id} {}
+    LogShadow(LogIndex index, EntryId id) : places_(index), ids_{EntryId(), id} { note_end(); }
 
-    LogIndex last_index() const { return places_.index_at(ids_.size() - 1); }
-    EntryId last() const { return ids_.back(); }
+    LogIndex last_index() const { return last_index_; }
+    EntryId last() const { return last_; }
     // Zero at index 0, and for unknown entries. Requires index <= last_index().
     EntryId at(LogIndex index) const { return find(index); }
     // Zero after the end of the log.
     EntryId find(LogIndex index) const {
-        const uint64_t place = places_.of(index);
-        return place < ids_.size() ? ids_[place] : EntryId();
+        return knows(index) ? ids_[places_.of(index)] : EntryId();
     }
     // True if the log has `id` at `index`. Then all entries before it are equal, too.
     bool has(LogIndex index, EntryId id) const {
-        const uint64_t place = places_.of(index);
-        return place < ids_.size() && ids_[place] == id;
+        return knows(index) ? ids_[places_.of(index)] == id : !index && !id;
     }
-    void push(EntryId id) { ids_.push_back(id); }
+    void push(EntryId id) {
+        ids_.push_back(id);
+        note_end();
+    }
     // Does nothing if the log ends before `from`. Requires from >= 1.
     void truncate_from(LogIndex from) {
         const uint64_t place = places_.of(from);
         if (place < ids_.size()) ids_.resize(place);
+        note_end();
     }
 
     // The last index up to which two logs agree. Both are paths in one tree, so they differ
@@ -51,9 +53,15 @@ class LogShadow {
         ids_.resize(common + 1);
         ids_.insert(ids_.end(), other.ids_.begin() + static_cast<std::ptrdiff_t>(common + 1),
                     other.ids_.begin() + static_cast<std::ptrdiff_t>(last + 1));
+        note_end();
     }
 
  private:
+    bool knows(LogIndex index) const { return index <= last_index_ && places_.has(index); }
+    void note_end() {
+        last_index_ = places_.index_at(ids_.size() - 1);
+        last_ = ids_.back();
+    }
     uint64_t common_places(const LogShadow& other) const {
         uint64_t low = 0;
         uint64_t high = std::min(ids_.size(), other.ids_.size()) - 1;
@@ -70,6 +78,9 @@ class LogShadow {
 
     IndexPlaces places_;
     std::vector<EntryId> ids_ = {EntryId()};
+    // They follow from `ids_`, but the oracles ask for them many times in each step.
+    LogIndex last_index_;
+    EntryId last_;
 };
 
 }  // namespace wavetank

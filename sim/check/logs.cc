@@ -197,9 +197,6 @@ void follow_log(Shadow& shadow, Findings& findings, ServerShadow& server, const 
     const bool scan = memory.steps >= memory.whole_scan_at;
     if (scan) {
         memory.whole_scan_at = memory.steps + std::max(kStepsBetweenScans, 2 * last.value());
-    } else if (last == memory.log.last_index() && log.last_chain() == memory.chain &&
-               log.base().index == memory.base) {
-        return;
     }
     if (log.base().index != memory.base) follow_base(shadow, findings, server, now);
     if (floor_of(log) > memory.log.last_index()) {

@@ -33,6 +33,11 @@ namespace wavetank::oracles {
 // Truncation (paper figure 2, AppendEntries 3): entries are removed only when others replace them,
 // and never at or below the server's commit index. (Compaction is not truncation: see snapshots.h.)
 void follow_log(Shadow& shadow, Findings& findings, ServerShadow& server, const Observation& now);
+// True if there is nothing to follow, unless the periodic scan is due.
+inline bool is_unchanged(const MemoryShadow& memory, const Log& log) {
+    return log.last_index() == memory.log.last_index() && log.last_chain() == memory.chain &&
+           log.base().index == memory.base;
+}
 
 // Compares all of `log` that is in memory with the shadow, like the periodic scan. Called at the
 // end of a run, if the caller still has the servers.

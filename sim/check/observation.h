@@ -42,6 +42,14 @@ struct Observation {
     bool dies = false;  // the server crashes in this step, so part of the output is lost
 };
 
+// True if the core reports no events in this output, except that entries are committed.
+inline bool only_commits(const Output& output) {
+    for (const Event& event : output.events) {
+        if (!std::holds_alternative<Committed>(event)) return false;
+    }
+    return true;
+}
+
 // An entry that a server has applied.
 struct AppliedEntry {
     LogIndex index;

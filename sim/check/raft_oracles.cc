@@ -41,6 +41,13 @@ bool tells_outcomes(const Output& output) {
            !output.transfers.empty();
 }
 
+// True if term, vote and role did not change, and there were no events except commits. That is so
+// for nearly all steps.
+bool is_quiet(const MemoryShadow& before, const Observation& now) {
+    return now.current_term == before.term && now.voted_for == before.vote &&
+           now.role == before.role && only_commits(*now.output);
+}
+
 }  // namespace
 
 RaftOracles::RaftOracles(Cluster cluster, Findings& findings)
@@ -62,11 +69,10 @@ void RaftOracles::on_start(const Options& options, const Recovered& recovered) {
     ServerShadow& server = shadow_.server(options.id);
     oracles::recovery(shadow_, findings_, server, recovered);
     const LogIndex contained = recovered.snapshot ? recovered.snapshot->index() : LogIndex();
-    ++server.starts;
+    shadow_.start(server);
     server.options = options;
     server.disk.used = true;
-    MemoryShadow& memory = server.memory = MemoryShadow();
-    memory.running = true;
+    MemoryShadow& memory = server.memory;
     memory.term = recovered.hard_state.current_term;
     memory.vote = recovered.hard_state.voted_for;
     memory.commit = contained;
@@ -90,12 +96,13 @@ void RaftOracles::on_wiped(ServerId id) {
 
 void RaftOracles::on_write(ServerId id, const Write& write) {
     oracles::write_issued(shadow_, findings_, shadow_.server(id), write);
-    bounds_.on_write(shadow_.server(id), write);
+    if (!write.pieces.empty() || write.snapshot)
+        bounds_.snapshot_written(shadow_.server(id), write);
 }
 
 // Reads the server's clock, and checks that its error is within the bound that the server was
 // given.
-void RaftOracles::read_clock(ServerShadow& server, const Observation& now) {
+inline void RaftOracles::read_clock(ServerShadow& server, const Observation& now) {
     MemoryShadow& memory = server.memory;
     const Instant local_before = std::exchange(memory.clock_reading, now.clock).local;
     const Duration passed = shadow_.now - std::exchange(memory.clock_read_at, shadow_.now);
@@ -139,7 +146,7 @@ void RaftOracles::on_step(const Observation& now) {
     bounds_.after_step(server, now, {outcomes_.open_proposals(server), reads_.waiting(server)});
 }
 
-void RaftOracles::follow(ServerShadow& server, const Observation& now) {
+inline void RaftOracles::follow(ServerShadow& server, const Observation& now) {
     MemoryShadow& memory = server.memory;
     const EntryId last_before = memory.log.last();
     memory.before = {.term = memory.term,
@@ -149,22 +156,29 @@ void RaftOracles::follow(ServerShadow& server, const Observation& now) {
                      .more_to_apply = memory.more_to_apply,
                      .configuration = shadow_.tree[last_before].configuration};
     if (!oracles::is_monotonic(server, now)) oracles::report_not_monotonic(findings_, server, now);
-    const bool quiet = same_role_and_term(server, now);
+    const bool quiet = is_quiet(memory, now);
     if (!quiet) {
         oracles::role_edges(shadow_, findings_, server, now);
         oracles::vote_truth(shadow_, findings_, server, now);
     }
-    if (std::holds_alternative<Recv>(*now.input)) {
-        oracles::leader_stickiness(shadow_, findings_, server, now);
-    }
-    oracles::later_terms_count(findings_, server, now);
+    if (std::holds_alternative<WriteFailed>(*now.input)) memory.write_failed = true;
+    const auto* recv = std::get_if<Recv>(now.input);
+    // The answers to a leader are the only frequent messages that say nothing about this log.
+    const bool answer =
+        recv != nullptr && std::holds_alternative<AppendEntriesReply>(recv->message);
+    if (recv != nullptr && !answer) oracles::leader_stickiness(shadow_, findings_, server, now);
+    if (recv != nullptr) oracles::later_terms_count(findings_, server, now);
 
     const bool scanned = memory.steps >= memory.whole_scan_at;
-    oracles::follow_log(shadow_, findings_, server, now);
+    if (scanned || !oracles::is_unchanged(memory, *now.log)) {
+        oracles::follow_log(shadow_, findings_, server, now);
+    }
     if (server.abandoned) return;
     if (memory.writes_to_check > 0) oracles::writes_match_memory(shadow_, findings_, server);
     const ConfigurationId in_force = shadow_.tree[memory.log.last()].configuration;
-    if (!quiet || scanned || in_force != memory.configuration_checked) {
+    const bool commits = now.commit_index > memory.commit;
+    const bool settles = commits && shadow_.tree.index_of(in_force) > memory.commit;
+    if (!quiet || scanned || settles || in_force != memory.configuration_checked) {
         oracles::configuration_is_active(shadow_, findings_, server, now);
     }
     if (in_force != memory.before.configuration) transfers_.members_changed(server);
@@ -173,8 +187,7 @@ void RaftOracles::follow(ServerShadow& server, const Observation& now) {
     const bool leads_anew = now.role == Role::Leader &&
                             (memory.role != Role::Leader || memory.term != now.current_term);
     if (leads_anew) oracles::election_won(shadow_, findings_, server, now.current_term);
-    if (std::holds_alternative<Recv>(*now.input)) oracles::note_verified(shadow_, server, now);
-    const bool commits = now.commit_index > memory.commit;
+    if (recv != nullptr && !answer) oracles::note_verified(shadow_, server, now);
     if (commits) {
         oracles::commit_advanced(shadow_, findings_, server, now);
         if (server.options.lease_duration.nanos > 0) {

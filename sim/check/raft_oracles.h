@@ -66,12 +66,6 @@ class RaftOracles final : public Observer {
     std::string broken_contract() const { return shadow_.broken_contract(); }
 
  private:
-    // True if term, vote and role did not change and there were no events. That is so for nearly
-    // all steps.
-    static bool same_role_and_term(const ServerShadow& before, const Observation& now) {
-        return now.current_term == before.memory.term && now.voted_for == before.memory.vote &&
-               now.role == before.memory.role && now.output->events.empty();
-    }
     void read_clock(ServerShadow& server, const Observation& now);
     void follow(ServerShadow& server, const Observation& now);
 

@@ -1,8 +1,6 @@
 // Combines each step with the state before it, and passes both to the oracles.
 #include "sim/check/required_actions.h"
 
-#include <algorithm>
-
 namespace wavetank {
 
 RequiredActions::RequiredActions(RaftOracles& oracles, Findings& findings)
@@ -23,29 +21,27 @@ void RequiredActions::on_step(const Observation& now) {
         requests_.on_dying(now.server);
         return;
     }
-    requests_.on_step(now);
+    requests_.on_step(server, now);
     if (server.abandoned) return;
     if (server.memory.write_failed) {
         admission_.judge_failed(now);
         return;
     }
-    const auto& events = now.output->events;
     const Instant wanted = now.output->deadline;
     const bool wakes = wanted != Instant::never();
     const ServerStep step{
         .now = now,
         .server = server,
-        .refused = std::any_of(events.begin(), events.end(),
-                               [](const Event& e) { return std::holds_alternative<Refused>(e); }),
         .deadline = wakes ? wanted + (server.memory.local_time - now.clock.local) : wanted};
     answers_.on_step(step);
-    if (step.handled) {
+    const std::size_t proposals = oracles_.open_proposals(server);
+    if (step.handled && admission_.has_work(step)) {
         const bool answers_reads = !now.output->reads.empty();
-        admission_.on_step(step, {.proposals = oracles_.open_proposals(server),
+        admission_.on_step(step, {.proposals = proposals,
                                   .reads = answers_reads ? oracles_.waiting_reads(server) : 0});
     }
-    admission_.judge_removed(step, oracles_.open_proposals(server));
-    if (now.commit_index > step.before.commit) {
+    admission_.follow_removal(step, proposals);
+    if (proposals > 0 && now.commit_index > step.before.commit) {
         admission_.judge_overdue(step, oracles_.overdue_proposal(server));
     }
     leaders_.on_step(step);
@@ -58,13 +54,13 @@ void RequiredActions::judge_reads(const ServerStep& step) {
     const bool same_members = step.server.memory.before.configuration ==
                               shadow_.tree[step.server.memory.log.last()].configuration;
     uint64_t ticket = 0;
-    if (step.leads_on()) reads.follow_commit(step.server);
-    if (step.leads_on() && same_members) {
+    if (step.leads_on) reads.follow_commit(step.server);
+    if (step.leads_on && same_members) {
         const ReadOracle::Next next = reads.next(step.server);
         if (next.ticket != 0 && leaders_.is_confirmed(step.server, next.round)) {
             ticket = next.ticket;
         }
-    } else if (step.before.role == Role::Leader && !step.leads_on()) {
+    } else if (step.before.role == Role::Leader && !step.leads_on) {
         ticket = reads.abandoned(step.server, step.before.term);
     }
     if (ticket != 0) admission_.report_read(step, ticket);

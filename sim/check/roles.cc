@@ -312,8 +312,7 @@ void leader_stickiness(Shadow& shadow, Findings& findings, ServerShadow& server,
     server.memory.heard_leader = {term, server.memory.local_time};
 }
 
-void later_terms_count(Findings& findings, ServerShadow& server, const Observation& now) {
-    if (std::holds_alternative<WriteFailed>(*now.input)) server.memory.write_failed = true;
+void later_terms_count(Findings& findings, const ServerShadow& server, const Observation& now) {
     const Recv* recv = received(now);
     if (recv == nullptr || server.memory.write_failed) return;
     const auto answered_in = [&](auto* answer) {

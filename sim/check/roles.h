@@ -39,7 +39,7 @@ void role_edges(Shadow& shadow, Findings& findings, ServerShadow& server, const 
 // A server that receives an answer of a later term adopts that term, also from a refused pre-vote.
 // Otherwise servers could refuse each other for ever (known bug P02 in scenarios/bugs). A server
 // whose disk has failed is excepted, because it no longer takes part in the protocol.
-void later_terms_count(Findings& findings, ServerShadow& server, const Observation& now);
+void later_terms_count(Findings& findings, const ServerShadow& server, const Observation& now);
 
 // --- Leader stickiness (thesis 4.2.3) ---
 //

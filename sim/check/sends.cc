@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/visit.h"
 #include "sim/check/elections.h"
 #include "sim/check/roles.h"
 #include "sim/record/oracles.h"
@@ -375,7 +376,7 @@ void check_send(Shadow& shadow, Findings& findings, ServerShadow& from, const Se
                         from.id, name_of(send.message), send.to, uint64_t{send.entries_to_fetch},
                         uint64_t{send.bytes_to_fetch});
     }
-    std::visit(SendJudge(shadow, findings, from, send), send.message);
+    visit_inline(SendJudge(shadow, findings, from, send), send.message);
 }
 
 void rejection_received(Shadow& shadow, const ServerShadow& server, const Observation& now) {

@@ -123,7 +123,6 @@ struct ServerShadow {
     ServerId id;
     std::size_t position = 0;  // in Shadow::servers()
     Options options;           // of the last start
-    uint64_t starts = 0;
 
     MemoryShadow memory;  // until a crash
     DiskShadow disk;      // until it is wiped

@@ -18,18 +18,20 @@ struct ServerStep {
     const ServerShadow& server;  // as after the step
     const MemoryShadow::Before& before = server.memory.before;
     bool handled = !before.more_to_apply;  // otherwise the step had no input
-    bool refused = false;                  // the server refused the message as invalid
     Instant deadline;  // the requested wake-up, in the server's time, which never goes back
+    const Recv* recv = handled ? std::get_if<Recv>(now.input) : nullptr;  // null: no message
+    bool quiet = only_commits(*now.output);
+    // The server refused the message as invalid.
+    bool refused =
+        !quiet && std::any_of(now.output->events.begin(), now.output->events.end(),
+                              [](const Event& e) { return std::holds_alternative<Refused>(e); });
+    bool leads_on =
+        before.role == Role::Leader && now.role == Role::Leader && before.term == now.current_term;
 
     bool woken() const { return handled && std::holds_alternative<Wake>(*now.input); }
-    bool leads_on() const {
-        return before.role == Role::Leader && now.role == Role::Leader &&
-               before.term == now.current_term;
-    }
     // The received message of type `What`; null if there was none.
     template <class What>
     const What* received() const {
-        const auto* recv = handled ? std::get_if<Recv>(now.input) : nullptr;
         return recv == nullptr ? nullptr : std::get_if<What>(&recv->message);
     }
     // The first message of type `What` to `to` for which `wanted` is true; null if there is none.

@@ -21,6 +21,7 @@ Shadow::Shadow(Cluster cluster)
         servers_[i].id = cluster.servers[i];
         servers_[i].position = i;
         servers_[i].sent.resize(servers_.size());
+        if (numbered_ == i && servers_[i].id.value() == i + 1) ++numbered_;
     }
     if (cluster.past) begin_after(*cluster.past);
 }
@@ -32,6 +33,12 @@ void Shadow::begin_after(const Cluster::Past& past) {
     chosen = LogShadow(past.last.index, EntryTree::kPast);
     choices_.of(past.last.term) = Choices{past.last.index, Instant{}};
     applied_at(past.last.index) = Applied{EntryTree::kPast, somebody, false, past.machine_digest};
+}
+
+void Shadow::start(ServerShadow& server) {
+    server.memory = MemoryShadow();
+    server.memory.running = true;
+    for (const StartListener& listener : start_listeners_) listener(server);
 }
 
 Applied& Shadow::applied_at(LogIndex index) {

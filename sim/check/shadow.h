@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -93,10 +94,13 @@ class Shadow {
     ServerShadow* find_server(ServerId id) {
         // In most clusters the ids are 1, 2, 3, ...
         const std::size_t guess = id.value() - std::size_t{1};
-        if (guess < servers_.size() && servers_[guess].id == id) return &servers_[guess];
-        return find_by_search(id);
+        return guess < numbered_ ? &servers_[guess] : find_by_search(id);
     }
     std::vector<ServerShadow>& servers() { return servers_; }
+    // Replaces the memory of a server that starts, and tells the listeners (see SinceStart).
+    void start(ServerShadow& server);
+    using StartListener = std::function<void(const ServerShadow&)>;
+    void tell_starts(StartListener listener) { start_listeners_.push_back(std::move(listener)); }
 
     // --- Configurations and majorities ---
     // The configuration in force at a server whose log ends with `last`. Empty for a server that
@@ -192,7 +196,7 @@ class Shadow {
 
  private:
     void begin_after(const Cluster::Past& past);
-    ServerShadow* find_by_search(ServerId id);
+    [[gnu::cold]] ServerShadow* find_by_search(ServerId id);
     template <class Holds>
     bool half_majority(const std::vector<ServerId>& voters, Holds holds) {
         std::size_t count = 0;
@@ -204,6 +208,8 @@ class Shadow {
     }
 
     std::vector<ServerShadow> servers_;  // by id, increasing
+    std::size_t numbered_ = 0;           // the first so many of them have the ids 1, 2, 3, ...
+    std::vector<StartListener> start_listeners_;
     IndexPlaces places_;
     std::vector<Applied> applied_ = {Applied()};  // by place (see IndexPlaces); the first is unused
     ByTerm<Choices> choices_;

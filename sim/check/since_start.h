@@ -2,8 +2,6 @@
 // started again has a new state here, without any action of the oracle.
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
 #include <vector>
 
 #include "sim/check/shadow.h"
@@ -13,29 +11,18 @@ namespace wavetank {
 template <class State>
 class SinceStart {
  public:
-    explicit SinceStart(Shadow& shadow) : states_(shadow.servers().size()) {}
+    // The shadow must not start a server after this object's end.
+    explicit SinceStart(Shadow& shadow) : states_(shadow.servers().size()) {
+        shadow.tell_starts([this](const ServerShadow& server) { (*this)[server] = State(); });
+    }
+    SinceStart(const SinceStart&) = delete;
+    SinceStart& operator=(const SinceStart&) = delete;
 
-    State& operator[](const ServerShadow& server) { return current(server); }
-    const State& operator[](const ServerShadow& server) const { return current(server); }
+    State& operator[](const ServerShadow& server) { return states_[server.position]; }
+    const State& operator[](const ServerShadow& server) const { return states_[server.position]; }
 
  private:
-    struct Since {
-        uint64_t start = 0;
-        State state;
-    };
-    State& current(const ServerShadow& server) const {
-        Since& known = states_[server.position];
-        if (known.start != server.starts) [[unlikely]] {
-            begin_anew(known, server.starts);
-        }
-        return known.state;
-    }
-    // Not inline, because it is rare.
-    [[gnu::noinline]] static void begin_anew(Since& known, uint64_t start) {
-        known = {start, State()};
-    }
-
-    mutable std::vector<Since> states_;  // by position
+    std::vector<State> states_;  // by position
 };
 
 }  // namespace wavetank

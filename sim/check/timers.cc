@@ -40,13 +40,12 @@ void TimerOracle::begin_timeout(const ServerStep& step, Timers& timers) {
 
 // True if a message that was processed or sent in this step restarts the timeout. The events are
 // handled separately.
-bool TimerOracle::restarts_timeout(const ServerStep& step) const {
+inline bool TimerOracle::restarts_timeout(const ServerStep& step) const {
     const ServerShadow& server = step.server;
     if (const auto* asked = step.received<RequestVote>()) {
         // A vote that is granted, or granted again.
         const Campaign campaign{asked->last_log_index, asked->last_log_term, 0, asked->two_voters};
-        return asked->term == step.now.current_term &&
-               step.now.voted_for == std::get<Recv>(*step.now.input).from &&
+        return asked->term == step.now.current_term && step.now.voted_for == step.recv->from &&
                oracles::is_up_to_date(shadow_, server, campaign);
     }
     // The timeout of a candidate begins when it sends RequestVote, that is, when its own vote is
@@ -87,7 +86,6 @@ void TimerOracle::follow_events(const ServerStep& step, Timers& timers) {
 }
 
 void TimerOracle::count_votes(const ServerStep& step, Timers& timers) {
-    if (step.before.role != Role::Candidate && step.before.role != Role::PreCandidate) return;
     const auto* vote = step.received<RequestVoteReply>();
     const auto* pre_vote = step.received<PreVoteReply>();
     if (vote == nullptr && pre_vote == nullptr) return;
@@ -99,7 +97,7 @@ void TimerOracle::count_votes(const ServerStep& step, Timers& timers) {
          pre_vote->term <= step.before.term && pre_vote->campaign_term == step.before.term.next());
     if (!counts) return;
     // Only the newest answer of a voter counts.
-    const ServerId from = std::get<Recv>(*step.now.input).from;
+    const ServerId from = step.recv->from;
     std::erase(timers.votes, from);
     const bool granted = vote != nullptr ? vote->granted : pre_vote->granted;
     if (granted) timers.votes.push_back(from);
@@ -141,7 +139,7 @@ void TimerOracle::judge_without_leader(const ServerStep& step) {
     }
 }
 
-void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) {
+inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) {
     const ServerShadow& server = step.server;
     const auto& heard = server.memory.heard_leader;
     const bool hears =
@@ -185,7 +183,7 @@ void TimerOracle::judge_heartbeat(const ServerStep& step) {
     }
 }
 
-void TimerOracle::judge_leader(const ServerStep& step, Timers& timers) {
+inline void TimerOracle::judge_leader(const ServerStep& step, Timers& timers) {
     const ServerShadow& server = step.server;
     const Duration interval = server.options.heartbeat_interval;
     if (step.woken() && server.memory.local_time >= timers.heartbeat + interval) {
@@ -199,13 +197,13 @@ void TimerOracle::judge_leader(const ServerStep& step, Timers& timers) {
         server.id, step.now.current_term, timer_of(step), rounded(interval));
 }
 
-void TimerOracle::judge_disk(const ServerStep& step, Timers& timers) {
+void TimerOracle::judge_disk(const ServerStep& step, const Timers& timers) {
     const ServerShadow& server = step.server;
     const Duration limit = server.options.election_timeout_max;
     const Duration still = server.memory.local_time - timers.disk_moved;
     const bool writes = step.now.output->write.id != WriteId();
     const bool busy = server.disk.unsynced_count > (writes ? 1U : 0U);
-    if (step.leads_on() && step.woken() && busy && still >= limit) {
+    if (step.leads_on && step.woken() && busy && still >= limit) {
         findings_.report(
             kQuorumCheck,
             "server {} continues to lead term {}, although its disk has finished no write for {}",
@@ -221,9 +219,6 @@ void TimerOracle::judge_disk(const ServerStep& step, Timers& timers) {
                          "it finished a write {} ago; the limit is {}",
                          server.id, left->term, rounded(still), rounded(limit));
     }
-    const bool first = step.now.output->write.id && server.disk.unsynced_count == 1;
-    const bool done = step.handled && std::holds_alternative<Written>(*step.now.input);
-    if (first || done) timers.disk_moved = server.memory.local_time;
 }
 
 void TimerOracle::on_step(const ServerStep& step) {
@@ -232,14 +227,19 @@ void TimerOracle::on_step(const ServerStep& step) {
         timers.running = true;
         begin_timeout(step, timers);
     }
-    count_votes(step, timers);
-    if (!step.now.output->events.empty()) follow_events(step, timers);
+    if (step.before.role == Role::Candidate || step.before.role == Role::PreCandidate) {
+        count_votes(step, timers);
+    }
+    if (!step.quiet) follow_events(step, timers);
     if (step.now.role == Role::Leader) {
         judge_leader(step, timers);
     } else {
         judge_follower(step, timers);
     }
-    judge_disk(step, timers);
+    if (step.woken() || !step.quiet) judge_disk(step, timers);
+    const bool first = step.now.output->write.id && step.server.disk.unsynced_count == 1;
+    const bool done = step.handled && std::holds_alternative<Written>(*step.now.input);
+    if (first || done) timers.disk_moved = step.server.memory.local_time;
 }
 
 }  // namespace wavetank

@@ -65,7 +65,7 @@ class TimerOracle {
     void judge_randomness(const ServerStep& step, Timers& timers);
     void judge_leader(const ServerStep& step, Timers& timers);
     void judge_heartbeat(const ServerStep& step);
-    void judge_disk(const ServerStep& step, Timers& timers);
+    void judge_disk(const ServerStep& step, const Timers& timers);
     // True for a voter that may lead.
     bool must_campaign(const ServerShadow& server) const;
 

@@ -34,7 +34,7 @@ struct Requests {
         now.input = &input;
         now.role = server.memory.role;
         now.output = &output;
-        oracle.on_step(now);
+        oracle.on_step(shadow.server(now.server), now);
     }
     void read(uint64_t ticket) {
         Output output;

@@ -11,7 +11,7 @@ TEST(SinceStart, AServerThatStartsAgainHasANewState) {
     Shadow shadow({ids, Configuration::of_voters(ids)});
     SinceStart<int> counts(shadow);
     for (const ServerShadow& server : shadow.servers()) counts[server] = 7;
-    ++shadow.server(ServerId(2)).starts;
+    shadow.start(shadow.server(ServerId(2)));
     EXPECT_EQ(counts[shadow.server(ServerId(1))], 7);
     EXPECT_EQ(counts[shadow.server(ServerId(2))], 0);
 }
