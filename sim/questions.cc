@@ -107,15 +107,19 @@ bool Questions::connected(uint32_t a, uint32_t b) const {
 bool Questions::majority_healthy() const {
     const Configuration& configuration = present_configuration(world_);
     std::vector<uint32_t> candidates;
+    candidates.reserve(configuration.all().size());
     for (const ServerId id : configuration.all()) {
         const uint32_t position = id.value() - 1;
         if (configuration.is_voter(id) && world_.node(position).working()) {
             candidates.push_back(position);
         }
     }
+    std::vector<uint32_t> group;
+    group.reserve(candidates.size());
+    std::vector<bool> in_group;
     for (std::size_t first = 0; first < candidates.size(); ++first) {
-        std::vector<uint32_t> group;
-        std::vector<bool> in_group(world_.servers(), false);
+        group.clear();
+        in_group.assign(world_.servers(), false);
         for (std::size_t step = 0; step < candidates.size(); ++step) {
             const uint32_t next = candidates[(first + step) % candidates.size()];
             const bool reaches_all = std::all_of(group.begin(), group.end(), [&](uint32_t member) {

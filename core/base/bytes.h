@@ -6,6 +6,7 @@
 // once.
 #pragma once
 
+#include <array>
 #include <bit>
 #include <cstdint>
 #include <cstring>
@@ -25,6 +26,19 @@ constexpr Word little_endian(Word word) {
         swapped = static_cast<Word>(swapped << 8 | (word >> (8 * i) & 0xff));
     }
     return swapped;
+}
+
+// The encoding of several integers, without an allocation.
+template <class... Words>
+auto packed(Words... words) {
+    std::array<char, (sizeof(Words) + ...)> bytes;
+    char* next = bytes.data();
+    const auto put = [&next](auto word) {
+        std::memcpy(next, &word, sizeof(word));
+        next += sizeof(word);
+    };
+    (put(little_endian(words)), ...);
+    return bytes;
 }
 
 class Encoder {
@@ -54,10 +68,7 @@ class Encoder {
  private:
     template <class Word>
     Encoder& put(Word value) {
-        char raw[sizeof(Word)];
-        const Word stored = little_endian(value);
-        std::memcpy(raw, &stored, sizeof(Word));
-        out_.append(raw, sizeof(Word));
+        out_.append(packed(value).data(), sizeof(Word));
         return *this;
     }
 
@@ -83,7 +94,7 @@ class Decoder {
             in_ = {};
             return {};
         }
-        const std::string_view taken = in_.substr(0, count);
+        const std::string_view taken(in_.data(), count);
         in_.remove_prefix(count);
         return taken;
     }

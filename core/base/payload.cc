@@ -30,6 +30,15 @@ Payload Payload::copy_of(std::string_view bytes) {
     return bytes.empty() ? Payload() : received(bytes, hash_bytes(bytes));
 }
 
+Payload Payload::copy_of(std::string_view head, std::string_view rest) {
+    if (head.empty()) return copy_of(rest);
+    Buffer memory = own(head.size() + rest.size(), 0);
+    head.copy(memory.bytes, head.size());
+    rest.copy(memory.bytes + head.size(), rest.size());
+    memory.whole.block_->digest = hash_bytes(memory.whole.bytes());
+    return std::move(memory.whole);
+}
+
 Payload Payload::slice(const Payload& whole, Part part) {
     CHECK(part.offset <= whole.size());
     CHECK(part.size <= whole.size() - part.offset);

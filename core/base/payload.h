@@ -19,6 +19,8 @@ class Payload {
     // An empty payload: no bytes, no allocation.
     constexpr Payload() = default;
     static Payload copy_of(std::string_view bytes);
+    // A copy of `head`, followed by `rest`.
+    static Payload copy_of(std::string_view head, std::string_view rest);
     // A part of `whole`, without copying. Requires offset + size <= whole.size().
     struct Part {
         std::size_t offset;

@@ -6,15 +6,9 @@
 namespace wavetank {
 
 Payload encode_session_command(const SessionCommand& command) {
-    Encoder encoder;
-    encoder.reserve(33 + command.body.size())
-        .u8(static_cast<uint8_t>(command.kind))
-        .u64(command.client.value())
-        .u64(command.session.value())
-        .u64(command.sequence)
-        .u64(command.unacknowledged)
-        .rest(command.body);
-    return Payload::copy_of(encoder.view());
+    const auto head = packed(static_cast<uint8_t>(command.kind), command.client.value(),
+                             command.session.value(), command.sequence, command.unacknowledged);
+    return Payload::copy_of({head.data(), head.size()}, command.body);
 }
 
 std::optional<SessionCommand> decode_session_command(std::string_view bytes) {
