@@ -7,6 +7,8 @@
 # Headers are not listed: they are all *.h files of the folder, without its subfolders.
 # Layers whose speed nobody notices: they read scenarios and options, or write reports.
 set(WAVETANK_COLD_LAYERS "^(core/config|reports|scenarios/(language|reduce)|sim/story|tools)")
+# Layers that work at every event or request.
+set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim(/(check|storage|workload|world))?)$")
 set(WAVETANK_MUTABLE_LAYERS core/client core/quorum core/raft core/server core/storage sim/storage)
 
 function(wavetank_layer)
@@ -41,6 +43,9 @@ function(wavetank_layer)
     endif()
     if(ARG_SOURCES)
         target_compile_options(${target} PRIVATE "${cold}")
+    endif()
+    if(ARG_NAME MATCHES ${WAVETANK_HOT_LAYERS} AND NOT WAVETANK_SANITIZE)
+        target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${WAVETANK_OPTIMIZE_HOT}>")
     endif()
 
     if(ARG_PROTOS)

@@ -15,6 +15,13 @@ set(CMAKE_CXX_FLAGS_RELEASE "${WAVETANK_OPTIMIZE}")
 set(WAVETANK_OPTIMIZE_COLD -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
     CACHE STRING "Further flags of the Release build type for cold layers")
 
+# For the code that runs at every event. It has many small functions, and g++ inlines few of them.
+# With more inlining, g++ 12 gives false -Wrestrict warnings.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    set(WAVETANK_OPTIMIZE_HOT --param=max-inline-insns-auto=80 --param=max-inline-insns-single=300
+        --param=inline-unit-growth=100 --param=early-inlining-insns=20 -Wno-restrict)
+endif()
+
 set(WAVETANK_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
 
 option(WAVETANK_FUZZ "Build the libFuzzer programs (needs clang++)" OFF)
