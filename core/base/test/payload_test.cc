@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "core/base/bytes.h"
+#include "core/base/bytes_hash.h"
 #include "core/base/hash.h"
 
 namespace wavetank {
@@ -16,6 +17,15 @@ TEST(Payload, KeepsBytesAndDigest) {
     EXPECT_TRUE(payload.verify());
     EXPECT_EQ(payload, Payload::copy_of("hello"));
     EXPECT_FALSE(payload == Payload::copy_of("hellp"));
+}
+
+TEST(Payload, TwoPartsAreTheSameAsTheirConcatenation) {
+    const std::string_view text = "hello";
+    for (std::size_t cut = 0; cut <= text.size(); ++cut) {
+        const Payload joined = Payload::copy_of(text.substr(0, cut), text.substr(cut));
+        EXPECT_EQ(joined, Payload::copy_of(text)) << cut;
+    }
+    EXPECT_EQ(Payload::copy_of("", ""), Payload());
 }
 
 TEST(Payload, VerifyFindsChangedBytes) {
@@ -90,6 +100,17 @@ TEST(Bytes, ShortInputIsRefusedAtEveryLength) {
 }
 
 // Simulation seeds depend on these values: they must never change, on any machine.
+// Long inputs take another way through the library than short ones and than streams.
+TEST(Hash, IsTheSameForEveryLengthAsThatOfAStream) {
+    std::string bytes;
+    BytesHash stream;
+    for (int i = 0; i < 3000; ++i) {
+        ASSERT_EQ(hash_bytes(bytes), stream.value()) << i;
+        bytes += static_cast<char>(i * 7);
+        stream.add(std::string_view(bytes).substr(bytes.size() - 1));
+    }
+}
+
 TEST(Hash, ValuesAreFixed) {
     EXPECT_EQ(Digest().add(1).add(2).value(), Digest().add(1).add(2).value());
     EXPECT_NE(Digest().add(1).add(2).value(), Digest().add(2).add(1).value());
