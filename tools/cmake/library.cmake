@@ -55,6 +55,7 @@ get_property(objects GLOBAL PROPERTY wavetank_objects)
 get_property(external GLOBAL PROPERTY wavetank_external)
 list(REMOVE_ITEM external Boost::headers nlohmann_json::nlohmann_json)  # not needed for linking
 list(TRANSFORM external REPLACE "^PkgConfig::XXHASH$" xxhash)
+list(TRANSFORM external REPLACE "^PkgConfig::ISAL$" isal)
 
 add_library(wavetank_library STATIC ${objects})
 add_library(Wavetank::application ALIAS wavetank_library)

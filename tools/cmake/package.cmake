@@ -25,7 +25,7 @@ set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 # needs those below, as WavetankConfig.cmake does.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_DEPENDS
-    libboost-context-dev libboost-program-options-dev libfmt-dev libprotobuf-dev libpugixml-dev
-    libsqlite3-dev libssl-dev libxxhash-dev)
+    libboost-context-dev libboost-program-options-dev libfmt-dev libisal-dev libprotobuf-dev
+    libpugixml-dev libsqlite3-dev libssl-dev libxxhash-dev)
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "cmake, g++")
 include(CPack)

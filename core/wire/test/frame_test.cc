@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <boost/crc.hpp>
+
 #include "core/base/bytes.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/crc32c.h"
@@ -44,20 +46,25 @@ std::string stream_refusal(std::string_view stream) {
     }
 }
 
+uint32_t crc32c_of_boost(std::string_view bytes) {
+    boost::crc_optimal<32, 0x1edc6f41, 0xffffffff, 0xffffffff, true, true> crc;
+    crc.process_bytes(bytes.data(), bytes.size());
+    return crc.checksum();
+}
+
 TEST(Crc32c, KnownValues) {
     // From RFC 3720, B.4, and the check value from the catalogue of CRCs.
     EXPECT_EQ(crc32c(std::string(32, '\0')), 0x8a9136aaU);
     EXPECT_EQ(crc32c(std::string(32, '\xff')), 0x62a8ab43U);
     EXPECT_EQ(crc32c("123456789"), 0xe3069283U);
     EXPECT_EQ(crc32c(""), 0U);
-    EXPECT_EQ(crc32c_portable("123456789"), 0xe3069283U);
 }
 
-TEST(Crc32c, BothWaysAreTheSame) {
+TEST(Crc32c, IsTheSameAsThatOfBoost) {
     Samples samples(1);
     for (int i = 0; i < 500; ++i) {
         const Payload bytes = samples.payload();
-        ASSERT_EQ(crc32c(bytes.bytes()), crc32c_portable(bytes.bytes())) << "seed 1 sample " << i;
+        ASSERT_EQ(crc32c(bytes.bytes()), crc32c_of_boost(bytes.bytes())) << "seed 1 sample " << i;
     }
 }
 
@@ -66,7 +73,7 @@ TEST(Frame, TheBytesAreFixed) {
     const std::string covered = std::string("\x18\0\0\0\1", 5) + body;
     const std::string frame = handshake_frame();
     EXPECT_EQ(frame.substr(4), covered);
-    EXPECT_EQ(Decoder(frame).u32(), crc32c_portable(covered));
+    EXPECT_EQ(Decoder(frame).u32(), crc32c_of_boost(covered));
 }
 
 TEST(FrameReader, EveryCutGivesTheSameFrames) {
