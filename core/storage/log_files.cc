@@ -13,7 +13,9 @@
 namespace wavetank {
 namespace {
 
-constexpr std::size_t kSparesMax = 2;
+// A new file costs its zeros, or a change of metadata with each sync; a used one costs nothing. So
+// keep what one compaction frees, if the state is not large.
+constexpr std::size_t kSparesMax = 16;
 // The entries of a log that is copied are written in batches of this number of ranges.
 constexpr std::size_t kRangesCopied = 16;
 // For batches of this size, zeros take as long to write as they save.

@@ -234,6 +234,21 @@ TEST_F(LogFileStorageTest, UsesFilesAgainAfterACompaction) {
     EXPECT_FALSE(storage_->damage());
 }
 
+TEST_F(LogFileStorageTest, MakesNoNewFilesIfEachCompactionFreesSeveral) {
+    ASSERT_NO_FATAL_FAILURE(open());
+    const std::string large(LogInFiles::kFileBytes / 4, 'x');
+    std::vector<std::vector<std::string>> names;  // after each compaction
+    for (uint64_t i = 1; i <= 180; ++i) {
+        commit({append(2 * i, i, {command(1, large)})});
+        if (i % 30 != 0) continue;
+        commit({take_snapshot(2 * i + 1, "state", i, i)});
+        names.push_back(SystemDirectory(directory_.path()).list().value());
+    }
+    EXPECT_THAT(names[5], testing::UnorderedElementsAreArray(names[2]));
+    ASSERT_NO_FATAL_FAILURE(open());
+    EXPECT_EQ(storage_->recover().value().base.index, LogIndex(180));
+}
+
 TEST_F(LogFileStorageTest, ABatchMayBeLargerThanAFile) {
     ASSERT_NO_FATAL_FAILURE(open());
     const std::string large(5 * LogInFiles::kFileBytes, 'x');
