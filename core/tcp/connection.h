@@ -23,9 +23,9 @@ namespace wavetank {
 
 // Clients and servers pass requests on when they have this many bytes, even if more are waiting.
 // Then client, leader, followers and disks work at the same time, each on another group. Smaller
-// groups cost more system calls and syncs than they gain. It is a little less than one read of a
+// groups cost more system calls and syncs than they gain. It is a little less than two reads of a
 // connection, which may end in the middle of a request.
-inline constexpr std::size_t kGroupBytes = 56 << 10;
+inline constexpr std::size_t kGroupBytes = 120 << 10;
 
 // The reason if the other side has closed the connection normally.
 inline constexpr const char* kClosedByOther = "the other side has closed it";
