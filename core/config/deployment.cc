@@ -100,6 +100,7 @@ Options Deployment::defaults() {
     options.log_memory_entries = 8192;
     options.snapshot_entries = 1'000'000;
     options.snapshot_bytes = 1 << 30;
+    options.snapshot_bytes_min = 32 << 20;
     options.snapshot_trailing_entries = 16'384;
     return options;
 }

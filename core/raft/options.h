@@ -68,6 +68,11 @@ struct Options {
     uint64_t snapshot_entries = 0;
     uint64_t snapshot_bytes = 0;
     uint64_t snapshot_trailing_entries = 1024;
+    // If not zero, a server with a small state takes snapshots before `snapshot_bytes`: when the
+    // payloads have kSnapshotExpansion times the size of its last snapshot, but at least this many
+    // bytes (thesis 5.1.3). So the log stays short, and snapshots add little to what is written.
+    uint64_t snapshot_bytes_min = 0;
+    static constexpr uint64_t kSnapshotExpansion = 8;
     // A snapshot is written and sent in pieces of this size, and to at most this many followers at
     // the same time.
     uint32_t snapshot_piece_bytes = 256 << 10;
@@ -92,7 +97,8 @@ WAVETANK_FIELDS(Options, election_timeout_min, election_timeout_max, heartbeat_i
                 entries_per_message_max, bytes_per_message_max, window_messages_max,
                 window_bytes_max, writes_in_flight_max, uncommitted_bytes_max, pending_reads_max,
                 open_proposals_max, forward_proposals, follower_reads, lease_duration, priority,
-                snapshot_entries, snapshot_bytes, snapshot_trailing_entries, snapshot_piece_bytes,
-                snapshot_transfers_max, apply_entries_max, log_memory_entries, catch_up_rounds_max);
+                snapshot_entries, snapshot_bytes, snapshot_bytes_min, snapshot_trailing_entries,
+                snapshot_piece_bytes, snapshot_transfers_max, apply_entries_max, log_memory_entries,
+                catch_up_rounds_max);
 
 }  // namespace wavetank

@@ -320,6 +320,7 @@ class Raft {
     bool is_heard(const Progress& progress) const {
         return now_ - progress.last_contact < options_.election_timeout_min;
     }
+    uint64_t snapshot_bytes_limit() const;
     bool snapshot_is_due() const;
     void ask_for_slice(Output& output);
     void count_from_snapshot();

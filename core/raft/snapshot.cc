@@ -14,17 +14,25 @@ namespace wavetank {
 
 // --- Our own snapshots ---
 
+// The bytes of payloads after which the next snapshot is due; zero: never.
+inline uint64_t Raft::snapshot_bytes_limit() const {
+    if (options_.snapshot_bytes_min == 0) return options_.snapshot_bytes;
+    const uint64_t last = snapshot_ ? snapshot_->bytes : 0;
+    const uint64_t by_size = last * Options::kSnapshotExpansion;
+    return std::min(std::max(by_size, options_.snapshot_bytes_min), options_.snapshot_bytes);
+}
+
 // Restarts the counters after a snapshot was loaded. Each server starts at another fraction of the
 // limits, so that they do not all write snapshots at the same time.
 void Raft::count_from_snapshot() {
     entries_since_snapshot_ = share_of(options_.id, options_.snapshot_entries);
-    bytes_since_snapshot_ = share_of(options_.id, options_.snapshot_bytes);
+    bytes_since_snapshot_ = share_of(options_.id, snapshot_bytes_limit());
 }
 
 bool Raft::snapshot_is_due() const {
     const auto over = [](uint64_t count, uint64_t limit) { return limit > 0 && count >= limit; };
     return over(entries_since_snapshot_, options_.snapshot_entries) ||
-           over(bytes_since_snapshot_, options_.snapshot_bytes);
+           over(bytes_since_snapshot_, snapshot_bytes_limit());
 }
 
 bool Raft::may_take_snapshot() const {

@@ -22,6 +22,13 @@ LogIndex end_of_chunk_before(LogIndex index) {
     return LogIndex(index.value() / LogChunk::kEntries * LogChunk::kEntries);
 }
 
+// The bytes of payloads after which a snapshot is due; zero: never.
+uint64_t bytes_per_snapshot(const Options& options, const Observation& now) {
+    if (options.snapshot_bytes_min == 0) return options.snapshot_bytes;
+    const uint64_t by_size = now.snapshot_bytes * Options::kSnapshotExpansion;
+    return std::min(std::max(by_size, options.snapshot_bytes_min), options.snapshot_bytes);
+}
+
 }  // namespace
 
 BoundOracle::BoundOracle(Shadow& shadow, Findings& findings)
@@ -176,7 +183,7 @@ bool BoundOracle::is_due(const ServerShadow& server, const Observation& now, Log
     const uint64_t entries = now.last_applied.value() - from.value();
     const uint64_t bytes = bytes_up_to(server, now.last_applied) - bytes_up_to(server, from);
     return (options.snapshot_entries > 0 && entries >= options.snapshot_entries) ||
-           (options.snapshot_bytes > 0 && bytes >= options.snapshot_bytes);
+           (options.snapshot_bytes > 0 && bytes >= bytes_per_snapshot(options, now));
 }
 
 void BoundOracle::judge_cause(const ServerShadow& server, const Observation& now,
@@ -186,7 +193,7 @@ void BoundOracle::judge_cause(const ServerShadow& server, const Observation& now
                      "server {} takes a snapshot at index {}, but has one up to {}; the next one "
                      "is due after {} entries or {} bytes (0: never), and nobody has requested it",
                      server.id, now.last_applied, now.snapshot, server.options.snapshot_entries,
-                     server.options.snapshot_bytes);
+                     bytes_per_snapshot(server.options, now));
 }
 
 void BoundOracle::judge_snapshots(const ServerShadow& server, const Observation& now) {
@@ -207,7 +214,7 @@ void BoundOracle::judge_snapshots(const ServerShadow& server, const Observation&
                      "server {} has applied {} entries up to index {} without a snapshot; one is "
                      "due every {} entries or {} bytes (0: never)",
                      server.id, now.last_applied.value() - from.value(), now.last_applied,
-                     server.options.snapshot_entries, server.options.snapshot_bytes);
+                     server.options.snapshot_entries, bytes_per_snapshot(server.options, now));
 }
 
 void BoundOracle::judge_memory(const ServerShadow& server, const Observation& now) {

@@ -36,6 +36,7 @@ struct Observation {
     const Log* log = nullptr;
     const Configuration* configuration = nullptr;  // in force
     LogIndex snapshot;                  // last index of its newest snapshot; zero if there is none
+    uint64_t snapshot_bytes = 0;        // the size of that snapshot
     uint64_t uncommitted_bytes = 0;     // the leader's own count
     std::size_t deferred_messages = 0;  // messages that wait for a write
     const Output* output = nullptr;     // the messages, writes and results of the step
@@ -185,6 +186,7 @@ inline void observe_step(Observer& observer, const Raft& raft, const Input& inpu
                     .log = &raft.log(),
                     .configuration = &raft.configuration(),
                     .snapshot = raft.snapshot() ? raft.snapshot()->index() : LogIndex(),
+                    .snapshot_bytes = raft.snapshot() ? raft.snapshot()->bytes : 0,
                     .uncommitted_bytes = raft.uncommitted_bytes(),
                     .deferred_messages = raft.deferred_messages(),
                     .output = &output,

@@ -82,6 +82,7 @@ options {
     priority: 3
     snapshot_entries: 10
     snapshot_bytes: 11
+    snapshot_bytes_min: 5
     snapshot_trailing_entries: 12
     snapshot_piece_bytes: 13
     snapshot_transfers_max: 14

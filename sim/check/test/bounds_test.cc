@@ -120,9 +120,9 @@ TEST(ResourceBounds, UncommittedBytesAreCounted) {  // known bug F02
                  "counts 3 uncommitted bytes, but its entries from index 2 to 3 have 7");
 }
 
-void apply(Story& story, uint64_t entries) {
-    story.apply(1, 1, 101);
-    for (uint64_t index = 2; index <= entries; ++index) {
+void apply(Story& story, uint64_t entries, uint64_t from = 2) {
+    if (from == 2) story.apply(1, 1, 101);
+    for (uint64_t index = from; index <= entries; ++index) {
         story.append(1, Story::entry(1, "x"));
         story.replicate(1, 2, index, index);
         story.replicate(1, 3, index, index);
@@ -138,6 +138,30 @@ TEST(ResourceBounds, SnapshotsAreTakenWhenTheyAreDue) {
     Bounds late(10);
     apply(late, 11);
     late.expect("resource bounds", "applied 11 entries up to index 11 without a snapshot");
+}
+
+// Each entry has one byte, except the first, and the snapshot has two.
+TEST(ResourceBounds, ASmallStateIsSavedEarlier) {
+    const auto run = [](Story& story, uint64_t bytes_max, uint64_t entries) {
+        story.options(1).snapshot_bytes_min = 4;
+        story.options(1).snapshot_bytes = bytes_max;
+        story.options(1).snapshot_trailing_entries = 0;
+        story.crash(1);
+        story.start(1, story.empty_image(1));
+        begin(story);
+        apply(story, 3);
+        story.snapshot(1, 3, 3, "ab");
+        apply(story, entries, 4);
+    };
+    Story in_time(3);
+    run(in_time, 1000, 3 + 16);
+    in_time.expect_clean();
+    Story late(3);
+    run(late, 1000, 3 + 17);
+    late.expect("resource bounds", "one is due every 0 entries or 16 bytes");
+    Story capped(3);
+    run(capped, 10, 3 + 11);
+    capped.expect("resource bounds", "one is due every 0 entries or 10 bytes");
 }
 
 // Its writes may not leave it any more.

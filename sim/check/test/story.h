@@ -110,6 +110,7 @@ class Story {
             .log = &s.log,
             .configuration = &configuration,
             .snapshot = s.snapshot ? s.snapshot->index() : LogIndex(),
+            .snapshot_bytes = s.snapshot ? s.snapshot->bytes : 0,
             .uncommitted_bytes = s.uncommitted_bytes ? *s.uncommitted_bytes : uncommitted(s),
             .deferred_messages = s.deferred_messages,
             .output = &output,
