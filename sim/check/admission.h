@@ -67,6 +67,7 @@ class AdmissionOracle {
         return std::holds_alternative<Propose>(*step.now.input) ||
                std::holds_alternative<Read>(*step.now.input);
     }
+    // Requires open > 0, and that the server does not lead.
     void judge_removed(const ServerStep& step, std::size_t open);
     void judge_proposal(const ServerStep& step, const ProposeDone& done, std::size_t open);
     void judge_read(const ServerStep& step, const ReadDone& done, std::size_t waiting);

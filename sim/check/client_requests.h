@@ -75,6 +75,7 @@ class RequestOracle {
 
     Requests& at(ServerId id) { return servers_[shadow_.server(id)]; }
     void follow(const ServerShadow& server, Requests& requests, const Observation& now);
+    // Requires requests.handled.
     void pass_on(const ServerShadow& server, Requests& requests, const Observation& now);
     void judge_passed_on(const ServerShadow& server, const Request& request,
                          const Observation& now);

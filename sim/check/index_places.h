@@ -22,9 +22,9 @@ class IndexPlaces {
         if (has(index)) return index.value() - unknown_;
         return index ? kNone : 0;
     }
-    // The inverse of `of`.
     // True for the indexes of entries that have a position.
     bool has(LogIndex index) const { return index.value() > unknown_; }
+    // The inverse of `of`.
     LogIndex index_at(uint64_t place) const { return LogIndex(place == 0 ? 0 : place + unknown_); }
 
  private:

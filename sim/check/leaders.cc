@@ -413,7 +413,7 @@ inline bool LeaderOracle::has_requests(const ServerStep& step, const Leader& lea
 
 void LeaderOracle::follow(const ServerStep& step, Leader& leader) {
     if (leader.term && leader.term == step.before.term) {
-        if (step.now.role == Role::Leader && leader.may_be_idle.second > 0)
+        if (step.now.role == Role::Leader && !leader.may_be_idle.empty())
             judge_idle_peers(step, leader);
         take_answers(step, leader);
         if (step.leads_on) {
@@ -446,7 +446,9 @@ void LeaderOracle::follow(const ServerStep& step, Leader& leader) {
         judge_told(step, leader);
     }
     const LogIndex last = step.server.memory.log.last_index();
-    if (last != leader.last) leader.may_be_idle = {0, leader.peers.size()};
+    if (last != leader.last || step.now.log->in_memory_from() != leader.in_memory_from) {
+        leader.may_be_idle = {0, leader.peers.size()};
+    }
     leader.last = last;
     leader.in_memory_from = step.now.log->in_memory_from();
 }

@@ -27,7 +27,6 @@
 #pragma once
 
 #include <optional>
-#include <utility>
 #include <vector>
 
 #include "sim/check/findings.h"
@@ -107,6 +106,11 @@ class LeaderOracle {
         ServerId peer;
         LogIndex index;
     };
+    struct Positions {
+        std::size_t first = 0;
+        std::size_t end = 0;  // after the last one
+        bool empty() const { return first == end; }
+    };
     struct Leader {
         Term term;           // zero if it does not lead
         Instant elected;     // by its clock
@@ -119,9 +123,9 @@ class LeaderOracle {
         std::vector<ServerId> departed;  // removed members that no commit has reached yet
         Instant departed_at;             // when the last one of them was removed
         bool all_told = false;           // the time for telling removed members is over
-        // The positions, from the first to before the second, of the peers that may have begun to
-        // wait for entries in its last step: the one that has answered, or all.
-        std::pair<std::size_t, std::size_t> may_be_idle;
+        // The peers that may have begun to wait for entries in its last step: the one that has
+        // answered, or all. Checked and emptied at the beginning of the next step.
+        Positions may_be_idle;
         std::optional<Match> match;
         bool news = false;         // this step may allow a new commit
         bool lacks_votes = false;  // some peer has said in this term that it has no vote
@@ -139,6 +143,7 @@ class LeaderOracle {
     // The server leads before the step or after it.
     void follow(const ServerStep& step, Leader& leader);
     void begin_term(const ServerStep& step, Leader& leader);
+    // Requires that `in_force` is not the configuration of `leader` yet.
     void take_configuration(const ServerStep& step, Leader& leader, ConfigurationId in_force);
     void judge_idle_peers(const ServerStep& step, Leader& leader);
     // An answer of the present replication epoch.
@@ -160,8 +165,10 @@ class LeaderOracle {
     LogIndex held_by(const ServerShadow& server, const Leader& leader,
                      const ServerShadow& voter) const;
     void judge_commit(const ServerStep& step, const Leader& leader);
+    // Requires that the end of the log has moved in this step.
     void judge_empty_entry(const ServerStep& step, const Leader& leader);
     void judge_membership(const ServerStep& step);
+    // Requires that the server was woken, and still leads the same term.
     void judge_quorum(const ServerStep& step, const Leader& leader);
     void judge_end(const ServerStep& step, const Leader& leader);
     void judge_told(const ServerStep& step, Leader& leader);

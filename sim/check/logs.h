@@ -33,7 +33,7 @@ namespace wavetank::oracles {
 // Truncation (paper figure 2, AppendEntries 3): entries are removed only when others replace them,
 // and never at or below the server's commit index. (Compaction is not truncation: see snapshots.h.)
 void follow_log(Shadow& shadow, Findings& findings, ServerShadow& server, const Observation& now);
-// True if there is nothing to follow, unless the periodic scan is due.
+// True if the ends of the log are as before. Then only the periodic scan needs follow_log.
 inline bool is_unchanged(const MemoryShadow& memory, const Log& log) {
     return log.last_index() == memory.log.last_index() && log.last_chain() == memory.chain &&
            log.base().index == memory.base;

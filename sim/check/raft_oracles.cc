@@ -163,7 +163,7 @@ inline void RaftOracles::follow(ServerShadow& server, const Observation& now) {
     }
     if (std::holds_alternative<WriteFailed>(*now.input)) memory.write_failed = true;
     const auto* recv = std::get_if<Recv>(now.input);
-    // The answers to a leader are the only frequent messages that say nothing about this log.
+    // Answers to a leader are frequent, and cannot come from a leader or a candidate.
     const bool answer =
         recv != nullptr && std::holds_alternative<AppendEntriesReply>(recv->message);
     if (recv != nullptr && !answer) oracles::leader_stickiness(shadow_, findings_, server, now);
@@ -177,8 +177,7 @@ inline void RaftOracles::follow(ServerShadow& server, const Observation& now) {
     if (memory.writes_to_check > 0) oracles::writes_match_memory(shadow_, findings_, server);
     const ConfigurationId in_force = shadow_.tree[memory.log.last()].configuration;
     const bool commits = now.commit_index > memory.commit;
-    const bool settles = commits && shadow_.tree.index_of(in_force) > memory.commit;
-    if (!quiet || scanned || settles || in_force != memory.configuration_checked) {
+    if (!quiet || scanned || commits || in_force != memory.configuration_checked) {
         oracles::configuration_is_active(shadow_, findings_, server, now);
     }
     if (in_force != memory.before.configuration) transfers_.members_changed(server);

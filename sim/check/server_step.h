@@ -20,11 +20,11 @@ struct ServerStep {
     bool handled = !before.more_to_apply;  // otherwise the step had no input
     Instant deadline;  // the requested wake-up, in the server's time, which never goes back
     const Recv* recv = handled ? std::get_if<Recv>(now.input) : nullptr;  // null: no message
-    bool quiet = only_commits(*now.output);
+    bool only_commit_events = only_commits(*now.output);
     // The server refused the message as invalid.
-    bool refused =
-        !quiet && std::any_of(now.output->events.begin(), now.output->events.end(),
-                              [](const Event& e) { return std::holds_alternative<Refused>(e); });
+    bool refused = !only_commit_events &&
+                   std::any_of(now.output->events.begin(), now.output->events.end(),
+                               [](const Event& e) { return std::holds_alternative<Refused>(e); });
     bool leads_on =
         before.role == Role::Leader && now.role == Role::Leader && before.term == now.current_term;
 

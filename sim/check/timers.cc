@@ -230,13 +230,13 @@ void TimerOracle::on_step(const ServerStep& step) {
     if (step.before.role == Role::Candidate || step.before.role == Role::PreCandidate) {
         count_votes(step, timers);
     }
-    if (!step.quiet) follow_events(step, timers);
+    if (!step.only_commit_events) follow_events(step, timers);
     if (step.now.role == Role::Leader) {
         judge_leader(step, timers);
     } else {
         judge_follower(step, timers);
     }
-    if (step.woken() || !step.quiet) judge_disk(step, timers);
+    if (step.woken() || !step.only_commit_events) judge_disk(step, timers);
     const bool first = step.now.output->write.id && step.server.disk.unsynced_count == 1;
     const bool done = step.handled && std::holds_alternative<Written>(*step.now.input);
     if (first || done) timers.disk_moved = step.server.memory.local_time;

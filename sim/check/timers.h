@@ -59,6 +59,7 @@ class TimerOracle {
     void begin_timeout(const ServerStep& step, Timers& timers);
     bool restarts_timeout(const ServerStep& step) const;
     void follow_events(const ServerStep& step, Timers& timers);
+    // Requires that the server was a candidate or pre-candidate before the step.
     void count_votes(const ServerStep& step, Timers& timers);
     void judge_follower(const ServerStep& step, Timers& timers);
     void judge_without_leader(const ServerStep& step);

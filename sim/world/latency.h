@@ -1,5 +1,5 @@
-// The duration of a message or a disk write, as a distribution. Each kind has a table of 1,025
-// quantiles, computed with integers only. So drawing a value is one look-up, and gives the same
+// The duration of a message or a disk write, as a distribution. Each smooth kind has 1,025
+// quantiles, computed with integers only. So drawing a value is cheap, and gives the same
 // nanoseconds with every compiler and on every machine. The tables of the unbounded distributions
 // end at 4 standard deviations and at 10 means (quantiles.h).
 #pragma once

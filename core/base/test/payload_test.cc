@@ -99,7 +99,6 @@ TEST(Bytes, ShortInputIsRefusedAtEveryLength) {
     }
 }
 
-// Simulation seeds depend on these values: they must never change, on any machine.
 // Long inputs take another way through the library than short ones and than streams.
 TEST(Hash, IsTheSameForEveryLengthAsThatOfAStream) {
     std::string bytes;
@@ -111,6 +110,7 @@ TEST(Hash, IsTheSameForEveryLengthAsThatOfAStream) {
     }
 }
 
+// Simulation seeds depend on these values: they must never change, on any machine.
 TEST(Hash, ValuesAreFixed) {
     EXPECT_EQ(Digest().add(1).add(2).value(), Digest().add(1).add(2).value());
     EXPECT_NE(Digest().add(1).add(2).value(), Digest().add(2).add(1).value());
