@@ -154,7 +154,6 @@ Result<Deployment> load_deployment(const std::string& given) {
 }
 
 std::string print_deployment(const Deployment& deployment) {
-    CHECK(deployment.options == Deployment::defaults());
     return print_fields(deployment, Deployment(), *config::Deployment::descriptor()).layout();
 }
 

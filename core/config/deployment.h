@@ -51,7 +51,7 @@ Result<Deployment> parse_deployment(std::string_view text, std::string_view file
 // Reads and parses the file; for a folder, the file cluster.textproto in it. `tls` is changed from
 // a path relative to the file's folder to one that includes this folder.
 Result<Deployment> load_deployment(const std::string& path);
-// Text that is parsed as the same deployment. Requires that its options are the defaults.
+// Text that is parsed as the same deployment.
 std::string print_deployment(const Deployment& deployment);
 
 }  // namespace wavetank

@@ -72,10 +72,12 @@ TEST(Deployment, WhatIsPrintedIsReadAgain) {
     deployment.tls = "certificates";
     deployment.http_names = {"db.example.com", "other"};
     deployment.announce = "orders";
+    deployment.options.snapshot_bytes = 0;
     deployment.servers = {{ServerId(1), "127.0.0.1", 7001},
                           {ServerId(2), "::1", 7002, DeployedRole::Learner, 0, 7102}};
     const Deployment again = good(print_deployment(deployment));
     EXPECT_EQ(again.cluster, 9U);
+    EXPECT_EQ(again.options, deployment.options);
     EXPECT_EQ(again.page_bytes, 8192U);
     EXPECT_FALSE(again.log_files);
     EXPECT_EQ(again.tls, "certificates");

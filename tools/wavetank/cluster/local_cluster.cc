@@ -27,6 +27,7 @@ Result<Deployment> LocalCluster::new_deployment(const Size& size) {
     std::random_device device;
     deployment.cluster = 1 + device();
     deployment.announce = size.announce;
+    if (size.whole_log) deployment.options.snapshot_entries = deployment.options.snapshot_bytes = 0;
     if (!size.tls.empty()) {
         const Result<uint64_t> cluster = cluster_of_certificates(size.tls);
         if (!cluster.ok()) return cluster.error();

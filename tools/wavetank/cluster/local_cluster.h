@@ -39,6 +39,7 @@ class LocalCluster {
         std::string announce;  // its name on the local network; empty: not announced
         bool http = false;  // with an HTTP gateway for each, kHttpPortsAfter above its port; in TLS
         // only if the folder has a certificate for it
+        bool whole_log = false;  // the servers take no snapshots by themselves
     };
     // A new cluster on the loopback address. Its number is new, or the one in the certificates.
     static Result<Deployment> new_deployment(const Size& size);

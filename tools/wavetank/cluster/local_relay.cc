@@ -38,12 +38,9 @@ bool LocalCluster::cuttable() const {
 std::optional<Error> LocalCluster::make_cuttable() const {
     const bool relayed = cuttable();
     if (relayed && relay().find()) return std::nullopt;
-    if (deployment_.options != Deployment::defaults() ||
-        deployment_.servers.size() > kRelayedServersMax) {
-        return Error{
-            fmt::format("{} has options of its own, or more than {} servers; links can be "
-                        "cut only where it has not",
-                        file_in(directory_), kRelayedServersMax)};
+    if (deployment_.servers.size() > kRelayedServersMax) {
+        return Error{fmt::format("{} has more than {} servers; links can be cut only with fewer",
+                                 file_in(directory_), kRelayedServersMax)};
     }
     for (const DeployedServer& server : deployment_.servers) {
         if (!process(server.id).find()) continue;

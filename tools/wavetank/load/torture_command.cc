@@ -243,6 +243,7 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
     if (!call.ok()) return call.error();
     call.value().plan.machine = program.machine;
     call.value().plan.examples = program.examples;
+    call.value().size.whole_log = !program.examples.empty();  // an application is judged by it
     return torture(program, call.value());
 }
 

@@ -51,7 +51,7 @@ Result<std::vector<Entry>> read_log(const std::string& data, LogIndex upto) {
     if (log.size() == upto.value()) return log;
     return Error{
         fmt::format("the log in {} begins with entry {}, because a snapshot has replaced the "
-                    "others; use a new DIR, and less time",
+                    "others; use a new DIR",
                     data, found.value().first.value())};
 }
 
