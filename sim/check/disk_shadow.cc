@@ -1,9 +1,6 @@
 // The queue of writes of a disk, and the effect of each write on the disk's content.
 #include "sim/check/disk_shadow.h"
 
-#include <algorithm>
-#include <utility>
-
 #include "core/base/check.h"
 
 namespace wavetank {
@@ -19,12 +16,7 @@ UnsyncedWrite& DiskShadow::add_unsynced() {
 void DiskShadow::drop_first_unsynced() {
     CHECK(unsynced_count > 0);
     --unsynced_count;
-    if (unsynced_count == 0) return;
-    const auto first = unsynced.begin();
-    const auto last = first + static_cast<std::ptrdiff_t>(unsynced_count);
-    UnsyncedWrite unused = std::move(*first);
-    std::move(first + 1, last + 1, first);
-    *last = std::move(unused);
+    for (std::size_t i = 0; i < unsynced_count; ++i) std::swap(unsynced[i], unsynced[i + 1]);
 }
 
 LogIndex DiskShadow::issued_last() const {

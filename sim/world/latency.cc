@@ -59,15 +59,8 @@ Wide measured(const std::vector<Duration>& quantiles, std::size_t place) {
     return quantiles[index].nanos + ((Wide{gap.nanos} * between) >> kPlaceBits);
 }
 
-bool is_smooth(const Latency& latency) {
+bool has_table(const Latency& latency) {
     return latency.kind != LatencyKind::Constant && latency.kind != LatencyKind::Bimodal;
-}
-
-// Its quantiles are cheaper to compute than to look up.
-bool is_plain_uniform(const Latency& latency) {
-    return latency.kind == LatencyKind::Uniform &&
-           latency.spread.nanos <= INT64_MAX >> kPlaceBits &&
-           latency.spread <= latency.max - latency.base;
 }
 
 // Only a lognormal has one.
@@ -75,7 +68,7 @@ int64_t deviation_of(const Latency& latency) {
     return latency.kind == LatencyKind::LogNormal ? log2_deviation(latency) : 0;
 }
 
-// The latency at quantile `place` / 1024. Requires is_smooth.
+// The latency at quantile `place` / 1024. Requires has_table.
 int64_t nanos_at(const Latency& latency, int64_t deviation, std::size_t place) {
     const auto nanos = [&]() -> Wide {
         switch (latency.kind) {
@@ -137,18 +130,15 @@ bool valid(const Latency& latency, const char** why) {
     return false;
 }
 
-LatencySampler::LatencySampler(const Latency& latency) : smooth_(is_smooth(latency)) {
+LatencySampler::LatencySampler(const Latency& latency) {
     CHECK(objection(latency) == nullptr);
     if (latency.kind == LatencyKind::Bimodal) slow_ = latency.slow;
-    if (!is_smooth(latency)) {
+    if (!has_table(latency)) {
         low_ = cut(latency.base.nanos, latency.max);
         high_ = cut(Wide{latency.base.nanos} + latency.spread.nanos, latency.max);
         // A value that is never drawn must not count as smallest or largest.
         if (slow_.never()) high_ = low_;
         if (slow_ == Ratio::always()) low_ = high_;
-    } else if (is_plain_uniform(latency)) {
-        low_ = latency.base.nanos;
-        high_ = low_ + latency.spread.nanos;
     } else {
         latency_ = latency;
         deviation_ = deviation_of(latency);
@@ -161,7 +151,7 @@ int64_t LatencySampler::compute(std::size_t place) const {
 }
 
 Duration largest_latency(const Latency& latency) {
-    if (!is_smooth(latency)) return LatencySampler(latency).largest();
+    if (!has_table(latency)) return LatencySampler(latency).largest();
     CHECK(objection(latency) == nullptr);
     return {nanos_at(latency, deviation_of(latency), kQuantilePlaces)};
 }

@@ -1,5 +1,5 @@
-// The duration of a message or a disk write, as a distribution. Each smooth kind has 1,025
-// quantiles, computed with integers only. So drawing a value is cheap, and gives the same
+// The duration of a message or a disk write, as a distribution. Each kind has a table of 1,025
+// quantiles, computed with integers only. So drawing a value is one look-up, and gives the same
 // nanoseconds with every compiler and on every machine. The tables of the unbounded distributions
 // end at 4 standard deviations and at 10 means (quantiles.h).
 #pragma once
@@ -54,7 +54,7 @@ class LatencySampler {
     // share of slow draws is exact.
     Duration sample(uint64_t bits) const {
         // Inverted, so that high values of `bits` are the slow ones.
-        if (!smooth_) return {slow_.happens(~bits) ? high_ : low_};
+        if (table_.empty()) return {slow_.happens(~bits) ? high_ : low_};
 
         __extension__ using Wide = __int128;
         const std::size_t place = bits >> kBetweenBits;
@@ -65,23 +65,19 @@ class LatencySampler {
     }
 
     // The smallest and the largest possible latency.
-    Duration smallest() const { return {smooth_ ? quantile(0) : low_}; }
-    Duration largest() const { return {smooth_ ? quantile(1 << kPlaceBits) : high_}; }
+    Duration smallest() const { return {table_.empty() ? low_ : quantile(0)}; }
+    Duration largest() const { return {table_.empty() ? high_ : quantile(table_.size() - 1)}; }
 
  private:
     static constexpr int64_t kUnknown = -1;
     // The latency at quantile place / 1024.
     int64_t quantile(std::size_t place) const {
-        if (table_.empty())
-            return low_ + ((high_ - low_) * static_cast<int64_t>(place) >> kPlaceBits);
         const int64_t known = table_[place];
         return known != kUnknown ? known : compute(place);
     }
     int64_t compute(std::size_t place) const;
 
-    // Constant and Bimodal are not smooth: `high_` is drawn with probability `slow_`, else `low_`.
-    // Uniform goes from `low_` to `high_`, and usually needs no table.
-    bool smooth_ = false;
+    // Constant and Bimodal have no table: `high_` is drawn with probability `slow_`, else `low_`.
     int64_t low_ = 0;
     int64_t high_ = 0;
     Ratio slow_;
