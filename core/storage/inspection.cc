@@ -92,10 +92,8 @@ void Inspector::read_records(SqliteDatabase& database) {
 }
 
 // The files of a running server change while they are read, so what looks like damage may be none.
-// Real damage ends the log at the same batch in each attempt.
 Result<LogContent> Inspector::read_log_files() const {
     SystemDirectory files = directory();
-    std::optional<uint64_t> ended_before;
     for (int attempt = 1;; ++attempt) {
         auto database = SqliteDatabase::open({target_.path, target_.vfs}, SQLITE_OPEN_READONLY);
         if (!database.ok()) return database.error();
@@ -103,17 +101,8 @@ Result<LogContent> Inspector::read_log_files() const {
         if (!state.ok()) return state.error();
         Result<LogContent> log =
             read_log({files, state.value().log_key, state.value().log_files.value_or(LogPlace())});
-        if (!found_.in_use || (log.ok() && !log.value().damage)) return log;
-        const auto ended = log.ok() ? std::optional(log.value().last.number) : std::nullopt;
-        if (attempt < kAttemptsMax) {
-            ended_before = ended;
-        } else if (ended == ended_before) {
+        if (!found_.in_use || attempt == kAttemptsMax || (log.ok() && !log.value().damage)) {
             return log;
-        } else {
-            return Error{fmt::format(
-                "the log beside {} changed each time it was read, because its server is busy; try "
-                "again, or stop the server first",
-                target_.path)};
         }
     }
 }

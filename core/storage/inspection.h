@@ -48,7 +48,7 @@ struct InspectionTarget {
     std::function<void(LogIndex, const Entry&)> each_entry;
 };
 // Returns an error if the file is not a database of a server, was written by a newer program, or
-// cannot be read at all, also because a running server changes it too fast.
+// cannot be read at all.
 Result<Inspection> inspect_storage(const InspectionTarget& target);
 
 }  // namespace wavetank
