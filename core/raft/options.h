@@ -70,7 +70,7 @@ struct Options {
     uint64_t snapshot_trailing_entries = 1024;
     // If not zero, a server with a small state takes snapshots before `snapshot_bytes`: when the
     // payloads have kSnapshotExpansion times the size of its last snapshot, but at least this many
-    // bytes (thesis 5.1.3). So the log stays short, and snapshots add little to what is written.
+    // bytes (thesis 5.1.2). So the log stays short, and snapshots add little to what is written.
     uint64_t snapshot_bytes_min = 0;
     static constexpr uint64_t kSnapshotExpansion = 8;
     // A snapshot is written and sent in pieces of this size, and to at most this many followers at

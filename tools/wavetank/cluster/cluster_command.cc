@@ -60,7 +60,8 @@ options of start:
                  for a new cluster: announce it under this name, so that clients
                  find it with '--cluster find:NAME' (`announce` in its file)
   --cuttable     put a relay process between the servers, so that links can be
-                 cut; for a cluster that is not running
+                 cut; for a cluster that is not running. Changes of its file
+                 then need a 'stop' and 'start' of all servers
   --join         a server that has lost its data waits to be added (see
                  'wavetank serve --help=all')
   --while-leading COMMAND

@@ -51,7 +51,8 @@ Result<std::vector<Entry>> read_log(const std::string& data, LogIndex upto) {
     if (log.size() == upto.value()) return log;
     return Error{
         fmt::format("the log in {} begins with entry {}, because a snapshot has replaced the "
-                    "others; use a new DIR",
+                    "others; use a new DIR, and if you write its cluster file yourself, set "
+                    "snapshot_entries and snapshot_bytes to 0",
                     data, found.value().first.value())};
 }
 
