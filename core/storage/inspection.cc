@@ -8,6 +8,7 @@
 
 #include "core/storage/entry_run.h"
 #include "core/storage/log_file_storage.h"
+#include "core/storage/running_log.h"
 #include "core/storage/storage_recovery.h"
 #include "core/storage/storage_schema.h"
 #include "core/storage/system_directory.h"
@@ -18,7 +19,6 @@ namespace {
 
 using Step = SqliteStatement::Step;
 constexpr std::size_t kDamageMax = 1000;  // at most this many damaged entries are listed
-constexpr int kAttemptsMax = 10;          // to read the log's files of a running server
 
 class Inspector {
  public:
@@ -91,20 +91,14 @@ void Inspector::read_records(SqliteDatabase& database) {
     if (state.ok()) found_.state = state.value();
 }
 
-// The files of a running server change while they are read, so what looks like damage may be none.
 Result<LogContent> Inspector::read_log_files() const {
     SystemDirectory files = directory();
-    for (int attempt = 1;; ++attempt) {
+    if (!found_.in_use) return read_log({files, found_.state->log_key, *found_.state->log_files});
+    return read_running_log(files, [this]() -> Result<StoredState> {
         auto database = SqliteDatabase::open({target_.path, target_.vfs}, SQLITE_OPEN_READONLY);
         if (!database.ok()) return database.error();
-        const Result<StoredState> state = read_state(database.value());
-        if (!state.ok()) return state.error();
-        Result<LogContent> log =
-            read_log({files, state.value().log_key, state.value().log_files.value_or(LogPlace())});
-        if (!found_.in_use || attempt == kAttemptsMax || (log.ok() && !log.value().damage)) {
-            return log;
-        }
-    }
+        return read_state(database.value());
+    });
 }
 
 std::optional<Error> Inspector::walk_log_files() {

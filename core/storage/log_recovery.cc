@@ -19,6 +19,8 @@ class LogWalker {
         uint64_t number;  // of the first batch; zero: not readable
         LogContent::File file;
     };
+    // The header at the beginning of these bytes, if it is intact and counts.
+    std::optional<BatchHeader> header_in(std::string_view bytes);
     Result<std::vector<Candidate>> candidates();
     // Returns an error if the file cannot be read.
     std::optional<Error> read(Candidate& candidate);
@@ -49,6 +51,13 @@ class LogWalker {
     std::vector<Stray> later_;  // intact headers that may be newer than the end of the log
 };
 
+std::optional<BatchHeader> LogWalker::header_in(std::string_view bytes) {
+    const std::optional<BatchHeader> header = read_header(bytes, source_.key);
+    if (!header) return std::nullopt;
+    content_.newest_seen = std::max(content_.newest_seen, header->number);
+    return header->number <= source_.last_batch ? header : std::nullopt;
+}
+
 Result<std::vector<LogWalker::Candidate>> LogWalker::candidates() {
     const Result<std::vector<std::string>> names = source_.directory.list();
     if (!names.ok()) return names.error();
@@ -62,7 +71,7 @@ Result<std::vector<LogWalker::Candidate>> LogWalker::candidates() {
         std::string bytes(BatchHeader::kBytes, '\0');
         const Result<std::size_t> got = file.value()->read(0, bytes);
         if (!got.ok()) return got.error();
-        const auto header = read_header(bytes, source_.key);
+        const auto header = header_in(bytes);
         found.push_back({header ? header->number : 0,
                          {.name = name, .file = file.value(), .size = size.value()}});
     }
@@ -89,7 +98,7 @@ std::optional<Error> LogWalker::read(Candidate& candidate) {
 void LogWalker::walk(LogContent::File& file, std::string_view bytes) {
     while (file.end < bytes.size()) {
         const std::string_view rest = bytes.substr(file.end);
-        const std::optional<BatchHeader> header = read_header(rest, source_.key);
+        const std::optional<BatchHeader> header = header_in(rest);
         if (!header) break;
         const std::optional<std::string_view> records = read_records(*header, rest);
         // The transaction of the last batch may be missing after a crash.
@@ -179,7 +188,7 @@ void LogWalker::apply_run(const LogRecord& record) {
 void LogWalker::look_for_later(const LogContent::File& file, std::string_view bytes) {
     constexpr std::size_t kSector = BatchHeader::kSectorBytes;
     for (uint64_t at = file.end; at + kSector <= bytes.size(); at += kSector) {
-        const std::optional<BatchHeader> header = read_header(bytes.substr(at), source_.key);
+        const std::optional<BatchHeader> header = header_in(bytes.substr(at));
         if (header && header->number > content_.last.number)
             later_.push_back({*header, file.name, at});
     }

@@ -11,6 +11,7 @@
 // ends this doubt. A header of the next batch in any other place is damage.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +31,7 @@ struct LogContent {
     LogIndex before;             // of the first entry; the base, if there is no damage
     LogPlace last;               // the last batch
     LogPlace last_content;       // the last batch that is no seal
+    uint64_t newest_seen = 0;    // the highest number in any intact header, also after damage
     bool sealed = false;         // `last` is a seal, and there are no remains of a batch after it
 
     struct File {
@@ -51,6 +53,8 @@ struct LogSource {
     FileDirectory& directory;
     uint64_t key = 0;  // see read_header
     LogPlace known;    // a batch that must exist (StoredState::log_files)
+    // Batches with higher numbers are treated as if they had not been written (running_log.h).
+    uint64_t last_batch = UINT64_MAX;
 };
 // An error if a call was refused. That does not mean that stored data is damaged.
 Result<LogContent> read_log(const LogSource& source);

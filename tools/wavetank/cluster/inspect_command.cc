@@ -21,10 +21,7 @@ examples:
   wavetank inspect data/1
   wavetank inspect data/1 --entries 1..20
 
-Under heavy load, the newest batches of a running server can look damaged. Real
-damage is reported each time, so inspect again before you replace a server.
-
-exit code: 0 no damage, 1 damaged, 64 not the data of a server, or wrong usage
+exit code: 0 no damage, 1 damaged, 64 the data cannot be read, or wrong usage
 )";
 
 constexpr std::size_t kShownBytes = 32;
