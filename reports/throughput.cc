@@ -175,12 +175,16 @@ std::vector<std::pair<std::string, std::string>> conditions_of(const ThroughputS
 
 std::vector<std::string> warnings_of(const ThroughputSession& session) {
     constexpr uint64_t kOthersPercentMax = 10;
-    std::size_t disturbed = 0, limited = 0, few = 0;
-    uint64_t most = 0;
+    constexpr uint64_t kStealPercentMax = 1;  // more than this can determine p99
+    std::size_t disturbed = 0, stopped = 0, limited = 0, few = 0;
+    uint64_t most = 0, most_steal = 0;
     for (const ThroughputSample& sample : session.samples) {
         const uint64_t others = sample.others_percent.value_or(0);
         if (others > kOthersPercentMax) ++disturbed;
         most = std::max(most, others);
+        const uint64_t steal = sample.steal_percent.value_or(0);
+        if (steal > kStealPercentMax) ++stopped;
+        most_steal = std::max(most_steal, steal);
         if (sample.client_cpu * 10 > sample.elapsed * 9) ++limited;
         if (sample.problem.empty() && !has_enough(sample, 100)) ++few;
     }
@@ -191,6 +195,12 @@ std::vector<std::string> warnings_of(const ThroughputSession& session) {
             fmt::format("other programs used up to {} % of the processors, in {} of "
                         "{} measurements; repeat them on an idle machine",
                         most, disturbed, total));
+    }
+    if (stopped > 0) {
+        warnings.push_back(
+            fmt::format("the host stopped this virtual machine for up to {} % of the time (steal "
+                        "time), in {} of {} measurements; the latencies include these stops",
+                        most_steal, stopped, total));
     }
     if (limited > 0) {
         warnings.push_back(

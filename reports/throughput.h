@@ -43,6 +43,8 @@ struct ThroughputSample {
     Duration client_cpu;                        // of the load generator
     // How much of all processors other programs have used. Only for servers on this machine.
     std::optional<uint64_t> others_percent;
+    // How much of the time the processors were stopped by the host of this virtual machine.
+    std::optional<uint64_t> steal_percent;
     std::string problem;  // why nothing was measured; empty on success
     friend bool operator==(const ThroughputSample&, const ThroughputSample&) = default;
 };

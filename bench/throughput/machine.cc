@@ -103,7 +103,7 @@ std::vector<std::pair<std::string, std::string>> machine_conditions() {
 
 // proc(5): "cpu user nice system idle iowait irq softirq steal", in ticks. Interrupts are left out,
 // because those of our own messages and disk writes belong to no process.
-std::optional<Duration> busy_time() {
+std::optional<ProcessorTimes> processor_times() {
     std::ifstream file("/proc/stat");
     std::string name;
     std::array<int64_t, 8> ticks{};
@@ -111,7 +111,8 @@ std::optional<Duration> busy_time() {
     for (int64_t& each : ticks) file >> each;
     const int64_t per_second = sysconf(_SC_CLK_TCK);
     if (!file || name != "cpu" || per_second <= 0) return std::nullopt;
-    return seconds(ticks[0] + ticks[1] + ticks[2] + ticks[7]) / per_second;
+    return ProcessorTimes{.busy = seconds(ticks[0] + ticks[1] + ticks[2]) / per_second,
+                          .stolen = seconds(ticks[7]) / per_second};
 }
 
 Result<SyncLatency> measure_syncs(const std::string& directory) {

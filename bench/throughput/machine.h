@@ -16,9 +16,13 @@ namespace wavetank::bench {
 // Name and text: processor with its cores, memory, kernel, and load average of the last minute.
 std::vector<std::pair<std::string, std::string>> machine_conditions();
 
-// The time that all processors together have worked for processes since the machine was started.
-// Nothing if the kernel does not tell it.
-std::optional<Duration> busy_time();
+// Times of all processors together, since the machine was started.
+struct ProcessorTimes {
+    Duration busy;    // they have worked for processes
+    Duration stolen;  // they had work, but the host of this virtual machine did not let them run
+};
+// Nothing if the kernel does not tell them.
+std::optional<ProcessorTimes> processor_times();
 
 struct SyncLatency {
     Duration append_p50, append_p99;        // write 4 KiB at the end of a file, then fdatasync

@@ -9,7 +9,8 @@ namespace wavetank::bench {
 namespace {
 
 constexpr int64_t kApplicationId = 0x57544254;
-constexpr int64_t kForm = 3;
+constexpr int64_t kForm = 4;
+constexpr int64_t kFormWithoutSteal = 3;  // can still be read
 
 constexpr const char* kSchema = R"(
 CREATE TABLE session(started TEXT NOT NULL) STRICT;
@@ -25,9 +26,10 @@ CREATE TABLE sample(place INTEGER PRIMARY KEY, table_title TEXT NOT NULL, system
     elapsed_ns INTEGER NOT NULL, p50_ns INTEGER NOT NULL, p99_ns INTEGER NOT NULL, p999_ns INTEGER NOT NULL,
     max_ns INTEGER NOT NULL, syncs INTEGER, commits INTEGER, server_cpu_ns INTEGER,
     client_cpu_ns INTEGER NOT NULL, memory_peak_bytes INTEGER, others_percent INTEGER,
-    problem TEXT NOT NULL) STRICT;
+    problem TEXT NOT NULL, steal_percent INTEGER) STRICT;
 )";
 
+// Those that both forms have.
 constexpr const char* kColumns =
     "table_title, system, servers, payload_bytes, concurrency, rate, repeat, acknowledged, "
     "refused, failed, unsent, elapsed_ns, p50_ns, p99_ns, p999_ns, max_ns, syncs, commits, "
@@ -148,10 +150,11 @@ ThroughputSample read_sample(Statement& row) {
     sample.memory_peak_bytes = row.optional_number(20);
     sample.others_percent = row.optional_number(21);
     sample.problem = row.text(22);
+    sample.steal_percent = row.optional_number(23);
     return sample;
 }
 
-std::optional<Error> read_session(Database& database, ThroughputSession* session) {
+std::optional<Error> read_session(Database& database, uint64_t form, ThroughputSession* session) {
     auto error = read_all(database, "SELECT started FROM session",
                           [&](Statement& row) { session->started = row.text(0); });
     if (error) return error;
@@ -177,21 +180,23 @@ std::optional<Error> read_session(Database& database, ThroughputSession* session
                                               .percent_min = row.number(2)});
                  });
     if (error) return error;
-    return read_all(database, fmt::format("SELECT {} FROM sample ORDER BY place", kColumns),
+    const char* steal = form == kFormWithoutSteal ? "NULL" : "steal_percent";
+    return read_all(database,
+                    fmt::format("SELECT {}, {} FROM sample ORDER BY place", kColumns, steal),
                     [&](Statement& row) { session->samples.push_back(read_sample(row)); });
 }
 
 // Returns an error if the file is not a result file of a known format version.
-std::optional<Error> check_form(Database& database) {
+Result<uint64_t> read_form(Database& database) {
     uint64_t application = 0, form = 0;
     auto error = read_all(database, "PRAGMA application_id",
                           [&](Statement& row) { application = row.number(0); });
-    if (error) return error;
+    if (error) return *error;
     if (application != kApplicationId) return Error{"it is not a file of 'wavetank bench'"};
     error =
         read_all(database, "PRAGMA user_version", [&](Statement& row) { form = row.number(0); });
-    if (error) return error;
-    if (form == kForm) return std::nullopt;
+    if (error) return *error;
+    if (form == kForm || form == kFormWithoutSteal) return form;
     return Error{
         fmt::format("its form is {}, this program reads form {}; use the wavetank that "
                     "wrote it",
@@ -207,10 +212,11 @@ Result<ResultFile> ResultFile::create(const std::string& path, const ThroughputS
     Result<Database> database = Database::open(path, Database::Mode::Create);
     if (!database.ok()) return database.error();
     if (auto error = write_head(database.value(), session)) return *error;
-    Result<Statement> insert = database.value().prepare(
-        fmt::format("INSERT INTO sample({}) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
-                    "?, ?, ?, ?, ?, ?, ?, ?)",
-                    kColumns));
+    Result<Statement> insert =
+        database.value().prepare(fmt::format("INSERT INTO sample({}, steal_percent) VALUES (?, ?, "
+                                             "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
+                                             "?, ?, ?, ?, ?, ?, ?, ?)",
+                                             kColumns));
     if (!insert.ok()) return insert.error();
     ResultFile file(std::move(database.value()), std::move(insert.value()));
     for (const ThroughputSample& sample : session.samples) {
@@ -226,7 +232,8 @@ std::optional<Error> ResultFile::add(const ThroughputSample& sample) {
                     << sample.messages << sample.refused << sample.failed << sample.unsent
                     << sample.elapsed << sample.p50 << sample.p99 << sample.p999 << sample.max
                     << sample.syncs << sample.commits << sample.server_cpu << sample.client_cpu
-                    << sample.memory_peak_bytes << sample.others_percent << sample.problem;
+                    << sample.memory_peak_bytes << sample.others_percent << sample.problem
+                    << sample.steal_percent;
     return finish(insert_);
 }
 
@@ -235,8 +242,9 @@ Result<ThroughputSession> read_result_file(const std::string& path) {
     Result<Database> database = Database::open(path, Database::Mode::Read);
     if (!database.ok()) return database.error();
     ThroughputSession session;
-    auto error = check_form(database.value());
-    if (!error) error = read_session(database.value(), &session);
+    const Result<uint64_t> form = read_form(database.value());
+    const std::optional<Error> error =
+        form.ok() ? read_session(database.value(), form.value(), &session) : form.error();
     if (error) return Error{fmt::format("cannot read '{}': {}", path, error->message)};
     return session;
 }

@@ -53,10 +53,10 @@ struct Consumption {
     Clock::time_point time = Clock::now();
     Usage servers;
     Duration client_cpu;
-    std::optional<Duration> machine_cpu;
+    std::optional<ProcessorTimes> machine;
 
     static Consumption of(SystemUnderLoad& system) {
-        return {.servers = system.usage(), .client_cpu = own_cpu(), .machine_cpu = busy_time()};
+        return {.servers = system.usage(), .client_cpu = own_cpu(), .machine = processor_times()};
     }
 };
 
@@ -66,15 +66,17 @@ void take_usage(const Consumption& before, const Consumption& after, ThroughputS
     sample->server_cpu = difference(after.servers.server_cpu, before.servers.server_cpu);
     sample->memory_peak_bytes = after.servers.memory_peak_bytes;
     sample->client_cpu = after.client_cpu - before.client_cpu;
-    const auto machine_cpu = difference(after.machine_cpu, before.machine_cpu);
-    if (!machine_cpu || !sample->server_cpu) return;
-    const Duration others = *machine_cpu - *sample->server_cpu - sample->client_cpu;
     const auto span = std::chrono::nanoseconds(after.time - before.time).count();
     const int64_t available = span * std::thread::hardware_concurrency();
-    if (available <= 0) return;
-    // Ticks are coarse, so the sum may be a little above what there is.
-    const int64_t percent = std::clamp<int64_t>(others.nanos * 100 / available, 0, 100);
-    sample->others_percent = static_cast<uint64_t>(percent);
+    if (!before.machine || !after.machine || available <= 0) return;
+    // Ticks are coarse, so a time may be a little above what there is.
+    const auto percent = [&](Duration time) {
+        return static_cast<uint64_t>(std::clamp<int64_t>(time.nanos * 100 / available, 0, 100));
+    };
+    sample->steal_percent = percent(after.machine->stolen - before.machine->stolen);
+    if (!sample->server_cpu) return;
+    const Duration busy = after.machine->busy - before.machine->busy;
+    sample->others_percent = percent(busy - *sample->server_cpu - sample->client_cpu);
 }
 
 // Runs the warm-up and the measurement on a running cluster. Returns an error, or nothing on

@@ -174,6 +174,17 @@ TEST(Throughput, WarnsOfABusyMachineAndOfABusyLoadGenerator) {
     EXPECT_THAT(throughput_markdown(session), HasSubstr("**Warning: other programs"));
 }
 
+TEST(Throughput, WarnsIfTheHostStopsTheMachine) {
+    ThroughputSession session = one_system();
+    for (ThroughputSample& sample : session.samples) sample.messages = 6'400;
+    session.samples[0].steal_percent = 1;
+    EXPECT_TRUE(warnings_of(session).empty());
+    session.samples[1].steal_percent = 7;
+    session.samples[2].steal_percent = 2;
+    EXPECT_THAT(warnings_of(session),
+                ElementsAre(HasSubstr("up to 7 % of the time (steal time), in 2 of 4")));
+}
+
 TEST(Throughput, WarnsOfFewMessages) {
     ThroughputSession session = one_system();
     session.samples.resize(2);
@@ -286,8 +297,8 @@ TEST(ThroughputTable, CsvHoldsEverySample) {
     const std::string csv = throughput_csv(session);
     EXPECT_EQ(std::count(csv.begin(), csv.end(), '\n'), 5);
     EXPECT_THAT(csv, HasSubstr("Payload size,wavetank,3,4,64,0,1,1000,0,0,0,100000000,800000,"
-                               "1500000,12000000,13000000,30,10,25000000,0,52000000,,\n"));
-    EXPECT_THAT(csv, HasSubstr(",,,,0,,,\"said \"\"no\"\", and ended\"\n"));
+                               "1500000,12000000,13000000,30,10,25000000,0,52000000,,,\n"));
+    EXPECT_THAT(csv, HasSubstr(",,,,0,,,,\"said \"\"no\"\", and ended\"\n"));
 }
 
 TEST(ThroughputTable, FiguresKeepThreeDigits) {

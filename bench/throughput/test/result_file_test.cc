@@ -57,6 +57,7 @@ ThroughputSession session_with_samples() {
     sample.server_cpu = milliseconds(7);
     sample.memory_peak_bytes = 8'000'000;
     sample.others_percent = 9;
+    sample.steal_percent = 4;
     sample.problem = "said 'no'";
     session.samples.push_back(sample);
     return session;
@@ -72,6 +73,18 @@ TEST_F(ResultFileTest, ReadsWhatWasWritten) {
         ASSERT_TRUE(file.ok()) << file.error().message;
         EXPECT_FALSE(file.value().add(last));
     }
+    const Result<ThroughputSession> read = read_result_file(path("r.sqlite"));
+    ASSERT_TRUE(read.ok()) << read.error().message;
+    EXPECT_EQ(read.value(), session);
+}
+
+TEST_F(ResultFileTest, ReadsFilesFromBeforeTheStealTimeWasRecorded) {
+    ThroughputSession session = session_with_samples();
+    ASSERT_TRUE(ResultFile::create(path("r.sqlite"), session).ok());
+    EXPECT_FALSE(Database::open(path("r.sqlite"), Database::Mode::Create)
+                     .value()
+                     .run("ALTER TABLE sample DROP COLUMN steal_percent; PRAGMA user_version = 3"));
+    session.samples.back().steal_percent.reset();
     const Result<ThroughputSession> read = read_result_file(path("r.sqlite"));
     ASSERT_TRUE(read.ok()) << read.error().message;
     EXPECT_EQ(read.value(), session);
@@ -109,7 +122,7 @@ TEST_F(ResultFileTest, RefusesANewerFormAndWrongNumbers) {
                 HasSubstr("column elapsed_ns holds '-5', which is no number from 0 on"));
     alter("PRAGMA user_version = 1");
     EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))),
-                HasSubstr("its form is 1, this program reads form 3"));
+                HasSubstr("its form is 1, this program reads form 4"));
 }
 
 }  // namespace
