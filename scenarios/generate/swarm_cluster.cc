@@ -72,6 +72,10 @@ void draw_snapshots(Draws& draws, Options* options) {
     }
     if (draws.happens("snapshot_bytes.any", 20)) {
         options->snapshot_bytes = draws.scaled("snapshot_bytes", {50, 20'000});
+        if (draws.happens("snapshot_bytes_min.any", 50)) {
+            options->snapshot_bytes_min =
+                draws.scaled("snapshot_bytes_min", {50, options->snapshot_bytes});
+        }
     }
     options->snapshot_trailing_entries = draws.happens("snapshot_trailing_entries.any", 70)
                                              ? draws.scaled("snapshot_trailing_entries", {1, 200})
