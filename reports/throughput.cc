@@ -175,7 +175,6 @@ std::vector<std::pair<std::string, std::string>> conditions_of(const ThroughputS
 
 std::vector<std::string> warnings_of(const ThroughputSession& session) {
     constexpr uint64_t kOthersPercentMax = 10;
-    constexpr uint64_t kStealPercentMax = 1;  // more than this can determine p99
     std::size_t disturbed = 0, stopped = 0, limited = 0, few = 0;
     uint64_t most = 0, most_steal = 0;
     for (const ThroughputSample& sample : session.samples) {
@@ -183,7 +182,7 @@ std::vector<std::string> warnings_of(const ThroughputSession& session) {
         if (others > kOthersPercentMax) ++disturbed;
         most = std::max(most, others);
         const uint64_t steal = sample.steal_percent.value_or(0);
-        if (steal > kStealPercentMax) ++stopped;
+        if (steal > 0) ++stopped;  // one per cent can determine p99
         most_steal = std::max(most_steal, steal);
         if (sample.client_cpu * 10 > sample.elapsed * 9) ++limited;
         if (sample.problem.empty() && !has_enough(sample, 100)) ++few;

@@ -177,10 +177,10 @@ TEST(Throughput, WarnsOfABusyMachineAndOfABusyLoadGenerator) {
 TEST(Throughput, WarnsIfTheHostStopsTheMachine) {
     ThroughputSession session = one_system();
     for (ThroughputSample& sample : session.samples) sample.messages = 6'400;
-    session.samples[0].steal_percent = 1;
+    session.samples[0].steal_percent = 0;
     EXPECT_TRUE(warnings_of(session).empty());
     session.samples[1].steal_percent = 7;
-    session.samples[2].steal_percent = 2;
+    session.samples[2].steal_percent = 1;
     EXPECT_THAT(warnings_of(session),
                 ElementsAre(HasSubstr("up to 7 % of the time (steal time), in 2 of 4")));
 }
