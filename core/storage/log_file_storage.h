@@ -29,6 +29,10 @@ namespace wavetank {
 
 class LogFileStorage final : public Store {
  public:
+    // A good value for `database.log_bytes`. Only snapshots fill SQLite's log, but entries must
+    // wait for its checkpoints, so these should be short.
+    static constexpr uint32_t kCheckpointBytes = 512 << 10;
+
     struct Setup {
         SqliteStorage::Setup database;
         std::shared_ptr<FileDirectory> directory;  // the same as the database's

@@ -65,6 +65,7 @@ Result<OpenedStore> open_store(const ServeRequest& request, const Deployment& de
             return Error{fmt::format("cannot create {}: {}", request.data, failure.message())};
         }
     }
+    if (deployment.log_files) setup.log_bytes = LogFileStorage::kCheckpointBytes;
     const LogFileStorage::Setup storage{
         .database = setup, .directory = std::make_shared<FillingDirectory>(request.data)};
     return deployment.log_files ? recover(LogFileStorage::open(storage))
