@@ -72,9 +72,11 @@ void draw_snapshots(Draws& draws, Options* options) {
     }
     if (draws.happens("snapshot_bytes.any", 20)) {
         options->snapshot_bytes = draws.scaled("snapshot_bytes", {50, 20'000});
+        // The size of the state decides, if the other limits leave room for that.
         if (draws.happens("snapshot_bytes_min.any", 50)) {
-            options->snapshot_bytes_min =
-                draws.scaled("snapshot_bytes_min", {50, options->snapshot_bytes});
+            options->snapshot_bytes_min = options->snapshot_bytes;
+            options->snapshot_bytes *= draws.scaled("snapshot_bytes.factor", {2, 100});
+            options->snapshot_entries = 0;
         }
     }
     options->snapshot_trailing_entries = draws.happens("snapshot_trailing_entries.any", 70)
