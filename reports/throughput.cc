@@ -197,8 +197,8 @@ std::vector<std::string> warnings_of(const ThroughputSession& session) {
     }
     if (stopped > 0) {
         warnings.push_back(
-            fmt::format("the host stopped this virtual machine for up to {} % of the time (steal "
-                        "time), in {} of {} measurements; the latencies include these stops",
+            fmt::format("the host stopped this virtual machine for up to {} % of its working time "
+                        "(steal time), in {} of {} measurements; the latencies include these stops",
                         most_steal, stopped, total));
     }
     if (limited > 0) {

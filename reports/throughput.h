@@ -43,8 +43,7 @@ struct ThroughputSample {
     Duration client_cpu;                        // of the load generator
     // How much of all processors other programs have used. Only for servers on this machine.
     std::optional<uint64_t> others_percent;
-    // How much of the time the processors were stopped by the host of this virtual machine.
-    // Rounded down.
+    // How much of their working time the host of this virtual machine has stopped the processors.
     std::optional<uint64_t> steal_percent;
     std::string problem;  // why nothing was measured; empty on success
     friend bool operator==(const ThroughputSample&, const ThroughputSample&) = default;

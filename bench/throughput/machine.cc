@@ -8,6 +8,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -113,6 +114,12 @@ std::optional<ProcessorTimes> processor_times() {
     if (!file || name != "cpu" || per_second <= 0) return std::nullopt;
     return ProcessorTimes{.busy = seconds(ticks[0] + ticks[1] + ticks[2]) / per_second,
                           .stolen = seconds(ticks[7]) / per_second};
+}
+
+uint64_t steal_percent(const ProcessorTimes& during, Duration span) {
+    if (during.stolen <= Duration{}) return 0;
+    const Duration wanted = std::max(during.busy + during.stolen, span);
+    return static_cast<uint64_t>(during.stolen.nanos * 100 / wanted.nanos);
 }
 
 Result<SyncLatency> measure_syncs(const std::string& directory) {

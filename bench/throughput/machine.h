@@ -3,6 +3,7 @@
 // determines the throughput of one message at a time.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -23,6 +24,9 @@ struct ProcessorTimes {
 };
 // Nothing if the kernel does not tell them.
 std::optional<ProcessorTimes> processor_times();
+// The stolen part of the time in which processors had work, rounded down. `during` has the times of
+// `span`. At least one processor counts as having work, so single ticks of an idle machine give 0.
+uint64_t steal_percent(const ProcessorTimes& during, Duration span);
 
 struct SyncLatency {
     Duration append_p50, append_p99;        // write 4 KiB at the end of a file, then fdatasync

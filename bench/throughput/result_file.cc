@@ -29,7 +29,7 @@ CREATE TABLE sample(place INTEGER PRIMARY KEY, table_title TEXT NOT NULL, system
     problem TEXT NOT NULL, steal_percent INTEGER) STRICT;
 )";
 
-// Those that both forms have.
+// All columns of a sample except steal_percent.
 constexpr const char* kColumns =
     "table_title, system, servers, payload_bytes, concurrency, rate, repeat, acknowledged, "
     "refused, failed, unsent, elapsed_ns, p50_ns, p99_ns, p999_ns, max_ns, syncs, commits, "
@@ -198,9 +198,9 @@ Result<uint64_t> read_form(Database& database) {
     if (error) return *error;
     if (form == kForm || form == kFormWithoutSteal) return form;
     return Error{
-        fmt::format("its form is {}, this program reads form {}; use the wavetank that "
+        fmt::format("its form is {}, this program reads forms {} and {}; use the wavetank that "
                     "wrote it",
-                    form, kForm)};
+                    form, kFormWithoutSteal, kForm)};
 }
 
 }  // namespace

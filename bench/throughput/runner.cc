@@ -69,14 +69,14 @@ void take_usage(const Consumption& before, const Consumption& after, ThroughputS
     const auto span = std::chrono::nanoseconds(after.time - before.time).count();
     const int64_t available = span * std::thread::hardware_concurrency();
     if (!before.machine || !after.machine || available <= 0) return;
-    // Ticks are coarse, so a time may be a little above what there is.
-    const auto percent = [&](Duration time) {
-        return static_cast<uint64_t>(std::clamp<int64_t>(time.nanos * 100 / available, 0, 100));
-    };
-    sample->steal_percent = percent(after.machine->stolen - before.machine->stolen);
+    const ProcessorTimes during{.busy = after.machine->busy - before.machine->busy,
+                                .stolen = after.machine->stolen - before.machine->stolen};
+    sample->steal_percent = steal_percent(during, nanoseconds(span));
     if (!sample->server_cpu) return;
-    const Duration busy = after.machine->busy - before.machine->busy;
-    sample->others_percent = percent(busy - *sample->server_cpu - sample->client_cpu);
+    const Duration others = during.busy - *sample->server_cpu - sample->client_cpu;
+    // Ticks are coarse, so the sum may be a little above what there is.
+    const int64_t percent = std::clamp<int64_t>(others.nanos * 100 / available, 0, 100);
+    sample->others_percent = static_cast<uint64_t>(percent);
 }
 
 // Runs the warm-up and the measurement on a running cluster. Returns an error, or nothing on

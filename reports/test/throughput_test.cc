@@ -182,7 +182,7 @@ TEST(Throughput, WarnsIfTheHostStopsTheMachine) {
     session.samples[1].steal_percent = 7;
     session.samples[2].steal_percent = 1;
     EXPECT_THAT(warnings_of(session),
-                ElementsAre(HasSubstr("up to 7 % of the time (steal time), in 2 of 4")));
+                ElementsAre(HasSubstr("up to 7 % of its working time (steal time), in 2 of 4")));
 }
 
 TEST(Throughput, WarnsOfFewMessages) {

@@ -71,5 +71,12 @@ TEST(FreePorts, AreAllDifferent) {
     }
 }
 
+TEST(Machine, StealTimeIsAPartOfTheWorkingTime) {
+    EXPECT_EQ(steal_percent({.busy = seconds(57), .stolen = seconds(3)}, seconds(20)), 5U);
+    EXPECT_EQ(steal_percent({.busy = milliseconds(30), .stolen = milliseconds(10)}, seconds(5)),
+              0U);
+    EXPECT_EQ(steal_percent({}, Duration{}), 0U);
+}
+
 }  // namespace
 }  // namespace wavetank::bench

@@ -122,7 +122,7 @@ TEST_F(ResultFileTest, RefusesANewerFormAndWrongNumbers) {
                 HasSubstr("column elapsed_ns holds '-5', which is no number from 0 on"));
     alter("PRAGMA user_version = 1");
     EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))),
-                HasSubstr("its form is 1, this program reads form 4"));
+                HasSubstr("its form is 1, this program reads forms 3 and 4"));
 }
 
 }  // namespace
