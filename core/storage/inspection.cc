@@ -33,7 +33,7 @@ class Inspector {
     void walk_run(LogIndex first, std::string_view bytes);
     // An error if the files cannot be read. That is no damage.
     std::optional<Error> walk_log_files();
-    Result<LogContent> read_log_files() const;
+    Result<RunningLog> read_log_files() const;
     void look_for_log_files(SqliteDatabase& database);
     SystemDirectory directory() const {
         const std::string folder = std::filesystem::path(target_.path).parent_path().string();
@@ -91,9 +91,9 @@ void Inspector::read_records(SqliteDatabase& database) {
     if (state.ok()) found_.state = state.value();
 }
 
-Result<LogContent> Inspector::read_log_files() const {
+// A server that was not running at first may have started since.
+Result<RunningLog> Inspector::read_log_files() const {
     SystemDirectory files = directory();
-    if (!found_.in_use) return read_log({files, found_.state->log_key, *found_.state->log_files});
     return read_running_log(files, [this]() -> Result<StoredState> {
         auto database = SqliteDatabase::open({target_.path, target_.vfs}, SQLITE_OPEN_READONLY);
         if (!database.ok()) return database.error();
@@ -102,9 +102,10 @@ Result<LogContent> Inspector::read_log_files() const {
 }
 
 std::optional<Error> Inspector::walk_log_files() {
-    Result<LogContent> read = read_log_files();
+    const Result<RunningLog> read = read_log_files();
     if (!read.ok()) return read.error();
-    const LogContent& log = read.value();
+    const LogContent& log = read.value().content;
+    found_.state = read.value().state;
     if (log.damage) damaged(log.damage->message);
     found_.files = log.files.size();
     found_.state->hard_state = log.state.hard_state;
@@ -184,7 +185,13 @@ Result<Inspection> Inspector::run() {
     }
     read_records(database);
     if (found_.identity && found_.state && found_.state->log_files) {
-        if (auto error = walk_log_files()) return *std::move(error);
+        // The open transaction would hold up the server's checkpoints.
+        std::optional<Error> error = database.execute("ROLLBACK");
+        if (!error) error = walk_log_files();
+        if (error) {
+            if (found_.damage.empty()) return *std::move(error);
+            damaged(error->message);
+        }
     } else {
         walk_log(database);
         look_for_log_files(database);

@@ -1,7 +1,7 @@
 // Reports the content of a database for a person. Everything is verified as when a server starts.
 // Recovery stops at the first damage, but this lists all entries with a wrong checksum. The files
 // are not changed. They may belong to a running server; then the report shows one consistent state
-// of them.
+// of them. Its snapshot may be newer than the one that was verified.
 #pragma once
 
 #include <cstdint>

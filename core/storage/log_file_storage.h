@@ -29,8 +29,9 @@ namespace wavetank {
 
 class LogFileStorage final : public Store {
  public:
-    // A good value for `database.log_bytes`. Only snapshots fill SQLite's log, but entries must
-    // wait for its checkpoints, so these should be short.
+    // The size of SQLite's log (`database.log_bytes`) for real servers. Only snapshots fill that
+    // log, but entries must wait for its checkpoints. So these are shorter than with a log in the
+    // database.
     static constexpr uint32_t kCheckpointBytes = 512 << 10;
 
     struct Setup {

@@ -19,7 +19,7 @@ class LogWalker {
         uint64_t number;  // of the first batch; zero: not readable
         LogContent::File file;
     };
-    // The header at the beginning of these bytes, if it is intact and counts.
+    // The header at the beginning of these bytes, if it is intact and not after `last_batch`.
     std::optional<BatchHeader> header_in(std::string_view bytes);
     Result<std::vector<Candidate>> candidates();
     // Returns an error if the file cannot be read.

@@ -5,44 +5,54 @@
 
 #include <algorithm>
 #include <optional>
+#include <string>
+#include <utility>
 
 namespace wavetank {
 namespace {
 
 constexpr int kReadsMax = 10;
-// One is not enough: if a snapshot has left the log empty, its last file is freed later, when the
-// next one begins. That happens only once for each snapshot.
+// So many reads must find damage while the snapshot stays the same. A single one could be wrong: if
+// a snapshot has left the log empty, its last file is freed only when the next file begins.
 constexpr int kReadsForDamage = 2;
 
 }  // namespace
 
-Result<LogContent> read_running_log(FileDirectory& directory,
+Result<RunningLog> read_running_log(FileDirectory& directory,
                                     const std::function<Result<StoredState>()>& present_state) {
     std::optional<uint64_t> newest_seen;
-    std::optional<Error> refusal;  // of the last read
-    int damaged_reads = 0;         // that had a fixed end, since the last snapshot
+    std::string refusal;    // of the last read that could not open or read a file
+    std::string damage;     // of the last read that could
+    int damaged_reads = 0;  // without the first read, which does not know where to end
     Result<StoredState> state = present_state();
     for (int reads = 0; reads < kReadsMax && state.ok(); ++reads) {
         const StoredState before = state.value();
         LogSource source{directory, before.log_key, before.log_files.value_or(LogPlace())};
         if (newest_seen) source.last_batch = std::max(*newest_seen, source.known.number);
         Result<LogContent> log = read_log(source);
-        if (log.ok() && !log.value().damage) return log;
+        if (log.ok() && !log.value().damage) return RunningLog{std::move(log.value()), before};
 
         state = present_state();
-        if (!state.ok() || state.value().snapshot != before.snapshot) {
-            damaged_reads = 0;
-        } else if (log.ok() && newest_seen && ++damaged_reads == kReadsForDamage) {
-            return log;
+        const bool same_snapshot = state.ok() && state.value().snapshot == before.snapshot;
+        if (!same_snapshot) damaged_reads = 0;
+        if (!log.ok()) {
+            // A file that the server has just removed is not listed again.
+            if (std::exchange(refusal, log.error().message) == log.error().message)
+                return log.error();
+            continue;
         }
-        if (log.ok()) newest_seen = log.value().newest_seen;
-        refusal = log.ok() ? std::nullopt : std::optional(log.error());
+        if (same_snapshot && newest_seen && ++damaged_reads == kReadsForDamage) {
+            return RunningLog{std::move(log.value()), before};
+        }
+        newest_seen = log.value().newest_seen;
+        damage = log.value().damage->message;
     }
     if (!state.ok()) return state.error();
-    return refusal.value_or(
-        Error{fmt::format("the log cannot be verified, because the server took snapshots during {} "
-                          "attempts to read it; try again with less load, or stop the server",
-                          kReadsMax)});
+    return Error{
+        fmt::format("no verdict after {} reads of the log, because the server takes snapshots too "
+                    "often. Try again with less load. "
+                    "This may be damage, or a file that was used again: {}",
+                    kReadsMax, damage.empty() ? refusal : damage)};
 }
 
 }  // namespace wavetank

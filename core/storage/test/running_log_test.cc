@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "core/base/hash.h"
 #include "core/storage/storage_recovery.h"
 #include "core/storage/test/storage_contract.h"
@@ -75,7 +77,7 @@ struct BusyServer {
             EXPECT_FALSE(SystemDirectory(directory.path()).open(name).value()->write(at, "?"));
         }
     }
-    Result<LogContent> read(const std::function<void()>& meanwhile) {
+    Result<RunningLog> read(const std::function<void()>& meanwhile) {
         SlowDirectory files(directory.path(), meanwhile);
         return read_running_log(files, [&] {
             ++states_read;
@@ -93,29 +95,30 @@ struct BusyServer {
 };
 
 // The verdict as a text: "intact", the damage, or the error.
-std::string verdict_of(const Result<LogContent>& log) {
+std::string verdict_of(const Result<RunningLog>& log) {
     if (!log.ok()) return "error: " + log.error().message;
-    return log.value().damage ? "damaged: " + log.value().damage->message : "intact";
+    return log.value().content.damage ? "damaged: " + log.value().content.damage->message
+                                      : "intact";
 }
 
-TEST(RunningLog, IsIntactIfTheServerAppends) {
+TEST(RunningLogTest, IsIntactIfTheServerAppends) {
     int repeated = 0;
     for (int period = 1; period <= 20; ++period) {
         BusyServer server;
         server.append_entries(20);
         int calls = 0;
-        const Result<LogContent> log = server.read([&] {
+        const Result<RunningLog> log = server.read([&] {
             if (++calls % period == 0) server.append_entries(8);
         });
         ASSERT_EQ(verdict_of(log), "intact") << "period " << period;
-        EXPECT_GE(log.value().entries.size(), 20U);
+        EXPECT_GE(log.value().content.entries.size(), 20U);
         EXPECT_LE(server.states_read, 2);
         repeated += server.states_read - 1;
     }
     EXPECT_GT(repeated, 0);  // some first reads have seen a gap
 }
 
-TEST(RunningLog, FindsDamageInEveryEntryWhileTheServerAppends) {
+TEST(RunningLogTest, FindsDamageInEveryEntryWhileTheServerAppends) {
     for (int index = 1; index <= 20; ++index) {
         BusyServer server;
         server.append_entries(20);
@@ -126,17 +129,21 @@ TEST(RunningLog, FindsDamageInEveryEntryWhileTheServerAppends) {
     }
 }
 
-TEST(RunningLog, IsNeverDamagedIfTheServerFreesFilesAndUsesThemAgain) {
+TEST(RunningLogTest, IsNeverDamagedIfTheServerFreesFilesAndUsesThemAgain) {
     int intact_after_repeats = 0;
     for (uint64_t period = 16; period < 76; ++period) {
         BusyServer server;
         server.append_entries(40);
         uint64_t calls = 0;
-        const std::string verdict = verdict_of(server.read([&] {
+        const Result<RunningLog> log = server.read([&] {
             const uint64_t draw = mix(period, ++calls) % period;
             if (draw == 0) server.snapshot(server.last);
             if (draw == 1) server.append_entries(40);
-        }));
+        });
+        const std::string verdict = verdict_of(log);
+        if (verdict == "intact") {
+            EXPECT_EQ(log.value().content.state.base.index, log.value().state.base.index);
+        }
         EXPECT_THAT(verdict, testing::Not(HasSubstr("damaged: "))) << "period " << period;
         intact_after_repeats += verdict == "intact" && server.states_read > 2 ? 1 : 0;
     }
@@ -145,13 +152,13 @@ TEST(RunningLog, IsNeverDamagedIfTheServerFreesFilesAndUsesThemAgain) {
 
 // The first read meets a snapshot that leaves the log empty. If that fills its file, the next entry
 // frees the file, during the second read and without another snapshot.
-TEST(RunningLog, IsIntactIfTheLastFileOfAnEmptyLogIsUsedAgain) {
+TEST(RunningLogTest, IsIntactIfTheLastFileOfAnEmptyLogIsUsedAgain) {
     int most_reads = 0;
     for (uint64_t entries = 60; entries < 80; ++entries) {
         BusyServer server;
         server.append_entries(40);
         int calls = 0;
-        const Result<LogContent> log = server.read([&] {
+        const Result<RunningLog> log = server.read([&] {
             if (server.states_read == 1 && ++calls == 20) {
                 server.append_entries(entries);
                 server.snapshot(server.last);
@@ -164,17 +171,24 @@ TEST(RunningLog, IsIntactIfTheLastFileOfAnEmptyLogIsUsedAgain) {
     EXPECT_EQ(most_reads, 3);
 }
 
-TEST(RunningLog, HasNoVerdictOnDamageIfSnapshotsComeAllTheTime) {
+TEST(RunningLogTest, HasNoVerdictOnDamageIfSnapshotsComeAllTheTime) {
     BusyServer server;
     server.append_entries(20);
     server.damage("entry 5 ");
     int states_before = 0;
-    const Result<LogContent> log = server.read([&] {
+    const Result<RunningLog> log = server.read([&] {
         if (std::exchange(states_before, server.states_read) == server.states_read) return;
         server.append_entries(1);
         server.snapshot(1);
     });
-    EXPECT_THAT(verdict_of(log), HasSubstr("error: the log cannot be verified"));
+    EXPECT_THAT(verdict_of(log), HasSubstr("error: no verdict"));
+    EXPECT_THAT(verdict_of(log), HasSubstr("the log continues after entry 1,"));
+}
+
+TEST(RunningLogTest, ReportsAFileThatCanNeverBeOpened) {
+    BusyServer server;
+    std::filesystem::create_symlink("nowhere", server.directory.path() + "/log-000099");
+    EXPECT_THAT(verdict_of(server.read([] {})), testing::StartsWith("error: cannot open"));
 }
 
 }  // namespace

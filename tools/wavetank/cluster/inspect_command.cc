@@ -21,7 +21,8 @@ examples:
   wavetank inspect data/1
   wavetank inspect data/1 --entries 1..20
 
-exit code: 0 no damage, 1 damaged, 64 the data cannot be read, or wrong usage
+exit code: 0 no damage, 1 damaged, 64 wrong usage, the data cannot be read, or
+the server is too busy for a verdict
 )";
 
 constexpr std::size_t kShownBytes = 32;
