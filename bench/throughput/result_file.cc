@@ -212,11 +212,10 @@ Result<ResultFile> ResultFile::create(const std::string& path, const ThroughputS
     Result<Database> database = Database::open(path, Database::Mode::Create);
     if (!database.ok()) return database.error();
     if (auto error = write_head(database.value(), session)) return *error;
-    Result<Statement> insert =
-        database.value().prepare(fmt::format("INSERT INTO sample({}, steal_percent) VALUES (?, ?, "
-                                             "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
-                                             "?, ?, ?, ?, ?, ?, ?, ?)",
-                                             kColumns));
+    Result<Statement> insert = database.value().prepare(
+        fmt::format("INSERT INTO sample({}, steal_percent) VALUES "
+                    "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                    kColumns));
     if (!insert.ok()) return insert.error();
     ResultFile file(std::move(database.value()), std::move(insert.value()));
     for (const ThroughputSample& sample : session.samples) {

@@ -12,8 +12,8 @@ namespace wavetank {
 namespace {
 
 constexpr int kReadsMax = 10;
-// So many reads must find damage while the snapshot stays the same. A single one could be wrong: if
-// a snapshot has left the log empty, its last file is freed only when the next file begins.
+// The number of reads that must find damage while the snapshot stays the same. One could be wrong:
+// if a snapshot has left the log empty, its last file is freed only when the next file begins.
 constexpr int kReadsForDamage = 2;
 
 }  // namespace
@@ -50,8 +50,8 @@ Result<RunningLog> read_running_log(FileDirectory& directory,
     if (!state.ok()) return state.error();
     return Error{
         fmt::format("no verdict after {} reads of the log, because the server takes snapshots too "
-                    "often. Try again with less load. "
-                    "This may be damage, or a file that was used again: {}",
+                    "often. Try again with less load. This may be damage, or a file that "
+                    "was used again: {}",
                     kReadsMax, damage.empty() ? refusal : damage)};
 }
 
