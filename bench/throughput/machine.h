@@ -25,7 +25,7 @@ struct ProcessorTimes {
 // Nothing if the kernel does not tell them.
 std::optional<ProcessorTimes> processor_times();
 // The stolen part of the time in which processors had work, rounded down. `during` has the times of
-// `span`. At least one processor counts as having work, so single ticks of an idle machine give 0.
+// `span`. At least one processor counts as having work, so an idle machine does not magnify a tick.
 uint64_t steal_percent(const ProcessorTimes& during, Duration span);
 
 struct SyncLatency {

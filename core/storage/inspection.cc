@@ -185,12 +185,11 @@ Result<Inspection> Inspector::run() {
     }
     read_records(database);
     if (found_.identity && found_.state && found_.state->log_files) {
-        // The open transaction would hold up the server's checkpoints.
-        std::optional<Error> error = database.execute("ROLLBACK");
-        if (!error) error = walk_log_files();
-        if (error) {
+        // An open transaction would hold up the server's checkpoints. SQLite may have ended it.
+        (void)database.execute("ROLLBACK");
+        if (auto error = walk_log_files()) {
             if (found_.damage.empty()) return *std::move(error);
-            damaged(error->message);
+            damaged("the log, the term and the vote are not verified: " + error->message);
         }
     } else {
         walk_log(database);

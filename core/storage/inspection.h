@@ -48,7 +48,7 @@ struct InspectionTarget {
     std::function<void(LogIndex, const Entry&)> each_entry;
 };
 // Returns an error if the file is not a database of a server, was written by a newer program, or
-// cannot be read at all.
+// cannot be read at all, or if a running server changes its log too fast for a verdict.
 Result<Inspection> inspect_storage(const InspectionTarget& target);
 
 }  // namespace wavetank

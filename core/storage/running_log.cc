@@ -27,7 +27,8 @@ Result<RunningLog> read_running_log(FileDirectory& directory,
     Result<StoredState> state = present_state();
     for (int reads = 0; reads < kReadsMax && state.ok(); ++reads) {
         const StoredState before = state.value();
-        LogSource source{directory, before.log_key, before.log_files.value_or(LogPlace())};
+        if (!before.log_files) return Error{"the log has moved into the database; try again"};
+        LogSource source{directory, before.log_key, *before.log_files};
         if (newest_seen) source.last_batch = std::max(*newest_seen, source.known.number);
         Result<LogContent> log = read_log(source);
         if (log.ok() && !log.value().damage) return RunningLog{std::move(log.value()), before};

@@ -22,7 +22,8 @@ struct RunningLog {
     StoredState state;   // the database's record that belongs to this content
 };
 // `present_state` must read the newest state record from the database each time. Returns an error
-// if the files cannot be read, or if snapshots come so often that damage is never certain.
+// if the files cannot be read, if the log is no longer in files, or if snapshots come so often that
+// damage is never certain.
 Result<RunningLog> read_running_log(FileDirectory& directory,
                                     const std::function<Result<StoredState>()>& present_state);
 

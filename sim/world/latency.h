@@ -1,4 +1,4 @@
-// The duration of a message or a disk write, as a distribution. Each kind has a table of 1,025
+// The duration of a message or a disk write, as a distribution. Most kinds have a table of 1,025
 // quantiles, computed with integers only. So drawing a value is one look-up, and gives the same
 // nanoseconds with every compiler and on every machine. The tables of the unbounded distributions
 // end at 4 standard deviations and at 10 means (quantiles.h).

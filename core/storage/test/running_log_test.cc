@@ -185,6 +185,17 @@ TEST(RunningLogTest, HasNoVerdictOnDamageIfSnapshotsComeAllTheTime) {
     EXPECT_THAT(verdict_of(log), HasSubstr("the log continues after entry 1,"));
 }
 
+TEST(RunningLogTest, HasNoVerdictIfTheServerMovesTheLogIntoTheDatabase) {
+    BusyServer server;
+    server.append_entries(20);
+    const Result<RunningLog> log = server.read([&] {
+        if (!server.storage) return;
+        server.storage.reset();
+        EXPECT_TRUE(LogFileStorage::open_database(LogInFiles::with_files(server.setup)).ok());
+    });
+    EXPECT_THAT(verdict_of(log), HasSubstr("error: the log has moved"));
+}
+
 TEST(RunningLogTest, ReportsAFileThatCanNeverBeOpened) {
     BusyServer server;
     std::filesystem::create_symlink("nowhere", server.directory.path() + "/log-000099");
