@@ -1,0 +1,181 @@
+"""What scripts rely on: commands, options, exit codes, routes, metrics and the fields of reports.
+
+All of it is observed by using the programs, and written down as facts: a subject and its value.
+A later build must give every subject of every release, with the value of the latest release.
+"""
+
+import json
+import re
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from xml.etree import ElementTree
+
+from promises.build import Build, Release, attempt, need, releases, run
+from promises.make_data import APPLICATIONS, NEVER, start_new, store_bench
+from promises.open_data import Check
+from promises.schemas import schema_facts
+from promises.servers import Servers, cluster_text
+
+Facts = Iterator[tuple[str, str]]
+
+CALM = 'story: "Nothing happens." servers: 3 duration: "1s"\n'
+SIMULATOR_CALLS = [
+    "run calm.textproto --seed 1", "run never.textproto --seed 7", "run missing.textproto",
+    "run broken.textproto", "run unjudged.textproto --seed 1", "run --swarm --seeds 1..2",
+    "run calm.textproto --json /dev/full", "check calm.textproto", "check broken.textproto",
+    "replay 1 calm.textproto", "replay 7 never.textproto", "replay 1 calm.textproto --digest 1",
+    "replay 1 calm.textproto --until 5", "replay 7 never.textproto --record out/never-seed-7",
+    "inspect missing", "no-such-command", "--version", "--help"]
+CLIENT_CALLS = ["put k v", "get k", "get missing", "append k w", "cas k vw x", "cas k other y",
+                "delete k", "delete k", "status", "member list", "member remove 9", "nonsense"]
+REQUESTS = [
+    ("PUT", "/v1/kv/k", "v"), ("GET", "/v1/kv/k", ""), ("HEAD", "/v1/kv/k", ""),
+    ("GET", "/v1/kv/k?raw", ""), ("POST", "/v1/kv/k", "w"), ("PUT", "/v1/kv/k?expected=no", "x"),
+    ("PUT", "/v1/kv/k?expected=vw", "x"), ("DELETE", "/v1/kv/k", ""), ("GET", "/v1/kv/none", ""),
+    ("PUT", "/v1/kv/%FF", "v"), ("GET", "/v1/kv/%FF", ""), ("PATCH", "/v1/kv/k", ""),
+    ("GET", "/v1/members", ""), ("POST", "/v1/members", '{"add": 3, "as": "learner"}'),
+    ("POST", "/v1/members", '{"remove": 3}'), ("POST", "/v1/members", '{"remove": "x"}'),
+    ("POST", "/v1/transfer", '{"to": 2}'), ("GET", "/healthz", ""), ("GET", "/readyz", ""),
+    ("GET", "/livez", ""), ("GET", "/nowhere", "")]
+APPLICATION_REQUESTS = [("POST", "/v1/command", "create s"), ("POST", "/v1/command", "nonsense"),
+                        ("GET", "/v1/query/size%20s", "")]
+
+
+def json_facts(subject: str, value: object) -> Facts:
+    if isinstance(value, dict):
+        for name, inner in value.items():
+            yield from json_facts(f"{subject}.{name}", inner)
+    elif isinstance(value, list):
+        yield subject, "list"
+        for inner in value:
+            yield from json_facts(f"{subject}[]", inner)
+    elif value is not None:
+        yield subject, {str: "string", bool: "boolean"}.get(type(value), "number")
+
+
+def xml_facts(subject: str, element: ElementTree.Element) -> Facts:
+    subject += f"/{element.tag}"
+    if element.tag == "property":
+        subject += f"[{element.get('name')}]"
+    yield subject, "element"
+    yield from ((f"{subject}@{name}", "attribute") for name in element.attrib)
+    for child in element:
+        yield from xml_facts(subject, child)
+
+
+def option_facts(program: Path, wanted: Iterable[str]) -> Facts:
+    """An option is accepted if the program goes on to refuse the unknown one after it."""
+    commands = re.findall(r"^  ([a-z][a-z-]+)  ", run(program, "--help"), re.MULTILINE)
+    for command in commands:
+        subject = f"command {program.name} {command}"
+        yield subject, "exists"
+        told = "".join(attempt(program, command, word).stdout for word in ("--help", "--help=all"))
+        options = set(re.findall(r"(?<![\w-])--[a-z][a-z-]+", told)) - {"--help"}
+        options.update(name.split()[-1] for name in wanted if name.startswith(subject + " --"))
+        for option in sorted(options):
+            for form, kind in ((option + "=1", "takes a value"), (option, "flag")):
+                if "'--unknown-one'" in attempt(program, command, form, "--unknown-one").stderr:
+                    yield f"{subject} {option}", kind
+                    break
+
+
+def simulator_facts(build: Build, work: Path) -> Facts:
+    files = {"calm": CALM, "never": NEVER, "broken": "servers: three",
+             "unjudged": CALM + "oracles: false"}
+    for name, text in files.items():
+        (work / f"{name}.textproto").write_text(text)
+    both = [str(build.wavetank), *"run calm.textproto never.textproto --seed 7 --jobs 1".split()]
+    run(*both, "--out", "out", "--json", "session.json", "--junit", "junit.xml", "--digests",
+        "digests.txt", code=1, cwd=work)
+    run(*both, "--junit", "gitlab.xml", "--junit-flavor", "gitlab", code=1, cwd=work)
+    run(build.wavetank, "run", "calm.textproto", "--seed", 1, "--trace", "trace.jsonl", cwd=work)
+    yield from json_facts("json session", json.loads((work / "session.json").read_text()))
+    folder = work / "out/never-seed-7"
+    yield from ((f"failure folder {path.name}", "exists") for path in folder.iterdir())
+    yield from json_facts("json record", json.loads((folder / "record.json").read_text()))
+    for line in (work / "trace.jsonl").read_text().splitlines():
+        yield from json_facts("json trace", json.loads(line))
+    for name in ("junit.xml", "gitlab.xml"):
+        yield from xml_facts(name + " ", ElementTree.parse(work / name).getroot())
+    yield "digests file", re.sub(r"[0-9a-f]{16}", "DIGEST", (work / "digests.txt").read_text())
+    for call in SIMULATOR_CALLS:
+        yield f"exit code {call}", str(attempt(build.wavetank, *call.split(), cwd=work).returncode)
+    for place, column in enumerate(store_bench(build, work / "bench.sqlite")[0], 1):
+        yield f"csv bench {column}", "exists"
+        yield f"csv bench column {place}", column
+
+
+def route_facts(servers: Servers, requests: list[tuple[str, str, str]]) -> Facts:
+    for method, path, body in requests:
+        headers = {"Content-Type": "application/json"} if body.startswith("{") else {}
+        status, answer = servers.ask(1, method, path, body.encode() or None, headers)
+        subject = f"route {method} {path} {body}".strip()
+        if status == 404 and not re.search("none|nowhere", path):
+            continue  # this build lacks the route
+        yield subject, str(status)
+        if answer.startswith(b"{"):
+            yield from json_facts(subject + " answer", json.loads(answer))
+
+
+def metric_facts(text: str) -> Facts:
+    for name, kind in re.findall(r"^# TYPE (\w+) (\w+)$", text, re.MULTILINE):
+        yield f"metric {name}", kind
+    for name, labels in re.findall(r"^(\w+)(\{.*\})? ", text, re.MULTILINE):
+        yield f"series {name}", "exists"
+        for label in re.findall(r'[{,](\w+)="', labels):
+            yield f"series {name} label {label}", "exists"
+
+
+def server_facts(build: Build, work: Path) -> Facts:
+    text = cluster_text({1: "", 2: "", 3: "SPARE"})
+    with Servers(work / "cluster", build.wavetank, text) as servers:
+        start_new(servers, founders=2)
+        servers.make_leader(1)
+        for place, call in enumerate(CLIENT_CALLS, 1):
+            done = attempt(*servers.client_words(*call.split()))
+            yield f"exit code client call {place}: {call}", str(done.returncode)
+            if call == "get k":
+                yield "output of client get", done.stdout
+        yield from metric_facts(servers.ask(1, "GET", "/metrics")[1].decode())
+        yield from route_facts(servers, REQUESTS)
+    if build.application("stack").exists():
+        with Servers(work / "stack", build.application("stack"), cluster_text({1: ""})) as servers:
+            start_new(servers, founders=1)
+            yield from route_facts(servers, APPLICATION_REQUESTS)
+
+
+def observe(build: Build, work: Path, wanted: Iterable[str] = ()) -> dict[str, str]:
+    """`wanted` has subjects to look for, even if the help no longer shows them."""
+    programs = [build.wavetank, build.folder / "wavetank_server",
+                *map(build.application, APPLICATIONS)]
+    facts = schema_facts(build.source)
+    for program in filter(Path.exists, programs):
+        facts.update(option_facts(program, wanted))
+    facts.update(simulator_facts(build, work))
+    facts.update(server_facts(build, work))
+    return dict(sorted(facts.items()))
+
+
+def promised(release: Release) -> dict[str, str]:
+    """The facts of this release, except where a later one disagrees: the later one stands."""
+    facts: dict[str, str] = json.loads((release.folder / "interface.json").read_text())
+    for later in releases():
+        if later.date > release.date:
+            newer = json.loads((later.folder / "interface.json").read_text())
+            facts.update({subject: newer[subject] for subject in facts if subject in newer})
+    return facts
+
+
+def compare_interface(build: Build, release: Release, work: Path) -> None:
+    facts = promised(release)
+    now = observe(build, work, facts)
+    gone = release.exceptions("interface_that_is_gone.txt")
+    wrong = [f"{subject}: was {value!r}, is {now.get(subject)!r}"
+             for subject, value in facts.items() if now.get(subject) != value
+             and subject not in gone]
+    wrong += [f"{subject}: is listed as gone, but is there" for subject in gone if subject in now]
+    need(not wrong, "\n".join(wrong))
+
+
+def interface_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
+    yield f"{len(promised(release))} facts", lambda: compare_interface(build, release, work)

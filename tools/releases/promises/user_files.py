@@ -1,0 +1,154 @@
+"""Files that users have written for a release: scenarios, cluster files, plans and programs."""
+
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+from collections.abc import Iterator
+from functools import partial
+from pathlib import Path
+
+from promises.build import Build, Release, attempt, need, run
+from promises.open_data import Check
+from promises.servers import Servers, cluster_text
+
+KEPT = ("*.textproto", "tools/examples/jobs/*", "core/applications/election/example.cc")
+SWARM_SEEDS = range(1, 21)
+ELECTION_PROJECT = """cmake_minimum_required(VERSION 3.16)
+project(election LANGUAGES CXX)
+find_package(Wavetank REQUIRED)
+add_executable(scheduler example.cc)
+target_link_libraries(scheduler Wavetank::application)
+"""
+
+
+def collect_files(build: Build, top: Path) -> None:
+    """The release's own files stand for those of its users, with some that its programs write."""
+    for name in run("git", "ls-files", *KEPT, cwd=build.source).splitlines():
+        (top / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(build.source / name, top / name)
+    (top / "swarm").mkdir()
+    for seed in SWARM_SEEDS:
+        (top / f"swarm/seed_{seed}.textproto").write_text(
+            run(build.wavetank, "run", "--swarm", "--seed", seed, "--print-scenario"))
+    if build.has_command("new"):
+        run(build.wavetank, "new", "system", "--language", "c", "my_raft", cwd=top)
+        makefile = top / "my_raft/Makefile"
+        makefile.write_text(makefile.read_text().replace(str(build.wavetank), "wavetank"))
+    run(build.source / "tools/test-ca", "--dir", top / "tls", "--cluster", 4711, "--server", 1,
+        "--client", "client=read+write+admin", "--client", "gateway=read+write", "--days", 36500)
+    (top / "tls/ca.key").unlink()
+
+
+def run_scenarios(program: Path, top: Path, folder: str, refuted: dict[str, list[str]]) -> None:
+    """Each file passes with seed 1, or is listed with the text that tells its author what to do."""
+    result = top / "result.json"
+    done = attempt(program, "run", folder, "--seed", 1, "--jobs", 1, "--json", result, cwd=top)
+    need(done.returncode in (0, 1, 2), done.stderr)
+    runs = {entry["file"]: entry["record"] for entry in json.loads(result.read_text())["runs"]}
+    files = sorted(str(path.relative_to(top)) for path in (top / folder).rglob("*.textproto"))
+    need(files and sorted(runs) == files, f"{len(runs)} runs of {len(files)} files")
+    wrong = []
+    for file, record in runs.items():
+        message = " ".join(finding["message"] for finding in record["findings"])
+        if file not in refuted and record["verdict"] != "pass":
+            wrong.append(f"{file}: {record['verdict']}: {message}")
+        elif file in refuted and (record["verdict"] == "pass" or refuted[file][0] not in message):
+            wrong.append(f"{file} is listed with '{refuted[file][0]}', but gives: {message}")
+    need(not wrong, "\n".join(wrong))
+
+
+def scenario_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
+    top = release.unpack("files", work)
+    refuted = release.exceptions("scenarios_that_fail.txt")
+    for folder in ("scenarios/library", "swarm"):
+        yield folder, partial(run_scenarios, build.wavetank, top, folder, refuted)
+    for path in sorted(top.glob("core/applications/*/scenarios")):
+        folder = str(path.relative_to(top))
+        yield folder, partial(run_scenarios, build.application(path.parent.name), top, folder, {})
+    # These are for other Rafts and for measurements. Many are meant to fail.
+    for folder in ("scenarios/systems", "bench/budget"):
+        if (top / folder).exists():
+            yield folder, partial(read_scenarios, build, top / folder)
+
+
+def read_scenarios(build: Build, folder: Path) -> None:
+    run(build.wavetank, "check", folder)
+
+
+def begin_plan(build: Build, plan: Path) -> None:
+    """A whole plan takes up to an hour. It is interrupted after its first measurement."""
+    words = [build.wavetank, "bench", "cluster", "--plan", plan, "--out", plan.with_suffix(".db")]
+    with subprocess.Popen(list(map(str, words)), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
+                          text=True, cwd=plan.parent) as process:
+        assert process.stderr is not None
+        told = ""
+        for line in process.stderr:
+            told += line
+            if "messages/s" in line:
+                process.send_signal(signal.SIGINT)
+                break
+        told += process.stderr.read()
+    need(process.returncode == 128 + signal.SIGINT, f"it ends with {process.returncode}: {told}")
+
+
+def use_certificates(build: Build, top: Path) -> None:
+    tls = ["--tls", str(top / "tls")]
+    with Servers(top / "tls_cluster", build.wavetank, cluster_text({1: ""})) as servers:
+        servers.start(1, "--create", *tls)
+        servers.wait_until_ready()
+        servers.client(*tls, "put", "key", "value")
+        need(servers.ask(1, "GET", "/v1/kv/key?raw") == (200, b"value"), "the value is not there")
+
+
+def plan_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
+    top = release.unpack("files", work)
+    for plan in sorted(top.glob("bench/plans/*.textproto")):
+        yield f"plan {plan.name}", partial(begin_plan, build, plan)
+    yield "certificates", partial(use_certificates, build, top)
+
+
+def compile_project(folder: Path, prefix: Path, compiler: str) -> Path:
+    run("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja",
+        f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCMAKE_CXX_COMPILER={compiler}")
+    run("cmake", "--build", folder / "build", "-j", 1)
+    return folder / "build"
+
+
+def build_jobs(top: Path, prefix: Path, compiler: str) -> None:
+    built = compile_project(top / "tools/examples/jobs", prefix, compiler)
+    run(built / "jobs", "test", "--seeds", "1..5", "--jobs", 1)
+    run(built / "timed_jobs_test")
+
+
+def build_election(top: Path, prefix: Path, compiler: str) -> None:
+    folder = top / "core/applications/election"
+    (folder / "CMakeLists.txt").write_text(ELECTION_PROJECT)
+    compile_project(folder, prefix, compiler)
+
+
+def build_system(build: Build, top: Path, prefix: Path) -> None:
+    """With the header that it came with, as a library that exists; then with the installed one."""
+    folder = top / "my_raft"
+    for header in (None, prefix / "include/wavetank/system.h"):
+        if header:
+            shutil.copy(header, next(folder.rglob("*system.h")))
+        run("cc", "-shared", "-fPIC", "-I", folder, "-o", "raft.so", "raft.c", cwd=folder)
+        run(build.wavetank, "run", "election.textproto", "--system", "./raft.so", "--seeds", "1..5",
+            "--jobs", 1, cwd=folder)
+
+
+def program_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
+    top, prefix = release.unpack("files", work), work / "prefix"
+    if not (top / "tools/examples/jobs").exists():
+        return
+    run("cmake", "--install", build.folder, "--prefix", prefix)
+    cache = (build.folder / "CMakeCache.txt").read_text()
+    compiler = re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)$", cache, re.MULTILINE)[0]
+    for sanitizers in re.findall(r"^WAVETANK_SANITIZE:\w+=(.+)$", cache, re.MULTILINE):
+        os.environ["LDFLAGS"] = f"-fsanitize={sanitizers}"  # the installed library needs them
+    yield "the example jobs", partial(build_jobs, top, prefix, compiler)
+    yield "the example of an election", partial(build_election, top, prefix, compiler)
+    yield "a Raft in C", partial(build_system, build, top, prefix)
