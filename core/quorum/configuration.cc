@@ -7,6 +7,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "core/quorum/witnesses.h"
 
 namespace wavetank {
 namespace {
@@ -27,6 +28,26 @@ std::string list(const std::vector<ServerId>& ids) {
 
 bool holds(const std::vector<ServerId>& ids, ServerId id) {
     return std::binary_search(ids.begin(), ids.end(), id);
+}
+
+struct EncodedLists {
+    Configuration::Members members;
+    std::vector<ServerId> witnesses;  // see witnesses.h
+};
+
+std::optional<EncodedLists> decode_lists(std::string_view bytes) {
+    Decoder decoder(bytes);
+    EncodedLists lists;
+    Configuration::Members& members = lists.members;
+    for (auto* ids : {&members.voters, &members.outgoing, &members.learners, &lists.witnesses}) {
+        if (ids == &lists.witnesses && decoder.finished()) break;
+        const uint32_t count = decoder.u32();
+        for (uint32_t i = 0; i < count && decoder.ok(); ++i) {
+            ids->push_back(ServerId(decoder.u32()));
+        }
+    }
+    if (!decoder.finished()) return std::nullopt;
+    return lists;
 }
 
 }  // namespace
@@ -87,17 +108,15 @@ std::string encode(const Configuration& configuration) {
     return encoder.take();
 }
 
+std::vector<ServerId> decode_witnesses(std::string_view configuration) {
+    std::optional<EncodedLists> lists = decode_lists(configuration);
+    return lists ? std::move(lists->witnesses) : std::vector<ServerId>();
+}
+
 std::optional<Configuration> decode_configuration(std::string_view bytes) {
-    Decoder decoder(bytes);
-    Configuration::Members members;
-    for (auto* ids : {&members.voters, &members.outgoing, &members.learners}) {
-        const uint32_t count = decoder.u32();
-        for (uint32_t i = 0; i < count && decoder.ok(); ++i) {
-            ids->push_back(ServerId(decoder.u32()));
-        }
-    }
-    if (!decoder.finished()) return std::nullopt;
-    Configuration configuration(std::move(members));
+    std::optional<EncodedLists> lists = decode_lists(bytes);
+    if (!lists) return std::nullopt;
+    Configuration configuration(std::move(lists->members));
     const char* why = "";
     if (!configuration.valid(&why)) return std::nullopt;
     return configuration;

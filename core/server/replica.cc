@@ -12,7 +12,7 @@ namespace wavetank {
 Replica::Replica(Environment& environment, Setup setup, std::unique_ptr<Machine> machine)
     : environment_(environment),
       raft_(Raft::start(setup.options, std::move(setup.recovered), setup.seed, environment.now())),
-      state_(std::move(machine)),
+      state_(std::move(machine), setup.sessions),
       session_limits_(setup.sessions) {}
 
 void Replica::start() {

@@ -2,11 +2,16 @@
 #include "core/server/replicated_state.h"
 
 #include "core/base/check.h"
+#include "core/raft/version_1_entry.h"
 
 namespace wavetank {
 
 bool ReplicatedState::apply(LogIndex index, const Entry& entry) {
-    sessions_.advance({index, entry.time});
+    if (is_of_version_1(entry)) [[unlikely]] {
+        sessions_.advance_as_version_1({index, entry.time}, options_);
+    } else {
+        sessions_.advance({index, entry.time});
+    }
     machine_->pass(sessions_.time());
     if (entry.kind != EntryKind::Command) return false;
     // The payload must have the same bytes as when the entry was created; otherwise this server

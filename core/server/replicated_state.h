@@ -15,7 +15,9 @@ namespace wavetank {
 
 class ReplicatedState {
  public:
-    explicit ReplicatedState(std::unique_ptr<Machine> machine) : machine_(std::move(machine)) {}
+    // `options` count only for entries of release 82b04be (version_1_state.h).
+    explicit ReplicatedState(std::unique_ptr<Machine> machine, const SessionLimits& options = {})
+        : machine_(std::move(machine)), options_(options) {}
 
     // Applies one entry. Requires the entry after the last one, with its payload. True if the state
     // machine carried out a command; it does not do so for a repetition.
@@ -37,6 +39,7 @@ class ReplicatedState {
 
  private:
     std::unique_ptr<Machine> machine_;
+    SessionLimits options_;
     SessionTable sessions_;
     bool sessions_saved_ = false;  // the sessions are saved, and the state machine follows
 };

@@ -82,6 +82,9 @@ class SessionTable {
         Instant time;
     };
     void advance(Place place);
+    // Instead of that for an entry of release 82b04be (version_1_state.h), with the server's
+    // options.
+    void advance_as_version_1(Place place, const SessionLimits& options);
     // Carries out the command of that entry. For a command of the state machine, this calls
     // `apply(body) -> reply` if the command is new, its session exists, and the session does not
     // store too many replies (SessionLimits). True if `apply` was called.

@@ -12,6 +12,7 @@
 #include "core/storage/storage_recovery.h"
 #include "core/storage/storage_schema.h"
 #include "core/storage/system_directory.h"
+#include "core/storage/version_1.h"
 #include "core/storage/wal_audit.h"
 
 namespace wavetank {
@@ -29,6 +30,7 @@ class Inspector {
     std::optional<Error> look_at_lock();
     std::optional<Error> look_at_file(SqliteDatabase& database);
     void read_records(SqliteDatabase& database);
+    void read_old_version(SqliteDatabase& database);
     void walk_log(SqliteDatabase& database);
     void walk_run(LogIndex first, std::string_view bytes);
     // An error if the files cannot be read. That is no damage.
@@ -89,6 +91,19 @@ void Inspector::read_records(SqliteDatabase& database) {
     if (identity.ok()) found_.identity = identity.value();
     const Result<StoredState> state = read_state(database);
     if (state.ok()) found_.state = state.value();
+}
+
+// Lists only the first damage.
+void Inspector::read_old_version(SqliteDatabase& database) {
+    const Result<ContentOfVersion1> content = read_version_1(
+        database, [this](LogIndex index, const Entry& entry) { count(index, entry); });
+    if (!content.ok()) return damaged(content.error().message);
+    found_.identity = content.value().identity;
+    found_.state = content.value().state;
+    found_.of_witness = content.value().of_witness;
+    const Result<int64_t> rows = database.integer("SELECT count(*) FROM runs");
+    if (rows.ok()) found_.rows = static_cast<uint64_t>(rows.value());
+    if (auto error = verify_version_1(database, content.value())) damaged(error->message);
 }
 
 // A server that was not running at first may have started since.
@@ -182,6 +197,14 @@ Result<Inspection> Inspector::run() {
     if (auto error = look_at_file(database)) {
         return Error{
             fmt::format("{} is not the disk of a server: {}", target_.path, error->message)};
+    }
+    const Result<bool> is_old = has_version_1(database);
+    if (!is_old.ok()) return is_old.error();
+    found_.needs_conversion = is_old.value();
+    if (found_.needs_conversion) {
+        read_old_version(database);
+        look_for_log_files(database);
+        return std::move(found_);
     }
     read_records(database);
     if (found_.identity && found_.state && found_.state->log_files) {

@@ -17,8 +17,10 @@ namespace wavetank {
 
 struct Inspection {
     std::string path;
-    bool in_use = false;  // by a running server
-    int64_t schema = 0;   // version of the schema
+    bool in_use = false;            // by a running server
+    int64_t schema = 0;             // version of the schema
+    bool needs_conversion = false;  // see version_1.h
+    bool of_witness = false;        // likewise
     int64_t page_bytes = 0;
     int64_t pages = 0;
     std::optional<StoredIdentity> identity;

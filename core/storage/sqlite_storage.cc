@@ -64,6 +64,18 @@ std::optional<Error> check_opening(const SqliteStorage::Setup& setup, bool is_ne
     return std::nullopt;
 }
 
+std::optional<Error> check_identity(const SqliteStorage::Setup& setup, SqliteDatabase& database) {
+    const Result<StoredIdentity> found = read_identity(database);
+    if (!found.ok()) return found.error();
+    if (found.value().cluster != setup.cluster || found.value().server != setup.server) {
+        return Error{
+            fmt::format("it belongs to server {} of cluster {}, not to server {} of cluster {}",
+                        found.value().server.value(), found.value().cluster, setup.server.value(),
+                        setup.cluster)};
+    }
+    return std::nullopt;
+}
+
 Result<SqliteDatabase> open_writer(const SqliteStorage::Setup& setup,
                                    const SqliteDatabase::Place& place) {
     Result<SqliteDatabase> database = SqliteDatabase::open(place, kFlags | SQLITE_OPEN_CREATE);
@@ -79,16 +91,16 @@ Result<SqliteDatabase> open_writer(const SqliteStorage::Setup& setup,
             "serve` can open it"};
     }
     if (auto error = configure_writer(database.value(), setup.page_bytes)) return *std::move(error);
+    const Result<bool> is_old = has_version_1(database.value());
+    if (!is_old.ok()) return is_old.error();
+    if (is_old.value()) {
+        std::optional<Error> error = check_identity(setup, database.value());
+        if (!error) error = convert_version_1(database.value(), place, setup.conversion);
+        if (error) return *std::move(error);
+    }
     const StoredIdentity ours{setup.cluster, setup.server, setup.configuration};
     if (auto error = migrate(database.value(), ours)) return *std::move(error);
-    const Result<StoredIdentity> found = read_identity(database.value());
-    if (!found.ok()) return found.error();
-    if (found.value().cluster != setup.cluster || found.value().server != setup.server) {
-        return Error{
-            fmt::format("it belongs to server {} of cluster {}, not to server {} of cluster {}",
-                        found.value().server.value(), found.value().cluster, setup.server.value(),
-                        setup.cluster)};
-    }
+    if (auto error = check_identity(setup, database.value())) return *std::move(error);
     return database;
 }
 

@@ -30,6 +30,7 @@
 #include "core/storage/storage_reader.h"
 #include "core/storage/storage_writer.h"
 #include "core/storage/store.h"
+#include "core/storage/version_1.h"
 
 namespace wavetank {
 
@@ -58,8 +59,9 @@ class SqliteStorage final : public Store {
         uint32_t log_bytes = 2 << 20;
         Opening opening = Opening::NewOrOld;
         bool log_files = false;  // accept a database whose log is in files
-        std::string advice;  // what the operator can do if `opening` is violated; the end of the
-                             // error message
+        std::string advice;     // what the operator can do if `opening` is violated; the end of the
+                                // error message
+        Conversion conversion;  // for a database of version 1; if it is empty, that is refused
     };
     // Creates the database or opens the existing one. Returns an error, and changes nothing, if the
     // database belongs to another server, cluster or program, has a newer version, is damaged or in

@@ -18,12 +18,9 @@ using Step = SqliteStatement::Step;
 template <class Record>
 Result<Record> read_record(SqliteDatabase& database, int64_t id, const char* name,
                            std::optional<Record> (*decode)(std::string_view)) {
-    Result<SqliteStatement> query = database.prepare("SELECT content FROM records WHERE id = ?1");
-    if (!query.ok()) return query.error();
-    const Step step = query.value().bind(1, id).step();
-    if (step == Step::Failed) return database.error(fmt::format("read the {} record of", name));
-    if (step == Step::Done) return Error{fmt::format("the {} record is missing", name)};
-    std::optional<Record> record = decode(query.value().bytes(0));
+    const Result<std::string> bytes = read_record_bytes(database, id, name);
+    if (!bytes.ok()) return bytes.error();
+    std::optional<Record> record = decode(bytes.value());
     if (!record) return Error{fmt::format("the {} record does not fit its digest", name)};
     return *std::move(record);
 }
@@ -199,6 +196,15 @@ std::optional<Error> check_state(SqliteDatabase& database, const StoredState& st
 }
 
 }  // namespace
+
+Result<std::string> read_record_bytes(SqliteDatabase& database, int64_t id, const char* name) {
+    Result<SqliteStatement> query = database.prepare("SELECT content FROM records WHERE id = ?1");
+    if (!query.ok()) return query.error();
+    const Step step = query.value().bind(1, id).step();
+    if (step == Step::Failed) return database.error(fmt::format("read the {} record of", name));
+    if (step == Step::Done) return Error{fmt::format("the {} record is missing", name)};
+    return std::string(query.value().bytes(0));
+}
 
 Result<StoredIdentity> read_identity(SqliteDatabase& database) {
     return read_record<StoredIdentity>(database, 1, "identity", &decode_identity);

@@ -12,8 +12,9 @@ namespace {
 
 using Step = SqliteStatement::Step;
 
-// Version 1 could hold commands without their bytes, and kinds of configurations that no longer
-// exist. Version 2 used other places for the pieces of snapshots. Both are refused.
+// Version 1 has the tables of kOldest, and its rows are converted (version_1.h). No release wrote
+// version 2; it is refused.
+constexpr int64_t kVersion1 = 1;
 constexpr int64_t kOldest = 3;
 // The first migration creates the schema of version kOldest; each later one goes from one version
 // to the next. Never change them, only add new ones.
@@ -116,22 +117,32 @@ Result<bool> is_new_database(SqliteDatabase& database) {
                         "use the newer program that wrote it",
                         version.value(), kLogFiles)};
     }
-    if (version.value() > 0 && version.value() < kOldest) {
+    if (version.value() > kVersion1 && version.value() < kOldest) {
         return Error{
-            fmt::format("its schema has version {}, this program reads versions from {} on: use "
-                        "the older program that wrote it, or let this server join the cluster "
-                        "anew with an empty disk",
-                        version.value(), kOldest)};
+            fmt::format("its schema has version {}, which no release has written: use the program "
+                        "that wrote it",
+                        version.value())};
     }
     // Creating them takes longer than opening a small database.
     static const Result<Schemas> schemas = make_schemas();
     if (!schemas.ok()) return schemas.error();
-    const auto known = static_cast<std::size_t>(std::min(version.value(), kNewest) - kOldest);
-    if (version.value() < kOldest || schema.value() != schemas.value()[known]) {
+    const auto known =
+        static_cast<std::size_t>(std::clamp(version.value(), kOldest, kNewest) - kOldest);
+    if (version.value() < kVersion1 || schema.value() != schemas.value()[known]) {
         return Error{
             fmt::format("its schema is not that of version {}: it is damaged", version.value())};
     }
     return false;
+}
+
+Result<bool> has_version_1(SqliteDatabase& database) {
+    const Result<int64_t> version = database.integer("PRAGMA user_version");
+    if (!version.ok()) return version.error();
+    return version.value() == kVersion1;
+}
+
+std::optional<Error> mark_converted(SqliteDatabase& database) {
+    return database.execute(fmt::format("PRAGMA user_version={}", kOldest));
 }
 
 Result<bool> has_log_files(SqliteDatabase& database) {

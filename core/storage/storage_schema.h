@@ -17,12 +17,17 @@ namespace wavetank {
 // has a schema that does not match its version.
 Result<bool> is_new_database(SqliteDatabase& database);
 
+// True if the rows must be converted before anything else reads them (version_1.h).
+Result<bool> has_version_1(SqliteDatabase& database);
+std::optional<Error> mark_converted(SqliteDatabase& database);
+
 // True if hard state and log are in files (log_file_storage.h). Such a database has a version of
 // its own, so that older programs refuse it. Requires that is_new_database has accepted it.
 Result<bool> has_log_files(SqliteDatabase& database);
 std::optional<Error> mark_log_files(SqliteDatabase& database, bool in_files);
 
 // Brings the schema to the newest version. A new database gets `identity` in the same transaction.
+// Requires that it does not have version 1.
 std::optional<Error> migrate(SqliteDatabase& database, const StoredIdentity& identity);
 
 }  // namespace wavetank

@@ -3,6 +3,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/hash.h"
+#include "core/quorum/witnesses.h"
 
 namespace wavetank {
 namespace {
@@ -33,11 +34,13 @@ void put(Encoder& out, const std::optional<StoredSnapshot>& snapshot) {
 // If any field cannot be decoded, finished() is false.
 class Reader {
  public:
-    explicit Reader(std::string_view bytes) : in_(bytes) {}
+    enum class Form : uint8_t { Newest, Version1 };
+    explicit Reader(std::string_view bytes, Form form = Form::Newest) : in_(bytes), form_(form) {}
 
     Decoder& raw() { return in_; }
     Configuration configuration() {
         const std::string_view bytes = in_.bytes();
+        if (!first_configuration_) first_configuration_ = bytes;
         if (bytes.empty()) return Configuration();
         std::optional<Configuration> found = decode_configuration(bytes);
         if (!found) ok_ = false;
@@ -61,16 +64,22 @@ class Reader {
         snapshot.meta.configuration = configuration();
         snapshot.meta.bytes = in_.u64();
         snapshot.meta.digest = in_.u64();
-        snapshot.start = in_.u64();
+        snapshot.start = form_ == Form::Version1 ? uint64_t{in_.u32()} << 62 : in_.u64();
         snapshot.bytes = in_.u64();
         if (snapshot.start > kPlaceMax || snapshot.bytes > kPlaceMax - snapshot.start) ok_ = false;
         if (!snapshot.meta.is_draft() && snapshot.bytes > snapshot.meta.bytes) ok_ = false;
         return snapshot;
     }
     bool finished() const { return ok_ && in_.finished(); }
+    // Those of the first configuration that was read.
+    std::vector<ServerId> witnesses() const {
+        return decode_witnesses(first_configuration_.value_or(""));
+    }
 
  private:
     Decoder in_;
+    Form form_;
+    std::optional<std::string_view> first_configuration_;
     bool ok_ = true;
 };
 
@@ -87,6 +96,37 @@ std::optional<std::string_view> verified(std::string_view record) {
     return rest;
 }
 
+std::optional<StoredIdentity> identity_from(Reader& in) {
+    StoredIdentity identity;
+    identity.cluster = in.raw().u64();
+    identity.server = ServerId(in.raw().u32());
+    identity.configuration = in.configuration();
+    if (!in.finished()) return std::nullopt;
+    return identity;
+}
+
+std::optional<StoredState> state_from(Reader& in) {
+    StoredState state;
+    state.seal = in.raw().u64();
+    state.hard_state.current_term = Term(in.raw().u64());
+    state.hard_state.voted_for = ServerId(in.raw().u32());
+    const uint8_t flags = in.raw().u8();
+    state.hard_state.joined = (flags & kJoined) != 0;
+    state.hard_state.put_back = (flags & kPutBack) != 0;
+    state.base = in.base();
+    state.log_end = LogIndex(in.raw().u64());
+    state.chain_end = in.raw().u64();
+    state.snapshot = in.snapshot();
+    state.collecting = in.snapshot();
+    if (!in.finished()) {
+        const uint64_t number = in.raw().u64();
+        state.log_files = LogPlace{number, in.raw().u64()};
+        state.log_key = in.raw().u64();
+    }
+    if (!in.finished()) return std::nullopt;
+    return state;
+}
+
 }  // namespace
 
 std::string encode(const StoredIdentity& identity) {
@@ -100,12 +140,7 @@ std::optional<StoredIdentity> decode_identity(std::string_view bytes) {
     const auto rest = verified(bytes);
     if (!rest) return std::nullopt;
     Reader in(*rest);
-    StoredIdentity identity;
-    identity.cluster = in.raw().u64();
-    identity.server = ServerId(in.raw().u32());
-    identity.configuration = in.configuration();
-    if (!in.finished()) return std::nullopt;
-    return identity;
+    return identity_from(in);
 }
 
 std::string encode(const StoredState& state) {
@@ -129,25 +164,17 @@ std::optional<StoredState> decode_state(std::string_view bytes) {
     const auto rest = verified(bytes);
     if (!rest) return std::nullopt;
     Reader in(*rest);
-    StoredState state;
-    state.seal = in.raw().u64();
-    state.hard_state.current_term = Term(in.raw().u64());
-    state.hard_state.voted_for = ServerId(in.raw().u32());
-    const uint8_t flags = in.raw().u8();
-    state.hard_state.joined = (flags & kJoined) != 0;
-    state.hard_state.put_back = (flags & kPutBack) != 0;
-    state.base = in.base();
-    state.log_end = LogIndex(in.raw().u64());
-    state.chain_end = in.raw().u64();
-    state.snapshot = in.snapshot();
-    state.collecting = in.snapshot();
-    if (!in.finished()) {
-        const uint64_t number = in.raw().u64();
-        state.log_files = LogPlace{number, in.raw().u64()};
-        state.log_key = in.raw().u64();
-    }
-    if (!in.finished()) return std::nullopt;
-    return state;
+    return state_from(in);
+}
+
+std::optional<RecordsOfVersion1> decode_version_1(const RecordBytes& bytes) {
+    Reader identity_in(verified(bytes.identity).value_or(""), Reader::Form::Version1);
+    Reader state_in(verified(bytes.state).value_or(""), Reader::Form::Version1);
+    const std::optional<StoredIdentity> identity = identity_from(identity_in);
+    const std::optional<StoredState> state = state_from(state_in);
+    if (!identity || !state) return std::nullopt;
+    return RecordsOfVersion1{*identity, *state,
+                             (state->snapshot ? state_in : identity_in).witnesses()};
 }
 
 }  // namespace wavetank

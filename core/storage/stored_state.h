@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/raft/durable.h"
 
@@ -65,5 +66,17 @@ std::string encode(const StoredState& state);
 // Returns nothing if the bytes are damaged.
 std::optional<StoredIdentity> decode_identity(std::string_view bytes);
 std::optional<StoredState> decode_state(std::string_view bytes);
+
+// The same for a database of version 1 (version_1.h).
+struct RecordsOfVersion1 {
+    StoredIdentity identity;
+    StoredState state;
+    std::vector<ServerId> witnesses;  // among the members of the snapshot, or else of the identity
+};
+struct RecordBytes {
+    std::string_view identity;
+    std::string_view state;
+};
+std::optional<RecordsOfVersion1> decode_version_1(const RecordBytes& bytes);
 
 }  // namespace wavetank

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/base/bytes.h"
+#include "core/raft/version_1_entry.h"
 
 namespace wavetank {
 namespace {
@@ -102,7 +103,7 @@ ServerId Intake::server(uint64_t value) {
 }
 
 ClockReading Intake::clock(int64_t nanos, int64_t error) {
-    if (error < ClockReading::kUnknown.nanos) {
+    if (error < ClockReading::kUnknown.nanos && error != kClockErrorOfVersion1.nanos) {
         refuse(fmt::format("a clock error of {} ns", error));
     }
     return {Instant{nanos}, Duration{error}};

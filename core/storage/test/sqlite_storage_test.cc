@@ -137,11 +137,10 @@ TEST_F(SqliteStorageTest, RefusesANewerSchema) {
                 HasSubstr("its schema has version 5, this program knows versions up to 4"));
 }
 
-TEST_F(SqliteStorageTest, RefusesASchemaThatIsTooOld) {
+TEST_F(SqliteStorageTest, RefusesASchemaOfNoRelease) {
     open();
-    tamper("PRAGMA user_version=1");
-    EXPECT_THAT(refusal(),
-                HasSubstr("its schema has version 1, this program reads versions from 3 on"));
+    tamper("PRAGMA user_version=2");
+    EXPECT_THAT(refusal(), HasSubstr("its schema has version 2, which no release has written"));
 }
 
 TEST_F(SqliteStorageTest, RefusesAnotherSchemaOfThatVersion) {

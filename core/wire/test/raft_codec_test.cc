@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "core/base/bytes.h"
+#include "core/raft/version_1_entry.h"
 #include "core/wire/test/samples.h"
 #include "raft.pb.h"
 
@@ -230,8 +231,10 @@ TEST(RaftCodec, NumbersThatDoNotFit) {
     EXPECT_THAT(refusal_of(head), HasSubstr("a log index of 18446744073709551615 is over"));
 
     head = two_entries();
-    entries_of(head).set_errors(1, -2);
-    EXPECT_THAT(refusal_of(head, "abc"), HasSubstr("a clock error of -2 ns"));
+    entries_of(head).set_errors(1, kClockErrorOfVersion1.nanos);
+    EXPECT_EQ(refusal_of(head, "abc"), "");
+    entries_of(head).set_errors(1, -3);
+    EXPECT_THAT(refusal_of(head, "abc"), HasSubstr("a clock error of -3 ns"));
     head = two_entries();
     entries_of(head).set_payload_bytes(1, UINT64_MAX);
     EXPECT_THAT(refusal_of(head, "abc"), HasSubstr("18446744073709551615 bytes, but 0 are there"));

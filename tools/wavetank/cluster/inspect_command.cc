@@ -108,6 +108,8 @@ void print(std::ostream& out, const Inspection& found) {
     out << fmt::format("database    {}{}\n            schema {}, {} pages of {} bytes\n",
                        found.path, found.in_use ? ", in use by a server" : "", found.schema,
                        found.pages, found.page_bytes);
+    if (found.needs_conversion) out << "            a server converts it at its next start\n";
+    if (found.of_witness) out << "            of a witness: commands and snapshot have no bytes\n";
     if (found.identity) {
         out << fmt::format("server      {} of cluster {}\n", found.identity->server.value(),
                            found.identity->cluster);

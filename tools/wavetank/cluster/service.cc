@@ -5,6 +5,7 @@
 
 #include <filesystem>
 
+#include "core/server/version_1_state.h"
 #include "core/storage/log_file_storage.h"
 #include "core/tcp/filling_directory.h"
 #include "tools/wavetank/base/build_info.h"
@@ -38,13 +39,19 @@ Result<OpenedStore> recover(Result<std::unique_ptr<Storage>> storage) {
 
 // A server that has lost its disk has also lost its votes and entries. So an empty directory is not
 // accepted for a new server unless an option says so.
-Result<OpenedStore> open_store(const ServeRequest& request, const Deployment& deployment) {
+Result<OpenedStore> open_store(const ServeRequest& request, const Deployment& deployment,
+                               const OperatorLog& log) {
     SqliteStorage::Setup setup{.directory = request.data,
                                .cluster = deployment.cluster,
                                .server = request.id,
                                .configuration = deployment.configuration(),
                                .vfs = "",
                                .page_bytes = deployment.page_bytes};
+    setup.conversion = {.snapshot =
+                            [&deployment](std::string_view data) {
+                                return convert_snapshot_of_version_1(data, deployment.sessions);
+                            },
+                        .notice = log};
     if (request.join) {
         setup.configuration = Configuration();
     } else if (request.create) {
@@ -176,7 +183,7 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
 
 std::optional<Error> Service::load() {
     const std::shared_ptr<Outside> outside = std::move(outside_);
-    Result<OpenedStore> opened = open_store(request_, deployment_);
+    Result<OpenedStore> opened = open_store(request_, deployment_, log_);
     if (!opened.ok()) return opened.error();
     OpenedStore& storage = opened.value();
 
