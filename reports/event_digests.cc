@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "core/base/bytes.h"
+#include "core/base/format_version.h"
 #include "core/base/text.h"
 
 namespace wavetank {
@@ -31,6 +32,11 @@ Result<EventDigests> read_event_digests(const std::string& path) {
     content << file.rdbuf();
     const std::string bytes = content.str();
     if (!bytes.starts_with(kMagic)) {
+        const std::size_t last = kMagic.size() - 1;
+        if (bytes.starts_with(kMagic.substr(0, last)) && bytes[last] >= '0' && bytes[last] <= '9') {
+            const auto found = static_cast<uint64_t>(bytes[last] - '0');
+            if (auto error = refuse_newer(path, {.found = found, .newest = 1})) return *error;
+        }
         return Error{fmt::format("'{}' is no file of event digests: it does not begin with {}",
                                  path, kMagic)};
     }

@@ -4,6 +4,8 @@
 // The file has only the following content. All numbers are little-endian: offset 0   8 bytes
 // "WTDIGEST" offset 8   u64       the seed offset 16  u64       the number of events, n offset 24
 // n * u64   the chained digest after event 1, 2, ..., n
+//
+// This is version 1. A later version has its digit in place of the last letter of "WTDIGEST".
 #pragma once
 
 #include <cstdint>

@@ -66,7 +66,9 @@ std::optional<std::string> write_failure(const std::string& folder, const Sessio
         reproduction_guide(session, entry), to_string(session.build),
         indented(problem_text(session, entry), "# "), kScenarioFile, kRecordFile);
     auto problem = make_folder(folder);
-    if (!problem) problem = write_file(folder + "/" + kRecordFile, record_to_json(entry.record));
+    if (!problem)
+        problem =
+            write_file(folder + "/" + kRecordFile, record_to_json(entry.record, session.build));
     if (!problem) problem = write_file(folder + "/" + kScenarioFile, scenario_text);
     if (!problem) problem = write_file(folder + "/" + kReproduceFile, guide);
     return problem;

@@ -7,12 +7,15 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/base/format_version.h"
 #include "core/base/text.h"
 #include "reports/reproduction.h"
 #include "run_record.pb.h"
 
 namespace wavetank {
 namespace {
+
+constexpr uint32_t kFormatVersion = 1;
 
 Verdict verdict_from(std::string_view name) {
     if (name == name_of(Verdict::Pass)) return Verdict::Pass;
@@ -182,12 +185,16 @@ void fill(format::Run& out, const Session& session, const RunEntry& entry) {
     }
 }
 
+void fill(format::Build& out, const BuildInfo& build) {
+    out.set_version(build.version);
+    out.set_compiler(build.compiler);
+    out.set_build_type(build.build_type);
+    out.set_commit(build.commit);
+}
+
 void fill(format::Session& out, const Session& session) {
-    format::Build& build = *out.mutable_build();
-    build.set_version(session.build.version);
-    build.set_compiler(session.build.compiler);
-    build.set_build_type(session.build.build_type);
-    build.set_commit(session.build.commit);
+    fill(*out.mutable_build(), session.build);
+    out.set_format_version(kFormatVersion);
     out.set_started(session.started);
     out.set_host(printable(session.host));
     out.set_wall_seconds(wall_seconds(session.wall));
@@ -212,6 +219,18 @@ std::optional<Error> parse_json(std::string_view json, google::protobuf::Message
         google::protobuf::StringPiece(json.data(), json.size()), message, options);
     if (status.ok()) return std::nullopt;
     return Error{fmt::format("no run record: {}", status.ToString())};
+}
+
+// The version is read first, because the fields of a newer one may have other types.
+std::optional<Error> parse_known_version(std::string_view json,
+                                         google::protobuf::Message* message) {
+    format::Versioned head;
+    if (auto error = parse_json(json, &head)) return error;
+    if (auto error = refuse_newer("its format",
+                                  {.found = head.format_version(), .newest = kFormatVersion})) {
+        return error;
+    }
+    return parse_json(json, message);
 }
 
 std::string to_json(const google::protobuf::Message& message, bool indent) {
@@ -247,21 +266,34 @@ std::string session_to_json(const Session& session) {
     return to_json(message, true);
 }
 
-std::string record_to_json(const RunRecord& record) {
+std::string record_to_json(const RunRecord& record, const BuildInfo& build) {
     format::RunRecord message;
     fill(message, record);
+    fill(*message.mutable_build(), build);
+    message.set_format_version(kFormatVersion);
     return to_json(message, true);
 }
 
 Result<RunRecord> record_from_json(std::string_view json) {
     format::RunRecord message;
-    if (auto error = parse_json(json, &message)) return *error;
+    if (auto error = parse_known_version(json, &message)) return *error;
     return record_from(message);
+}
+
+Result<std::optional<BuildInfo>> build_from_json(std::string_view json) {
+    format::RunRecord message;
+    if (auto error = parse_known_version(json, &message)) return *error;
+    if (!message.has_build()) return std::optional<BuildInfo>();
+    const format::Build& build = message.build();
+    return std::optional(BuildInfo{.version = build.version(),
+                                   .compiler = build.compiler(),
+                                   .build_type = build.build_type(),
+                                   .commit = build.commit()});
 }
 
 Result<Session> session_from_json(std::string_view json) {
     format::Session message;
-    if (auto error = parse_json(json, &message)) return *error;
+    if (auto error = parse_known_version(json, &message)) return *error;
     const auto duration = [](double seconds) {
         return nanoseconds(static_cast<int64_t>(seconds * 1e9));
     };

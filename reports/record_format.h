@@ -3,6 +3,7 @@
 // the .cc file includes the generated code.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,9 +21,12 @@ Result<RunRecord> decode_record(std::string_view bytes);
 // Indented, with fields in snake_case. Fields with the value zero are included. Ends with a
 // newline.
 std::string session_to_json(const Session& session);
-std::string record_to_json(const RunRecord& record);
-// Both ignore unknown fields, because a newer version of the program may have written them.
+std::string record_to_json(const RunRecord& record, const BuildInfo& build);
+// These ignore unknown fields, because a newer version of the program may have written them. They
+// refuse a newer format_version.
 Result<RunRecord> record_from_json(std::string_view json);
+// The build that made a record. Nothing if it names none, as those before release 0.2.0.
+Result<std::optional<BuildInfo>> build_from_json(std::string_view json);
 // Only the runs, their real time, and the coverage probes that were reached, each counted once.
 Result<Session> session_from_json(std::string_view json);
 

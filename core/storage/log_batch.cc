@@ -35,6 +35,16 @@ std::optional<BatchHeader> read_header(std::string_view bytes, uint64_t key) {
     return intact ? std::optional(header) : std::nullopt;
 }
 
+uint64_t version_of_header(std::string_view bytes, uint64_t key) {
+    const std::string magic = Encoder().u64(kMagic).take();
+    const std::size_t digit = magic.size() - 1;
+    if (bytes.size() <= digit || !bytes.starts_with(magic.substr(0, digit))) return 0;
+    if (bytes[digit] == magic[digit]) return kLogFileVersion;
+    const std::string repaired = magic + std::string(bytes.substr(magic.size()));
+    if (bytes[digit] < '0' || bytes[digit] > '9' || read_header(repaired, key)) return 0;
+    return static_cast<uint64_t>(bytes[digit] - '0');
+}
+
 std::optional<std::string_view> read_records(const BatchHeader& header, std::string_view bytes) {
     if (bytes.size() < header.bytes()) return std::nullopt;
     const std::string_view records = bytes.substr(BatchHeader::kBytes, header.size);

@@ -55,6 +55,12 @@ struct BatchHeader {
 // fit, and a client cannot send an entry that contains a valid header.
 // Nothing if these bytes do not begin with an intact header.
 std::optional<BatchHeader> read_header(std::string_view bytes, uint64_t key);
+
+// The digit at the end of the magic number.
+inline constexpr uint64_t kLogFileVersion = 1;
+// The version of the header with which these bytes begin; 0 if there is none. A header of this
+// version in which only the digit has changed is damaged, not newer.
+uint64_t version_of_header(std::string_view bytes, uint64_t key);
 // The records of the batch at the beginning of these bytes. Nothing if they are damaged.
 std::optional<std::string_view> read_records(const BatchHeader& header, std::string_view bytes);
 

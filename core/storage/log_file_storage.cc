@@ -112,6 +112,7 @@ Result<Recovered> LogFileStorage::recover() {
     Result<LogContent> read = read_log({*files_.directory, files_.key, known});
     if (!read.ok()) return recovery_error(read.error(), Recovery::Refused);
     LogContent& log = read.value();
+    if (log.newer) return *log.newer;
     if (log.damage) return recovery_error(*log.damage, Recovery::Damaged);
     if (moves) {
         if (log.state.hard_state != found.hard_state || log.state.base != found.base ||

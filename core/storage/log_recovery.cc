@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/format_version.h"
+
 namespace wavetank {
 namespace {
 
@@ -71,6 +73,11 @@ Result<std::vector<LogWalker::Candidate>> LogWalker::candidates() {
         std::string bytes(BatchHeader::kBytes, '\0');
         const Result<std::size_t> got = file.value()->read(0, bytes);
         if (!got.ok()) return got.error();
+        if (!content_.newer) {
+            content_.newer = refuse_newer(
+                "the log file " + name,
+                {.found = version_of_header(bytes, source_.key), .newest = kLogFileVersion});
+        }
         const auto header = header_in(bytes);
         found.push_back({header ? header->number : 0,
                          {.name = name, .file = file.value(), .size = size.value()}});

@@ -47,6 +47,7 @@ struct LogContent {
     std::vector<std::string> others;  // files that hold no part of the log
     std::unique_ptr<RunTable> runs = std::make_unique<RunTable>();
     std::optional<Error> damage;  // the first that was found. Then the rest is not complete
+    std::optional<Error> newer;   // a file has a newer version. Then `damage` means nothing
 };
 
 struct LogSource {

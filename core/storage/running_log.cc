@@ -31,6 +31,7 @@ Result<RunningLog> read_running_log(FileDirectory& directory,
         LogSource source{directory, before.log_key, *before.log_files};
         if (newest_seen) source.last_batch = std::max(*newest_seen, source.known.number);
         Result<LogContent> log = read_log(source);
+        if (log.ok() && log.value().newer) return *log.value().newer;
         if (log.ok() && !log.value().damage) return RunningLog{std::move(log.value()), before};
 
         state = present_state();

@@ -7,6 +7,8 @@
 #include <array>
 #include <span>
 
+#include "core/base/format_version.h"
+
 namespace wavetank {
 namespace {
 
@@ -111,11 +113,9 @@ Result<bool> is_new_database(SqliteDatabase& database) {
                         "{:#x})",
                         application.value(), kApplicationId)};
     }
-    if (version.value() > kLogFiles) {
-        return Error{
-            fmt::format("its schema has version {}, this program knows versions up to {}: "
-                        "use the newer program that wrote it",
-                        version.value(), kLogFiles)};
+    const auto found = static_cast<uint64_t>(std::max<int64_t>(version.value(), 0));
+    if (auto error = refuse_newer("its schema", {.found = found, .newest = kLogFiles})) {
+        return *std::move(error);
     }
     if (version.value() > kVersion1 && version.value() < kOldest) {
         return Error{

@@ -81,7 +81,7 @@ TEST(RecordFormat, ComesBackFromBytesAndJson) {
     const Result<RunRecord> from_bytes = decode_record(encode_record(record));
     ASSERT_TRUE(from_bytes.ok());
     expect_same(record, from_bytes.value());
-    const Result<RunRecord> from_json = record_from_json(record_to_json(record));
+    const Result<RunRecord> from_json = record_from_json(record_to_json(record, BuildInfo()));
     ASSERT_TRUE(from_json.ok());
     expect_same(record, from_json.value());
 }
@@ -90,7 +90,7 @@ TEST(RecordFormat, HasEveryCount) {
     RunRecord record;
     uint64_t next = 0;
     for (const RunCount& count : kRunCounts) record.*count.value = ++next;
-    const std::string json = record_to_json(record);
+    const std::string json = record_to_json(record, BuildInfo());
     EXPECT_NE(json.find("\"value\": " + std::to_string(record.corrupted)), std::string::npos)
         << json;
     const Result<RunRecord> back = record_from_json(json);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/applications/files/chunks/chunk_service.h"
+#include "core/applications/files/chunks/chunk_store.h"
 #include "core/applications/files/commands.h"
 
 namespace wavetank {
@@ -50,13 +51,15 @@ Result<std::shared_ptr<void>> start(const Arguments& given, const OperatorLog& l
                         "DIR, or --insecure if that is what you want",
                         address.value().host)};
     }
+    const std::string folder = given.text("data") + "/chunks";
+    if (auto error = check_version_of_chunks(folder)) return *std::move(error);
     const Result<Listener> listener = Listener::open(address.value());
     if (!listener.ok()) return listener.error();
     const std::string reached_at = to_string(Address{host, listener.value().port()});
     log("chunks are offered at " + reached_at);
     return std::shared_ptr<void>(
         start_chunk_service({.server = server,
-                             .folder = given.text("data") + "/chunks",
+                             .folder = folder,
                              .listener = listener.value(),
                              .address = reached_at,
                              .cluster = client_setup(cluster.value(), [](const std::string&) {}),

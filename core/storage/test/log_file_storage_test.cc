@@ -381,5 +381,25 @@ TEST_F(LogFileStorageTest, ACommitIsOneSync) {
     EXPECT_FALSE(storage_->seal_due());
 }
 
+TEST_F(LogFileStorageTest, TellsAFileOfANewerVersionFromADamagedOne) {
+    open();
+    commit({append(1, 1, {command(1, "xxx")})});
+    storage_.reset();
+    const std::string name = newest_log_file();
+    std::string bytes = directory_.read(name);
+    ASSERT_TRUE(bytes.starts_with("WvTkLog1"));
+    bytes[7] = '3';  // one bit
+    directory_.write(name, bytes);
+    EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("cannot be trusted"));
+
+    bytes[BatchHeader::kBytes - 1] ^= 1;  // its checksum would cover the other digit
+    directory_.write(name, bytes);
+    EXPECT_THAT(refusal<LogInFiles>(), HasSubstr(name + " has version 3, this program knows"));
+    const Result<Inspection> found = inspect_storage({.path = directory_.file("raft.db")});
+    ASSERT_FALSE(found.ok());
+    EXPECT_THAT(found.error().message, HasSubstr("use the newer program"));
+    EXPECT_EQ(directory_.read(name), bytes);
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/base/format_version.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
 
@@ -15,6 +16,9 @@ namespace {
 constexpr const char* kFile = "/hunt.db";
 
 constexpr const char* kLock = "PRAGMA locking_mode = EXCLUSIVE; BEGIN IMMEDIATE; COMMIT;";
+
+// SQLite's user_version. Release b4c874ca wrote the same tables, and left it at 0.
+constexpr uint64_t kHuntVersion = 1;
 
 constexpr const char* kSchema = R"(
 CREATE TABLE IF NOT EXISTS searched (first INTEGER PRIMARY KEY, runs INTEGER);
@@ -42,7 +46,17 @@ Result<HuntResults> HuntResults::open(const std::string& folder) {
     if (database.value().execute(kLock)) {
         return Error{fmt::format("another hunt uses '{}', or it cannot be written", folder)};
     }
-    if (auto error = database.value().execute(kSchema)) return *error;
+    const Result<int64_t> version = database.value().integer("PRAGMA user_version");
+    if (!version.ok()) return version.error();
+    const auto found = static_cast<uint64_t>(version.value());
+    if (auto error = refuse_newer(folder + kFile, {.found = found, .newest = kHuntVersion})) {
+        return *error;
+    }
+    if (found < kHuntVersion) {
+        const std::string create =
+            fmt::format("BEGIN; {} PRAGMA user_version = {}; COMMIT;", kSchema, kHuntVersion);
+        if (auto error = database.value().execute(create)) return *error;
+    }
     Result<SqliteStatement> causes = database.value().prepare(kCauses);
     if (!causes.ok()) return causes.error();
     HuntResults results(folder, std::move(database.value()), std::move(causes.value()));

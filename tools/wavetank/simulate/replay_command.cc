@@ -125,7 +125,20 @@ Result<ReplayRequest> read_request(const Arguments& given) {
 struct Expectation {
     std::optional<uint64_t> digest;
     std::optional<std::vector<uint64_t>> event_digests;
+    bool knows_build = false;  // a record says which build made these values
+    std::string other_build;   // that build, if it is not this one
 };
+
+// Digests depend on the sources, not on the compiler or its options.
+void note_build(std::string_view record_json, Expectation& expected) {
+    const Result<std::optional<BuildInfo>> recorded = build_from_json(record_json);
+    if (!recorded.ok()) return;
+    expected.knows_build = true;
+    const std::optional<BuildInfo>& other = recorded.value();
+    const BuildInfo own = build_info();
+    if (other && other->version == own.version && other->commit == own.commit) return;
+    expected.other_build = other ? to_string(*other) : "a release before 0.2.0";
+}
 
 Result<Expectation> read_expectation(const ReplayRequest& request) {
     Expectation expected{.digest = request.digest, .event_digests = std::nullopt};
@@ -145,6 +158,7 @@ Result<Expectation> read_expectation(const ReplayRequest& request) {
                                      record.value().seed, *request.run.seed)};
         }
         if (!expected.digest) expected.digest = record.value().digest;
+        note_build(json.str(), expected);
         const std::string beside = folder + kEventDigestsFile;
         if (is_folder && events_file.empty() && std::filesystem::exists(beside))
             events_file = beside;
@@ -157,6 +171,10 @@ Result<Expectation> read_expectation(const ReplayRequest& request) {
                                  events.value().seed, *request.run.seed)};
     }
     expected.event_digests = std::move(events.value().digests);
+    const std::filesystem::path events_path(events_file);
+    if (!expected.knows_build && events_path.filename() == kEventDigestsFile) {
+        note_build(read_file(events_path.parent_path() / kRecordFile).value_or(""), expected);
+    }
     return expected;
 }
 
@@ -167,6 +185,10 @@ bool compare(const Program& program, const OneRun& run, const Expectation& expec
     std::optional<uint64_t> different;
     if (expected.event_digests) different = first_different_event(*expected.event_digests, events);
     const bool same_digest = !expected.digest || *expected.digest == record.digest;
+    if (!expected.other_build.empty()) {
+        program.out << fmt::format("another build made the record: {}\nthis is {}\n",
+                                   expected.other_build, to_string(build_info()));
+    }
     if (!different && same_digest) {
         program.out << "the same run: every digest is as recorded\n";
         return true;
@@ -176,6 +198,13 @@ bool compare(const Program& program, const OneRun& run, const Expectation& expec
     if (expected.digest)
         program.out << fmt::format(", recorded is {}", digest_text(*expected.digest));
     program.out << "\n";
+    if (!expected.other_build.empty()) {
+        program.out
+            << "digests may differ between builds; only that build repeats the run exactly\n";
+        if (different == 1) return false;  // the builds compute their digests in different ways
+    } else if (!expected.knows_build) {
+        program.out << "if another build made the recorded run, that may be the reason\n";
+    }
     if (different) {
         Session other = session;
         other.program = "OTHER_PROGRAM";

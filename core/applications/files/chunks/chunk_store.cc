@@ -11,6 +11,7 @@
 #include <fstream>
 
 #include "core/applications/files/chunks/chunk.h"
+#include "core/base/format_version.h"
 
 namespace wavetank {
 namespace {
@@ -33,6 +34,14 @@ bool sync_folder(const std::string& folder) {
 }
 
 }  // namespace
+
+std::optional<Error> check_version_of_chunks(const std::string& folder) {
+    const std::string path = folder + ".version";
+    if (::access(path.c_str(), F_OK) != 0) return std::nullopt;
+    uint64_t version = 0;
+    if (!(std::ifstream(path) >> version)) return Error{"cannot read a version from " + path};
+    return refuse_newer("the folder " + folder, {.found = version, .newest = 1});
+}
 
 ChunkStore::ChunkStore(std::string folder) : folder_(std::move(folder)) {
     // If only the process had crashed, the last name might not be durable yet.

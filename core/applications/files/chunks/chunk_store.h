@@ -11,6 +11,11 @@
 
 namespace wavetank {
 
+// A folder of chunks has version 1, unless the file FOLDER.version holds another number. That file
+// is beside the folder, because a store removes all files in it that are no chunks. An error if the
+// version is newer or cannot be read. Then no store may be made for the folder.
+std::optional<Error> check_version_of_chunks(const std::string& folder);
+
 class ChunkStore {
  public:
     // The folder is created with the first chunk. Removes what a crash has left half written.

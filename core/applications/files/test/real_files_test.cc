@@ -142,5 +142,17 @@ TEST_F(RealFilesTest, ChunksAreEncrypted) {
     await_chunks(kPieces);
 }
 
+TEST_F(RealFilesTest, ChunksOfANewerVersionAreRefusedAndKept) {
+    start();
+    cluster("stop");
+    std::filesystem::create_directories(folder_ + "/1/chunks");
+    write("1/chunks/unknown to this version", "data");
+    write("1/chunks.version", "2\n");
+    const Ended ended = wavetank(words("serve") + "--id 1 --data " + folder_ + "/1");
+    EXPECT_EQ(ended.code, 64);
+    EXPECT_THAT(ended.err, HasSubstr("chunks has version 2, this program knows versions up to 1"));
+    EXPECT_EQ(read("1/chunks/unknown to this version"), "data");
+}
+
 }  // namespace
 }  // namespace wavetank
