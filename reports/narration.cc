@@ -3,6 +3,7 @@
 #include "reports/narration.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/base/text.h"
 

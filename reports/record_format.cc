@@ -2,6 +2,7 @@
 #include "reports/record_format.h"
 
 #include <fmt/format.h>
+#include <google/protobuf/stubs/common.h>
 #include <google/protobuf/util/json_util.h>
 
 #include <algorithm>
@@ -215,8 +216,8 @@ void fill(format::Session& out, const Session& session) {
 std::optional<Error> parse_json(std::string_view json, google::protobuf::Message* message) {
     google::protobuf::util::JsonParseOptions options;
     options.ignore_unknown_fields = true;
-    const auto status = google::protobuf::util::JsonStringToMessage(
-        google::protobuf::StringPiece(json.data(), json.size()), message, options);
+    const auto status =
+        google::protobuf::util::JsonStringToMessage({json.data(), json.size()}, message, options);
     if (status.ok()) return std::nullopt;
     return Error{fmt::format("no run record: {}", status.ToString())};
 }
@@ -236,7 +237,11 @@ std::optional<Error> parse_known_version(std::string_view json,
 std::string to_json(const google::protobuf::Message& message, bool indent) {
     google::protobuf::util::JsonPrintOptions options;
     options.add_whitespace = indent;
+#if GOOGLE_PROTOBUF_VERSION < 5026000
     options.always_print_primitive_fields = true;
+#else
+    options.always_print_fields_with_no_presence = true;
+#endif
     options.preserve_proto_field_names = true;
     std::string json;
     const auto status = google::protobuf::util::MessageToJsonString(message, &json, options);

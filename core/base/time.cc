@@ -1,7 +1,7 @@
 // Parsing and printing of durations and instants, with integers only.
 #include "core/base/time.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <tuple>
+
 #include "core/base/bytes.h"
 #include "core/raft/version_1_entry.h"
 
@@ -20,7 +22,7 @@ bool is_canonical(const google::protobuf::Message& head, std::string_view bytes)
     std::string large;
     if (bytes.size() > sizeof(small)) large.resize(bytes.size());
     char* again = bytes.size() > sizeof(small) ? large.data() : small;
-    head.SerializeWithCachedSizesToArray(reinterpret_cast<uint8_t*>(again));
+    std::ignore = head.SerializeWithCachedSizesToArray(reinterpret_cast<uint8_t*>(again));
     return std::memcmp(again, bytes.data(), bytes.size()) == 0;
 }
 
@@ -43,7 +45,7 @@ Result<std::size_t> append_head(const google::protobuf::Message& head, BodyLimit
     out.resize(begin + kSizeBytes + head_bytes);
     const auto size = little_endian(static_cast<uint32_t>(head_bytes));
     std::memcpy(out.data() + begin, &size, kSizeBytes);
-    head.SerializeWithCachedSizesToArray(
+    std::ignore = head.SerializeWithCachedSizesToArray(
         reinterpret_cast<uint8_t*>(out.data() + begin + kSizeBytes));
     return body_bytes;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <google/protobuf/arena.h>
+#include <google/protobuf/stubs/common.h>
 
 namespace wavetank {
 
@@ -15,7 +16,12 @@ class HeadArena {
     // Creates an empty head, which exists as long as the arena.
     template <class Head>
     Head& make() {
+        // Before Protobuf 26, Create leaves the parts of a message on the heap.
+#if GOOGLE_PROTOBUF_VERSION < 5026000
         return *google::protobuf::Arena::CreateMessage<Head>(&arena_);
+#else
+        return *google::protobuf::Arena::Create<Head>(&arena_);
+#endif
     }
 
  private:

@@ -9,6 +9,7 @@
 #include <charconv>
 #include <string_view>
 
+#include "core/base/check.h"
 #include "core/base/time.h"
 
 namespace wavetank {
@@ -192,7 +193,8 @@ std::string text_at(const Message& message, const std::vector<int>& path, std::s
         std::string value;
         printer.PrintFieldValueToString(message, field, field->is_repeated() ? i : -1, &value);
         if (!text.empty()) text += " ";
-        text += field->name() + (is_message ? " { " + value + "}" : ": " + value);
+        text += field->name();
+        text += is_message ? " { " + value + "}" : ": " + value;
     }
     return text;
 }
@@ -269,6 +271,13 @@ void make_edits(std::vector<Edit> edits, Message* file) {
             }
         }
     }
+}
+
+// Not DebugString: since Protobuf 30, its text cannot be parsed.
+std::string text_of_file(const Message& file) {
+    std::string text;
+    CHECK(google::protobuf::TextFormat::PrintToString(file, &text));
+    return text;
 }
 
 std::string text_of(const Message& file, const Edit& omission) {

@@ -25,6 +25,8 @@ struct Edit {
 std::vector<Edit> omissions(const google::protobuf::Message& file, int depth);
 // Simpler values. There may be several for a place, the simplest first.
 std::vector<std::vector<Edit>> simpler_values(const google::protobuf::Message& file);
+// The text of the whole file.
+std::string text_of_file(const google::protobuf::Message& file);
 // What an omission leaves out, in one line, as it is written in the file.
 std::string text_of(const google::protobuf::Message& file, const Edit& omission);
 // Makes all these edits at once. Their paths refer to the file before the first edit.

@@ -63,7 +63,7 @@ class Reducer {
     std::string with(const std::vector<Edit>& edits) const {
         const auto file = message_of(now_.text);
         make_edits(edits, file.get());
-        return file->DebugString();
+        return text_of_file(*file);
     }
 
     // Tries each edit alone.
@@ -156,7 +156,7 @@ class Reducer {
             const auto file = message_of(now_.text);
             if (servers_in(*file) <= servers_min || time_is_over_()) return;
             take_out_server(server, file.get());
-            try_seeds(file->DebugString(), last_seed);
+            try_seeds(text_of_file(*file), last_seed);
         }
     }
 

@@ -53,7 +53,7 @@ using WordsFormat = fmt::format_string<decltype(in_words(std::declval<const Args
 template <class... Args>
 [[gnu::cold]] [[gnu::noinline]] std::string phrase(WordsFormat<Args...> format,
                                                    const Args&... args) {
-    return fmt::vformat(format, fmt::make_format_args(in_words(args)...));
+    return fmt::format(format, in_words(args)...);
 }
 
 template <class... Args>

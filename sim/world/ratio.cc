@@ -1,7 +1,7 @@
 // Reading and printing percentages, in integers only.
 #include "sim/world/ratio.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace wavetank {
 namespace {

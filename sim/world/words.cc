@@ -2,6 +2,7 @@
 #include "sim/world/words.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/applications/key_value/kv.h"
 #include "core/raft/reasons.h"

@@ -2,6 +2,7 @@
 #include "core/applications/files/catalogue.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

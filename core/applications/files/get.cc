@@ -1,5 +1,6 @@
 // `files get`: fetches the chunks of a file from all servers at the same time.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <fstream>

@@ -10,7 +10,7 @@ namespace wavetank {
 namespace {
 
 std::string same(const std::string& text) {
-    return message_of(text)->DebugString();
+    return text_of_file(*message_of(text));
 }
 
 TEST(Edits, SeveralElementsOfAListAreLeftOutAtOnce) {
@@ -19,14 +19,14 @@ TEST(Edits, SeveralElementsOfAListAreLeftOutAtOnce) {
     const std::vector<Edit> edits = omissions(*file, 1);
     ASSERT_EQ(edits.size(), 5U) << "servers, the steps together, and each step";
     make_edits({edits[2], edits[4]}, file.get());
-    EXPECT_EQ(file->DebugString(), same("servers: 3 step { at: '2s' }"));
+    EXPECT_EQ(text_of_file(*file), same("servers: 3 step { at: '2s' }"));
 }
 
 TEST(Edits, DeeperPlacesAreFoundOneLevelAfterTheOther) {
     const auto file = message_of("disk { write { constant: '5ms' } }");
     EXPECT_EQ(omissions(*file, 1).size(), 1U);
     make_edits(omissions(*file, 2), file.get());
-    EXPECT_EQ(file->DebugString(), same("disk {}"));
+    EXPECT_EQ(text_of_file(*file), same("disk {}"));
 }
 
 TEST(Edits, AServerIsTakenOutEverywhere) {
@@ -36,7 +36,7 @@ TEST(Edits, AServerIsTakenOutEverywhere) {
         "step { crash { target { servers: [2, 3] } } } step { crash { target { servers: 2 } } }"
         "step { when { voters: 3 } }");
     take_out_server(2, file.get());
-    EXPECT_EQ(file->DebugString(),
+    EXPECT_EQ(text_of_file(*file),
               same("servers: 3 members { voters: [1, 3] } server_priority { server: 2 priority: 0 }"
                    "step { crash { target { servers: 2 } } } step { when { voters: 3 } }"));
 }

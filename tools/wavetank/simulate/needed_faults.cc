@@ -27,7 +27,7 @@ class Search {
         for (const std::size_t place : left_out) edits.push_back(faults_[place]);
         const auto file = message_of(scenario_.text);
         make_edits(edits, file.get());
-        return file->DebugString();
+        return text_of_file(*file);
     }
     bool fails_without(const Places& left_out) const {
         return trials_.try_all({{text_without(left_out), {scenario_.seed}}})[0].has_value();

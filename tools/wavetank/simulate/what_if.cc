@@ -106,7 +106,7 @@ void find_settings(const Program& program, const FailingScenario& scenario, Tria
         if (trials.time_is_over()) return;
         const auto rest = message_of(scenario.text);
         make_edits({edit}, rest.get());
-        const std::string text_without = rest->DebugString();
+        const std::string text_without = text_of_file(*rest);
         if (!program.engine->parse(text_without, "what if").ok()) continue;
         std::vector<Attempt> attempts;
         for (const uint64_t each : seeds) attempts.push_back({text_without, {each}});
