@@ -36,14 +36,24 @@ Announcer::~Announcer() {
 
 void Announcer::run() {
     // The replies to this question make the other clusters known at once.
-    socket_->broadcast(encode(Question{.id = 1}), reach_);
+    broadcast(encode(Question{.id = 1}));
     while (!socket_->ended()) {
-        socket_->broadcast(encode(current()), reach_);
+        broadcast(encode(current()));
         const Instant next = UdpSocket::now() + kInterval;
         while (UdpSocket::now() < next && !socket_->ended()) {
             if (const auto datagram = socket_->receive(next)) handle(*datagram);
         }
     }
+}
+
+// Without broadcasts the server still answers those who ask, so a failure is only logged.
+void Announcer::broadcast(std::string_view bytes) {
+    const std::optional<Error> problem = socket_->broadcast(bytes, reach_);
+    if (problem.has_value() == broadcasts_fail_) return;
+    broadcasts_fail_ = problem.has_value();
+    setup_.log(problem ? "no broadcasts are sent, so other clusters do not know this one: " +
+                             problem->message
+                       : "broadcasts are sent again");
 }
 
 Announcement Announcer::current() const {

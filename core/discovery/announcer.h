@@ -24,6 +24,8 @@ class Announcer {
     struct Setup {
         Announcement about;                      // without the leadership
         std::function<Leadership()> leadership;  // called in the announcer's thread
+        // Is told, in the same thread, when broadcasts begin to fail and when they work again.
+        std::function<void(const std::string&)> log = [](const std::string&) {};
     };
     // An error if the cluster cannot be announced: its name is not allowed, or it is too large.
     static Result<std::unique_ptr<Announcer>> open(Setup setup);
@@ -32,6 +34,7 @@ class Announcer {
  private:
     Announcer(Setup setup, std::unique_ptr<UdpSocket> socket);
     void run();
+    void broadcast(std::string_view bytes);
     void handle(const UdpSocket::Datagram& datagram);
     void reply_to(Question question, const Endpoint& sender);
     Announcement current() const;
@@ -47,6 +50,7 @@ class Announcer {
     Neighbours neighbours_;
     Instant second_;  // the start of the current second, for may_reply()
     int replies_ = 0;
+    bool broadcasts_fail_ = false;
     std::thread thread_;
 };
 

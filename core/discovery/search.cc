@@ -169,7 +169,8 @@ Result<std::vector<FoundCluster>> find_clusters(const std::string& word, Duratio
     while (UdpSocket::now() < end) {
         if (UdpSocket::now() >= repeat) {
             for (const auto reach : {UdpSocket::Reach::Machine, UdpSocket::Reach::Networks}) {
-                socket.value()->broadcast(encode(Question{.id = id}), reach);
+                const auto problem = socket.value()->broadcast(encode(Question{.id = id}), reach);
+                if (problem) return *problem;
             }
             repeat = UdpSocket::now() + kRepeat;
         }

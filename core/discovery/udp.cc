@@ -85,9 +85,14 @@ void UdpSocket::send(std::string_view bytes, const Endpoint& to) const {
              sizeof(address));
 }
 
-void UdpSocket::broadcast(std::string_view bytes, Reach reach) const {
+std::optional<Error> UdpSocket::broadcast(std::string_view bytes, Reach reach) const {
     ifaddrs* first = nullptr;
-    if (::getifaddrs(&first) != 0) return;
+    if (::getifaddrs(&first) != 0) {
+        return Error{fmt::format(
+            "cannot list the networks of this machine: {}; under systemd, RestrictAddressFamilies "
+            "must allow AF_NETLINK",
+            std::strerror(errno))};
+    }
     for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
         if (each->ifa_addr == nullptr || each->ifa_addr->sa_family != AF_INET ||
             each->ifa_netmask == nullptr || (each->ifa_flags & IFF_UP) == 0) {
@@ -104,6 +109,7 @@ void UdpSocket::broadcast(std::string_view bytes, Reach reach) const {
         if (others > 1 && all.loopback() == (reach == Reach::Machine)) send(bytes, all);
     }
     ::freeifaddrs(first);
+    return std::nullopt;
 }
 
 std::optional<UdpSocket::Datagram> UdpSocket::receive(Instant until) const {

@@ -27,9 +27,9 @@ class UdpSocket {
     // Datagrams that cannot be sent are lost.
     void send(std::string_view bytes, const Endpoint& to) const;
     // Sends to kDiscoveryPort: on this machine only, or on all machines in its networks, itself
-    // included.
+    // included. An error if the system does not tell which networks there are.
     enum class Reach : uint8_t { Machine, Networks };
-    void broadcast(std::string_view bytes, Reach reach) const;
+    [[nodiscard]] std::optional<Error> broadcast(std::string_view bytes, Reach reach) const;
 
     struct Datagram {
         std::string bytes;  // at most one more than kDatagramBytesMax

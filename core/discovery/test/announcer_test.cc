@@ -4,9 +4,15 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "core/discovery/search.h"
 
@@ -52,6 +58,40 @@ TEST(Announcer, IsFoundByNameAndNumber) {
     EXPECT_EQ(find(std::to_string(orders.cluster.value())).size(), 1U);
 }
 
+// Refuses netlink sockets to this thread and those that it starts, as RestrictAddressFamilies of
+// systemd does.
+bool refuse_netlink() {
+    sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+                           BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_socket, 0, 3),
+                           BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)),
+                           BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AF_NETLINK, 0, 1),
+                           BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EAFNOSUPPORT),
+                           BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+    const sock_fprog filter = {std::size(rules), rules};
+    return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+           ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+}
+
+TEST(Announcer, SaysOnceThatItCannotBroadcastAndStillAnswers) {
+    const Announcement orders = about(1, "orders");
+    std::vector<std::string> log;
+    std::unique_ptr<Announcer> announcer;
+    std::thread([&] {
+        ASSERT_TRUE(refuse_netlink());
+        const auto found = find_clusters(orders.name, kPatience);
+        ASSERT_FALSE(found.ok());
+        EXPECT_THAT(found.error().message, testing::HasSubstr("AF_NETLINK"));
+        auto opened = Announcer::open({.about = orders,
+                                       .leadership = [] { return Announcer::Leadership{}; },
+                                       .log = [&](const auto& line) { log.push_back(line); }});
+        announcer = std::move(opened.value());
+    }).join();
+    ASSERT_NE(announcer, nullptr);
+    EXPECT_EQ(find(orders.name).size(), 1U);
+    announcer.reset();
+    EXPECT_THAT(log, testing::ElementsAre(testing::HasSubstr("AF_NETLINK")));
+}
+
 TEST(Announcer, RefusesWhatNobodyWouldAccept) {
     for (const char* name : {"", "two words", "a\n"}) {
         Announcement wrong = about(1, "");
@@ -82,7 +122,7 @@ TEST(Announcer, APingVisitsAllClustersAndNamesTheSilentOnes) {
     const std::vector<FoundCluster> start = find(about(1, "first").name);
     Journey journey;
     while (std::count(journey.silent.begin(), journey.silent.end(), silent.name) == 0) {
-        socket.value()->broadcast(encode(silent), UdpSocket::Reach::Machine);
+        EXPECT_FALSE(socket.value()->broadcast(encode(silent), UdpSocket::Reach::Machine));
         journey = ping_clusters(start).value();
         ASSERT_FALSE(journey.hops.empty());
     }
