@@ -11,6 +11,8 @@
 
 #include "core/config/suggest.h"
 #include "tools/wavetank/base/build_info.h"
+#include "tools/wavetank/base/completion.h"
+#include "tools/wavetank/base/installation.h"
 
 namespace wavetank {
 namespace {
@@ -69,6 +71,23 @@ std::optional<std::string> wanted_help(const Subcommand& command,
     return help + fmt::format("\n'wavetank {} --help=all' shows everything.\n", command.name);
 }
 
+// The help names files by their paths in the sources. An installation has them under the same
+// paths.
+std::string place_of_named_files(const std::string& help) {
+    const auto names = [&](const char* word) { return help.find(word) != std::string::npos; };
+    if (!names(".proto") && !names(".md") && !names("tools/") && !names("scenarios/")) return "";
+    const std::optional<std::string> folder = installed_path("share/doc/wavetank");
+    return folder ? fmt::format("Wavetank's files that are named here are in {}\n", *folder) : "";
+}
+
+int print_completion_script(const Program& program, const std::vector<std::string>& words) {
+    if (words != std::vector<std::string>{"bash"}) {
+        return usage_error(program, "", "--completion needs a shell, and knows only bash");
+    }
+    program.out << bash_completion(program.name.substr(program.name.rfind('/') + 1));
+    return kExitPassed;
+}
+
 int unknown_command(const Program& program, const std::string& word) {
     std::vector<std::string> names;
     for (const Subcommand* command : program.commands) names.emplace_back(command->name);
@@ -97,6 +116,13 @@ int dispatch(const Program& program, const std::vector<std::string>& arguments) 
         program.out << to_string(build_info()) << "\n";
         return kExitPassed;
     }
+    if (word == "--completion") return print_completion_script(program, rest);
+    if (word == "--complete") {
+        for (const std::string& each : completions(program.commands, rest)) {
+            program.out << each << "\n";
+        }
+        return kExitPassed;
+    }
     if (word == "--help" || word == "-h" || word == "help") {
         if (word != "help" || rest.empty()) {
             program.out << with_name_of(program, general_help(program));
@@ -108,7 +134,7 @@ int dispatch(const Program& program, const std::vector<std::string>& arguments) 
         if (word != command->name) continue;
         const std::optional<std::string> help = wanted_help(*command, rest);
         if (!help) return run_command(*command, program, rest);
-        program.out << with_name_of(program, *help);
+        program.out << with_name_of(program, *help) << place_of_named_files(*help);
         return kExitPassed;
     }
     return unknown_command(program, word);
