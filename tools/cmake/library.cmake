@@ -63,4 +63,7 @@ set_target_properties(wavetank_library PROPERTIES
     OUTPUT_NAME wavetank EXPORT_NAME application LINKER_LANGUAGE CXX)
 target_include_directories(wavetank_library SYSTEM INTERFACE $<BUILD_INTERFACE:${WAVETANK_HEADERS}>)
 target_compile_features(wavetank_library INTERFACE cxx_std_20)
+target_compile_definitions(wavetank_library INTERFACE
+    "$<BUILD_INTERFACE:WAVETANK_SCENARIOS=\"${PROJECT_SOURCE_DIR}/scenarios/library\">"
+    "$<INSTALL_INTERFACE:WAVETANK_SCENARIOS=\"$<INSTALL_PREFIX>/share/wavetank/scenarios\">")
 target_link_libraries(wavetank_library PRIVATE ${external})

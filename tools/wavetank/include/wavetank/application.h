@@ -6,3 +6,13 @@
 #include "core/application/contract.h"
 #include "tools/wavetank/application_main.h"
 #include "tools/wavetank/cluster/talk.h"
+
+// The CMake target Wavetank::application defines this macro as the folder of its scenario library.
+// With it, `run elections` finds the scenarios wherever the application's program is.
+#ifdef WAVETANK_SCENARIOS
+namespace wavetank {
+[[gnu::used]] inline const char* scenarios_at_build_time() {
+    return WAVETANK_SCENARIOS;
+}
+}  // namespace wavetank
+#endif
