@@ -2,6 +2,7 @@
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and a scan defeats ccache
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
@@ -24,6 +25,14 @@ endif()
 
 set(WAVETANK_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
 
+# Each new compiler has new warnings, so they are errors only in our own CI. The environment variable
+# is not cached: it counts for one configuration only.
+option(WAVETANK_WERROR "Warnings are errors; also on while the environment has WAVETANK_WERROR=1" OFF)
+set(WAVETANK_WERROR_FLAG)
+if(WAVETANK_WERROR OR (PROJECT_IS_TOP_LEVEL AND "$ENV{WAVETANK_WERROR}" STREQUAL "1"))
+    set(WAVETANK_WERROR_FLAG -Werror)
+endif()
+
 option(WAVETANK_FUZZ "Build the libFuzzer programs (needs clang++)" OFF)
 
 # The files of a layer are compiled as one, because most of the compile time is spent on headers.
@@ -35,8 +44,19 @@ if(CCACHE)
 endif()
 
 find_package(Threads REQUIRED)
-find_package(Boost 1.74 REQUIRED COMPONENTS context program_options)
-find_package(Protobuf REQUIRED)
+find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS context program_options)
+# Protobuf 22 and later need Abseil, which only Protobuf's own CMake package declares. Most
+# distributions have an older Protobuf without that package; CMake's module finds it.
+set(protobuf_MODULE_COMPATIBLE ON)  # for protobuf_generate_cpp
+set(WAVETANK_PROTOBUF_MODE CONFIG)
+set(Protobuf_FOUND OFF)
+if(NOT TARGET protobuf::libprotobuf)  # the package fails if an outer project has used the module
+    find_package(Protobuf CONFIG QUIET)
+endif()
+if(NOT Protobuf_FOUND)
+    set(WAVETANK_PROTOBUF_MODE MODULE)
+    find_package(Protobuf MODULE REQUIRED)
+endif()
 find_package(fmt REQUIRED)
 find_package(pugixml REQUIRED)
 find_package(SQLite3 REQUIRED)
@@ -54,7 +74,7 @@ add_library(wavetank_options INTERFACE)
 target_include_directories(wavetank_options INTERFACE ${PROJECT_SOURCE_DIR})
 target_compile_options(wavetank_options INTERFACE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
-    -Wold-style-cast -Woverloaded-virtual -Wimplicit-fallthrough $<$<BOOL:${PROJECT_IS_TOP_LEVEL}>:-Werror>
+    -Wold-style-cast -Woverloaded-virtual -Wimplicit-fallthrough ${WAVETANK_WERROR_FLAG}
     -Wno-missing-field-initializers  # designated initializers omit fields that have a default
     -ffp-contract=off)
 if(WAVETANK_SANITIZE)

@@ -14,12 +14,14 @@ node=$(quoted "$program"; for word in "$@"; do quoted "$word"; done)
 # Quotes a text for C.
 text() { printf '"%s"' "$(printf %s "$1" | sed 's/[\\"]/\\&/g')"; }
 
+werror=
+[ "${WAVETANK_WERROR:-}" != 1 ] || werror=-Werror
 include=$(mktemp -d)
 trap 'rm -rf "$include"' EXIT
 mkdir "$include/wavetank"
 ln -s "$here/../../../core/system/wavetank_system.h" "$include/wavetank/system.h"
-"${CC:-cc}" -std=c99 -O2 -Wall -Wextra -Werror -shared -fPIC "$here/node_time.c" "$here/node_threads.c" \
+"${CC:-cc}" -std=c99 -O2 -Wall -Wextra ${werror:+"$werror"} -shared -fPIC "$here/node_time.c" "$here/node_threads.c" \
     -o "$library.node_time"
 # With unique symbols the library could not be loaded anew for another run.
-"${CXX:-c++}" -std=c++20 -O2 -Wall -Wextra -Werror -fno-gnu-unique -shared -fPIC -I "$include" \
+"${CXX:-c++}" -std=c++20 -O2 -Wall -Wextra ${werror:+"$werror"} -fno-gnu-unique -shared -fPIC -I "$include" \
     "-DNODE=$(text "$node")" "-DNODE_TIME=$(text "$library.node_time")" "$here/adapter.cc" -o "$library"

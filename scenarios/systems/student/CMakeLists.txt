@@ -6,7 +6,7 @@ function(student_system name source)
     set_target_properties(${name} PROPERTIES C_STANDARD 99 C_EXTENSIONS OFF
         LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/systems)
     target_include_directories(${name} PRIVATE ${PROJECT_BINARY_DIR}/library/include)
-    target_compile_options(${name} PRIVATE -Wall -Wextra -pedantic -Werror)
+    target_compile_options(${name} PRIVATE -Wall -Wextra -pedantic ${WAVETANK_WERROR_FLAG})
     target_compile_definitions(${name} PRIVATE ${ARGN})
 endfunction()
 student_system(student raft.c)
