@@ -25,13 +25,33 @@ missing_packages() {
 # Installs the packages that the project needs, with its tests and tools.
 install_packages() { install_packages_of tools/packages tools/packages_for_tests; }
 
+# For a system without dpkg: says what to install of the packages in these files.
+name_packages() {
+    local package fedora missing=()
+    if ! command -v rpm >/dev/null || ! command -v dnf >/dev/null; then
+        say "packages: this is no Debian, Ubuntu or Fedora; if something is missing, install the" \
+            "equivalents of: $(grep -hv '^#' "$@" | paste -sd' ')"
+        return
+    fi
+    while read -r package; do
+        fedora=$(awk -v name="$package" '$1 == name {print $2}' tools/packages_fedora)
+        [[ $fedora == - ]] || rpm -q --whatprovides "${fedora:-$package}" >/dev/null ||
+            missing+=("${fedora:-$package}")
+    done < <(grep -hv -e '^#' -e '^$' "$@")
+    if [[ ${#missing[@]} -eq 0 ]]; then
+        say "packages: all installed"
+    else
+        say "packages: some are missing; install them with: sudo dnf install ${missing[*]}"
+    fi
+}
+
 # Installs the packages in these files. Changes nothing if all are installed.
 install_packages_of() {
     local missing=() as_root=()
-    command -v dpkg-query >/dev/null || {
-        say "packages: this is no Debian system; install the equivalents of $* by hand if something is missing"
+    if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
+        name_packages "$@"
         return
-    }
+    fi
     mapfile -t missing < <(missing_packages "$@")
     if [[ ${#missing[@]} -eq 0 ]]; then
         say "packages: all installed"
