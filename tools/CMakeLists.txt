@@ -7,3 +7,6 @@ set_tests_properties(slurm PROPERTIES LABELS slow TIMEOUT 600 SKIP_RETURN_CODE 7
 # Another project can have Wavetank as a part. Only configures, because building takes minutes.
 add_test(NAME subdirectory COMMAND ${CMAKE_COMMAND}
     -S ${CMAKE_CURRENT_SOURCE_DIR}/examples/subdirectory -B ${PROJECT_BINARY_DIR}/subdirectory)
+if(PROJECT_IS_TOP_LEVEL)
+    add_subdirectory(cmake/test)
+endif()

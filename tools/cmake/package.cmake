@@ -1,31 +1,82 @@
-# What `cmake --install` installs: the program `wavetank`, the scenario library, and the library for
-# applications with its CMake package.
-# `cpack -G DEB` makes a Debian package of it.
+# What `cmake --install` installs, in three components: `programs` with the scenario library,
+# `library` for applications with its CMake package, and `manual`.
+# `cpack -G DEB` makes one Debian package of them.
 include(CMakePackageConfigHelpers)
+set(applications chat election files job_queue stack)
+# The guides build `wavetank` and `wavetank_library`, and then install.
+add_dependencies(wavetank_library wavetank_server ${applications})
+
+# Debug information is nine tenths of each file. Other build types, and sanitizers, keep it.
+if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT WAVETANK_SANITIZE AND CMAKE_STRIP)
+    install(CODE "set(CMAKE_INSTALL_DO_STRIP ON)" ALL_COMPONENTS)
+    add_custom_command(TARGET wavetank_library POST_BUILD
+        COMMAND ${CMAKE_STRIP} --strip-debug $<TARGET_FILE:wavetank_library> VERBATIM)
+endif()
+
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
+set(staged ${PROJECT_BINARY_DIR}/installed)
+install(TARGETS wavetank wavetank_server RUNTIME DESTINATION bin)
+# Other packages have programs called `chat` and `stack`. So the applications have their own folder,
+# and links with a prefix in bin/.
+install(TARGETS ${applications} RUNTIME DESTINATION libexec/wavetank)
+file(MAKE_DIRECTORY ${staged}/completions)
+foreach(name ${applications})
+    file(CREATE_LINK ../libexec/wavetank/${name} ${staged}/wavetank_${name} SYMBOLIC)
+    install(FILES ${staged}/wavetank_${name} DESTINATION bin)
+endforeach()
+list(TRANSFORM applications PREPEND wavetank_ OUTPUT_VARIABLE links)
+foreach(name wavetank wavetank_server ${links})
+    file(GENERATE OUTPUT ${staged}/completions/${name} CONTENT "eval \"$(${name} --completion bash)\"\n")
+    install(FILES ${staged}/completions/${name} DESTINATION share/bash-completion/completions)
+endforeach()
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tools/test-ca)
+file(READ tools/test-ca script)
+string(REPLACE tools/test-ca wavetank_test_ca script "${script}")
+file(WRITE ${staged}/wavetank_test_ca "${script}")
+install(PROGRAMS ${staged}/wavetank_test_ca DESTINATION bin)
+install(DIRECTORY scenarios/library/ DESTINATION share/wavetank/scenarios)
+file(WRITE ${staged}/wavetank.conf "u wavetank - \"Wavetank server\" /var/lib/wavetank\n")
+install(FILES ${staged}/wavetank.conf DESTINATION lib/sysusers.d)
+install(CODE "set(sources [[${PROJECT_SOURCE_DIR}]])" ALL_COMPONENTS)
+install(SCRIPT tools/cmake/install_unit.cmake)
+
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME library)
 set(folder lib/cmake/Wavetank)
-install(TARGETS wavetank RUNTIME DESTINATION bin)
 install(TARGETS wavetank_library EXPORT WavetankTargets
     ARCHIVE DESTINATION lib INCLUDES DESTINATION include)
 install(DIRECTORY ${WAVETANK_HEADERS}/ DESTINATION include)
 install(EXPORT WavetankTargets NAMESPACE Wavetank:: DESTINATION ${folder})
-write_basic_package_version_file(WavetankConfigVersion.cmake COMPATIBILITY SameMinorVersion)
-install(FILES tools/cmake/WavetankConfig.cmake
+# A program that was written for a release works with all later ones.
+write_basic_package_version_file(WavetankConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
+configure_file(tools/cmake/WavetankConfig.cmake.in ${staged}/WavetankConfig.cmake @ONLY)
+install(FILES ${staged}/WavetankConfig.cmake
     ${PROJECT_BINARY_DIR}/WavetankConfigVersion.cmake DESTINATION ${folder})
-install(DIRECTORY scenarios/library/ DESTINATION share/wavetank/scenarios)
-install(DIRECTORY tools/examples/jobs DESTINATION share/doc/wavetank/examples)
-install(FILES LICENSE DESTINATION share/doc/wavetank RENAME copyright)
+
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME manual)
+set(manual share/doc/wavetank)
+install(SCRIPT tools/cmake/install_manual.cmake)
+install(DIRECTORY tools/examples/jobs DESTINATION ${manual}/examples)
+install(FILES LICENSE DESTINATION ${manual} RENAME copyright)
+# The manual and the help name these two by their paths in the sources.
+file(CREATE_LINK ../../../../bin/wavetank_test_ca ${staged}/test-ca SYMBOLIC)
+install(FILES ${staged}/test-ca DESTINATION ${manual}/tools)
+file(CREATE_LINK ../../../wavetank/scenarios ${staged}/library SYMBOLIC)
+install(FILES ${staged}/library DESTINATION ${manual}/scenarios)
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_STRIP_FILES ON)
+# Otherwise the scripts above would get cpack's temporary folder as the prefix.
+set(CPACK_SET_DESTDIR ON)
+set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_PACKAGE_CONTACT "The Wavetank maintainers")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Replicated applications with Raft, tested in a simulator")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-# `wavetank` itself needs shared libraries, which are found by dpkg-shlibdeps. The static library
-# needs those below, as WavetankConfig.cmake does.
+# The programs need shared libraries, which are found by dpkg-shlibdeps. The static library needs
+# those below, as WavetankConfig.cmake does. wavetank_test_ca needs openssl.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_DEPENDS
     libboost-context-dev libboost-program-options-dev libfmt-dev libisal-dev libprotobuf-dev
-    libpugixml-dev libsqlite3-dev libssl-dev libxxhash-dev)
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "cmake, g++")
+    libpugixml-dev libsqlite3-dev libssl-dev libxxhash-dev openssl)
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "bash-completion, cmake, g++, make")
 include(CPack)

@@ -1,0 +1,17 @@
+# Installs the manual, and the files that it and the help texts name: schemas, examples, plans and
+# pictures. Each keeps its path of the sources, so links between them work. It runs at
+# `cmake --install`; `sources` is the top of the repository.
+set(patterns docs/* tools/examples/* bench/plans/* core/applications/*.textproto
+    scenarios/systems/*.textproto)
+foreach(folder bench core reports scenarios sim tools)
+    list(APPEND patterns ${folder}/*.md ${folder}/*.proto ${folder}/*.png ${folder}/*.svg)
+endforeach()
+list(TRANSFORM patterns PREPEND "${sources}/")
+file(GLOB_RECURSE files RELATIVE "${sources}" ${patterns})
+list(FILTER files EXCLUDE REGEX "/(node_modules|test|releases)/|^scenarios/library/")
+
+foreach(file README.md ARCHITECTURE.md CHANGELOG.md LICENSE ${files})
+    get_filename_component(folder "${file}" DIRECTORY)
+    file(INSTALL "${sources}/${file}" MESSAGE_NEVER
+        DESTINATION "${CMAKE_INSTALL_PREFIX}/share/doc/wavetank/${folder}")
+endforeach()
