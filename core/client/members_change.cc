@@ -25,7 +25,14 @@ std::optional<MemberRole> member_role_of(std::string_view name) {
     for (const MemberRole role : kRoles) {
         if (name == name_of(role)) return role;
     }
+    if (name == kWitnessRole) return MemberRole::Voter;
     return std::nullopt;
+}
+
+std::string witness_notice(ServerId id) {
+    return "a witness is a voter that keeps all data. Server " + std::to_string(id.value()) +
+           " may lead, unless it was started with a cluster file that gives it priority: 0 or "
+           "role: WITNESS";
 }
 
 MemberRole member_role_of(const Configuration& members, ServerId id) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "core/base/result.h"
@@ -14,7 +15,12 @@ namespace wavetank {
 enum class MemberRole : uint8_t { Voter, Learner };
 // "voter", "learner".
 const char* name_of(MemberRole role);
+// A request may also name a witness, which is a voter. Its answer needs witness_notice().
+inline constexpr std::string_view kWitnessRole = "witness";
 std::optional<MemberRole> member_role_of(std::string_view name);
+// What it means that this server is added as a witness. Whether a server may lead is in its own
+// options, which a membership change can neither see nor change.
+std::string witness_notice(ServerId id);
 // Requires that `id` is a member.
 MemberRole member_role_of(const Configuration& members, ServerId id);
 

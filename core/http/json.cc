@@ -107,6 +107,13 @@ std::string flag_json(const char* name, bool value) {
     return text_of(json);
 }
 
+std::string done_json(std::string_view notice) {
+    Json json;
+    json["done"] = true;
+    if (!notice.empty()) json["notice"] = notice;
+    return text_of(json);
+}
+
 std::string health_json(const ServerStatus& status, std::string_view reason) {
     Json json;
     json["status"] = reason.empty() ? "ok" : "unavailable";
@@ -156,6 +163,7 @@ Result<MembersOrder> parse_members_order(std::string_view body) {
     }
     if (!order.server) return Error{R"(write {"add": ID}, or {"remove": ID})"};
     if (!order.add && json.value().contains("as")) return Error{"\"as\" is only for \"add\""};
+    if (json.value().value("as", "") == kWitnessRole) order.notice = witness_notice(order.server);
     return order;
 }
 

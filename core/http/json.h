@@ -18,6 +18,8 @@ namespace wavetank {
 std::string value_json(std::string_view key, std::string_view value);
 // {"stored": true}
 std::string flag_json(const char* name, bool value);
+// {"done": true}, with "notice" unless that is empty.
+std::string done_json(std::string_view notice);
 // The state of a server; `reason` is empty if it is healthy.
 std::string health_json(const ServerStatus& status, std::string_view reason);
 // The configuration as the leader knows it, and how far each member has caught up.
@@ -28,6 +30,7 @@ struct MembersOrder {
     bool add = false;  // false: remove
     ServerId server;
     MemberRole as = MemberRole::Voter;
+    std::string notice;  // for the answer; usually empty
 };
 Result<MembersOrder> parse_members_order(std::string_view body);
 Result<TransferRequest> parse_transfer_order(std::string_view body);

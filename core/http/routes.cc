@@ -363,7 +363,8 @@ void Routes::post_members(const Call& call) {
         const auto wanted = order.add ? members_with(*leader, order.server, order.as)
                                       : members_without(*leader, order.server);
         if (!wanted.ok()) return done(refusal(409, wanted.error().message));
-        change(leader->server, RequestKind::ChangeMembers, encode(wanted.value()), done);
+        change(leader->server, RequestKind::ChangeMembers, encode(wanted.value()), done,
+               order.notice);
     };
     begin(Purpose::Look, job, call.done);
 }
@@ -389,7 +390,8 @@ void Routes::transfer(const Call& call) {
     begin(Purpose::Look, job, call.done);
 }
 
-void Routes::change(ServerId first, RequestKind kind, const std::string& wanted, const Done& done) {
+void Routes::change(ServerId first, RequestKind kind, const std::string& wanted, const Done& done,
+                    const std::string& notice) {
     const auto job = [=, this](ClientSession& session) {
         session.prefer(first);
         const auto reply = session.administer(kind, wanted);
@@ -397,7 +399,7 @@ void Routes::change(ServerId first, RequestKind kind, const std::string& wanted,
             done(refusal(504, fmt::format("the result is unknown: no answer within {}; {}",
                                           to_string(setup_.change_timeout), kMayHave)));
         } else if (reply->status == ReplyStatus::Ok) {
-            done({.body = flag_json("done", true)});
+            done({.body = done_json(notice)});
         } else if (reply->status == ReplyStatus::Forbidden) {
             done(refusal(403, reply->body));
         } else {

@@ -82,7 +82,8 @@ class Routes {
     // Answers after the cluster has not replied. Suspends.
     void no_reply(ClientSession& session, bool reads, const std::string& request_id,
                   const Done& done);
-    void change(ServerId first, RequestKind kind, const std::string& wanted, const Done& done);
+    void change(ServerId first, RequestKind kind, const std::string& wanted, const Done& done,
+                const std::string& notice = "");
     // Gives the job to a lane, or answers that all lanes are busy.
     void begin(Purpose purpose, Lanes::Job job, const Done& done);
     // The status of the leader; nothing if no server says that it leads. Suspends.

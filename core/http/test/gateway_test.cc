@@ -198,6 +198,20 @@ TEST_F(GatewayTest, MembersAreListedRemovedAndAdded) {
     EXPECT_THAT(caller_.post("/v1/members", R"({"add": 9})").error(), HasSubstr("has no server 9"));
 }
 
+TEST_F(GatewayTest, AWitnessIsAddedAsAVoterWithANotice) {
+    const uint32_t leader = json::parse(caller_.call("GET", "/v1/members").body)["leader"];
+    const uint32_t other = leader == 3 ? 2 : 3;
+    const std::string id = std::to_string(other);
+    EXPECT_EQ(caller_.post("/v1/members", "{\"remove\": " + id + "}").body, "{\"done\":true}\n");
+    const auto added = caller_.post("/v1/members", R"({"as": "witness", "add": )" + id + "}");
+    ASSERT_EQ(added.status, 200U) << added.body;
+    EXPECT_EQ(json::parse(added.body)["done"], true);
+    EXPECT_THAT(json::parse(added.body).value("notice", ""),
+                HasSubstr("Server " + id + " may lead, unless"));
+    EXPECT_EQ(json::parse(caller_.call("GET", "/v1/members").body)["members"][other - 1]["role"],
+              "voter");
+}
+
 TEST_F(GatewayTest, TheLeadershipIsTransferred) {
     const uint32_t leader = json::parse(caller_.call("GET", "/v1/members").body)["leader"];
     const uint32_t target = leader % 3 + 1;

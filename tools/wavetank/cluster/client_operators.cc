@@ -99,6 +99,13 @@ std::optional<Error> check_majority(const ClientCall& call, const std::vector<Se
                     silent)};
 }
 
+void tell_of_witness(const Program& program, const DeployedServer& server) {
+    program.err << fmt::format("wavetank client: notice: {}. {}\n", witness_notice(server.id),
+                               server.priority == 0
+                                   ? "This file does"
+                                   : "This file does not: write priority: 0 there, and restart it");
+}
+
 int list_members(const Program& program, const ClientCall& call) {
     const auto leader = leader_status(call);
     if (!leader) return no_answer(program, call);
@@ -177,6 +184,9 @@ Result<int> change_members(const Program& program, const ClientCall& call) {
     if (const auto problem = check_majority(call, wanted.value().members.voters)) {
         program.err << "wavetank client: not done: " << problem->message << "\n";
         return kExitFailed;
+    }
+    if (words[1] == "add" && call.as == kWitnessRole) {
+        tell_of_witness(program, *call.deployment.find(server.value()));
     }
     std::optional<ClientReply> reply;
     // A new member may take long to catch up, so a single attempt gets the whole time.
