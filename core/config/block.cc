@@ -82,6 +82,15 @@ void Block::error(std::string message) const {
     notes_->mistakes.push_back({source_.place, std::move(message)});
 }
 
+void Block::notice(const char* field, std::string message) const {
+    for (const Mistake& known : notes_->notices) {
+        if (known.message == message) return;
+    }
+    const TextTree::Field* given = find(field);
+    notes_->notices.push_back(
+        {given == nullptr ? source_.place : given->place, std::move(message)});
+}
+
 void Block::missing(std::string message) const {
     if (!damaged()) error(std::move(message));
 }
@@ -112,6 +121,12 @@ bool Block::convert(const TextTree::Field& given, uint64_t* value) const {
     Range range{.min = static_cast<uint64_t>(rules.GetExtension(config::min))};
     if (rules.HasExtension(config::max)) {
         range.max = static_cast<uint64_t>(rules.GetExtension(config::max));
+    }
+    if (rules.GetExtension(config::capped) && number_of<uint64_t>(given.value) > range.max) {
+        notice(given.name.c_str(), fmt::format("{} is {}; it counts as {}, the largest that works",
+                                               given.name, given.value, range.max));
+        *value = range.max;
+        return true;
     }
     return convert(given, value, range);
 }

@@ -23,6 +23,8 @@ namespace wavetank {
 struct Notes {
     std::vector<Mistake> mistakes;
     uint32_t servers = 0;  // the number of servers, to check the servers that the file refers to
+    // What the file says is accepted, but not done literally. Each message is here once.
+    std::vector<Mistake> notices;
 };
 
 // Limits for a number.
@@ -85,6 +87,8 @@ class Block {
     // Reports an error at the field, or at this block if the field is not given.
     void error(const char* field, std::string message) const;
     void error(std::string message) const;
+    // Adds a notice at the field, unless the file has one with this message. The file stays valid.
+    void notice(const char* field, std::string message) const;
     // Reports that something is missing, unless a part of this block could not be read.
     void missing(std::string message) const;
     bool damaged() const { return source_.tree->damaged; }

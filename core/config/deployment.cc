@@ -22,6 +22,7 @@ inline constexpr EnumName<DeployedRole> kNames<DeployedRole>[] = {
     {"VOTER", DeployedRole::Voter},
     {"LEARNER", DeployedRole::Learner},
     {"SPARE", DeployedRole::Spare},
+    {"WITNESS", DeployedRole::Voter},  // see read_witnesses
 };
 
 void read_value(const Block& block, const char* field, std::set<std::string>* values) {
@@ -63,9 +64,30 @@ void check_servers(const Block& file, const Deployment& deployment) {
     }
 }
 
+// A witness is a voter with priority 0, whatever priority the file gives it.
+void read_witnesses(const Block& file, Deployment* deployment) {
+    const std::vector<Block> blocks = file.children("servers");
+    bool any_witness = false;
+    bool any_leads = false;
+    for (std::size_t i = 0; i < blocks.size(); ++i) {
+        DeployedServer& server = deployment->servers[i];
+        if (blocks[i].has("role") && blocks[i].enumerator("role") == "WITNESS") {
+            any_witness = true;
+            server.priority = 0;
+            blocks[i].notice("role", kWitnessNotice);
+        }
+        any_leads |= server.role == DeployedRole::Voter && server.priority > 0;
+    }
+    if (!any_witness || any_leads) return;
+    file.error("servers",
+               "no server may lead; the cluster needs a voter that is no witness and has a "
+               "priority above 0");
+}
+
 Deployment read_deployment(const Block& file) {
     Deployment deployment;
     read_fields(file, &deployment);
+    read_witnesses(file, &deployment);
     check_servers(file, deployment);
     if (!std::has_single_bit(deployment.page_bytes)) {
         file.error("page_bytes",
@@ -134,7 +156,11 @@ Options Deployment::options_of(ServerId id) const {
 Result<Deployment> parse_deployment(std::string_view text, std::string_view file_name) {
     return read_text_format<Deployment>(
         {text, file_name, *config::Deployment::descriptor(), "the cluster", "a cluster file"},
-        read_deployment);
+        [&](const Block& file) {
+            Deployment deployment = read_deployment(file);
+            deployment.notices = notices_of(file, file_name);
+            return deployment;
+        });
 }
 
 Result<Deployment> load_deployment(const std::string& given) {

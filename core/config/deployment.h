@@ -36,6 +36,8 @@ struct Deployment {
     std::string tls;        // folder with certificates; empty: connections are not encrypted
     bool log_files = true;  // the log is in files of its own; false: in the database
     std::string announce;   // the name on the local network; empty: not announced
+    // For the operator, a line each: what the file says, but is not done literally.
+    std::vector<std::string> notices;
 
     static Options defaults();
     // Null if there is no such server.
@@ -45,6 +47,11 @@ struct Deployment {
     // Requires find(id).
     Options options_of(ServerId id) const;
 };
+
+// The notice for a file that names a witness.
+inline constexpr const char* kWitnessNotice =
+    "a witness is a voter with priority 0: it keeps all data and never leads. While only it has "
+    "the newest entries, there is no leader; a voter with priority 1 avoids that";
 
 // An error has a line for each mistake. `file_name` is used in messages.
 Result<Deployment> parse_deployment(std::string_view text, std::string_view file_name);

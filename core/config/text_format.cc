@@ -28,15 +28,6 @@ std::vector<std::string> fields_of(const Descriptor& type) {
     return names;
 }
 
-// For a word that was valid in an earlier version: why it was removed. Otherwise empty.
-std::string why_removed(std::string_view word) {
-    if (word != "witnesses" && word != "witnesses_max" && word != "WITNESS") return "";
-    return fmt::format(
-        "\"{}\": witnesses no longer exist, because with them an acknowledged write could be on "
-        "one disk only; use voters or learners",
-        word);
-}
-
 // --- Values. These return what is wrong with a value, or "". ---
 
 std::string judge_text(const std::string& field, const Token& first, const std::string& value) {
@@ -64,7 +55,6 @@ std::string judge_enum(const FieldDescriptor& field, const std::string& value) {
         names.push_back(field.enum_type()->value(i)->name());
         if (value == names.back()) return "";
     }
-    if (std::string why = why_removed(value); !why.empty()) return why;
     const std::string near = nearest(value, names);
     return fmt::format("\"{}\" cannot be {}; {}", field.name(), value,
                        near.empty() ? "it is " + list_of(names) : "did you mean " + near + "?");
@@ -146,7 +136,6 @@ void find_blocks(const Descriptor& type, const std::string& field,
 }
 
 std::string unknown_field(const Frame& frame, const std::string& name) {
-    if (std::string why = why_removed(name); !why.empty()) return why;
     const std::vector<std::string> names = fields_of(*frame.type);
     const std::string text = fmt::format("unknown field \"{}\" in {}", name, frame.name);
     const Frame* root = &frame;
@@ -353,6 +342,15 @@ Error error_of(std::vector<Mistake> mistakes, std::string_view file_name) {
 }
 
 }  // namespace
+
+std::vector<std::string> notices_of(const Block& file, std::string_view file_name) {
+    std::vector<std::string> lines;
+    for (const auto& [place, message] : file.notes().notices) {
+        lines.push_back(
+            fmt::format("{}:{}:{}: notice: {}", file_name, place.line, place.column, message));
+    }
+    return lines;
+}
 
 std::optional<Error> find_mistakes(const TextFile& file,
                                    const std::function<void(const Block&)>& read) {

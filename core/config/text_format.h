@@ -7,7 +7,9 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/result.h"
 #include "core/config/block.h"
@@ -27,6 +29,9 @@ struct TextFile {
 // many, prints the first ones and the number of the others. A file of another kind is one mistake.
 std::optional<Error> find_mistakes(const TextFile& file,
                                    const std::function<void(const Block&)>& read);
+
+// The notices about the blocks that were read so far, each as a line with its place.
+std::vector<std::string> notices_of(const Block& file, std::string_view file_name);
 
 // What `read` makes of the file, or all its mistakes.
 template <class Value>

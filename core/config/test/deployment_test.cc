@@ -143,14 +143,35 @@ TEST(Deployment, WhatCannotWorkIsRefused) {
 // A follower that needs a larger message could never catch up.
 TEST(Deployment, AllowsNoLargerMessagesThanServersAccept) {
     for (const std::string option : {"bytes_per_message_max", "snapshot_piece_bytes"}) {
-        const auto is_valid = [&](uint64_t bytes) {
-            const std::string text = "cluster: 1 servers { id: 1 host: 'a' port: 1 } options { " +
-                                     option + ": " + std::to_string(bytes) + " }";
-            return parse_deployment(text, "f").ok();
+        const auto with = [&](uint64_t bytes) {
+            return good("cluster: 1 servers { id: 1 host: 'a' port: 1 } options { " + option +
+                        ": " + std::to_string(bytes) + " }");
         };
-        EXPECT_TRUE(is_valid(kServerLimits.payload_bytes_max)) << option;
-        EXPECT_FALSE(is_valid(kServerLimits.payload_bytes_max + 1)) << option;
+        EXPECT_TRUE(with(kServerLimits.payload_bytes_max).notices.empty()) << option;
+        const Deployment larger = with(kServerLimits.payload_bytes_max + 1);
+        EXPECT_EQ(print_deployment(larger),
+                  print_deployment(with(kServerLimits.payload_bytes_max)));
+        EXPECT_THAT(larger.notices,
+                    testing::ElementsAre(
+                        HasSubstr("notice: " + option + " is 67108865; it counts as 67108864")));
     }
+}
+
+TEST(Deployment, AWitnessIsAVoterWithPriorityZero) {
+    const std::string witnesses = R"(cluster: 1
+servers { id: 1 host: "a" port: 1 role: WITNESS priority: 3 }
+servers { id: 2 host: "a" port: 2 role: WITNESS }
+)";
+    const Deployment deployment = good(witnesses + "servers { id: 3 host: 'a' port: 3 }");
+    EXPECT_EQ(deployment.configuration().to_string(), "{1,2,3}");
+    EXPECT_EQ(deployment.options_of(ServerId(1)).priority, 0U);
+    EXPECT_EQ(deployment.options_of(ServerId(2)).priority, 0U);
+    EXPECT_EQ(deployment.options_of(ServerId(3)).priority, Options::kPriorityMax);
+    EXPECT_THAT(deployment.notices,
+                testing::ElementsAre(HasSubstr("f:2:35: notice: a witness is")));
+    EXPECT_EQ(good(print_deployment(deployment)).options_of(ServerId(1)).priority, 0U);
+    EXPECT_THAT(mistakes(witnesses), HasSubstr("no server may lead"));
+    EXPECT_TRUE(good(kThree).notices.empty());
 }
 
 }  // namespace

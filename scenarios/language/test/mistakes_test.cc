@@ -244,8 +244,8 @@ TEST(Mistakes, NumbersThatMakeNoSense) {
          "f:2:24: error: there is a clock for all servers already; put both into one block, or say "
          "which server is meant"},
         {"options { priority: 5 }", "f:2:11: error: priority is 5; it must be from 0 to 4"},
-        {"options { bytes_per_message_max: 67108865 }",
-         "f:2:11: error: bytes_per_message_max is 67108865; it must be from 1 to 67108864"},
+        {"options { bytes_per_message_max: 0 }",
+         "f:2:11: error: bytes_per_message_max is 0; it must be from 1 to 67108864"},
         {"options { snapshot_piece_bytes: 0 }",
          "f:2:11: error: snapshot_piece_bytes is 0; it must be from 1 to 67108864"},
         {"sessions { expire_after: \"0s\" }",
@@ -428,12 +428,6 @@ TEST(Mistakes, Members) {
          "f:2:11: error: there is no server 6; servers are numbered 1 to 5"},
         {"members { voters: [1, 2] learners: [2] }",
          "f:2:26: error: server 2 is a voter and a learner; it can only be one of them"},
-        {"members { voters: [1, 2] witnesses: [3] }",
-         "f:2:26: error: \"witnesses\": witnesses no longer exist, because with them an "
-         "acknowledged write could be on one disk only; use voters or learners"},
-        {"step { change_members { add { random: 1 } as: WITNESS } }",
-         "f:2:47: error: \"WITNESS\": witnesses no longer exist, because with them an "
-         "acknowledged write could be on one disk only; use voters or learners"},
         {"server_options { server: 1 options { lease_duration: \"1s\" } }",
          "f:2:38: error: all servers must have the same lease_duration, or two of them may serve "
          "reads at the same time; give it in the options of all"},

@@ -42,6 +42,8 @@ options:
                            reply, and get what you write
   --timeout T              how long to wait for an answer; default 10s
   --as voter|learner       for member add; a new voter first gets the whole log
+  --as witness             the same as voter; the server never leads if its own
+                           FILE gives it priority 0
   --request-id ID          a name for this write, at most 255 bytes. If it is
                            repeated with the same ID, it is executed only once,
                            and has the same result. The cluster remembers it for
@@ -137,6 +139,7 @@ Result<int> run_client(const Program& program, const Arguments& given) {
         return kExitUsage;
     }
     call.deployment = std::move(deployment.value());
+    for (const std::string& notice : call.deployment.notices) program.err << notice << "\n";
     return run_operation(program, call);
 }
 

@@ -345,6 +345,9 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     if (!call.ok()) return call.error();
     const Result<LocalCluster> cluster = find_cluster(*verb, call.value(), arguments);
     if (!cluster.ok()) return cluster.error();
+    for (const std::string& notice : cluster.value().deployment().notices) {
+        program.err << notice << "\n";
+    }
     if (verb->run != partition) {
         const auto wrong = read_servers(cluster.value(), *verb, &call.value());
         if (wrong) return *wrong;
