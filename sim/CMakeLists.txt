@@ -10,7 +10,7 @@ add_subdirectory(story)
 
 wavetank_layer(NAME sim
     SOURCES checks.cc client_rules.cc operator_requests.cc questions.cc recovery_time.cc service.cc
-            simulation.cc start.cc systems.cc timeline.cc
+            simulation.cc start.cc systems.cc timeline.cc timeline_advice.cc
     DEPS core/application core/applications/key_value core/base core/client core/env core/raft core/server sim/check sim/check/linearizability sim/fault
          sim/kernel sim/record sim/workload sim/world
     LIBS fmt::fmt)

@@ -39,7 +39,7 @@ bool all_may_lead(const Setup& setup) {
     for (uint32_t i = 1; i <= setup.servers; ++i) {
         if (priority_of(setup, ServerId(i)) == 0) return false;
     }
-    return true;
+    return !has_witnesses(setup);
 }
 
 uint32_t streams(const WorkloadSetup& workload) {

@@ -120,6 +120,12 @@ struct Setup {
     // Names of dimensions that an option matrix must not change here (scenarios/generate/matrix.h).
     // Without effect on a run.
     std::vector<std::string> matrix_leave_out;
+
+    // The voters of `members` that have priority 0 until they are added again in another role.
+    std::vector<ServerId> witnesses;
+    // For the author, a line each: what the file says, but is not done literally. Without effect on
+    // a run.
+    std::vector<std::string> notices;
 };
 
 }  // namespace wavetank

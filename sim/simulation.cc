@@ -18,6 +18,7 @@
 #include "sim/recovery_time.h"
 #include "sim/start.h"
 #include "sim/timeline.h"
+#include "sim/timeline_advice.h"
 #include "sim/world/system_library.h"
 #include "sim/world/words.h"
 
@@ -307,6 +308,7 @@ void Simulation::Impl::fail_liveness() {
     Subject subject;
     if (phase_ == Phase::Leader) {
         what = fmt::format("no leader {} after the faults stopped", to_string(owed.leader_within));
+        what += advice_on_no_leader(world_);
     } else if (phase_ == Phase::Commit && clients_.probe_answered()) {
         what = "the configuration is still joint after " + to_string(owed.commit_within);
     } else if (phase_ == Phase::Commit) {

@@ -15,6 +15,22 @@ void begin_after(const Past& past, Node::Setup* node) {
     node->initial.hard_state.current_term = Past::kTerm;
 }
 
+bool is_witness(const Setup& setup, ServerId server) {
+    return std::count(setup.witnesses.begin(), setup.witnesses.end(), server) > 0;
+}
+
+// The priority of the server while it is no witness.
+uint32_t own_priority(const Setup& setup, ServerId server) {
+    uint32_t priority = setup.options.priority;
+    for (const OptionsSetup& own : setup.server_options) {
+        if (own.server == server) priority = own.options.priority;
+    }
+    for (const PrioritySetup& own : setup.priorities) {
+        if (own.server == server) priority = own.priority;
+    }
+    return priority;
+}
+
 }  // namespace
 
 uint32_t extra_clients_for(const std::vector<Step>& timeline) {
@@ -36,14 +52,17 @@ Configuration initial_members(const Setup& setup) {
 }
 
 uint32_t priority_of(const Setup& setup, ServerId server) {
-    uint32_t priority = setup.options.priority;
-    for (const OptionsSetup& own : setup.server_options) {
-        if (own.server == server) priority = own.options.priority;
-    }
-    for (const PrioritySetup& own : setup.priorities) {
-        if (own.server == server) priority = own.priority;
-    }
-    return priority;
+    return is_witness(setup, server) ? 0 : own_priority(setup, server);
+}
+
+bool has_witnesses(const Setup& setup) {
+    if (!setup.witnesses.empty() || (setup.nemesis && setup.nemesis->witnesses_max > 0))
+        return true;
+    return std::any_of(setup.timeline.begin(), setup.timeline.end(), [](const Step& step) {
+        const auto* change = step.action ? std::get_if<ChangeMembership>(&*step.action) : nullptr;
+        return change != nullptr &&
+               (change->as == MemberKind::Witness || !change->witnesses.empty());
+    });
 }
 
 Cluster cluster_of(const Setup& setup) {
@@ -74,7 +93,8 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries) {
             if (own.server.value() == i + 1) node.options = own.options;
         }
         node.options.id = ServerId(i + 1);
-        node.options.priority = priority_of(setup, node.options.id);
+        node.options.priority = own_priority(setup, node.options.id);
+        node.witness = is_witness(setup, node.options.id);
         node.disk = setup.disk;
         node.sessions = setup.sessions;
         node.machine = setup.machine;

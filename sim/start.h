@@ -14,6 +14,8 @@ uint32_t extra_clients_for(const std::vector<Step>& timeline);
 Cluster cluster_of(const Setup& setup);
 Configuration initial_members(const Setup& setup);
 uint32_t priority_of(const Setup& setup, ServerId server);
+// True if a server is a witness at the start, or may be added as one.
+bool has_witnesses(const Setup& setup);
 // `libraries`: those of setup.system. They must outlive the world.
 WorldSetup world_setup(const Setup& setup, const Libraries& libraries);
 

@@ -101,6 +101,7 @@ bool has_other_members(const Setup& setup) {
 
 std::string needs_own_core(const Setup& setup) {
     if (setup.judged_by_log) return "an application other than the key-value store";
+    if (has_witnesses(setup)) return "witnesses";
     if (has_other_members(setup)) {
         return "other members than the first servers";
     }

@@ -5,6 +5,8 @@
 
 #include <type_traits>
 
+#include "sim/timeline_advice.h"
+
 namespace wavetank {
 namespace {
 
@@ -26,7 +28,11 @@ std::string labelled(const Step& step, const std::string& what) {
 }  // namespace
 
 Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
-    : parts_(parts), steps_(std::move(steps)) {}
+    : parts_(parts), steps_(std::move(steps)) {
+    for (const Step& step : steps_) {
+        if (step.action && !step.round_of.empty()) ++rounds_[step.round_of].all;
+    }
+}
 
 void Timeline::remind(Instant when) {
     if (reminder_ <= when) return;
@@ -52,18 +58,39 @@ bool Timeline::due(const Step& step) {
         condition_since_ = parts_.world.now();
     }
     if (parts_.questions.holds(*step.when)) return true;
+    if (parts_.world.now() >= condition_since_ + step.within && repeat_transfer(*step.when)) {
+        condition_since_ = parts_.world.now();
+    }
     const Instant limit = condition_since_ + step.within;
     if (parts_.world.now() >= limit) {
-        fail(step, fmt::format("waited {} for {}; it is {}{}", to_string(step.within),
-                               question_words(*step.when),
-                               parts_.questions.answer(step.when->metric, step.when->since_mark),
-                               parts_.faults.refusals()));
+        fail(step, fmt::format("waited {} for {}; {}", to_string(step.within),
+                               question_words(*step.when), outcome(*step.when)));
         position_ = steps_.size();  // the following steps would make no sense
         return false;
     }
     waiting_ = true;
     remind(limit);
     return false;
+}
+
+// A new leader refuses transfers until it has committed an entry, and an operator then asks again.
+// This one does so only when the next step has waited in vain for the result, because a scenario
+// may also be about the refusal.
+bool Timeline::repeat_transfer(const Expect& awaited) {
+    if (position_ == 0) return false;
+    const std::optional<Action>& before = steps_[position_ - 1].action;
+    const bool awaits_result = awaited.metric == Metric::Leader ||
+                               awaited.metric == Metric::HighestTerm ||
+                               awaited.metric == Metric::TransfersDone;
+    return awaits_result && before && std::holds_alternative<TransferLeadership>(*before) &&
+           parts_.faults.repeat_early_transfer();
+}
+
+// The answer to a question that has failed, with what may explain it.
+std::string Timeline::outcome(const Expect& expect) const {
+    const uint64_t value = parts_.questions.answer(expect.metric, expect.since_mark);
+    return fmt::format("it is {}{}{}{}", value, parts_.faults.refusals(), last_miss_.words,
+                       advice_on(expect, value, parts_.world));
 }
 
 void Timeline::advance() {
@@ -97,11 +124,40 @@ void Timeline::carry_out(const Step& step) {
     };
     std::visit(begin, *step.action);
     parts_.faults.log_to(log);
-    if (!parts_.faults.problem().empty()) fail(step, parts_.faults.problem());
-    const std::string& allowed = parts_.faults.allowed_problem();
-    if (allowed.empty() || ++missed_targets_.steps > 1) return;
+    judge_effect(step);
+}
+
+// A step must do what it says, unless it allows otherwise. A repeated step must do so in at least
+// one round: then its fault has happened.
+void Timeline::judge_effect(const Step& step) {
+    const Faults& faults = parts_.faults;
+    Rounds only_one{.all = 1};
+    Rounds& rounds = step.round_of.empty() ? only_one : rounds_.at(step.round_of);
+    ++rounds.done;
+    if (faults.problem().empty()) {
+        rounds.acted = true;
+        if (last_miss_.round_of == step.round_of) last_miss_ = {};
+    } else if (faults.miss().empty() || rounds.all == 1) {
+        fail(step, faults.problem());
+    } else if (!rounds.acted && rounds.done == rounds.all) {
+        fail(step, fmt::format("the step did what it says in none of its {} rounds: {}", rounds.all,
+                               faults.problem()));
+    } else {
+        const std::string words = labelled(step, faults.miss());
+        if (parts_.world.tracing()) {
+            parts_.world.trace({TraceKind::Fault, {}, {}, FaultKind::Request}, words);
+        }
+        last_miss_ = {step.round_of, "; an earlier step had a missing target (" + words + ")"};
+        count_miss(step, faults.miss());
+        return;
+    }
+    if (!faults.allowed_problem().empty()) count_miss(step, faults.allowed_problem());
+}
+
+void Timeline::count_miss(const Step& step, const std::string& what) {
+    if (++missed_targets_.steps > 1) return;
     missed_targets_.first =
-        fmt::format("{} s: {}", to_string(parts_.world.now()), labelled(step, allowed));
+        fmt::format("{} s: {}", to_string(parts_.world.now()), labelled(step, what));
 }
 
 void Timeline::carry_out(const Invoke& invoke, const Step& step) {
@@ -142,8 +198,7 @@ void Timeline::carry_out(const Expect& expect, const Step& step) {
                            fmt::format("expects {}: it is {}", question_words(expect), value));
     }
     if (holds) return;
-    fail(step, fmt::format("expected {}; it is {}{}", question_words(expect), value,
-                           parts_.faults.refusals()));
+    fail(step, fmt::format("expected {}; {}", question_words(expect), outcome(expect)));
 }
 
 void Timeline::fail(const Step& step, const std::string& what) {

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/config/deployment.h"
 #include "core/config/fields.h"
 #include "scenarios/language/names.h"
 #include "scenarios/language/values.h"
@@ -143,6 +144,8 @@ inline void check_fields(const Block& block, ChangeClock* change) {
 }
 
 inline void check_fields(const Block& block, ChangeMembership* change) {
+    read_witnesses(block, "set", &change->witnesses);
+    if (change->as == MemberKind::Witness) block.notice("as", kWitnessNotice);
     const bool changes = block.has("add") || block.has("remove");
     if (!change->set && !changes) {
         block.error("change_members changes nothing; give set, add or remove");
@@ -264,12 +267,17 @@ PrintedAction print_action(const Action& action, const LinkQuality& network) {
         const Action usual = initial_of(known, network);
         const Schema& schema =
             *scenario::Step::descriptor()->FindFieldByName(known.name)->message_type();
-        return std::visit(
+        PrintedAction printed = std::visit(
             [&]<class Fields>(const Fields& fields) {
                 return PrintedAction{known.name, known.words,
                                      print_fields(fields, std::get<Fields>(usual), schema)};
             },
             action);
+        const auto* change = std::get_if<ChangeMembership>(&action);
+        if (change != nullptr && change->set) {
+            print_witnesses(&printed.block, "set", *change->set, change->witnesses);
+        }
+        return printed;
     }
     return {"wait", "go on", {}};
 }

@@ -43,7 +43,8 @@ inline constexpr EnumName<LogPart> kNames<LogPart>[] = {
     {"FILE", LogPart::File}, {"END", LogPart::End}, {"RECENT", LogPart::Recent}};
 template <>
 inline constexpr EnumName<MemberKind> kNames<MemberKind>[] = {{"VOTER", MemberKind::Voter},
-                                                              {"LEARNER", MemberKind::Learner}};
+                                                              {"LEARNER", MemberKind::Learner},
+                                                              {"WITNESS", MemberKind::Witness}};
 
 // True if a target is given. A target without servers means that none is given.
 inline bool names_somebody(const Target& target) {

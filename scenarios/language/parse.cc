@@ -79,6 +79,7 @@ Setup read_setup(const Block& file, std::string_view file_name) {
     read_setup_fields(file, &setup);
     read_timeline(file, &setup);
     if (file.notes().mistakes.empty()) check_clients_of_messages(file, setup);
+    setup.notices = notices_of(file, file_name);
     return setup;
 }
 

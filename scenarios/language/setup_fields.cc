@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/config/deployment.h"
 #include "core/config/fields.h"
 #include "core/config/server_options.h"
 #include "core/config/suggest.h"
@@ -191,11 +192,12 @@ void list_fields(const Fields& f, const NemesisSetup&) {
     WAVETANK_EACH_FIELD(NemesisSetup, interval, duration)
     for (const NemesisFault& fault : kNemesisFaults) f(fault.name, fault.weight);
     WAVETANK_EACH_FIELD(NemesisSetup, crash_at_writes, follow_up, slow, lossy, corrupt, slow_write,
-                        voters_min, clock_step_max, drift_ppm_max, keep_majority_running,
-                        active_max)
+                        voters_min, witnesses_max, clock_step_max, drift_ppm_max,
+                        keep_majority_running, active_max)
 }
 inline void check_fields(const Block& block, NemesisSetup* nemesis) {
     block.read("voters_min", &nemesis->voters_min, Range{.min = 1, .max = block.notes().servers});
+    if (nemesis->witnesses_max > 0) block.notice("witnesses_max", kWitnessNotice);
     if (has_faults(*nemesis) || nemesis->crash_at_writes > 0) return;
     block.error(
         "nemesis has no kind with a weight above 0, so nothing would ever happen; give for "
@@ -283,6 +285,7 @@ void read_setup_fields(const Block& file, Setup* setup) {
     const std::size_t mistakes = file.notes().mistakes.size();
     const FieldReader<Setup> f(file, setup);
     list_cluster(f);
+    read_witnesses(file, "members", &setup->witnesses);
     read_clocks(file, &setup->clocks);
     if (file.notes().mistakes.empty()) check_somebody_leads(file, *setup);
     list_past_and_clients(f);
@@ -298,6 +301,7 @@ void print_conditions(const Setup& given, TextTree* tree) {
     const Setup usual;
     const FieldPrinter<Setup> f(tree, setup, usual, *scenario::Scenario::descriptor());
     list_cluster(f);
+    if (setup.members) print_witnesses(tree, "members", *setup.members, setup.witnesses);
     f.each("clock", &Setup::clocks, ClockSetup());
     list_past_and_clients(f);
 }

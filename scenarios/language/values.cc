@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/config/deployment.h"
 #include "scenarios/language/names.h"
 
 namespace wavetank {
@@ -149,7 +150,39 @@ void check_fields(const Block& block, Configuration::Members* members) {
                     fmt::format("server {} is a voter and a learner; it can only be one of them",
                                 server.value()));
     }
-    if (mistakes == block.notes().mistakes.size()) *members = Configuration(*members).members();
+    std::vector<ServerId> witnesses;
+    block.read("witnesses", &witnesses);
+    for (const ServerId server : witnesses) {
+        const bool voter = std::find(voters.begin(), voters.end(), server) != voters.end();
+        if (!voter && !Configuration(*members).contains(server)) continue;
+        block.error("witnesses",
+                    fmt::format("server {} is a {} and a witness; it can only be one of them",
+                                server.value(), voter ? "voter" : "learner"));
+    }
+    if (mistakes != block.notes().mistakes.size()) return;
+    members->voters.insert(members->voters.end(), witnesses.begin(), witnesses.end());
+    *members = Configuration(*members).members();
+}
+
+void read_witnesses(const Block& parent, const char* field, std::vector<ServerId>* witnesses) {
+    if (!parent.has(field) || !parent.notes().mistakes.empty()) return;
+    const Block block = parent.child(field);
+    if (block.read("witnesses", witnesses)) block.notice("witnesses", kWitnessNotice);
+    std::sort(witnesses->begin(), witnesses->end());
+}
+
+void print_witnesses(TextTree* parent, const char* field, const Configuration::Members& members,
+                     const std::vector<ServerId>& witnesses) {
+    if (witnesses.empty()) return;
+    std::vector<ServerId> others = members.voters;
+    for (const ServerId witness : witnesses) std::erase(others, witness);
+    TextTree block;
+    block.add("voters", others);
+    if (!members.learners.empty()) block.add("learners", members.learners);
+    block.add("witnesses", witnesses);
+    for (TextTree::Field& printed : parent->fields) {
+        if (printed.name == field) printed.blocks = {block};
+    }
 }
 
 void read_value(const Block& parent, const char* field, Target* target) {

@@ -22,6 +22,11 @@ void print_value(TextTree* tree, const char* field, const Target& value);
 
 WAVETANK_FIELDS(Configuration::Members, voters, learners);
 void check_fields(const Block& block, Configuration::Members* members);
+// A file lists the witnesses of a block of members apart from its other voters. These read and
+// print that list; the fields of the members themselves have the witnesses among the voters.
+void read_witnesses(const Block& parent, const char* field, std::vector<ServerId>* witnesses);
+void print_witnesses(TextTree* parent, const char* field, const Configuration::Members& members,
+                     const std::vector<ServerId>& witnesses);
 
 void read_fields(const Block& block, Expect* question);
 TextTree print_fields(const Expect& question, const Expect& usual, const Schema& schema);

@@ -21,8 +21,9 @@ using google::protobuf::Message;
 // Fields with the number of a server. Conditions have counts with some of these names; they are
 // 64-bit numbers.
 bool names_server(const FieldDescriptor* field) {
-    static constexpr std::array<std::string_view, 8> kNames = {
-        "servers", "server", "voters", "learners", "voted_for", "from", "to", "leader_is"};
+    static constexpr std::array<std::string_view, 9> kNames = {
+        "servers",   "server", "voters", "learners", "witnesses",
+        "voted_for", "from",   "to",     "leader_is"};
     return field->cpp_type() == FieldDescriptor::CPPTYPE_UINT32 &&
            (field->name() != "servers" || field->is_repeated()) &&
            std::find(kNames.begin(), kNames.end(), field->name()) != kNames.end();

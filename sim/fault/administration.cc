@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/fault/faults.h"
 
@@ -29,6 +30,14 @@ std::string why_not(const ClientReply& answer) {
     return answer.body;
 }
 
+bool holds(const std::vector<ServerId>& ids, ServerId id) {
+    return std::find(ids.begin(), ids.end(), id) != ids.end();
+}
+
+bool has_committed_in_its_term(const Raft& leader) {
+    return leader.log().term_at(leader.commit_index()) == leader.current_term();
+}
+
 void take_out(Configuration::Members& members, ServerId id) {
     std::erase(members.voters, id);
     std::erase(members.learners, id);
@@ -45,7 +54,10 @@ Configuration::Members Faults::members_after(const ChangeMembership& change,
         const ServerId id = world_.node(position).id();
         const auto& learners = now.learners();
         const bool learner = std::find(learners.begin(), learners.end(), id) != learners.end();
-        if (now.contains(id) && !(learner && change.as == MemberKind::Voter)) continue;
+        const bool promoted =
+            change.as == MemberKind::Voter ||
+            (change.as == MemberKind::Witness && world_.node(position).is_witness());
+        if (now.contains(id) && !(learner && promoted)) continue;
         std::erase(members.learners, id);
         (change.as == MemberKind::Learner ? members.learners : members.voters).push_back(id);
     }
@@ -53,6 +65,40 @@ Configuration::Members Faults::members_after(const ChangeMembership& change,
         take_out(members, world_.node(position).id());
     }
     return members;
+}
+
+std::vector<ServerId> Faults::witnesses_among(const Configuration::Members& members) const {
+    std::vector<ServerId> witnesses = members.voters;
+    std::erase_if(witnesses, [this](ServerId id) {
+        return id.value() > world_.servers() || !world_.node(id.value() - 1).is_witness();
+    });
+    return witnesses;
+}
+
+std::vector<ServerId> Faults::witnesses_after(const ChangeMembership& change,
+                                              const Configuration& now,
+                                              const Configuration::Members& next) const {
+    if (change.set) return change.witnesses;
+    const std::vector<ServerId> present = witnesses_among(next);
+    std::vector<ServerId> witnesses = next.voters;
+    std::erase_if(witnesses, [&](ServerId id) {
+        return now.contains(id) ? !holds(present, id) : change.as != MemberKind::Witness;
+    });
+    return witnesses;
+}
+
+// Why the operator does not request these members; empty if it does. The leader knows nothing of
+// witnesses, so it cannot refuse them itself.
+std::string Faults::wrong_witnesses(const Configuration& now, const Configuration::Members& next,
+                                    const std::vector<ServerId>& witnesses) const {
+    if (witnesses.size() > next.voters.size() / 2) return "most voters would be witnesses";
+    const std::vector<ServerId> present = witnesses_among(next);
+    for (const ServerId id : next.voters) {
+        if (!now.contains(id) || holds(present, id) == holds(witnesses, id)) continue;
+        return fmt::format("server {} is a member, and must be removed before it {} a witness",
+                           id.value(), holds(present, id) ? "stops being" : "becomes");
+    }
+    return "";
 }
 
 void Faults::carry_out(const ChangeMembership& change) {
@@ -64,9 +110,18 @@ void Faults::carry_out(const ChangeMembership& change) {
     }
     const Configuration now = world_.node(*leader).facts().members;
     const Configuration::Members next = members_after(change, now);
+    const std::vector<ServerId> witnesses = witnesses_after(change, now, next);
+    change_not_asked_ = wrong_witnesses(now, next, witnesses);
+    if (!change_not_asked_.empty()) {
+        change_asked_ = 0;
+        tell(FaultKind::Request, "no membership change is requested: " + change_not_asked_, {});
+        return;
+    }
     for (const auto* ids : {&next.voters, &next.learners}) {
         for (const ServerId id : *ids) {
-            if (!now.contains(id)) set_up(id.value() - 1);
+            if (now.contains(id)) continue;
+            set_witness(id.value() - 1, holds(witnesses, id));
+            set_up(id.value() - 1);
         }
     }
     // The leader may not know yet that a disk was swapped, so it cannot refuse this itself.
@@ -87,6 +142,14 @@ void Faults::set_up(uint32_t position) {
     world_.start(position);
 }
 
+void Faults::set_witness(uint32_t position, bool witness) {
+    if (position >= world_.servers() || world_.node(position).is_witness() == witness) return;
+    const bool ran = world_.node(position).running();
+    world_.crash(position);
+    world_.node(position).set_witness(witness);
+    if (ran) world_.start(position);
+}
+
 bool Faults::ask_for(const Configuration::Members& members) {
     const auto leader = current_leader(world_);
     if (!leader) return false;
@@ -100,14 +163,18 @@ bool Faults::ask_for(const MembersRequest& wanted) {
     const uint64_t request = world_.ask(*leader, RequestKind::ChangeMembers, encode(wanted));
     if (request == 0) return false;
     change_asked_ = request;
+    change_not_asked_.clear();
     const ClientReply* answer = world_.answer_to(request);
     const bool accepted = answer == nullptr || answer->status == ReplyStatus::Ok;
-    log(ChangeMembership{.set = wanted.members, .may_be_nobody = true});
+    log(ChangeMembership{.set = wanted.members,
+                         .may_be_nobody = true,
+                         .witnesses = witnesses_among(wanted.members)});
     if (accepted) health_.asked_for(*leader, Configuration(wanted.members));
     return accepted;
 }
 
 void Faults::carry_out(const TransferLeadership& transfer) {
+    early_transfer_.reset();
     const auto leader = current_leader(world_);
     if (!leader) {
         trace({FaultEvent::NobodyTransfers}, "no leader could transfer the leadership");
@@ -120,7 +187,23 @@ void Faults::carry_out(const TransferLeadership& transfer) {
                            transfer.to.kind == TargetKind::MinorityWithLeader;
     if (to_itself) report(transfer.to, "the leader cannot take over from itself");
     const ServerId to = targets.empty() ? ServerId() : world_.node(targets.front()).id();
+    const Node& node = world_.node(*leader);
+    const bool early = !node.of_library() && !has_committed_in_its_term(node.replica().raft());
     transfer_asked_ = world_.ask(*leader, RequestKind::Transfer, encode(TransferRequest{to}));
+    const ClientReply* answer = transfer_asked_ == 0 ? nullptr : world_.answer_to(transfer_asked_);
+    if (early && answer != nullptr && answer->status == ReplyStatus::Busy) {
+        early_transfer_ = {*leader, to};
+    }
+}
+
+bool Faults::repeat_early_transfer() {
+    const std::optional<EarlyTransfer> early = std::exchange(early_transfer_, std::nullopt);
+    if (!early || current_leader(world_) != early->leader) return false;
+    trace({FaultEvent::Transfer}, "leadership transfer requested again from", {early->leader});
+    const uint64_t request =
+        world_.ask(early->leader, RequestKind::Transfer, encode(TransferRequest{early->to}));
+    if (request != 0) transfer_asked_ = request;
+    return request != 0;
 }
 
 std::string Faults::refusals() const {
@@ -131,6 +214,9 @@ std::string Faults::refusals() const {
         if (!why.empty()) words += fmt::format("; the last {} was not made: {}", what, why);
     };
     tell(change_asked_, "membership change");
+    if (!change_not_asked_.empty()) {
+        words += "; the last membership change was not made: " + change_not_asked_;
+    }
     tell(transfer_asked_, "leadership transfer");
     return words;
 }

@@ -124,7 +124,8 @@ WAVETANK_FIELDS(ChangeClock::Strobe, by, every, lasts);
 WAVETANK_FIELDS(ChangeClock, target, step, drift_ppm, drift_for, freeze_for, strobe);
 
 // A membership change, requested from the present leader.
-enum class MemberKind : uint8_t { Voter, Learner };
+// A witness is a voter with priority 0.
+enum class MemberKind : uint8_t { Voter, Learner, Witness };
 struct ChangeMembership {
     // Either exactly these members.
     std::optional<Configuration::Members> set;
@@ -133,7 +134,8 @@ struct ChangeMembership {
     Target add;
     MemberKind as = MemberKind::Voter;
     Target remove;
-    bool may_be_nobody = false;  // there may be no leader; see Target
+    bool may_be_nobody = false;            // there may be no leader; see Target
+    std::vector<ServerId> witnesses = {};  // those voters of `set` that are witnesses
 };
 WAVETANK_FIELDS(ChangeMembership, set, add, as, remove, may_be_nobody);
 struct TransferLeadership {
@@ -230,6 +232,9 @@ struct Step {
     Duration within = seconds(60);
     std::optional<Action> action;  // none: the step only waits
     std::string label;             // for messages, for example "line 12"
+    // Steps with the same text here are the rounds of one step that is repeated. It may find no
+    // server in some of them, but not in all. Empty: the step is not repeated.
+    std::string round_of = {};
 };
 
 }  // namespace wavetank

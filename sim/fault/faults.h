@@ -51,15 +51,21 @@ class Faults {
     // servers were selected, the action has no effect on them, or there is no leader. Empty if
     // there was no problem.
     const std::string& problem() const { return problem_; }
+    // The problem without its advice, if the target could have allowed it. Otherwise empty.
+    const std::string& miss() const { return miss_; }
     // The same if the target allows it.
     const std::string& allowed_problem() const { return allowed_problem_; }
     void forget_problem() {
         problem_.clear();
+        miss_.clear();
         allowed_problem_.clear();
     }
     // Why the cluster refused the last ChangeMembership and TransferLeadership, each after "; ".
     // Empty if it refused none.
     std::string refusals() const;
+    // Repeats the last TransferLeadership, if its leader still leads and has refused it because it
+    // had not committed an entry of its own term yet. Returns false if nothing was sent.
+    bool repeat_early_transfer();
 
     // From now on, `log` receives what these functions do; null: nobody does. Returns the former
     // one.
@@ -109,6 +115,11 @@ class Faults {
 
     // Prepares a server that will be added to the cluster.
     void set_up(uint32_t position);
+    // Makes a server that will be added a witness, or an ordinary server again. If that changes its
+    // priority, it restarts, as a real server must.
+    void set_witness(uint32_t position, bool witness);
+    // The voters that are witnesses now.
+    std::vector<ServerId> witnesses_among(const Configuration::Members& members) const;
 
     // Ends all faults. It heals the network, and sets loss, duplication, corruption and reordering
     // to zero. It stops the drift of clocks, releases disks, resumes paused servers and restarts
@@ -131,6 +142,8 @@ class Faults {
     // only the trace tells it.
     void report(bool allowed, const std::string& what, const char* advice = "");
     void report_no_leader(bool allowed);
+    // For a problem that no target can allow.
+    void report_mistake(const std::string& what);
     void report(const Target& target, const std::string& what) {
         report(target.may_be_nobody, what);
     }
@@ -152,6 +165,10 @@ class Faults {
     std::vector<uint32_t> voters() const;
     std::vector<uint32_t> a_minority(std::optional<uint32_t> leader);
     Configuration::Members members_after(const ChangeMembership& change, const Configuration& now);
+    std::vector<ServerId> witnesses_after(const ChangeMembership& change, const Configuration& now,
+                                          const Configuration::Members& next) const;
+    std::string wrong_witnesses(const Configuration& now, const Configuration::Members& next,
+                                const std::vector<ServerId>& witnesses) const;
     void end_clock_faults();
     void end_disk_faults();
     void jump(std::size_t strobe);
@@ -208,7 +225,14 @@ class Faults {
     std::vector<Strobe> strobes_;  // all since the start of the run
     uint64_t change_asked_ = 0;    // the last requests; zero: none
     uint64_t transfer_asked_ = 0;
+    std::string change_not_asked_;  // why the last ChangeMembership was not sent to the leader
+    struct EarlyTransfer {
+        uint32_t leader;
+        ServerId to;
+    };
+    std::optional<EarlyTransfer> early_transfer_;  // see repeat_early_transfer
     std::string problem_;
+    std::string miss_;
     std::string allowed_problem_;
     bool disks_changed_ = false;  // true if any disk was changed in this run
 };

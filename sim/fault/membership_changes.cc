@@ -13,6 +13,7 @@ MembershipChanges::MembershipChanges(World& world, Faults& faults, const Nemesis
     : world_(world),
       faults_(faults),
       voters_min_(setup.voters_min),
+      witnesses_max_(setup.witnesses_max),
       keep_majority_(setup.keep_majority_running) {}
 
 MembershipChanges::Chances MembershipChanges::chances(const Configuration& now) const {
@@ -20,6 +21,7 @@ MembershipChanges::Chances MembershipChanges::chances(const Configuration& now) 
     const std::vector<bool> members = members_that_count(world_);
     for (uint32_t position = 0; position < world_.servers(); ++position) {
         const ServerId id = world_.node(position).id();
+        if (now.contains(id) && world_.node(position).is_witness()) ++chances.witnesses;
         if (now.is_voter(id)) {
             chances.voters.push_back(position);
         } else if (now.contains(id)) {
@@ -45,6 +47,7 @@ std::vector<MembershipChanges::Kind> MembershipChanges::kinds(const Chances& cha
     add_if(outsiders, Kind::Replace);
     add_if(spare_voter, Kind::Demote);
     add_if(!chances.learners.empty(), Kind::Promote);
+    add_if(outsiders && chances.witnesses < witnesses_max_, Kind::AddWitness);
     return kinds;
 }
 
@@ -55,7 +58,8 @@ MembershipChanges::Change MembershipChanges::draw(const Chances& chances,
     const auto id_of = [this](uint32_t position) { return world_.node(position).id(); };
     Configuration::Members members = now.members();
     std::optional<uint32_t> joins;
-    if (kind == Kind::AddVoter || kind == Kind::AddLearner || kind == Kind::Replace) {
+    if (kind == Kind::AddVoter || kind == Kind::AddLearner || kind == Kind::Replace ||
+        kind == Kind::AddWitness) {
         joins = one_of(chances.outsiders);
         (kind == Kind::AddLearner ? members.learners : members.voters).push_back(id_of(*joins));
     }
@@ -75,7 +79,14 @@ MembershipChanges::Change MembershipChanges::draw(const Chances& chances,
         std::erase(members.learners, id);
         members.voters.push_back(id);
     }
-    return {Configuration(std::move(members)), joins};
+    return {Configuration(std::move(members)), joins, kind == Kind::AddWitness};
+}
+
+// Otherwise a witness may be the only voter with the newest entries, and then there is no leader.
+bool MembershipChanges::most_voters_are_no_witnesses(const Change& change) const {
+    std::vector<ServerId> witnesses = faults_.witnesses_among(change.members.members());
+    if (change.joins) std::erase(witnesses, world_.node(*change.joins).id());
+    return 2 * (witnesses.size() + (change.as_witness ? 1 : 0)) < change.members.voters().size();
 }
 
 bool MembershipChanges::strike(const std::vector<bool>& working) {
@@ -94,9 +105,13 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     const Change change = draw(possible, now);
     const char* why = "";
     if (!change.members.valid(&why)) return false;
+    if (!most_voters_are_no_witnesses(change)) return false;
     if (keep_majority_ && !majority_among(change.members, working)) return false;
     if (!faults_.health().may_ask_for(change.members)) return false;
-    if (change.joins) prepare(*change.joins);
+    if (change.joins) {
+        faults_.set_witness(*change.joins, change.as_witness);
+        prepare(*change.joins);
+    }
     const MembersRequest second{index, now.members()};
     if (!faults_.ask_for(change.members.members())) return false;
     accepted_ = change.members;

@@ -29,21 +29,32 @@ class MembershipChanges {
     std::optional<uint32_t> joins() const { return joins_; }
 
  private:
-    enum class Kind : uint8_t { AddVoter, AddLearner, Remove, Replace, Demote, Promote };
+    enum class Kind : uint8_t {
+        AddVoter,
+        AddLearner,
+        Remove,
+        Replace,
+        Demote,
+        Promote,
+        AddWitness
+    };
     // The possible changes, and the servers that they can apply to, by position.
     struct Chances {
         std::vector<uint32_t> outsiders;
         std::vector<uint32_t> voters;
         std::vector<uint32_t> learners;
+        std::size_t witnesses = 0;  // also those that are learners now
         std::vector<Kind> kinds;
     };
     struct Change {
         Configuration members;
         std::optional<uint32_t> joins;
+        bool as_witness = false;
     };
     Chances chances(const Configuration& now) const;
     std::vector<Kind> kinds(const Chances& chances) const;
     Change draw(const Chances& chances, const Configuration& now);
+    bool most_voters_are_no_witnesses(const Change& change) const;
     void prepare(uint32_t position);
     uint32_t one_of(const std::vector<uint32_t>& positions) {
         return positions[below(bits(), positions.size())];
@@ -53,6 +64,7 @@ class MembershipChanges {
     World& world_;
     Faults& faults_;
     const uint32_t voters_min_;
+    const uint32_t witnesses_max_;
     const bool keep_majority_;
     std::optional<Configuration> accepted_;
     std::optional<uint32_t> joins_;

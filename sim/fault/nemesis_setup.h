@@ -82,6 +82,8 @@ struct NemesisSetup {
     bool keep_majority_running = false;
     bool beyond_limit = false;  // of disk faults; see Setup
     uint32_t active_max = 3;    // faults at the same time
+    // Servers are added as witnesses while there are fewer than this number.
+    uint32_t witnesses_max = 0;
 };
 
 // A kind of fault. A new one needs a weight in NemesisSetup and in the scenario schema, a row here,

@@ -13,6 +13,7 @@ Node::Node(World& world, const Setup& setup)
     : world_(world),
       position_(setup.position),
       options_(setup.options),
+      own_priority_(setup.options.priority),
       sessions_(setup.sessions),
       make_machine_(setup.machine),
       clock_(setup.clock.offset, setup.clock.drift_ppm),
@@ -23,6 +24,7 @@ Node::Node(World& world, const Setup& setup)
       standing_disk_(setup.disk),
       disk_latency_(setup.disk.write),
       disk_bytes_per_second_(setup.disk.bytes_per_second) {
+    set_witness(setup.witness);
     if (setup.libraries.first != nullptr) {
         const uint64_t seed = world_.chance().draw(ChanceKind::LibraryDisk, position_, 0);
         library_ = std::make_unique<LibraryServer>(
@@ -36,6 +38,13 @@ Node::Node(World& world, const Setup& setup)
     const bool log_files = setup.disk.storage == StorageKind::LogFiles;
     sqlite_ = std::make_unique<SqliteHost>(SqliteHost::Setup{id(), seed, log_files}, setup.initial,
                                            setup.snapshot);
+}
+
+void Node::set_witness(bool witness) {
+    CHECK(!running());
+    CHECK(!of_library());
+    witness_ = witness;
+    options_.priority = witness ? 0 : own_priority_;
 }
 
 Node::~Node() = default;

@@ -39,6 +39,7 @@ class Node final : public Environment {
         Recovered initial;
         Payload snapshot;     // content of its snapshot, if there is one
         Libraries libraries;  // an implementation of somebody else
+        bool witness = false;
     };
     Node(World& world, const Setup& setup);
     ~Node() override;
@@ -85,6 +86,9 @@ class Node final : public Environment {
     // server that waits to be added.
     void wipe();
     bool may_lead() const { return options_.priority > 0; }
+    // A witness has priority 0 instead of its own. Requires !running() and !of_library().
+    void set_witness(bool witness);
+    bool is_witness() const { return witness_; }
     // After a stall no write becomes durable, whether the server runs or not. After the release all
     // do, in order.
     void stall_disk() { disk_stalled_ = true; }
@@ -164,6 +168,8 @@ class Node final : public Environment {
     World& world_;
     const uint32_t position_;
     Options options_;
+    const uint32_t own_priority_;
+    bool witness_ = false;
     SessionLimits sessions_;
     const MakeMachine make_machine_;
     NodeClock clock_;

@@ -428,6 +428,10 @@ TEST(Mistakes, Members) {
          "f:2:11: error: there is no server 6; servers are numbered 1 to 5"},
         {"members { voters: [1, 2] learners: [2] }",
          "f:2:26: error: server 2 is a voter and a learner; it can only be one of them"},
+        {"members { voters: [1, 2] witnesses: [2] }",
+         "f:2:26: error: server 2 is a voter and a witness; it can only be one of them"},
+        {"members { voters: [1, 2] witnesses: [3] learners: [3] }",
+         "f:2:26: error: server 3 is a learner and a witness; it can only be one of them"},
         {"server_options { server: 1 options { lease_duration: \"1s\" } }",
          "f:2:38: error: all servers must have the same lease_duration, or two of them may serve "
          "reads at the same time; give it in the options of all"},

@@ -180,6 +180,8 @@ step { change_clock { target { all: true } step: "0s" } }
 step { change_clock { target { all: true } freeze_for: "1s" } }
 step { change_clock { target { all: true } strobe { by: "-5ms" every: "1ms" lasts: "1s" } } }
 step { change_members { set { voters: [2, 3] learners: [1] } } }
+step { change_members { set { voters: [2, 3] learners: [1] witnesses: [5] } } }
+step { round_of: "7:5" change_members { add { servers: [4] } as: WITNESS } }
 step { change_members { add { servers: [4] } may_be_nobody: true } }
 step { change_members { add { random: 1 } as: LEARNER remove { leader: true } } }
 step { change_members { remove { servers: [4] } } }
@@ -280,6 +282,7 @@ nemesis {
     corrupt: "3%"
     slow_write { constant: "7ms" }
     voters_min: 4
+    witnesses_max: 2
     clock_step_max: "1s"
     drift_ppm_max: 15
     keep_majority_running: true

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <iostream>
 #include <map>
 
 #include "core/base/text.h"
@@ -58,6 +59,7 @@ Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
     }
     if (!mistakes.empty()) return Error{std::move(mistakes)};
     for (LoadedScenario& scenario : scenarios) {
+        for (const std::string& notice : scenario.setup.notices) std::cerr << notice << "\n";
         if (uses_of_name[scenario.setup.name] > 1) scenario.setup.name += "@" + scenario.file;
     }
     return scenarios;

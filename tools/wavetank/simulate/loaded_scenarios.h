@@ -26,6 +26,7 @@ struct LoadedScenario {
 };
 // Loads all scenarios at these paths. The error lists the mistakes of all files. If several
 // scenarios have the same name, the file's path is added, so that reports can tell them apart.
+// Writes the notices about the files to standard error.
 Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
                                                    const std::vector<std::string>& paths);
 

@@ -1,0 +1,35 @@
+// Runs a scenario that is given as text, for tests.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "scenarios/language/parse.h"
+#include "sim/simulation.h"
+
+namespace wavetank {
+
+// The steps after which server 1 leads, and has committed an entry.
+inline constexpr const char* kFirstServerLeads = R"(
+    step { change_clock { target { servers: 1 } step: "1s" } }
+    step { when { leader_is: 1 } within: "1s" }
+    step { when { committed: 1 } within: "1s" }
+)";
+
+// The faults end with the timeline.
+inline Setup setup_of_text(const std::string& text) {
+    const auto setup = parse_scenario(R"(story: "s" duration: "0s" )" + text, "f");
+    EXPECT_TRUE(setup.ok()) << (setup.ok() ? "" : setup.error().message);
+    return setup.ok() ? setup.value() : Setup();
+}
+
+// "pass", or the message of the first finding.
+inline std::string outcome_of(const RunRecord& record) {
+    return record.verdict == Verdict::Pass ? "pass" : record.findings.at(0).message;
+}
+inline std::string outcome_of_text(const std::string& text) {
+    return outcome_of(run_simulation(setup_of_text(text), 1));
+}
+
+}  // namespace wavetank

@@ -1,0 +1,18 @@
+// Advice for the author of a scenario whose question has failed. It names a behaviour of our own
+// core that may explain the answer, and what to write then. It never changes a verdict.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/fault/fault.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+
+// Each advice begins with "; ". Empty if there is none. `value`: the answer to the question.
+std::string advice_on(const Expect& question, uint64_t value, const World& world);
+// The same if there is no leader, and a voter with priority 0 is ahead of all that could lead.
+std::string advice_on_no_leader(const World& world);
+
+}  // namespace wavetank

@@ -1,0 +1,70 @@
+// The commands accept a witness, and say once what it is.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "bench/throughput/child_process.h"
+#include "tools/wavetank/test/program_folder.h"
+
+namespace wavetank {
+namespace {
+
+using testing::HasSubstr;
+
+class WitnessTest : public ProgramFolder {
+ protected:
+    // A server for each of these roles.
+    void write_cluster(const std::vector<std::string>& roles) const {
+        std::string file = "cluster: 4711\n";
+        const std::vector<uint16_t> ports = bench::free_ports(roles.size()).value();
+        for (std::size_t i = 0; i < roles.size(); ++i) {
+            file += "servers { id: " + std::to_string(i + 1) + R"( host: "127.0.0.1" port: )" +
+                    std::to_string(ports[i]) + " role: " + roles[i] + " }\n";
+        }
+        write("cluster.textproto", file);
+    }
+    Ended client(const std::string& words) const {
+        return wavetank("client " + words + " --timeout 60s --cluster " + folder_);
+    }
+    static std::size_t notices_in(const std::string& text) {
+        std::size_t count = 0;
+        for (const std::string_view line : lines_of(text)) {
+            if (line.find("notice: a witness is a voter") != std::string_view::npos) ++count;
+        }
+        return count;
+    }
+};
+
+TEST_F(WitnessTest, AScenarioHasOneNoticeForAllSeeds) {
+    write("w.textproto", R"(story: "s" duration: "1s" members { voters: [1, 2] witnesses: 3 })");
+    for (const char* command : {"check ", "run --seeds 1..3 --jobs 2 "}) {
+        const Ended ended = run(WAVETANK_PROGRAM, command + folder_ + "/w.textproto");
+        EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+        EXPECT_EQ(notices_in(ended.err), 1U) << ended.err;
+        EXPECT_EQ(notices_in(ended.out), 0U);
+    }
+}
+
+TEST_F(WitnessTest, ARealOneVotesAndNeverLeads) {
+    write_cluster({"VOTER", "VOTER", "WITNESS", "SPARE"});
+    const Ended started = wavetank("cluster start --timeout 60s --dir " + folder_);
+    ASSERT_EQ(started.code, 0) << started.err;
+    EXPECT_EQ(notices_in(started.err), 1U);
+    EXPECT_THAT(client("member list").out, HasSubstr("   3  voter"));
+    ASSERT_EQ(client("member remove 3").code, 0);
+
+    const Ended again = client("member add 3 --as witness");
+    EXPECT_EQ(again.code, 0) << again.err;
+    EXPECT_THAT(again.err, HasSubstr("This file does\n"));
+    EXPECT_THAT(client("transfer 3").err, HasSubstr("not a voter that may lead"));
+
+    const Ended other = client("member add 4 --as witness");
+    EXPECT_EQ(other.code, 0) << other.err;
+    EXPECT_THAT(other.err, HasSubstr("This file does not: write priority: 0"));
+    EXPECT_THAT(client("member list").out, HasSubstr("   4  voter"));
+}
+
+}  // namespace
+}  // namespace wavetank
