@@ -5,7 +5,7 @@ wavetank_layer(NAME reports
     SOURCES causes.cc checks.cc event_digests.cc facts.cc failure_folder.cc junit.cc narration.cc record_format.cc
             reproduction.cc result.cc session.cc summary.cc throughput.cc
             throughput_comparison.cc throughput_grid.cc throughput_page.cc throughput_plot.cc
-            throughput_table.cc
+            throughput_svg.cc throughput_table.cc
             trace_file.cc
     DEPS core/base sim/record
     LIBS fmt::fmt pugixml::pugixml

@@ -23,11 +23,11 @@ bool is_worse(const ThroughputSample* a, const ThroughputSample* b) {
     return messages_per_second(*a) < messages_per_second(*b);
 }
 
-const ThroughputSample& median_of(Samples samples) {
+const ThroughputSample* median_of(Samples samples) {
     CHECK(!samples.empty());
     const auto middle = samples.begin() + static_cast<std::ptrdiff_t>((samples.size() - 1) / 2);
     std::nth_element(samples.begin(), middle, samples.end(), is_worse);
-    return **middle;
+    return *middle;
 }
 
 // A percentile needs some messages above it, which are one of `one_of`. In a closed loop, the
@@ -43,6 +43,15 @@ ThroughputRow::Range range_of(const Samples& samples, Duration ThroughputSample:
         samples.begin(), samples.end(),
         [latency](const auto* a, const auto* b) { return a->*latency < b->*latency; });
     return {.least = (*least)->*latency, .most = (*most)->*latency};
+}
+
+// The fewest messages that were sent in one of the samples.
+uint64_t fewest_sent(const Samples& samples) {
+    uint64_t fewest = UINT64_MAX;
+    for (const ThroughputSample* sample : samples) {
+        fewest = std::min(fewest, sample->messages + sample->failed);
+    }
+    return fewest;
 }
 
 std::string remark_of(const Samples& all, const Samples& measured) {
@@ -77,6 +86,9 @@ std::string remark_of(const Samples& all, const Samples& measured) {
                             : fmt::format(" in {} of {} repeats", too_slow, measured.size())));
     }
     if (unsent > 0) add(fmt::format("{} messages not sent", unsent));
+    if (const uint64_t sent = fewest_sent(measured); sent < all.front()->cell.messages) {
+        add(fmt::format("time limit after {} messages", sent));
+    }
     if (!measured.empty() && measured.size() < all.size()) {
         add(fmt::format("{} of {} repeats", measured.size(), all.size()));
     }
@@ -104,7 +116,7 @@ ThroughputRow row_of(const Samples& all) {
     row.remark = remark_of(all, measured);
     row.measured = static_cast<uint32_t>(measured.size());
     if (measured.empty()) return row;
-    const ThroughputSample& shown = median_of(measured);
+    const ThroughputSample& shown = *median_of(measured);
     row.too_slow = is_too_slow(shown);
     row.messages_per_second = row.slowest = row.fastest = messages_per_second(shown);
     for (const ThroughputSample* sample : measured) {

@@ -21,6 +21,7 @@ struct ThroughputCell {
     uint64_t payload_bytes = 0;
     uint32_t concurrency = 1;  // messages in flight at the same time, at most
     uint64_t rate = 0;         // messages/s that are sent; zero: the next one after each answer
+    uint64_t messages = 0;     // how many are measured; zero: all that are answered in a fixed time
     friend auto operator<=>(const ThroughputCell&, const ThroughputCell&) = default;
 };
 
@@ -54,7 +55,8 @@ struct ThroughputReference {
     std::string table;
     std::string system;
     uint64_t payload_bytes = 0;
-    std::string figure;  // for example "7.6" or "crash near message 475"
+    std::string figure;     // for example "7.6" or "crash near message 475"
+    uint64_t messages = 0;  // if not zero, only for the cells with this number of messages
     friend bool operator==(const ThroughputReference&, const ThroughputReference&) = default;
 };
 

@@ -36,15 +36,18 @@ ThroughputGrid fill(const std::vector<Line>& lines, const std::vector<Column<Lin
     return grid;
 }
 
-// The four numbers that describe a cell. Some of them are the same in a whole table.
+// The numbers that describe a cell. Some of them are the same in a whole table.
 struct Dimension {
     const char* column;
     std::string (*caption)(uint64_t);
     uint64_t (*of)(const ThroughputCell&);
+    bool is_optional = false;  // zero is not shown
 };
 const Dimension kDimensions[] = {
     {"servers", [](uint64_t n) { return fmt::format("{} server{}", n, n == 1 ? "" : "s"); },
      [](const ThroughputCell& cell) { return static_cast<uint64_t>(cell.servers); }},
+    {"messages", [](uint64_t n) { return whole_text(n) + (n == 1 ? " message" : " messages"); },
+     [](const ThroughputCell& cell) { return cell.messages; }, true},
     {"bytes", [](uint64_t n) { return "payload " + whole_text(n) + " B"; },
      [](const ThroughputCell& cell) { return cell.payload_bytes; }},
     {"in flight", [](uint64_t n) { return whole_text(n) + " in flight"; },
@@ -62,11 +65,13 @@ std::string split_dimensions(const std::vector<Line>& lines, std::vector<Column<
         std::set<uint64_t> values;
         for (const Line& line : lines) values.insert(dimension.of(line.cell));
         if (values.size() == 1) {
+            if (dimension.is_optional && *values.begin() == 0) continue;
             caption += (caption.empty() ? "" : ", ") + dimension.caption(*values.begin());
             continue;
         }
-        columns->push_back({dimension.column, [of = dimension.of](const Line& line) {
-                                return whole_text(of(line.cell));
+        columns->push_back({dimension.column, [dimension](const Line& line) {
+                                const uint64_t value = dimension.of(line.cell);
+                                return dimension.is_optional && value == 0 ? "" : whole_text(value);
                             }});
     }
     return caption;
@@ -133,6 +138,11 @@ void add_costs(std::vector<Column<Row>>* columns) {
     });
 }
 
+bool belongs_to(const ThroughputReference& reference, const ThroughputCell& cell) {
+    return reference.table == cell.table && reference.payload_bytes == cell.payload_bytes &&
+           (reference.messages == 0 || reference.messages == cell.messages);
+}
+
 void add_references(const ThroughputSession& session, const std::string& table,
                     std::vector<Column<Row>>* columns) {
     std::vector<std::string> names;
@@ -145,8 +155,7 @@ void add_references(const ThroughputSession& session, const std::string& table,
     for (const std::string& name : names) {
         columns->push_back({name, [&session, name](const Row& row) {
                                 for (const ThroughputReference& each : session.references) {
-                                    if (each.system == name && each.table == row.cell.table &&
-                                        each.payload_bytes == row.cell.payload_bytes) {
+                                    if (each.system == name && belongs_to(each, row.cell)) {
                                         return each.figure;
                                     }
                                 }

@@ -3,6 +3,7 @@
 #include "reports/throughput_plot.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -61,6 +62,7 @@ class Namer {
             systems_.insert(row.system);
             payloads_.insert(row.cell.payload_bytes);
             servers_.insert(row.cell.servers);
+            if (row.cell.messages > 0) counts_.insert(row.cell.messages);
             if (row.cell.rate > 0) limits_.insert(row.cell.concurrency);
             loops_.insert(row.cell.rate > 0);
         }
@@ -78,6 +80,7 @@ class Namer {
         add(systems_.size() > 1, row.system);
         add(payloads_.size() > 1 && !has_groups(), whole_text(cell.payload_bytes) + " B");
         add(servers_.size() > 1, whole_text(cell.servers) + " servers");
+        add(counts_.size() > 1 && cell.messages > 0, whole_text(cell.messages) + " messages");
         add(limits_.size() > 1 && cell.rate > 0,
             "up to " + whole_text(cell.concurrency) + " in flight");
         add(loops_.size() > 1, cell.rate > 0 ? "fixed rate" : "closed loop");
@@ -91,6 +94,7 @@ class Namer {
     std::set<std::string> systems_;
     std::set<uint64_t> payloads_;
     std::set<uint32_t> servers_;
+    std::set<uint64_t> counts_;
     std::set<uint32_t> limits_;
     std::set<bool> loops_;
 };

@@ -170,19 +170,20 @@ std::string throughput_csv(const ThroughputSession& session) {
     std::string out =
         "table,system,servers,payload_bytes,concurrency,rate,repeat,acknowledged,refused,failed,"
         "unsent,elapsed_ns,p50_ns,p99_ns,p999_ns,max_ns,syncs,commits,server_cpu_ns,client_cpu_ns,"
-        "memory_peak_bytes,others_percent,steal_percent,problem\n";
+        "memory_peak_bytes,others_percent,steal_percent,problem,messages\n";
     for (const ThroughputSample& sample : session.samples) {
         const ThroughputCell& cell = sample.cell;
         std::optional<int64_t> server_cpu;
         if (sample.server_cpu) server_cpu = sample.server_cpu->nanos;
         out += fmt::format(
-            "{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\n",
+            "{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\n",
             csv_word(cell.table), csv_word(sample.system), cell.servers, cell.payload_bytes,
             cell.concurrency, cell.rate, sample.repeat, sample.messages, sample.refused,
             sample.failed, sample.unsent, sample.elapsed.nanos, sample.p50.nanos, sample.p99.nanos,
             sample.p999.nanos, sample.max.nanos, told(sample.syncs), told(sample.commits),
             told(server_cpu), sample.client_cpu.nanos, told(sample.memory_peak_bytes),
-            told(sample.others_percent), told(sample.steal_percent), csv_word(sample.problem));
+            told(sample.others_percent), told(sample.steal_percent), csv_word(sample.problem),
+            cell.messages);
     }
     return out;
 }

@@ -33,8 +33,9 @@ class Lanes {
                                   .servers = target.servers,
                                   .credentials = target.credentials,
                                   .log = log})),
-          sessions_(load.concurrency) {
-        for (SharedSession& session : sessions_) {
+          sessions_((load.concurrency + target.lanes_per_session - 1) / target.lanes_per_session) {
+        for (uint32_t i = 0; i < load.concurrency; ++i) {
+            SharedSession& session = sessions_[i / target.lanes_per_session];
             loop_->add([this, &session](ClientLoop::Lane& lane) { live(lane, session); });
         }
     }
@@ -94,7 +95,7 @@ class Lanes {
     const Chance chance_{1};
     LoadMeasurement measurement_;
     std::unique_ptr<ClientLoop> loop_;
-    std::vector<SharedSession> sessions_;  // one for each lane
+    std::vector<SharedSession> sessions_;
     bool no_session_ = false;
 };
 
@@ -103,6 +104,7 @@ class Lanes {
 Result<LoadOutcome> run_load(const LoadTarget& target, const Load& load, const OperatorLog& log,
                              const std::function<void()>& edge) {
     CHECK(!target.servers.empty());
+    CHECK(target.lanes_per_session > 0);
     return Lanes(target, load, log, edge).run();
 }
 

@@ -27,6 +27,7 @@ struct LoadTarget {
     // What an application understands (Application::examples). `{unique}` then is as long as the
     // payload. Empty for the key-value store, which gets puts.
     std::vector<std::string> examples;
+    uint32_t lanes_per_session = 1;  // at least 1
 };
 
 // Puts the load on the cluster. `edge` is called at the start and at the end of the measured time.

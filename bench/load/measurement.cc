@@ -34,7 +34,40 @@ void LoadMeasurement::pass_edges(Instant now) {
     }
 }
 
+bool LoadMeasurement::all_sent(Instant now) const {
+    return measured_ == load_.messages || (measured_ > 0 && now - from_ >= load_.time_limit);
+}
+
+std::optional<LoadMeasurement::Message> LoadMeasurement::next_counted() {
+    Instant now = now_();
+    if (!started_) started_ = now;
+    if (edges_ == 0) {
+        const Duration warming = now - *started_;
+        const bool is_warm = load_.warmup_messages
+                                 ? number_ >= *load_.warmup_messages || warming >= load_.time_limit
+                                 : warming >= load_.warmup;
+        if (!is_warm) return Message{.number = number_++, .due = now};
+        ++edges_;
+        edge_();
+        now = from_ = end_ = now_();
+    }
+    if (all_sent(now)) return std::nullopt;
+    ++measured_;
+    return Message{.number = number_++, .due = now, .measured = true};
+}
+
+void LoadMeasurement::done_counted(const Message& message, bool answered, bool refused) {
+    if (!message.measured) return;
+    end_ = now_();
+    outcome_.elapsed = end_ - from_;
+    outcome_.latencies.record(end_ - message.due);
+    ++(answered ? outcome_.acknowledged : outcome_.failed);
+    if (refused) ++outcome_.refused;
+    if (all_sent(end_) && outcome_.latencies.count() == measured_) pass_edges(end_);
+}
+
 std::optional<LoadMeasurement::Message> LoadMeasurement::next() {
+    if (load_.messages > 0) return next_counted();
     const Instant now = now_();
     if (!started_) {
         started_ = now;
@@ -54,6 +87,7 @@ std::optional<LoadMeasurement::Message> LoadMeasurement::next() {
 }
 
 void LoadMeasurement::done(const Message& message, bool answered, bool refused) {
+    if (load_.messages > 0) return done_counted(message, answered, refused);
     const Instant now = now_();
     pass_edges(now);
     if (message.measured) outcome_.latencies.record(now - message.due);

@@ -11,6 +11,9 @@
 // The load does not change at the end of the warm-up. The throughput is the number of answers that
 // arrive in the measured time, also if they are answers to messages of the warm-up. The latencies
 // are those of the messages that were due in the measured time, also if they are answered later.
+//
+// A load may have a number of messages instead of a duration. Its measured time then lasts from
+// sending the first of them to the last answer, and only these messages count.
 #pragma once
 
 #include <cstdint>
@@ -30,6 +33,14 @@ struct Load {
     // The measured time. At least one message is due in it or later. With a rate, messages that are
     // late are still sent for as long again.
     Duration duration = seconds(10);
+
+    // If not zero, this number of messages is measured, and `duration` is not used. Requires a
+    // closed loop.
+    uint64_t messages = 0;
+    // With `messages`: the warm-up is this number of messages. Nothing: it lasts `warmup`.
+    std::optional<uint64_t> warmup_messages;
+    // With `messages`: none is sent after this much measured time. It also ends `warmup_messages`.
+    Duration time_limit = seconds(60);
 };
 
 struct LoadOutcome {
@@ -40,6 +51,7 @@ struct LoadOutcome {
     // Of the messages that were due in the measured time. A message that failed counts with the
     // time until then, because its answer would have taken longer.
     LatencyHistogram latencies;
+    Duration elapsed;  // with Load::messages: the measured time
 };
 
 // The system's monotonic clock.
@@ -54,7 +66,8 @@ class LoadMeasurement {
     };
 
     // `edge` is called at the start and at the end of the measured time, or a little later, when
-    // the next message is sent or done. The load waits until it returns.
+    // the next message is sent or done. The load waits until it returns. With Load::messages, the
+    // time of these calls is not part of the measured time.
     LoadMeasurement(const Load& load, std::function<void()> edge,
                     std::function<Instant()> now = steady_now)
         : load_(load), edge_(std::move(edge)), now_(std::move(now)) {}
@@ -72,6 +85,10 @@ class LoadMeasurement {
     // With a rate: the time at which message `number_` is due.
     Instant due() const;
     void pass_edges(Instant now);
+    // With a number of messages: next() and done(), and whether no more messages are sent.
+    std::optional<Message> next_counted();
+    void done_counted(const Message& message, bool answered, bool refused);
+    bool all_sent(Instant now) const;
 
     const Load load_;
     const std::function<void()> edge_;

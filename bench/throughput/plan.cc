@@ -15,8 +15,6 @@
 namespace wavetank::bench {
 namespace {
 
-constexpr uint64_t kNoRate = 0;  // a closed loop
-
 struct ListRule {
     const char* field;
     uint64_t max;
@@ -52,7 +50,12 @@ void read_reference(const Block& block, const PlanTable& table, Plan* plan) {
     block.read("system", &reference.system);
     block.read("payload_bytes", &reference.payload_bytes);
     block.read("figure", &reference.figure);
-    if (!contains(table.payload_bytes, reference.payload_bytes)) {
+    if (block.read("messages", &reference.messages) &&
+        !contains(table.messages, reference.messages)) {
+        block.error("messages", fmt::format("the table has no cell with {} messages; add it there "
+                                            "or remove the reference",
+                                            reference.messages));
+    } else if (!contains(table.payload_bytes, reference.payload_bytes)) {
         block.error("payload_bytes", fmt::format("the table has no cell with a payload of {}; add "
                                                  "it there or remove the reference",
                                                  reference.payload_bytes));
@@ -74,6 +77,11 @@ void read_table(const Block& block, Plan* plan) {
     read_list(block, {"payload_bytes", Limits::kPayloadBytes}, &table.payload_bytes);
     read_list(block, {"concurrency", Limits::kConcurrency}, &table.concurrency);
     read_list(block, {"rate", Limits::kRate}, &table.rate);
+    read_list(block, {"messages", Limits::kMessages}, &table.messages);
+    if (block.has("messages") && block.has("rate")) {
+        block.error("messages",
+                    "a table with a rate is measured for a time; remove messages or rate");
+    }
     for (const Block& reference : block.children("reference")) {
         read_reference(reference, table, plan);
     }
@@ -91,11 +99,55 @@ void read_bar(const Block& block, Plan* plan) {
     plan->bars.push_back(std::move(bar));
 }
 
+// A field that no table uses would have no effect, which its author does not expect.
+void refuse_unused(const Block& file) {
+    const std::vector<Block> tables = file.children("table");
+    const auto counted = static_cast<std::size_t>(std::count_if(
+        tables.begin(), tables.end(), [](const Block& table) { return table.has("messages"); }));
+    const auto damaged = [](const Block& table) { return table.damaged(); };
+    if (tables.empty() || std::any_of(tables.begin(), tables.end(), damaged)) return;
+    const auto refuse = [&](const char* field, const char* kind, const char* instead) {
+        if (!file.has(field)) return;
+        file.error(field, fmt::format("{} is for tables {} messages, and there is none; write {}",
+                                      field, kind, instead));
+    };
+    if (counted == tables.size()) refuse("duration", "without", "time_limit");
+    if (counted > 0) return;
+    refuse("time_limit", "with", "duration");
+    refuse("warmup_messages", "with", "warmup");
+}
+
+// A list that is not given has one cell, in which its value is zero.
+std::vector<uint64_t> or_zero(const std::vector<uint64_t>& values) {
+    return values.empty() ? std::vector<uint64_t>{0} : values;
+}
+
+// Adds the cells of the table that have the servers and messages of `cell`.
+void add_cells(const PlanTable& table, ThroughputCell cell, std::vector<ThroughputCell>* cells) {
+    for (const uint64_t payload_bytes : table.payload_bytes) {
+        for (const uint64_t concurrency : table.concurrency) {
+            for (const uint64_t rate : or_zero(table.rate)) {
+                cell.payload_bytes = payload_bytes;
+                cell.concurrency = static_cast<uint32_t>(concurrency);
+                cell.rate = rate;
+                cells->push_back(cell);
+            }
+        }
+    }
+}
+
 Plan read_plan(const Block& file) {
     Plan plan;
     file.read("repeats", &plan.repeats, Range{.min = 1, .max = PlanLimits::kRepeats});
     file.read("warmup", &plan.warmup);
     file.read("duration", &plan.duration);
+    file.read("time_limit", &plan.time_limit);
+    if (file.has("warmup")) plan.warmup_messages.reset();
+    if (uint64_t count = 0;
+        file.read("warmup_messages", &count, Range{.max = PlanLimits::kMessages})) {
+        plan.warmup_messages = count;
+    }
+    refuse_unused(file);
     if (!file.has("table")) {
         file.missing(
             "the plan has no table; add for example "
@@ -106,7 +158,7 @@ Plan read_plan(const Block& file) {
     uint64_t cells = 0;
     for (const PlanTable& table : plan.tables) {
         cells += table.servers.size() * table.payload_bytes.size() * table.concurrency.size() *
-                 std::max<uint64_t>(table.rate.size(), 1);
+                 or_zero(table.rate).size() * or_zero(table.messages).size();
     }
     if (cells > PlanLimits::kCells) {
         file.error("table", fmt::format("the tables have {} cells; at most {} are measured at once",
@@ -129,21 +181,26 @@ Result<Plan> load_plan(const std::string& path) {
     return Error{fmt::format("cannot read a plan from '{}': no such file, or nothing in it", path)};
 }
 
+bool has_counted_table(const Plan& plan) {
+    return std::any_of(plan.tables.begin(), plan.tables.end(),
+                       [](const PlanTable& table) { return !table.messages.empty(); });
+}
+
+bool has_timed_table(const Plan& plan) {
+    return std::any_of(plan.tables.begin(), plan.tables.end(),
+                       [](const PlanTable& table) { return table.messages.empty(); });
+}
+
 std::vector<ThroughputCell> cells_of(const Plan& plan) {
     std::vector<ThroughputCell> cells;
     for (const PlanTable& table : plan.tables) {
-        const std::vector<uint64_t> rates = table.rate.empty() ? std::vector{kNoRate} : table.rate;
         for (const uint64_t servers : table.servers) {
-            for (const uint64_t payload_bytes : table.payload_bytes) {
-                for (const uint64_t concurrency : table.concurrency) {
-                    for (const uint64_t rate : rates) {
-                        cells.push_back({.table = table.title,
-                                         .servers = static_cast<uint32_t>(servers),
-                                         .payload_bytes = payload_bytes,
-                                         .concurrency = static_cast<uint32_t>(concurrency),
-                                         .rate = rate});
-                    }
-                }
+            for (const uint64_t messages : or_zero(table.messages)) {
+                add_cells(table,
+                          {.table = table.title,
+                           .servers = static_cast<uint32_t>(servers),
+                           .messages = messages},
+                          &cells);
             }
         }
     }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,7 +20,8 @@ struct PlanTable {
     std::vector<uint64_t> servers = {3};
     std::vector<uint64_t> payload_bytes;
     std::vector<uint64_t> concurrency;
-    std::vector<uint64_t> rate;  // empty: a closed loop
+    std::vector<uint64_t> rate;      // empty: a closed loop
+    std::vector<uint64_t> messages;  // empty: measured for Plan::duration; otherwise without a rate
 };
 
 struct Plan {
@@ -29,6 +31,9 @@ struct Plan {
     std::vector<PlanTable> tables;
     std::vector<ThroughputReference> references;
     std::vector<ThroughputBar> bars;
+    // For tables with numbers of messages; see Load.
+    std::optional<uint64_t> warmup_messages = 1'000;
+    Duration time_limit = seconds(60);
 };
 
 struct PlanLimits {
@@ -37,6 +42,7 @@ struct PlanLimits {
     static constexpr uint64_t kPayloadBytes = 1 << 20;
     static constexpr uint64_t kConcurrency = 4'096;
     static constexpr uint64_t kRate = 10'000'000;
+    static constexpr uint64_t kMessages = 1'000'000'000;
     static constexpr uint64_t kCells = 10'000;
 };
 
@@ -46,7 +52,12 @@ Result<Plan> parse_plan(std::string_view text, std::string_view file_name);
 // Reads the file and parses it.
 Result<Plan> load_plan(const std::string& path);
 
-// Returns all cells, table by table. The last list of a table varies fastest.
+// True if the plan has a table with numbers of messages, or one that is measured for a time.
+bool has_counted_table(const Plan& plan);
+bool has_timed_table(const Plan& plan);
+
+// Returns all cells, table by table. Servers vary slowest, then messages, payload,
+// concurrency and rate.
 std::vector<ThroughputCell> cells_of(const Plan& plan);
 
 }  // namespace wavetank::bench

@@ -9,14 +9,36 @@ namespace wavetank::bench {
 namespace {
 
 constexpr int64_t kApplicationId = 0x57544254;
-constexpr int64_t kForm = 4;
-constexpr int64_t kFormWithoutSteal = 3;  // can still be read
+constexpr uint64_t kForm = 5;
+
+// The forms that can be read. For a column that a form lacks, there is the value that stands for
+// it.
+struct Form {
+    uint64_t number;
+    const char* rate = "rate";
+    const char* refused = "refused";
+    const char* unsent = "unsent";
+    const char* others_percent = "others_percent";
+    const char* steal_percent = "steal_percent";
+    const char* messages = "messages";
+};
+constexpr Form kForms[] = {
+    {.number = 1,
+     .rate = "0",
+     .refused = "0",
+     .unsent = "0",
+     .others_percent = "NULL",
+     .steal_percent = "NULL"},
+    {.number = 3, .steal_percent = "NULL", .messages = "0"},
+    {.number = 4, .messages = "0"},
+    {.number = kForm},
+};
 
 constexpr const char* kSchema = R"(
 CREATE TABLE session(started TEXT NOT NULL) STRICT;
 CREATE TABLE condition(place INTEGER PRIMARY KEY, name TEXT NOT NULL, text TEXT NOT NULL) STRICT;
 CREATE TABLE reference(table_title TEXT NOT NULL, system TEXT NOT NULL,
-    payload_bytes INTEGER NOT NULL, figure TEXT NOT NULL) STRICT;
+    payload_bytes INTEGER NOT NULL, figure TEXT NOT NULL, messages INTEGER NOT NULL) STRICT;
 CREATE TABLE bar(against TEXT NOT NULL, concurrency INTEGER NOT NULL,
     percent_min INTEGER NOT NULL) STRICT;
 CREATE TABLE sample(place INTEGER PRIMARY KEY, table_title TEXT NOT NULL, system TEXT NOT NULL,
@@ -26,14 +48,17 @@ CREATE TABLE sample(place INTEGER PRIMARY KEY, table_title TEXT NOT NULL, system
     elapsed_ns INTEGER NOT NULL, p50_ns INTEGER NOT NULL, p99_ns INTEGER NOT NULL, p999_ns INTEGER NOT NULL,
     max_ns INTEGER NOT NULL, syncs INTEGER, commits INTEGER, server_cpu_ns INTEGER,
     client_cpu_ns INTEGER NOT NULL, memory_peak_bytes INTEGER, others_percent INTEGER,
-    problem TEXT NOT NULL, steal_percent INTEGER) STRICT;
+    problem TEXT NOT NULL, steal_percent INTEGER, messages INTEGER NOT NULL) STRICT;
 )";
 
-// All columns of a sample except steal_percent.
-constexpr const char* kColumns =
-    "table_title, system, servers, payload_bytes, concurrency, rate, repeat, acknowledged, "
-    "refused, failed, unsent, elapsed_ns, p50_ns, p99_ns, p999_ns, max_ns, syncs, commits, "
-    "server_cpu_ns, client_cpu_ns, memory_peak_bytes, others_percent, problem";
+std::string sample_columns(const Form& form) {
+    return fmt::format(
+        "table_title, system, servers, payload_bytes, concurrency, {}, repeat, acknowledged, {}, "
+        "failed, {}, elapsed_ns, p50_ns, p99_ns, p999_ns, max_ns, syncs, commits, server_cpu_ns, "
+        "client_cpu_ns, memory_peak_bytes, {}, problem, {}, {}",
+        form.rate, form.refused, form.unsent, form.others_percent, form.steal_percent,
+        form.messages);
+}
 
 // Binds values to the parameters of a statement, in order.
 class Binder {
@@ -96,9 +121,10 @@ std::optional<Error> write_head(Database& database, const ThroughputSession& ses
         insert_all(database, "INSERT INTO condition(name, text) VALUES (?, ?)", session.conditions,
                    [](Binder binder, const auto& each) { binder << each.first << each.second; });
     if (error) return error;
-    error = insert_all(database, "INSERT INTO reference VALUES (?, ?, ?, ?)", session.references,
+    error = insert_all(database, "INSERT INTO reference VALUES (?, ?, ?, ?, ?)", session.references,
                        [](Binder binder, const ThroughputReference& each) {
-                           binder << each.table << each.system << each.payload_bytes << each.figure;
+                           binder << each.table << each.system << each.payload_bytes << each.figure
+                                  << each.messages;
                        });
     if (error) return error;
     error = insert_all(database, "INSERT INTO bar VALUES (?, ?, ?)", session.bars,
@@ -132,7 +158,8 @@ ThroughputSample read_sample(Statement& row) {
                    .servers = static_cast<uint32_t>(row.number(2)),
                    .payload_bytes = row.number(3),
                    .concurrency = static_cast<uint32_t>(row.number(4)),
-                   .rate = row.number(5)};
+                   .rate = row.number(5),
+                   .messages = row.number(24)};
     sample.repeat = static_cast<uint32_t>(row.number(6));
     sample.messages = row.number(7);
     sample.refused = row.number(8);
@@ -154,7 +181,8 @@ ThroughputSample read_sample(Statement& row) {
     return sample;
 }
 
-std::optional<Error> read_session(Database& database, uint64_t form, ThroughputSession* session) {
+std::optional<Error> read_session(Database& database, const Form& form,
+                                  ThroughputSession* session) {
     auto error = read_all(database, "SELECT started FROM session",
                           [&](Statement& row) { session->started = row.text(0); });
     if (error) return error;
@@ -162,15 +190,18 @@ std::optional<Error> read_session(Database& database, uint64_t form, ThroughputS
         database, "SELECT name, text FROM condition ORDER BY place",
         [&](Statement& row) { session->conditions.emplace_back(row.text(0), row.text(1)); });
     if (error) return error;
-    error = read_all(database,
-                     "SELECT table_title, system, payload_bytes, figure FROM reference "
-                     "ORDER BY rowid",
-                     [&](Statement& row) {
-                         session->references.push_back({.table = row.text(0),
-                                                        .system = row.text(1),
-                                                        .payload_bytes = row.number(2),
-                                                        .figure = row.text(3)});
-                     });
+    error =
+        read_all(database,
+                 fmt::format("SELECT table_title, system, payload_bytes, figure, {} FROM reference "
+                             "ORDER BY rowid",
+                             form.messages),
+                 [&](Statement& row) {
+                     session->references.push_back({.table = row.text(0),
+                                                    .system = row.text(1),
+                                                    .payload_bytes = row.number(2),
+                                                    .figure = row.text(3),
+                                                    .messages = row.number(4)});
+                 });
     if (error) return error;
     error =
         read_all(database, "SELECT against, concurrency, percent_min FROM bar ORDER BY rowid",
@@ -180,14 +211,13 @@ std::optional<Error> read_session(Database& database, uint64_t form, ThroughputS
                                               .percent_min = row.number(2)});
                  });
     if (error) return error;
-    const char* steal = form == kFormWithoutSteal ? "NULL" : "steal_percent";
     return read_all(database,
-                    fmt::format("SELECT {}, {} FROM sample ORDER BY place", kColumns, steal),
+                    fmt::format("SELECT {} FROM sample ORDER BY place", sample_columns(form)),
                     [&](Statement& row) { session->samples.push_back(read_sample(row)); });
 }
 
 // Returns an error if the file is not a result file of a known format version.
-Result<uint64_t> read_form(Database& database) {
+Result<Form> read_form(Database& database) {
     uint64_t application = 0, form = 0;
     auto error = read_all(database, "PRAGMA application_id",
                           [&](Statement& row) { application = row.number(0); });
@@ -196,11 +226,17 @@ Result<uint64_t> read_form(Database& database) {
     error =
         read_all(database, "PRAGMA user_version", [&](Statement& row) { form = row.number(0); });
     if (error) return *error;
-    if (form == kForm || form == kFormWithoutSteal) return form;
+    for (const Form& known : kForms) {
+        if (known.number == form) return known;
+    }
+    if (form < kForm) {
+        return Error{fmt::format(
+            "its form is {}, which no release has written; use the wavetank that wrote it", form)};
+    }
     return Error{
-        fmt::format("its form is {}, this program reads forms {} and {}; use the wavetank that "
-                    "wrote it",
-                    form, kFormWithoutSteal, kForm)};
+        fmt::format("its form is {}, so a newer wavetank wrote it; this program reads forms up "
+                    "to {}",
+                    form, kForm)};
 }
 
 }  // namespace
@@ -213,9 +249,9 @@ Result<ResultFile> ResultFile::create(const std::string& path, const ThroughputS
     if (!database.ok()) return database.error();
     if (auto error = write_head(database.value(), session)) return *error;
     Result<Statement> insert = database.value().prepare(
-        fmt::format("INSERT INTO sample({}, steal_percent) VALUES "
-                    "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                    kColumns));
+        fmt::format("INSERT INTO sample({}) VALUES "
+                    "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                    sample_columns({.number = kForm})));
     if (!insert.ok()) return insert.error();
     ResultFile file(std::move(database.value()), std::move(insert.value()));
     for (const ThroughputSample& sample : session.samples) {
@@ -232,7 +268,7 @@ std::optional<Error> ResultFile::add(const ThroughputSample& sample) {
                     << sample.elapsed << sample.p50 << sample.p99 << sample.p999 << sample.max
                     << sample.syncs << sample.commits << sample.server_cpu << sample.client_cpu
                     << sample.memory_peak_bytes << sample.others_percent << sample.problem
-                    << sample.steal_percent;
+                    << sample.steal_percent << cell.messages;
     return finish(insert_);
 }
 
@@ -241,7 +277,7 @@ Result<ThroughputSession> read_result_file(const std::string& path) {
     Result<Database> database = Database::open(path, Database::Mode::Read);
     if (!database.ok()) return database.error();
     ThroughputSession session;
-    const Result<uint64_t> form = read_form(database.value());
+    const Result<Form> form = read_form(database.value());
     const std::optional<Error> error =
         form.ok() ? read_session(database.value(), form.value(), &session) : form.error();
     if (error) return Error{fmt::format("cannot read '{}': {}", path, error->message)};

@@ -1,12 +1,13 @@
 // The results of a benchmark run as a SQLite file. Each sample is written as soon as it is
-// measured, so an interrupted run leaves a readable file. Format version 2 has `application_id`
-// 0x57544254 ("WTBT") and `user_version` 2:
+// measured, so an interrupted run leaves a readable file. Form 5 has `application_id`
+// 0x57544254 ("WTBT") and `user_version` 5:
 //   session(started)                                    one row
 //   condition(place, name, text)                        in the order of printing
-//   reference(table_title, system, payload_bytes, figure)
+//   reference(table_title, system, payload_bytes, figure, messages)
 //   bar(against, concurrency, percent_min)
-//   sample(...)                                         the fields of ThroughputSample, in order
+//   sample(...)                                         the fields of ThroughputSample
 // Times are in nanoseconds. A value that a system does not report is NULL.
+// The forms 1, 3 and 4 of earlier releases lack some columns. They are read, and never changed.
 #pragma once
 
 #include <string>

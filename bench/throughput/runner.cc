@@ -51,6 +51,7 @@ void take_outcome(const LoadOutcome& outcome, ThroughputSample* sample) {
 // What has been used since the start of a cluster or of this machine.
 struct Consumption {
     Clock::time_point time = Clock::now();
+    Duration client_cpu_before_asking = own_cpu();
     Usage servers;
     Duration client_cpu;
     std::optional<ProcessorTimes> machine;
@@ -65,10 +66,14 @@ void take_usage(const Consumption& before, const Consumption& after, ThroughputS
     sample->commits = difference(after.servers.commits, before.servers.commits);
     sample->server_cpu = difference(after.servers.server_cpu, before.servers.server_cpu);
     sample->memory_peak_bytes = after.servers.memory_peak_bytes;
-    sample->client_cpu = after.client_cpu - before.client_cpu;
+    sample->client_cpu = std::max(after.client_cpu_before_asking - before.client_cpu, Duration{});
     const auto span = std::chrono::nanoseconds(after.time - before.time).count();
     const int64_t available = span * std::thread::hardware_concurrency();
     if (!before.machine || !after.machine || available <= 0) return;
+    // The kernel counts in ticks of 10 ms. One of them would be most of a measurement of few
+    // messages.
+    constexpr Duration kSpanMin = milliseconds(200);
+    if (sample->cell.messages > 0 && sample->elapsed < kSpanMin) return;
     const ProcessorTimes during{.busy = after.machine->busy - before.machine->busy,
                                 .stolen = after.machine->stolen - before.machine->stolen};
     sample->steal_percent = steal_percent(during, nanoseconds(span));
@@ -88,15 +93,20 @@ std::optional<Error> load_cluster(const Plan& plan, SystemUnderLoad& system,
                     .concurrency = cell.concurrency,
                     .rate = cell.rate,
                     .warmup = plan.warmup,
-                    .duration = plan.duration};
-    // Asking the servers takes a few milliseconds. The load must not wait for that.
+                    .duration = plan.duration,
+                    .messages = cell.messages,
+                    .warmup_messages = plan.warmup_messages,
+                    .time_limit = plan.time_limit};
+    // Asking the servers takes a few milliseconds. A load with a duration must not wait for that. A
+    // load with a number of messages must, because it may be shorter; its clock does not run then.
     std::vector<std::future<Consumption>> edges;
     const Result<LoadOutcome> outcome = system.drive(load, [&] {
         edges.push_back(std::async(std::launch::async, [&] { return Consumption::of(system); }));
+        if (cell.messages > 0) edges.back().wait();
     });
     if (!outcome.ok()) return outcome.error();
     CHECK(edges.size() == 2);
-    sample->elapsed = plan.duration;
+    sample->elapsed = cell.messages > 0 ? outcome.value().elapsed : plan.duration;
     take_outcome(outcome.value(), sample);
     const Consumption before = edges[0].get();
     take_usage(before, edges[1].get(), sample);

@@ -26,6 +26,18 @@ std::string now_utc() {
                        fmt::gmtime(std::chrono::system_clock::to_time_t(now)));
 }
 
+// How long the measurements and their warm-up last.
+std::string lengths_text(const Plan& plan) {
+    std::string timed = fmt::format("{} for each measurement after {} of warm-up",
+                                    to_string(plan.duration), to_string(plan.warmup));
+    if (!has_counted_table(plan)) return timed;
+    const std::string counted = fmt::format(
+        "a number of messages, for at most {}, after {} of warm-up", to_string(plan.time_limit),
+        plan.warmup_messages ? whole_text(*plan.warmup_messages) + " messages"
+                             : to_string(plan.warmup));
+    return has_timed_table(plan) ? counted + "; in tables without a number, " + timed : counted;
+}
+
 Result<ThroughputSession> head_of(const SittingSetup& setup) {
     const Plan& plan = setup.plan;
     const bool open_loop = std::any_of(plan.tables.begin(), plan.tables.end(),
@@ -44,8 +56,7 @@ Result<ThroughputSession> head_of(const SittingSetup& setup) {
                                                    : "on other machines, or started before");
     session.conditions.emplace_back(
         "method",
-        fmt::format("{} for each measurement after {} of warm-up; latencies from {}",
-                    to_string(plan.duration), to_string(plan.warmup),
+        fmt::format("{}; latencies from {}", lengths_text(plan),
                     open_loop ? "the intended time of sending" : "the request to the answer"));
     for (const SystemUnderLoad* system : setup.systems) {
         session.conditions.emplace_back(system->name(), system->description());
@@ -63,9 +74,10 @@ std::string clock_text(Duration span) {
 
 std::string cell_text(const BenchStep& step) {
     const ThroughputCell& cell = step.cell;
-    return fmt::format("{}, {} server{}, {} B, {} in flight{}", step.system, cell.servers,
-                       cell.servers == 1 ? "" : "s", whole_text(cell.payload_bytes),
-                       whole_text(cell.concurrency),
+    return fmt::format("{}, {} server{}, {}{} B, {} in flight{}", step.system, cell.servers,
+                       cell.servers == 1 ? "" : "s",
+                       cell.messages == 0 ? "" : whole_text(cell.messages) + " messages, ",
+                       whole_text(cell.payload_bytes), whole_text(cell.concurrency),
                        cell.rate == 0 ? "" : fmt::format(", {}/s", whole_text(cell.rate)));
 }
 

@@ -31,6 +31,13 @@ std::string plot_of(const std::vector<ThroughputSample>& samples, const std::str
     return plot.ok() ? plot.value() : plot.error().message;
 }
 
+TEST(ThroughputPlot, EachNumberOfMessagesHasItsOwnLine) {
+    std::vector<ThroughputSample> samples(2, sample_of("wavetank", 4, 1, 100));
+    samples[0].cell.messages = 100;
+    samples[1].cell.messages = 2'000;
+    EXPECT_THAT(plot_of(samples, "a.svg"), HasSubstr("title '2,000 messages'"));
+}
+
 TEST(ThroughputPlot, LinesGoThroughTheLoadsAndBarsShowAllRepeats) {
     ThroughputSample repeat = sample_of("wavetank", 4, 64, 30'000);
     repeat.p99 = milliseconds(3);

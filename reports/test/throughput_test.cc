@@ -7,6 +7,7 @@
 #include <pugixml.hpp>
 
 #include "reports/throughput_comparison.h"
+#include "reports/throughput_svg.h"
 #include "reports/throughput_table.h"
 
 namespace wavetank {
@@ -297,8 +298,8 @@ TEST(ThroughputTable, CsvHoldsEverySample) {
     const std::string csv = throughput_csv(session);
     EXPECT_EQ(std::count(csv.begin(), csv.end(), '\n'), 5);
     EXPECT_THAT(csv, HasSubstr("Payload size,wavetank,3,4,64,0,1,1000,0,0,0,100000000,800000,"
-                               "1500000,12000000,13000000,30,10,25000000,0,52000000,,,\n"));
-    EXPECT_THAT(csv, HasSubstr(",,,,0,,,,\"said \"\"no\"\", and ended\"\n"));
+                               "1500000,12000000,13000000,30,10,25000000,0,52000000,,,,0\n"));
+    EXPECT_THAT(csv, HasSubstr(",,,,0,,,,\"said \"\"no\"\", and ended\",0\n"));
 }
 
 TEST(ThroughputTable, FiguresKeepThreeDigits) {
@@ -312,6 +313,44 @@ TEST(ThroughputTable, FiguresKeepThreeDigits) {
     EXPECT_EQ(span_text(microseconds(85)), "85 us");
     EXPECT_EQ(span_text(nanoseconds(1'234'000)), "1.23 ms");
     EXPECT_EQ(span_text(milliseconds(12'300)), "12.3 s");
+}
+
+// 1,000 of 1,000 messages, and 1,000 of 2,000.
+ThroughputSession two_counts() {
+    ThroughputSession session;
+    for (const uint64_t messages : {1'000U, 2'000U}) {
+        session.samples.push_back(sample_of("wavetank", 4, milliseconds(100)));
+        session.samples.back().cell.messages = messages;
+    }
+    return session;
+}
+
+TEST(ThroughputTable, NumbersOfMessagesAreRowsWithTheirOwnReferences) {
+    ThroughputSession session = two_counts();
+    session.references = {{.table = "Payload size",
+                           .system = "old",
+                           .payload_bytes = 4,
+                           .figure = "7.5",
+                           .messages = 2'000}};
+    const std::string text = throughput_markdown(session);
+    EXPECT_THAT(text, HasSubstr("| messages | messages/s |"));
+    EXPECT_THAT(text, HasSubstr("| 0.04 |  |  |\n| 2,000 | 10,000 |"));
+    EXPECT_THAT(text, HasSubstr("| time limit after 1000 messages | 7.5 |\n"));
+    EXPECT_THAT(throughput_csv(session), HasSubstr(",2000\n"));
+    EXPECT_THAT(throughput_markdown(one_system()), Not(HasSubstr("0 messages")));
+}
+
+TEST(ThroughputSvg, HasALineForEachSystemAndADotForEachRow) {
+    pugi::xml_document picture;
+    ASSERT_TRUE(picture.load_string(throughput_svg(two_systems()).c_str()));
+    EXPECT_EQ(picture.select_nodes("//polyline").size(), 2u);
+    EXPECT_EQ(picture.select_nodes("//circle").size(), 4u);
+    EXPECT_TRUE(picture.select_node("//text[.='other, 64 in flight']"));
+    EXPECT_TRUE(picture.select_node("//text[.='payload, bytes']"));
+    ASSERT_TRUE(picture.load_string(throughput_svg(two_counts()).c_str()));
+    EXPECT_TRUE(picture.select_node("//text[.='messages']"));
+    EXPECT_TRUE(picture.select_node("//text[.='Payload size, 4 B, 3 servers']"));
+    EXPECT_THAT(throughput_svg({}), HasSubstr("nothing was measured"));
 }
 
 }  // namespace

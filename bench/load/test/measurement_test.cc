@@ -182,5 +182,51 @@ TEST(LoadMeasurement, WaitingInVainIsALatency) {
     EXPECT_EQ(outcome.latencies.max(), seconds(10));
 }
 
+TEST(LoadMeasurement, NumberOfMessagesLastsFromTheFirstToTheLastAnswer) {
+    Simulation simulation;
+    const LoadOutcome outcome =
+        simulation.run({.concurrency = 4, .messages = 10, .warmup_messages = 8});
+    EXPECT_EQ(outcome.acknowledged, 10u);
+    EXPECT_EQ(outcome.latencies.count(), 10u);
+    EXPECT_EQ(outcome.elapsed, milliseconds(3));
+    EXPECT_EQ(simulation.sent[0], 18);
+    EXPECT_EQ(simulation.edges, (std::vector{at(milliseconds(2)), at(milliseconds(5))}));
+}
+
+TEST(LoadMeasurement, NumberOfMessagesMayHaveAWarmUpByTime) {
+    Simulation simulation;
+    const LoadOutcome outcome = simulation.run({.warmup = milliseconds(7), .messages = 2});
+    EXPECT_EQ(outcome.acknowledged, 2u);
+    EXPECT_EQ(simulation.edges, (std::vector{at(milliseconds(7)), at(milliseconds(9))}));
+}
+
+TEST(LoadMeasurement, TimeLimitEndsTheWarmUpAndTheMessages) {
+    Simulation simulation;
+    const LoadOutcome outcome = simulation.run(
+        {.messages = 1'000, .warmup_messages = 1'000, .time_limit = milliseconds(20)});
+    EXPECT_EQ(outcome.acknowledged, 20u);
+    EXPECT_EQ(simulation.edges, (std::vector{at(milliseconds(20)), at(milliseconds(40))}));
+}
+
+TEST(LoadMeasurement, MessageWithoutAnAnswerIsOneOfTheNumber) {
+    Simulation simulation({.stops = at(milliseconds(3))});
+    const LoadOutcome outcome = simulation.run({.messages = 3});
+    EXPECT_EQ(outcome.acknowledged, 2u);
+    EXPECT_EQ(outcome.failed, 1u);
+    EXPECT_EQ(outcome.elapsed, seconds(10) + milliseconds(2));
+}
+
+TEST(LoadMeasurement, EdgesOfANumberOfMessagesTakeNoMeasuredTime) {
+    Instant now;
+    LoadMeasurement measurement(
+        {.messages = 1}, [&] { now = now + seconds(1); }, [&] { return now; });
+    const auto message = measurement.next();
+    now = now + milliseconds(2);
+    measurement.done(message.value(), true);
+    EXPECT_FALSE(measurement.next());
+    EXPECT_EQ(measurement.outcome().elapsed, milliseconds(2));
+    EXPECT_EQ(measurement.outcome().latencies.max(), milliseconds(2));
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -1,6 +1,7 @@
 // Tests valid plans, and the error messages for invalid ones.
 #include "bench/throughput/plan.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace wavetank::bench {
@@ -96,6 +97,57 @@ TEST(Plan, TablesAreToldApartAndAreNotEndless) {
                           " concurrency: [1, 2] }"),
               "p.textproto:1:1: error: the tables have 19602 cells; at most 10000 are measured at "
               "once");
+}
+
+Plan plan_in(const std::string& file) {
+    const Result<Plan> plan = load_plan(WAVETANK_SOURCE_DIR "/bench/" + file + ".textproto");
+    EXPECT_TRUE(plan.ok()) << plan.error().message;
+    return plan.ok() ? plan.value() : Plan{};
+}
+
+TEST(Plan, ReadsThePlansOfTheFirstRelease) {
+    const Plan plan = plan_in("test/releases/82b04be/predecessors");
+    EXPECT_EQ(plan.warmup_messages, 200u);
+    ASSERT_EQ(plan.references.size(), 5u);
+    EXPECT_EQ(plan.references[1].messages, 2'000u);
+    ASSERT_EQ(cells_of(plan).size(), 10u);
+    EXPECT_EQ(cells_of(plan)[2],
+              (ThroughputCell{.table = "Message count", .payload_bytes = 4, .messages = 2'000}));
+    const Plan full = plan_in("test/releases/82b04be/full");
+    EXPECT_EQ(full.time_limit, seconds(20));
+    EXPECT_EQ(cells_of(full).size(), 300u);
+    EXPECT_EQ(plan_in("test/releases/82b04be/compare").bars.size(), 6u);
+}
+
+TEST(Plan, ReadsThePlansOfTheRepository) {
+    for (const char* file : {"plans/full", "plans/predecessors", "plans/rates", "plans/tables",
+                             "compare/bench", "compare/figures", "figures_page/quick"}) {
+        EXPECT_FALSE(cells_of(plan_in(file)).empty()) << file;
+    }
+}
+
+TEST(Plan, WarmUpOfANumberOfMessagesIsWhatWasGiven) {
+    const auto warmup_of = [](const std::string& head) {
+        return parse_plan(head + " table { messages: 5 payload_bytes: 4 concurrency: 1 }", "p")
+            .value()
+            .warmup_messages;
+    };
+    EXPECT_EQ(warmup_of(""), 1'000u);
+    EXPECT_EQ(warmup_of("warmup: \"1s\""), std::nullopt);
+    EXPECT_EQ(warmup_of("warmup: \"1s\" warmup_messages: 0"), 0u);
+}
+
+TEST(Plan, FieldsForMessagesAndForATimeAreNotMixedUp) {
+    using testing::HasSubstr;
+    const std::string table = " table { payload_bytes: 4 concurrency: 1 ";
+    EXPECT_THAT(mistakes_of(table + "messages: 5 rate: 5 }"), HasSubstr("remove messages or rate"));
+    EXPECT_THAT(mistakes_of("duration: \"1s\"" + table + "messages: 5 }"),
+                HasSubstr("write time_limit"));
+    EXPECT_THAT(mistakes_of("time_limit: \"1s\"" + table + "}"), HasSubstr("write duration"));
+    EXPECT_THAT(mistakes_of("warmup_messages: 1" + table + "}"), HasSubstr("write warmup"));
+    EXPECT_THAT(mistakes_of(table + "messages: 5 reference { system: 's' messages: 6 "
+                                    "payload_bytes: 4 figure: '1' } }"),
+                HasSubstr("no cell with 6 messages"));
 }
 
 }  // namespace

@@ -64,7 +64,8 @@ ThroughputSession session_with_samples() {
 }
 
 TEST_F(ResultFileTest, ReadsWhatWasWritten) {
-    const ThroughputSession session = session_with_samples();
+    ThroughputSession session = session_with_samples();
+    session.samples[0].cell.messages = session.references[0].messages = 1'000;
     {
         ThroughputSession head = session;
         const ThroughputSample last = head.samples.back();
@@ -83,11 +84,50 @@ TEST_F(ResultFileTest, ReadsFilesFromBeforeTheStealTimeWasRecorded) {
     ASSERT_TRUE(ResultFile::create(path("r.sqlite"), session).ok());
     EXPECT_FALSE(Database::open(path("r.sqlite"), Database::Mode::Create)
                      .value()
-                     .run("ALTER TABLE sample DROP COLUMN steal_percent; PRAGMA user_version = 3"));
+                     .run("ALTER TABLE sample DROP COLUMN messages; "
+                          "ALTER TABLE reference DROP COLUMN messages; "
+                          "ALTER TABLE sample DROP COLUMN steal_percent; PRAGMA user_version = 3"));
     session.samples.back().steal_percent.reset();
     const Result<ThroughputSession> read = read_result_file(path("r.sqlite"));
     ASSERT_TRUE(read.ok()) << read.error().message;
     EXPECT_EQ(read.value(), session);
+}
+
+TEST_F(ResultFileTest, ReadsAllOfAFileOfTheFirstRelease) {
+    std::filesystem::copy_file(WAVETANK_SOURCE_DIR "/bench/test/releases/82b04be/bench.sqlite",
+                               path("r.sqlite"));
+    EXPECT_FALSE(Database::open(path("r.sqlite"), Database::Mode::Create)
+                     .value()
+                     .run("INSERT INTO reference VALUES ('t', 's', 50, 4, '7.6'); "
+                          "INSERT INTO bar VALUES ('etcd', 2, 250)"));
+    const Result<ThroughputSession> read = read_result_file(path("r.sqlite"));
+    ASSERT_TRUE(read.ok()) << read.error().message;
+    const ThroughputSession& session = read.value();
+    EXPECT_EQ(session.started, "2026-12-26T05:36:54Z");
+    EXPECT_EQ(session.conditions.size(), 9u);
+    EXPECT_THAT(
+        session.references,
+        testing::ElementsAre(ThroughputReference{
+            .table = "t", .system = "s", .payload_bytes = 4, .figure = "7.6", .messages = 50}));
+    EXPECT_THAT(session.bars, testing::ElementsAre(ThroughputBar{"etcd", 2, 250}));
+    const ThroughputSample first{.system = "wavetank",
+                                 .cell = {.table = "Throughput",
+                                          .servers = 1,
+                                          .payload_bytes = 4,
+                                          .concurrency = 2,
+                                          .messages = 50},
+                                 .messages = 50,
+                                 .elapsed = nanoseconds(191'747'300),
+                                 .p50 = nanoseconds(6'029'311),
+                                 .p99 = nanoseconds(20'630'566),
+                                 .p999 = nanoseconds(20'630'566),
+                                 .max = nanoseconds(20'630'566),
+                                 .syncs = 28,
+                                 .commits = 27,
+                                 .server_cpu = nanoseconds(20'170'612),
+                                 .memory_peak_bytes = 16'527'360,
+                                 .client_cpu = nanoseconds(6'629'041)};
+    EXPECT_THAT(session.samples, testing::ElementsAre(first, testing::_));
 }
 
 TEST_F(ResultFileTest, DoesNotWriteOverAFile) {
@@ -120,9 +160,11 @@ TEST_F(ResultFileTest, RefusesANewerFormAndWrongNumbers) {
     alter("UPDATE sample SET elapsed_ns = -5");
     EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))),
                 HasSubstr("column elapsed_ns holds '-5', which is no number from 0 on"));
-    alter("PRAGMA user_version = 1");
+    alter("PRAGMA user_version = 2");
+    EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))), HasSubstr("no release has written"));
+    alter("PRAGMA user_version = 6");
     EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))),
-                HasSubstr("its form is 1, this program reads forms 3 and 4"));
+                HasSubstr("its form is 6, so a newer wavetank wrote it"));
 }
 
 }  // namespace

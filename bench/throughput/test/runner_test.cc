@@ -1,6 +1,7 @@
 // Runs plans with systems that only record their calls.
 #include "bench/throughput/runner.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -98,6 +99,21 @@ TEST(Runner, StopsWhenResultsCannotBeKept) {
     ASSERT_TRUE(error.has_value());
     EXPECT_EQ(error->message, "disk full");
     EXPECT_EQ(sitting.samples.size(), 2u);
+}
+
+TEST(Runner, NumberOfMessagesHasItsOwnTimeAndNoShareOfTicks) {
+    Sitting sitting;
+    Plan plan = plan_of({3}, {200});
+    plan.tables[0].rate.clear();
+    plan.tables[0].messages = {50};
+    EXPECT_FALSE(sitting.run(plan, false));
+    ASSERT_EQ(sitting.samples.size(), 1u);
+    const ThroughputSample& sample = sitting.samples[0];
+    EXPECT_EQ(sample.cell.messages, 50u);
+    EXPECT_EQ(sample.elapsed, milliseconds(2));
+    EXPECT_EQ(sample.syncs, 50u);
+    EXPECT_FALSE(sample.others_percent.has_value());
+    EXPECT_FALSE(sample.steal_percent.has_value());
 }
 
 }  // namespace

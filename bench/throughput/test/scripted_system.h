@@ -39,7 +39,7 @@ class ScriptedSystem : public SystemUnderLoad {
         use(kMessages);
         pass(edge);
         use(3);
-        LoadOutcome outcome{.acknowledged = kMessages};
+        LoadOutcome outcome{.acknowledged = kMessages, .elapsed = milliseconds(2)};
         for (uint64_t i = 0; i < kMessages; ++i) outcome.latencies.record(microseconds(40));
         return outcome;
     }

@@ -36,6 +36,7 @@ application (Application::examples), whose {unique} is as long as the payload.
   --rate LIST         messages per second to send, whether or not the cluster
                       keeps up; latencies count from the intended times
   --duration TIME     how long each measurement lasts; default 10s
+  --messages LIST     measure these numbers of messages instead of a time
   --repeats N         measurements of each combination; default 3
   --plot FILE         draw latency over throughput: .svg, .pdf, .png, or .html
                       with all tables
@@ -53,7 +54,12 @@ more options:
   --plan FILE         the tables to measure (bench/throughput/bench.proto; there
                       are examples in bench/plans). Lists on the command line
                       replace the lists of all its tables
-  --warmup TIME       the same load before each measurement; default 1s
+  --warmup TIME       the same load before each measurement; default 1s. A
+                      number without a unit means seconds
+  --warmup-messages N with --messages: the warm-up as a number of messages;
+                      default 1000, unless --warmup is given
+  --time-limit TIME   with --messages: end a measurement after this time, also
+                      if not all messages were sent; default 60s
   --data DIR          the folder for the servers' data, and so the disk that is
                       measured; default: the current folder
   --page-bytes N      page size of the servers' databases, a power of two from
@@ -64,11 +70,15 @@ more options:
                       (tools/test-ca): those of the servers, and one called
                       client that may write. With --cluster, the default is the
                       folder that FILE names, if any
-  --format FORMAT     print the result as text (default), markdown or csv
+  --format FORMAT     print the result as text (default), markdown, csv, or svg
+                      (a picture of messages/s, which needs no gnuplot)
 
 Without --rate, the next message is sent when an answer arrives (closed loop).
 With it, at most --concurrency messages are in flight (default 256); the others
 wait, and their latencies show it.
+
+--warmup-messages and --time-limit imply --messages 10000, unless a number is
+given. None of these three can be combined with --duration or --rate.
 
 With --cluster, servers are neither started nor stopped, and keep the messages.
 The result file must not exist. Also an interrupted measurement can be shown.
@@ -76,6 +86,7 @@ The result file must not exist. Also an interrupted measurement can be shown.
 and is not replaced if you changed it.
 
 more examples:
+  wavetank bench cluster --messages 100,2000 --payload 4 --servers 3,13
   wavetank bench cluster --payload 200 --rate 1000,5000,20000 --plot rates.svg
   wavetank bench cluster --cluster /tmp/three/cluster.textproto
   wavetank bench show monday.sqlite friday.sqlite
@@ -108,6 +119,7 @@ struct ListOption {
     uint64_t max;
 };
 constexpr ListOption kLists[] = {
+    {"messages", &bench::PlanTable::messages, bench::PlanLimits::kMessages},
     {"payload", &bench::PlanTable::payload_bytes, bench::PlanLimits::kPayloadBytes},
     {"concurrency", &bench::PlanTable::concurrency, bench::PlanLimits::kConcurrency},
     {"rate", &bench::PlanTable::rate, bench::PlanLimits::kRate},
@@ -122,11 +134,67 @@ bench::Plan default_plan(bool has_rate) {
     return plan;
 }
 
+// The command line decides whether the tables are measured for a time or by a number of messages.
+std::optional<Error> choose_length(const Arguments& arguments, bench::Plan* plan) {
+    constexpr uint64_t kDefaultMessages = 10'000;
+    bool counted = false;
+    for (const char* option : {"messages", "time-limit", "warmup-messages"}) {
+        if (!arguments.has(option)) continue;
+        counted = true;
+        for (const char* timed : {"duration", "rate"}) {
+            if (!arguments.has(timed)) continue;
+            return Error{
+                fmt::format("--{} is for a number of messages, and --{} for a measurement of a "
+                            "fixed time; give only one of them",
+                            option, timed)};
+        }
+    }
+    const bool needs_default = counted && !bench::has_counted_table(*plan);
+    for (bench::PlanTable& table : plan->tables) {
+        if (arguments.has("duration") || arguments.has("rate")) table.messages.clear();
+        if (needs_default) table.messages = {kDefaultMessages};
+        if (table.messages.empty() || table.rate.empty()) continue;
+        return Error{
+            fmt::format("the table \"{}\" has a rate, so it is measured for a time and not "
+                        "by a number of messages; use --duration",
+                        table.title)};
+    }
+    return std::nullopt;
+}
+
+std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) {
+    if (arguments.has("warmup")) plan->warmup_messages.reset();
+    if (arguments.has("warmup-messages")) {
+        const auto count = read_number("--warmup-messages", arguments.text("warmup-messages"),
+                                       {.max = bench::PlanLimits::kMessages});
+        if (!count.ok()) return count.error();
+        plan->warmup_messages = count.value();
+    }
+    const std::string text = arguments.text("warmup");
+    if (text != "0" && text != "0s") return read_option(arguments, "warmup", &plan->warmup);
+    plan->warmup = Duration{};
+    return std::nullopt;
+}
+
+// In the first release, --warmup was a number of messages. Returns a notice if the value looks like
+// one: it has no unit, and it is large or stands beside numbers of messages.
+std::string warmup_notice(const Arguments& arguments, const bench::Plan& plan) {
+    constexpr uint64_t kUsualSecondsMax = 10;
+    const Result<uint64_t> number = read_number("--warmup", arguments.text("warmup"), {.min = 1});
+    if (!number.ok()) return "";
+    if (number.value() <= kUsualSecondsMax && !bench::has_counted_table(plan)) return "";
+    return fmt::format(
+        "notice: --warmup {0} means {0} seconds before each measurement. For {0} messages, write "
+        "--warmup-messages {0}; for seconds, --warmup {0}s\n",
+        number.value());
+}
+
 std::optional<Error> read_numbers(const Arguments& arguments, bench::Plan* plan) {
     if (auto error = read_option(arguments, "repeats", &plan->repeats,
                                  {.min = 1, .max = bench::PlanLimits::kRepeats}))
         return error;
-    if (auto error = read_option(arguments, "warmup", &plan->warmup)) return error;
+    if (auto error = read_warmup(arguments, plan)) return error;
+    if (auto error = read_option(arguments, "time-limit", &plan->time_limit)) return error;
     return read_option(arguments, "duration", &plan->duration);
 }
 
@@ -141,6 +209,7 @@ Result<bench::Plan> read_plan(const Arguments& arguments) {
         if (!list.ok()) return list.error();
         for (bench::PlanTable& table : plan.value().tables) table.*option.list = list.value();
     }
+    if (auto error = choose_length(arguments, &plan.value())) return *error;
     if (auto error = read_numbers(arguments, &plan.value())) return *error;
     return plan;
 }
@@ -216,6 +285,7 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
     }
     Result<bench::Plan> plan = read_plan(arguments);
     if (!plan.ok()) return plan.error();
+    program.err << warmup_notice(arguments, plan.value());
     const bool local = !arguments.has("cluster");
     if (!local) use_size_of(arguments.text("cluster"), &plan.value());
     const Result<bench::ScratchFolder> folder = bench::ScratchFolder::make(
@@ -281,7 +351,7 @@ const Subcommand kBenchCommand{
     .summary = "measure the throughput and latency of real servers",
     .options =
         "plan= payload= concurrency= rate= servers= repeats= warmup= duration= data= page-bytes= "
-        "log-in-database tls= cluster= out= format= plot=",
+        "log-in-database tls= cluster= out= format= plot= messages= warmup-messages= time-limit=",
     .run = run_bench,
     .help = kBenchHelp,
     .more_help = [] { return std::string(kMoreBenchHelp); }};

@@ -13,6 +13,7 @@
 #include "core/base/text.h"
 #include "reports/throughput_page.h"
 #include "reports/throughput_plot.h"
+#include "reports/throughput_svg.h"
 #include "reports/throughput_table.h"
 
 namespace wavetank {
@@ -24,7 +25,8 @@ struct Format {
 };
 constexpr Format kFormats[] = {{.name = "text", .render = throughput_text},
                                {.name = "markdown", .render = throughput_markdown},
-                               {.name = "csv", .render = throughput_csv}};
+                               {.name = "csv", .render = throughput_csv},
+                               {.name = "svg", .render = throughput_svg}};
 
 constexpr const char* kPage = ".html";
 
@@ -87,7 +89,7 @@ Result<BenchOutput> bench_output(const Arguments& arguments) {
         if (name == format.name) output.render = format.render;
     }
     if (output.render == nullptr) {
-        return Error{fmt::format("--format is '{}'; it can be text, markdown or csv", name)};
+        return Error{fmt::format("--format is '{}'; it can be text, markdown, csv or svg", name)};
     }
     if (!arguments.has("plot")) return output;
     constexpr const char* kEndings[] = {".svg", ".pdf", ".png", kPage};
