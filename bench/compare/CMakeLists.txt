@@ -19,10 +19,13 @@ target_link_libraries(wavetank_compare PRIVATE wavetank_bench_throughput wavetan
 set_target_properties(wavetank_compare PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
 add_executable(wavetank_libraft_server libraft_server.cc)
-target_link_libraries(wavetank_libraft_server PRIVATE wavetank_options PkgConfig::LIBRAFT PkgConfig::LIBUV)
+target_link_libraries(wavetank_libraft_server PRIVATE wavetank_core_config PkgConfig::LIBRAFT PkgConfig::LIBUV)
 set_target_properties(wavetank_libraft_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 # The programs that it starts.
 add_dependencies(wavetank_compare wavetank wavetank_libraft_server)
+add_test(NAME libraft_snapshots COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/libraft_snapshots_test.py
+    $<TARGET_FILE:wavetank_libraft_server>)
+set_tests_properties(libraft_snapshots PROPERTIES TIMEOUT 120)
 
 # etcd is a program and not a library, so the rest can be built without it.
 find_program(ETCD etcd)

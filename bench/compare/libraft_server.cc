@@ -2,6 +2,9 @@
 // Its state machine only counts commands. All commands that arrive in one read are proposed
 // together, and answered together when they are applied. This is the fastest way to use libraft.
 //
+// It takes snapshots as often as Wavetank's servers. libraft's default, a snapshot every 1,024
+// entries, would be the limit of its throughput.
+//
 //   wavetank_libraft_server ID DIRECTORY CLIENT_PORT ADDRESS...
 //
 // ID is the number of the server's own address in the list ("127.0.0.1:7001", ...), beginning at 1.
@@ -9,6 +12,7 @@
 // until it is killed.
 #include <uv.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cstdio>
 #include <cstdlib>
@@ -19,6 +23,7 @@
 
 #include "bench/compare/libraft_wire.h"
 #include "bench/counting_machine.h"
+#include "core/config/deployment.h"
 
 extern "C" {
 #include <raft.h>
@@ -41,15 +46,37 @@ void require_uv(int result, const char* what) {
     if (result != 0) give_up(std::string(what) + ": " + uv_strerror(result));
 }
 
+// A new cluster elects server 1 after this time, and not after libraft's default of a second or
+// two.
+constexpr unsigned kFirstElectionMillis = 200;
+
 struct Server {
     uv_loop_t loop{};
     raft_uv_transport transport{};
     raft_io io{};
     raft_fsm fsm{};
     raft core{};
-    uint64_t applied = 0;
+    struct Machine {
+        uint64_t applied = 0;  // first, because counting_machine gets its address
+        raft* core = nullptr;
+        uint64_t snapshot_entries = 0;
+        uint64_t snapshot_bytes = 0;
+        unsigned election_millis = 0;  // libraft's default, which holds from the first command on
+    } machine;
     uv_tcp_t listener{};
 };
+
+// Counts the command. libraft's threshold for snapshots is a number of entries, so it is computed
+// here, from the size of the commands.
+int apply_command(raft_fsm* fsm, const raft_buffer* command, void** result) {
+    auto* machine = static_cast<Server::Machine*>(fsm->data);
+    if (machine->applied++ == 0) raft_set_election_timeout(machine->core, machine->election_millis);
+    const uint64_t by_bytes = machine->snapshot_bytes / std::max<uint64_t>(command->len, 1);
+    raft_set_snapshot_threshold(
+        machine->core, static_cast<unsigned>(std::min(by_bytes, machine->snapshot_entries)));
+    *result = nullptr;
+    return 0;
+}
 
 // --- Clients ---
 
@@ -199,9 +226,16 @@ void start_raft(Server& server, uint64_t id, const char* directory,
     require(raft_uv_tcp_init(&server.transport, &server.loop), "the transport");
     require(raft_uv_init(&server.io, &server.loop, directory, &server.transport), "the disk");
     raft_uv_set_connect_retry_delay(&server.io, 100);  // the cluster starts faster
-    server.fsm = counting_machine(&server.applied);
+    const Options ours = Deployment::defaults();
+    server.machine = {.core = &server.core,
+                      .snapshot_entries = ours.snapshot_entries,
+                      .snapshot_bytes = ours.snapshot_bytes_min};
+    server.fsm = counting_machine(&server.machine.applied);
+    server.fsm.apply = apply_command;
     require(raft_init(&server.core, &server.io, &server.fsm, id, addresses[id - 1]), "the server");
     raft_set_pre_vote(&server.core, true);
+    server.machine.election_millis = server.core.election_timeout;
+    if (id == 1) raft_set_election_timeout(&server.core, kFirstElectionMillis);
     raft_configuration configuration{};
     raft_configuration_init(&configuration);
     for (std::size_t i = 0; i < addresses.size(); ++i) {

@@ -9,6 +9,8 @@
 #include <thread>
 
 #include "bench/compare/libraft_wire.h"
+#include "core/config/deployment.h"
+#include "reports/throughput_table.h"
 
 namespace wavetank::bench {
 namespace {
@@ -52,8 +54,11 @@ std::string command_of(uint64_t payload_bytes) {
 }  // namespace
 
 std::string LibraftSystem::description() const {
-    return "libraft with its TCP and disk backend and default options, commands that arrive "
-           "together are proposed together, a machine that counts";
+    const Options ours = Deployment::defaults();
+    return fmt::format(
+        "its own TCP and disk backend, a snapshot every {} MiB of commands or {} entries, commands "
+        "that arrive together are proposed together, a state machine that only counts",
+        ours.snapshot_bytes_min >> 20U, whole_text(ours.snapshot_entries));
 }
 
 std::optional<Error> LibraftSystem::start(uint32_t servers) {
