@@ -1,11 +1,13 @@
 // Compares libraft's in-memory fixture with this simulator, on the same machine at the same time.
 // The two are not equivalent: the fixture has no clients, checks only two invariants, and counts
 // time in milliseconds. But both deliver the messages of five Raft servers in virtual time.
+// With --csv, it prints only the results, as CSV.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdio>
 #include <limits>
+#include <string_view>
 
 #include "bench/cluster.h"
 #include "bench/conditions.h"
@@ -37,7 +39,13 @@ Figures best(Run run) {
     return kept;
 }
 
-void print(const char* what, const Figures& figures) {
+using Print = void (*)(const char* what, const Figures& figures);
+
+void print_csv(const char* what, const Figures& figures) {
+    fmt::print("\"{}\",{:.3f},{:.3f}\n", what, figures.messages, figures.virtual_seconds);
+}
+
+void print_text(const char* what, const Figures& figures) {
     fmt::print("{:<58} {:>10.0f} messages/s {:>8.0f} sim s/s\n", what, figures.messages,
                figures.virtual_seconds);
     std::fflush(stdout);
@@ -61,7 +69,7 @@ Figures of(const FixtureFigures& fixture) {
             fixture.virtual_seconds / fixture.cpu_seconds};
 }
 
-void print_fixture() {
+void print_fixture(Print print) {
     print("libraft fixture, idle", best([] { return of(fixture_idle(2'000)); }));
     print("libraft fixture, load, snapshot every 16 entries",
           best([] { return of(fixture_load(5'000, 16)); }));
@@ -69,14 +77,17 @@ void print_fixture() {
           best([] { return of(fixture_load(2'000, 1 << 30)); }));
 }
 #else
-void print_fixture() {
-    fmt::print("libraft-dev is not installed: nothing to compare with\n");
+void print_fixture(Print print) {
+    if (print == print_text) fmt::print("libraft-dev is not installed: nothing to compare with\n");
 }
 #endif
 
-void print_all() {
+void print_head() {
     for (const auto& [name, value] : conditions()) fmt::print("{}: {}\n", name, value);
     fmt::print("5 servers, best of {}, per second of processor time\n", kTries);
+}
+
+void print_all(Print print) {
     BenchCluster cluster;
     cluster.load = false;
     cluster.virtual_time = seconds(2'000);
@@ -88,13 +99,20 @@ void print_all() {
     print("wavetank, load, oracles on", ours(cluster));
     cluster.oracles = false;
     print("wavetank, load, oracles off", ours(cluster));
-    print_fixture();
+    print_fixture(print);
 }
 
 }  // namespace
 }  // namespace wavetank::bench
 
-int main() {
-    wavetank::bench::print_all();
+int main(int count, char** words) {
+    using namespace wavetank::bench;
+    if (count == 2 && std::string_view(words[1]) == "--csv") {
+        fmt::print("case,messages_per_cpu_s,simulated_s_per_cpu_s\n");
+        print_all(print_csv);
+        return 0;
+    }
+    print_head();
+    print_all(print_text);
     return 0;
 }

@@ -1,0 +1,1 @@
+"""The code of bench/figures. `parts` measures, `results` reads, `sections` and `page` write."""

@@ -1,0 +1,132 @@
+"""Builds and runs the programs that measure the parts of the page."""
+
+import datetime
+import os
+import pathlib
+import platform
+import re
+import shlex
+import subprocess
+import sys
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+from . import results, sections
+from .sections import Section
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PAGE = ROOT / "docs/figures.md"
+PROGRAMS = ROOT / "build/release"
+QUICK_PLAN = "bench/figures_page/quick.textproto"
+QUICK_BUG = "C01"
+
+Command = Sequence[str | pathlib.Path]
+
+
+class Failed(Exception):
+    """A program gave no results."""
+
+
+class Run(NamedTuple):
+    folder: pathlib.Path  # for the raw results and the servers' data
+    quick: bool
+
+
+def say(text: str) -> None:
+    print(f"== {text}", file=sys.stderr, flush=True)
+
+
+def call(command: Command, codes: Sequence[int] = (0,)) -> str:
+    """Returns the output of the command. Its progress and errors go to our standard error."""
+    ended = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False)
+    if ended.returncode not in codes:
+        print(ended.stdout, end="", file=sys.stderr)
+        raise Failed(f"'{shlex.join(map(str, command))}' ended with {ended.returncode}")
+    return ended.stdout
+
+
+def measure(command: Command, file: pathlib.Path) -> pathlib.Path:
+    """Runs a command that writes `file`. Its exit code 1 is a result, which the file tells."""
+    os.sync()  # the disk must not be busy with the files of the build
+    file.with_suffix(".txt").write_text(call([*command, file], codes=(0, 1)))
+    if not file.exists():
+        raise Failed(f"{command[0]} wrote no results; the lines above tell why")
+    return file
+
+
+def origin(name: str, run: Run, versions: str = "") -> str:
+    """The command, commit and hardware of a section."""
+    built = call([PROGRAMS / "wavetank", "--version"]).strip()
+    changed = (ROOT / ".git").exists() and call(
+        ["git", "status", "--porcelain", "--untracked-files=no", "--", ".",
+         f":!{PAGE.relative_to(ROOT)}"])
+    model = re.search(r"^model name\s*: (.*)$", pathlib.Path("/proc/cpuinfo").read_text(), re.M)
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE")
+    today = datetime.datetime.now(datetime.timezone.utc).date()
+    return (f"Measured by `bench/figures {'--quick ' if run.quick else ''}{name}` on {today}: "
+            f"{built}{' with uncommitted changes' if changed else ''}{versions}. "
+            f"Hardware: {model[1] if model else platform.machine()}, {os.cpu_count()} cores, "
+            f"{memory / 1e9:.1f} GB, {platform.system()} {platform.release()}.")
+
+
+def libraft_version() -> str:
+    return "; libraft " + call(["pkg-config", "--modversion", "raft"]).strip()
+
+
+def throughput(command: Command, plan: str, run: Run, name: str) -> results.Throughput:
+    options: Command = ["--plan", QUICK_PLAN if run.quick else plan, "--data", run.folder, "--out"]
+    return results.read_throughput(measure([*command, *options], run.folder / f"{name}.sqlite"))
+
+
+def cluster(run: Run) -> Section:
+    command: Command = [PROGRAMS / "wavetank", "bench", "cluster"]
+    measured = throughput(command, "bench/plans/tables.textproto", run, "cluster")
+    return sections.cluster(measured, origin("cluster", run))
+
+
+def compare(run: Run) -> Section:
+    etcd = call(["etcd", "--version"]).splitlines()[0].split()[-1]
+    versions = f"; etcd {etcd}{libraft_version()}"
+    measured = throughput([PROGRAMS / "wavetank_compare"], "bench/compare/figures.textproto", run,
+                          "compare")
+    return sections.compare(measured, origin("compare", run, versions))
+
+
+def simulator(run: Run) -> Section:
+    file = run.folder / "simulator.csv"
+    file.write_text(call([PROGRAMS / "raft_fixture_bench", "--csv"]))
+    speeds = results.read_speeds(file)
+    if not any(speed.case.startswith("libraft") for speed in speeds):
+        raise Failed("raft_fixture_bench was built without libraft's fixture; install libraft-dev")
+    return sections.simulator(speeds, origin("simulator", run, libraft_version()))
+
+
+def bugs(run: Run) -> Section:
+    command: Command = [ROOT / "tools/mutants", *([QUICK_BUG] if run.quick else []),
+                        "--ranges", "1", "--markdown", "--json"]
+    hunt = results.read_hunt(measure(command, run.folder / "bugs.json"))
+    return sections.known_bugs(hunt, origin("bugs", run))
+
+
+class Part(NamedTuple):
+    measure: Callable[[Run], Section]
+    targets: Sequence[str] = ()  # besides wavetank
+    packages: Sequence[str] = ()  # files with lists, besides tools/packages
+
+
+PARTS = {
+    "cluster": Part(cluster),
+    "compare": Part(compare, ["wavetank_compare"], ["bench/compare/packages"]),
+    "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
+    "bugs": Part(bugs, packages=["tools/packages_for_tests"]),
+}
+
+
+def build(names: Sequence[str]) -> None:
+    """Installs and builds for all of these parts, so that no compiler runs between measurements."""
+    packages = dict.fromkeys(file for name in names for file in PARTS[name].packages)
+    targets = [target for name in names for target in PARTS[name].targets]
+    steps = ["source tools/lib.sh",
+             shlex.join(["install_packages_of", "tools/packages", *packages]) + " >&2",
+             shlex.join(["build", "release", "wavetank", *targets]) + " >&2"]
+    call(["bash", "-euo", "pipefail", "-c", "; ".join(steps)])

@@ -1,0 +1,237 @@
+"""Turns results into Markdown. Every measured number comes from the results."""
+
+import statistics
+import textwrap
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+from .results import Bug, Cell, Hunt, Repeats, Speed, Throughput
+
+OURS = "wavetank"
+OTHERS_PERCENT_MAX = 10  # as in the warning of `wavetank bench`
+# The numbers of a cell: field, heading of a column, and text in a sentence.
+DIMENSIONS = [("servers", "servers", "{:,} servers"), ("messages", "messages", "{:,} messages"),
+              ("payload_bytes", "bytes", "{:,} B"), ("concurrency", "in flight", "{:,} in flight")]
+
+
+class Section(NamedTuple):
+    text: str
+    complete: bool  # nothing failed
+
+
+def section(blocks: Iterable[str], complete: bool) -> Section:
+    """Joins paragraphs and tables. Empty ones are left out."""
+    def fill(block: str) -> str:
+        return textwrap.fill(block, 120, break_long_words=False, break_on_hyphens=False)
+
+    return Section("\n\n".join(block if block.startswith(("|", "- ")) else fill(block)
+                               for block in blocks if block), complete)
+
+
+def table(header: Sequence[str], rows: Iterable[Sequence[str]], text_columns: int = 0) -> str:
+    rule = ["---" if i < text_columns else "---:" for i in range(len(header))]
+    return "\n".join(f"| {' | '.join(row)} |" for row in [header, rule, *rows])
+
+
+def figure(value: float) -> str:
+    """Three significant digits; more would only show noise."""
+    rounded = float(f"{value:.3g}")
+    return f"{rounded:,.0f}" if rounded >= 100 else f"{rounded:g}"
+
+
+def ratio_text(ratio: float | None) -> str:
+    if ratio is None:
+        return ""
+    text = f"{ratio:.2f}" if ratio < 10 else f"{ratio:.1f}"
+    return f"**{text}**" if ratio < 1 else text
+
+
+# --- Real servers ---
+
+def rate_text(repeats: Repeats) -> str:
+    rate = repeats.median()
+    if rate is None:
+        return "failed"
+    return figure(rate) + (" †" if repeats.cut_short else "")
+
+
+def described(cell: Cell, fields: Sequence[str]) -> str:
+    return ", ".join(text.format(getattr(cell, field)) for field, _, text in DIMENSIONS
+                     if field in fields and getattr(cell, field))
+
+
+def tables_of(results: Throughput) -> list[list[Cell]]:
+    titles = dict.fromkeys(cell.table for cell in results.cells)
+    return [[cell for cell in results.cells if cell.table == title] for title in titles]
+
+
+def varying(cells: Sequence[Cell]) -> list[str]:
+    return [field for field, _, _ in DIMENSIONS if len({getattr(c, field) for c in cells}) > 1]
+
+
+def caption(cells: Sequence[Cell]) -> str:
+    same = [field for field, _, _ in DIMENSIONS if field not in varying(cells)]
+    common = described(cells[0], same)
+    return f"**{cells[0].table}** (messages/s{'; ' if common else ''}{common})"
+
+
+def problems_of(results: Throughput) -> list[str]:
+    return [f"- Failed: {system}, {described(cell, Cell._fields)}: {' '.join(problem.split())}"
+            for cell, systems in results.cells.items() for system, repeats in systems.items()
+            for problem in dict.fromkeys(repeats.problems)]
+
+
+def method_of(results: Throughput) -> str:
+    """How it was measured, and how far the figures can be trusted."""
+    every = [repeats for systems in results.cells.values() for repeats in systems.values()]
+    spreads = [max(each.rates) / min(each.rates) for each in every if len(each.rates) > 1]
+    sentences = [f"Method: {results.conditions['method'].rsplit(';', 1)[0]}."]
+    if spreads:
+        sentences.append(
+            f"Each figure is the median of {results.repeats} repeats with new servers. The fastest "
+            f"repeat was typically {statistics.median(spreads):.2f} times the slowest, and at most "
+            f"{max(spreads):.1f} times.")
+    if any(each.cut_short for each in every):
+        sentences.append("† The time limit ended a repeat before all messages were sent.")
+    if any(results.steal_percent):
+        sentences.append(f"The host stopped this virtual machine for up to "
+                         f"{max(results.steal_percent)} % of a measurement.")
+    disturbed = [percent for percent in results.others_percent if percent > OTHERS_PERCENT_MAX]
+    if disturbed:
+        sentences.append(f"**Other programs used up to {max(disturbed)} % of the processors, in "
+                         f"{len(disturbed)} of the measurements.**")
+    return " ".join(sentences)
+
+
+def with_method(blocks: Sequence[str], results: Throughput, origin: str) -> Section:
+    problems = problems_of(results)
+    return section([*blocks, "\n".join(problems), method_of(results),
+                    f"{origin} Disk: {results.conditions['disk']}."], not problems)
+
+
+def by_servers(results: Throughput, cells: Sequence[Cell]) -> str:
+    """A row for each load, and a column for each size of the cluster."""
+    fields = [field for field in varying(cells) if field != "servers"]
+    sizes = sorted({cell.servers for cell in cells})
+    loads = sorted({cell._replace(servers=0) for cell in cells},
+                   key=lambda cell: (cell.concurrency, cell))
+    return table(["load", *(f"{size} servers" for size in sizes)],
+                 [[described(load, fields),
+                   *(rate_text(results.cells[load._replace(servers=size)][OURS]) for size in sizes)]
+                  for load in loads], text_columns=1)
+
+
+def cluster(results: Throughput, origin: str) -> Section:
+    blocks = ["Clients put keys into the key-value store over TCP. A message counts when a "
+              "majority has synced it to disk and the client has the answer. All servers and the "
+              "clients share one machine and one disk, which slows down large clusters."]
+    for cells in tables_of(results):
+        blocks += [caption(cells), by_servers(results, cells)]
+    return with_method(blocks, results, origin)
+
+
+def ratio_of(systems: dict[str, Repeats], other: str) -> float | None:
+    ours, theirs = systems[OURS].median(), systems[other].median()
+    return ours / theirs if ours and theirs else None
+
+
+def score(results: Throughput, other: str) -> str:
+    ratios = [ratio for systems in results.cells.values() if (ratio := ratio_of(systems, other))]
+    if not ratios:
+        return f"No cell could be compared with {other}."
+    return (f"Wavetank has {min(ratios):.2f} to {max(ratios):.2f} times the throughput of {other}, "
+            f"and is slower in {sum(ratio < 1 for ratio in ratios)} of {len(ratios)} cells.")
+
+
+def by_system(results: Throughput, cells: Sequence[Cell], others: Sequence[str]) -> str:
+    """A row for each cell, and columns for the systems and the ratios."""
+    shown = [(field, heading) for field, heading, _ in DIMENSIONS if field in varying(cells)]
+    header = [*(heading for _, heading in shown), "Wavetank", *others,
+              *(f"ratio to {other}" for other in others)]
+    return table(header, [[*(f"{getattr(cell, field):,}" for field, _ in shown),
+                           *(rate_text(results.cells[cell][name]) for name in [OURS, *others]),
+                           *(ratio_text(ratio_of(results.cells[cell], name)) for name in others)]
+                          for cell in sorted(cells, key=lambda c: (c.servers, c.concurrency, c))])
+
+
+def compare(results: Throughput, origin: str) -> Section:
+    others = [name for name in next(iter(results.cells.values())) if name != OURS]
+    blocks = [
+        " ".join(score(results, other) for other in others) + " Lost cells are bold.",
+        "The systems take turns at each cell, with the same load and disk. **Their work is not "
+        "equal.** libraft's state machine only counts, and its client is a bare socket. Wavetank "
+        "keeps keys, and sessions that apply each command once. etcd speaks gRPC, and keeps every "
+        "revision in a database. libraft takes snapshots as often as Wavetank, because its default "
+        "interval would limit its throughput."]
+    for cells in tables_of(results):
+        blocks += [caption(cells), by_system(results, cells, others)]
+    blocks.append("\n".join(f"- {other}: {results.conditions[other]}." for other in others))
+    return with_method(blocks, results, origin)
+
+
+# --- The simulator ---
+
+def simulator(speeds: Sequence[Speed], origin: str) -> Section:
+    def load_of(speed: Speed) -> str:
+        return speed.case.split(", ")[1]
+
+    def best_of_fixture(load: str) -> Speed:
+        return max((speed for speed in speeds if speed.case.startswith("libraft")
+                    and load_of(speed) == load), key=lambda speed: speed.messages)
+
+    rows = []
+    for speed in sorted(speeds, key=load_of):
+        ratios = ["", ""]
+        if speed.case.startswith(OURS):
+            best = best_of_fixture(load_of(speed))
+            ratios = [ratio_text(speed.messages / best.messages),
+                      ratio_text(speed.simulated_seconds / best.simulated_seconds)]
+        rows.append([speed.case, figure(speed.messages), ratios[0],
+                     figure(speed.simulated_seconds), ratios[1]])
+    return section([
+        "Both simulators run five servers in virtual time, without faults. The figures are per "
+        "second of processor time on one core, the best of three runs. Ratios are to the "
+        "fixture's case with the most messages, idle or under load; they are bold where Wavetank "
+        "is slower.",
+        table(["case", "delivered messages", "ratio", "simulated seconds", "ratio"], rows, 1),
+        "The work is not equal. The fixture has no clients and checks two invariants, but it "
+        "copies the leader's log at each step. Under load it gets one command at a time, while "
+        "Wavetank has eight clients and shorter latencies. So a simulated second under load holds "
+        "many more messages in Wavetank.",
+        origin], True)
+
+
+# --- Known bugs ---
+
+def caught_within(bugs: Sequence[Bug], runs: int) -> int:
+    return sum(bug.runs is not None and bug.runs <= runs for bug in bugs)
+
+
+def known_bugs(hunt: Hunt, origin: str) -> Section:
+    limits = [10 ** power for power in range(9) if 10 ** power < hunt.runs_max] + [hunt.runs_max]
+    groups = {"all": hunt.bugs, "marked as hard": [bug for bug in hunt.bugs if bug.hard]}
+    missed = [bug.id for bug in hunt.bugs if bug.runs is None]
+    times = [bug.cpu_s for bug in hunt.bugs if bug.cpu_s is not None]
+    result = f"{len(hunt.bugs) - len(missed)} of {len(hunt.bugs)} known bugs are caught."
+    if missed:
+        result += f" **Not caught: {', '.join(missed)}.**"
+    if times:
+        result += (f" The median bug takes {figure(statistics.median(times))} s of processor time, "
+                   f"and the slowest {figure(max(times))} s.")
+    result += (" The program without a bug passes the same runs." if hunt.control_passes else
+               " **The program without a bug fails some of these runs, so they prove nothing.**")
+    return section([
+        result,
+        table(["bugs", "number", *(f"caught within {limit:,} run{'s' if limit > 1 else ''}"
+                                   for limit in limits[:1]),
+               *(f"{limit:,}" for limit in limits[1:])],
+              [[name, str(len(bugs)), *(str(caught_within(bugs, limit)) for limit in limits)]
+               for name, bugs in groups.items()], 1),
+        "Each bug is a model-written patch that puts a mistake into Wavetank's own code. Most "
+        "imitate a defect of a real Raft implementation. `tools/mutants` tries seeds in order "
+        f"until a run fails. It hunts {sum(bug.by_swarm for bug in hunt.bugs)} of them with "
+        "generated scenarios (`wavetank run --swarm`), and any others with the scenario files that "
+        "their patches name. The generator and the checks were developed with these bugs at hand, "
+        "so expect a lower rate for unknown bugs. "
+        "[The list of bugs](../scenarios/bugs/README.md) has a row for each.",
+        origin], hunt.control_passes and not missed)
