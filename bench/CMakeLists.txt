@@ -56,4 +56,16 @@ if(LIBRAFT_FOUND AND LIBRAFT_FIXTURE)
     target_compile_definitions(raft_fixture_bench PRIVATE WAVETANK_HAVE_LIBRAFT)
 endif()
 
+# One load on a cluster that is running, with one line of results.
+add_executable(cluster_load cluster_load.cc)
+target_link_libraries(cluster_load PRIVATE wavetank_bench_load wavetank_tools_wavetank_base
+    wavetank_tools_wavetank_cluster)
+set_target_properties(cluster_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+
+# Plans, options and programs of earlier releases, with real servers.
+add_test(NAME bench_with_servers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/with_servers_test.py
+    $<TARGET_FILE:wavetank> $<TARGET_FILE:cluster_load>)
+add_test(NAME figures_page COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/figures_page_test.py)
+set_tests_properties(bench_with_servers figures_page PROPERTIES TIMEOUT 300)
+
 add_subdirectory(compare)
