@@ -1,7 +1,7 @@
 """What other tools know better: clang-format for the layout, bash and shellcheck for scripts.
 
-A tool that is not installed is passed over. clang-format is asked only in the version that the
-repository is formatted with, because versions disagree.
+A tool that is not installed is an error. clang-format must have the version that the repository is
+formatted with, because versions disagree.
 """
 
 import os
@@ -12,6 +12,10 @@ import subprocess
 CLANG_FORMAT_VERSION = 14
 
 
+class MissingTool(Exception):
+    pass
+
+
 def find_clang_format():
     for name in (f"clang-format-{CLANG_FORMAT_VERSION}", "clang-format"):
         if not shutil.which(name):
@@ -19,14 +23,15 @@ def find_clang_format():
         version = subprocess.run([name, "--version"], capture_output=True, text=True).stdout
         if re.search(rf"\bversion {CLANG_FORMAT_VERSION}\.", version):
             return name
-    return None
+    raise MissingTool(f"clang-format {CLANG_FORMAT_VERSION} is not installed: apt-get install "
+                      f"clang-format-{CLANG_FORMAT_VERSION}, or take it from conda-forge")
 
 
 def format(repository):
     """C++ is laid out as clang-format does it (clang-format -i FILE)."""
     tool = find_clang_format()
     files = {file.path: file for file in repository.cpp}
-    if tool is None or not files:
+    if not files:
         return
     paths = sorted(files)
     batches = [paths[start::os.cpu_count()] for start in range(os.cpu_count())]
@@ -47,7 +52,7 @@ def format(repository):
 
 
 def scripts(repository):
-    """Shell scripts pass bash -n, and shellcheck if it is installed."""
+    """Shell scripts pass bash -n and shellcheck."""
     parsed = {}  # by path
     for file in repository.files:
         if not re.match(r"#!.*\b(ba)?sh\b", file.text) and not file.name.endswith(".sh"):
@@ -60,8 +65,10 @@ def scripts(repository):
         match = re.search(r": line (\d+): (.*)", attempt.stderr)
         yield file.finding(int(match[1]) if match else 1, "scripts",
                            "bash -n: " + (match[2] if match else attempt.stderr.strip()))
-    if not parsed or not shutil.which("shellcheck"):
+    if not parsed:
         return
+    if not shutil.which("shellcheck"):
+        raise MissingTool("shellcheck is not installed: apt-get install shellcheck")
     checked = subprocess.run(["shellcheck", "-f", "gcc", *parsed], cwd=repository.root,
                              capture_output=True, text=True)
     for line in checked.stdout.splitlines():

@@ -135,6 +135,7 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
 GOOD_CASES = [
     {},
     {"core/base/base.cc": SOURCE * 500},
+    {"tools/releases/0.2.0/main.cc": SOURCE * 501},
     {"core/base/base.cc": SOURCE + function_of(lines=70) * 3},
 ]
 
@@ -163,11 +164,8 @@ def groups(rules):
     """(rules, files, cases): the cases change the files, and only these rules look at them."""
     in_files = [rule for rule in rules if rule not in external.RULES]
     yield in_files, GOOD, CASES
-    yield [external.scripts], {}, BASH_CASES
-    if shutil.which("shellcheck"):
-        yield [external.scripts], {}, SHELLCHECK_CASES
-    if external.find_clang_format():
-        yield [external.format], {}, FORMAT_CASES
+    yield [external.scripts], {}, BASH_CASES + SHELLCHECK_CASES
+    yield [external.format], {}, FORMAT_CASES
 
 
 def run(rules, root):
@@ -197,8 +195,6 @@ def run(rules, root):
         print("  but found " + "\n            ".join(map(str, found)))
     untested = sorted(rule.__name__ for rule in rules if rule.__name__ not in tested)
     if untested:
-        print("not tested, the tool is not installed: " + ", ".join(untested))
+        print("rules without a case: " + ", ".join(untested))
     print(f"tidy: {count} cases, {len(problems)} problems")
-    # Only our own rules are checked: they need no external tool, so each must have a case.
-    missing = [name for name in untested if name != external.format.__name__]
-    return 1 if problems or missing else 0
+    return 1 if problems or untested else 0

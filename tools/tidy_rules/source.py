@@ -1,13 +1,15 @@
 """Files as the rules see them: their lines, and their C++ with comments and strings blanked out."""
 
 import functools
-import os
 import pathlib
 import re
 import subprocess
+import tempfile
 from typing import NamedTuple
 
 CPP_SUFFIXES = (".h", ".cc")
+# A folder that is named after a release, by its commit or its version, has data that never changes.
+RELEASE_DATA = re.compile(r"tools/releases/(?:[0-9a-f]{7,40}|v?\d+\.\d+\.\d+)/")
 
 # Everything that is not code. An include keeps its name. A digit separator does not start a
 # character literal.
@@ -75,25 +77,22 @@ class Repository:
         self.cpp = [file for file in self.files if file.is_cpp]
 
     def _read(self):
-        for path in sorted(self._paths()):
-            full = self.root / path
-            if full.is_symlink() or not full.is_file():
-                continue
-            content = full.read_bytes()
+        for path in own_paths(self.root):
+            content = (self.root / path).read_bytes()
             if b"\0" not in content:
                 yield File(path, content.decode("utf-8", errors="replace"))
 
-    def _paths(self):
-        if (self.root / ".git").exists():
-            listed = subprocess.run(
-                ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-                cwd=self.root, check=True, capture_output=True, text=True)
-            return set(filter(None, listed.stdout.split("\0")))
-        # This is not a git repository: use all files except those in .gitignore.
-        paths = set()
-        for folder, subfolders, names in os.walk(self.root):
-            subfolders[:] = [name for name in subfolders
-                             if name not in ("build", "out", "__pycache__", ".cache")]
-            below = pathlib.Path(folder).relative_to(self.root)
-            paths.update((below / name).as_posix() for name in names)
-        return paths
+
+def own_paths(root: pathlib.Path) -> list[str]:
+    """All files, tracked or not, except ignored ones and the stored files of releases."""
+    with tempfile.TemporaryDirectory() as empty:
+        git = ["git"]
+        if not (root / ".git").exists():
+            # An exported tree: with an empty repository, git still follows .gitignore.
+            subprocess.run(["git", "init", "--quiet", "--bare", "--template=", empty], check=True)
+            git += [f"--git-dir={empty}", "--work-tree=."]
+        listed = subprocess.run(
+            [*git, "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+            cwd=root, check=True, stdout=subprocess.PIPE, text=True)
+    return sorted(path for path in set(listed.stdout.split("\0")) if not RELEASE_DATA.match(path)
+                  and (root / path).is_file() and not (root / path).is_symlink())

@@ -2,12 +2,26 @@
 // pipe, so it needs no package.
 import { spawn } from 'node:child_process';
 import { strict as assert } from 'node:assert';
-import { writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 
 const [program, file, picture] = process.argv.slice(2);
-const browser = spawn(program, ['--headless', '--no-sandbox', '--disable-gpu', '--hide-scrollbars',
-  '--window-size=1400,900', '--remote-debugging-pipe'], { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
+const profile = mkdtempSync(join(tmpdir(), 'page_test_'));
+const offline = ['--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update',
+  '--disable-sync', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND'];
+const asRoot = process.getuid?.() === 0 ? ['--no-sandbox'] : [];  // otherwise it does not start
+const browser = spawn(program, ['--headless', '--disable-gpu', '--hide-scrollbars', ...offline, ...asRoot,
+  `--user-data-dir=${profile}`, '--window-size=1400,900', '--remote-debugging-pipe'],
+  { stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'] });
+let complaints = '', finished = false;
+browser.stderr.on('data', (text) => complaints += text);
+browser.stdio[3].on('error', (error) => complaints += `${error}\n`);
+browser.stdio[4].on('error', (error) => complaints += `${error}\n`);
+browser.on('close', () => {
+  rmSync(profile, { recursive: true, force: true });
+  assert(finished, `${program} ended before the test:\n${complaints}`);
+});
 const waiting = new Map();
 let received = '', session;
 browser.stdio[4].setEncoding('utf8').on('data', (text) => {
@@ -75,5 +89,6 @@ try {
   assert.match(await text('.selected dl'), /members\{1,2,3/);
   console.log(`${file}: as it should be`);
 } finally {
+  finished = true;
   browser.kill();
 }

@@ -1,0 +1,1 @@
+"""The parts of tools/lint: which files it checks, and with which linters."""
