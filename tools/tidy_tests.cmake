@@ -5,3 +5,12 @@ set_tests_properties(tidy tidy_self_test PROPERTIES TIMEOUT 60)
 # scenarios/reference.md says what the comments of the .proto files say.
 add_test(NAME reference COMMAND ${CMAKE_SOURCE_DIR}/tools/reference)
 set_tests_properties(reference PROPERTIES TIMEOUT 60)
+# The linters, and the scripts of CI.
+foreach(group Choice Cpp Python Go TypeScript)
+    add_test(NAME lint.${group} COMMAND python3 ${PROJECT_SOURCE_DIR}/tools/lint_rules/test/lint_test.py ${group})
+    set_tests_properties(lint.${group} PROPERTIES TIMEOUT 300)
+endforeach()
+foreach(group Steps NothingIsSilent)
+    add_test(NAME ci.${group} COMMAND python3 ${PROJECT_SOURCE_DIR}/.ci/test/checks_test.py ${group})
+    set_tests_properties(ci.${group} PROPERTIES TIMEOUT 300)
+endforeach()

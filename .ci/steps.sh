@@ -1,0 +1,105 @@
+# The steps of .ci/run and .ci/full, and how they are run. Source this file at the top of the
+# repository. The step NAME is the function step_NAME.
+# shellcheck shell=bash
+# shellcheck source=tools/lib.sh
+source tools/lib.sh
+
+export WAVETANK_WERROR=1
+logs=out/ci
+
+# What .ci/run does for each change, and what .ci/full does after that.
+# shellcheck disable=SC2034
+each_change=(packages lint release asan-ubsan-io budget mutants-quick readme page)
+# shellcheck disable=SC2034
+before_a_release=(tsan slow rolling-upgrade asan-ubsan clang newest compile-all mutants fuzz
+    determinism)
+
+# Also what is optional for tools/test, so that CMake leaves out no test.
+step_packages() {
+    install_packages
+    install_packages_of scenarios/systems/packages bench/compare/packages
+    tools/need javac default-jdk-headless
+    tools/need rustc rustc
+}
+
+step_lint() {
+    install_packages
+    cmake --preset release --log-level=WARNING
+    tools/lint --new --jobs "$(jobs_number)"
+}
+
+step_release() { tools/test release; }
+
+# The code that meets disks, networks and people.
+step_asan-ubsan-io() {
+    tools/test asan-ubsan core_storage_test core_server_test core_tls_test core_tcp_test \
+        core_tcp_client_test core_http_test tools_relay_test
+}
+
+step_budget() { tools/budget; }
+step_mutants-quick() { tools/mutants --quick; }
+step_readme() { tools/readme; }
+step_page() { tools/page; }
+
+# The parts of the real server and its client that have threads.
+step_tsan() {
+    TSAN_OPTIONS=halt_on_error=1 tools/test tsan core_tcp_test core_tcp_client_test core_http_test \
+        core_discovery_test tools_relay_test
+}
+
+# The slow test `mutants` is the step mutants-quick.
+step_slow() {
+    local results=$PWD/build/release/ctest-slow.xml
+    install_packages_of tools/packages tools/packages_for_tests tools/slurm/packages
+    build release
+    ctest --test-dir build/release -j "$(jobs_number)" -L slow -E '^mutants$' --no-tests=error \
+        --output-on-failure --output-junit "$results"
+    tools/tests_not_run "$results"
+}
+
+step_rolling-upgrade() { tools/releases/rolling-upgrade; }
+step_asan-ubsan() { tools/test asan-ubsan; }
+step_clang() { tools/test clang; }
+step_newest() { tools/toolchain newest; }
+step_compile-all() { tools/toolchain compile-all; }
+step_mutants() { tools/mutants; }
+step_fuzz() { tools/fuzz; }
+step_determinism() { tools/determinism; }
+
+say_when() { say "[$(date -u +%H:%M:%S)] $*"; }
+
+# run_step NAME: the output goes to the terminal and into a log. Exits if the step fails.
+run_step() {
+    local code
+    say_when "step $1"
+    # Not `if ! step`: in a condition, bash would go on after a command of the step that fails.
+    set +e
+    (
+        set -e
+        "step_$1"
+    ) 2>&1 | tee "$logs/$1.log"
+    code=$?
+    set -e
+    if [[ $code -ne 0 ]]; then
+        say_when "step $1 FAILED; run it again with: .ci/full $1"
+        exit 1
+    fi
+}
+
+# summary NAME: if the step has run ctest, the tests that did not run and then ctest's summary.
+summary() {
+    grep -q '% tests passed,' "$logs/$1.log" || return 0
+    say_when "ctest summary of $1"
+    sed -n '/^NOT RUN /p' "$logs/$1.log"
+    sed -n '/% tests passed,/,/^Total Test time/p' "$logs/$1.log"
+}
+
+# run_steps NAME...: stops at the first step that fails. The summary of `release` comes last.
+run_steps() {
+    local name
+    mkdir -p "$logs"
+    for name in "$@"; do run_step "$name"; done
+    say_when "passed: $*"
+    for name in "$@"; do [[ $name == release ]] || summary "$name"; done
+    [[ " $* " != *" release "* ]] || summary release
+}

@@ -1,0 +1,124 @@
+"""The scripts of CI fail when a check fails or cannot run. Each class is a test of ctest."""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+HOME = pathlib.Path(__file__).resolve().parents[2]
+SUMMARY = "100% tests passed, 0 tests failed out of 2\n\nTotal Test time (real) = 1 sec\n"
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory(prefix="checks_test_")
+        self.addCleanup(folder.cleanup)
+        self.root = pathlib.Path(folder.name)
+        (self.root / "bin").mkdir()
+
+    def write(self, path, text):
+        (self.root / path).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / path).write_text(text)
+        (self.root / path).chmod(0o755)
+
+    def start(self, code, *command, **environment):
+        done = subprocess.run(command, cwd=self.root, stdout=subprocess.PIPE, text=True,
+                              stderr=subprocess.STDOUT, env={**os.environ, **environment})
+        self.assertEqual(done.returncode, code, done.stdout)
+        return done.stdout
+
+
+class Steps(InFolder):
+    """The real .ci/ with tools that only write down how they were called."""
+
+    def setUp(self):
+        super().setUp()
+        shutil.copytree(HOME / ".ci", self.root / ".ci")
+        self.write("tools/lib.sh", """
+            say() { echo "$*"; }
+            jobs_number() { echo 1; }
+            install_packages() { :; }
+            install_packages_of() { :; }
+            build() { :; }
+            """)
+        for name in ("need lint test budget mutants readme page fuzz determinism toolchain "
+                     "tests_not_run releases/rolling-upgrade ../bin/cmake ../bin/ctest").split():
+            self.write(f"tools/{name}", '#!/bin/sh\necho "${0##*/} $*" >>calls\n'
+                       '[ "$WAVETANK_WERROR" = 1 ] && [ "${0##*/}" != "$FAILING" ] || exit 1\n'
+                       f'[ "$*" != release ] || printf %s "{SUMMARY}NOT RUN  a: why\nnext\n"\n')
+
+    def ci(self, code, *command, failing=""):
+        self.write("calls", "")
+        self.output = self.start(code, *command, FAILING=failing, WAVETANK_WERROR="",
+                                 PATH=f"{self.root}/bin:{os.environ['PATH']}")
+        return (self.root / "calls").read_text().splitlines()
+
+    def test_run_lints_and_tests_and_ends_with_the_summary(self):
+        calls = self.ci(0, ".ci/run")
+        self.assertIn("lint --new --jobs 1", calls)
+        self.assertIn("test release", calls)
+        self.assertTrue(self.output.endswith("NOT RUN  a: why\n" + SUMMARY), self.output)
+
+    def test_each_tool_that_fails_ends_the_run(self):
+        for tool in {call.split()[0] for call in self.ci(0, ".ci/full")}:
+            calls = self.ci(1, ".ci/full", failing=tool)
+            self.assertEqual([call for call in calls if call.split()[0] == tool], calls[-1:])
+        self.ci(1, ".ci/run", failing="lint")
+        self.assertIn("step lint FAILED", self.output)
+
+    def test_full_does_all_that_run_does_and_more(self):
+        run, full = self.ci(0, ".ci/run"), self.ci(0, ".ci/full")
+        self.assertEqual(full[:len(run)], run)
+        for more in ("test tsan core_tcp_test", "-L slow", "toolchain newest",
+                     "toolchain compile-all", "rolling-upgrade"):
+            self.assertIn(more, "\n".join(full[len(run):]))
+
+    def test_full_takes_names_of_steps(self):
+        self.assertEqual(self.ci(0, ".ci/full", "fuzz", "newest"), ["fuzz ", "toolchain newest"])
+        self.assertEqual(self.ci(64, ".ci/full", "fuzz", "fuzzz"), [])
+
+
+class NothingIsSilent(InFolder):
+    def test_tidy_fails_without_its_tools(self):
+        for tool in ("git", "bash"):
+            (self.root / "bin" / tool).symlink_to(shutil.which(tool))
+        tidy = (sys.executable, HOME / "tools/tidy", "--root", ".")
+        path = str(self.root / "bin")
+        self.write("run.sh", "#!/bin/sh\n")
+        self.assertIn("clang-format 14 is not installed", self.start(2, *tidy, PATH=path))
+        self.write("bin/clang-format", "#!/bin/sh\necho version 14.0.6\n")
+        self.assertIn("shellcheck is not installed", self.start(2, *tidy, PATH=path))
+
+    def test_need_installs_only_what_does_not_work(self):
+        self.write("tools/need", (HOME / "tools/need").read_text())
+        self.write("tools/lib.sh", 'die() { echo "$*"; exit 1; }\n'
+                   'install_packages_of() { xargs echo installs <"$1"; }\n')
+        self.assertEqual(self.start(0, "tools/need", "git", "git"), "")
+        self.assertRegex(self.start(1, "tools/need", "bin/absent", "package"),
+                         "(?s)installs package\n.*bin/absent is needed")
+
+    def test_the_page_test_fails_if_the_browser_ends(self):
+        self.write("bin/browser", "#!/bin/sh\necho no display >&2\n")
+        output = self.start(1, "node", HOME / "reports/page/web/test.mjs", "bin/browser", "a.html")
+        self.assertIn("no display", output)
+
+    def test_tests_that_did_not_run_are_listed_with_reasons(self):
+        self.write("CTestTestfile.cmake", r"""
+            add_test(etcd_passes sh -c true)
+            add_test(script sh -c "echo skipped: needs root; exit 77")
+            set_tests_properties(script PROPERTIES SKIP_RETURN_CODE 77)
+            add_test(gtest printf "a.cc:3: Skipped\\nno histories\\n[  SKIPPED ] A.B")
+            set_tests_properties(gtest PROPERTIES SKIP_REGULAR_EXPRESSION SKIPPED)
+            """)
+        self.start(0, "ctest", "--output-junit", "results.xml")
+        output = self.start(0, HOME / "tools/tests_not_run", "--optional", "results.xml")
+        for line in ("script: needs root", "gtest: no histories", "maelstrom_ruby: needs ruby"):
+            self.assertIn(f"NOT RUN  {line}\n", output)
+        self.assertNotIn("etcd_", output)
+
+
+if __name__ == "__main__":
+    unittest.main()
