@@ -42,7 +42,7 @@ def clang_tidy(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
         findings = [finding for finding in found if finding.path in chosen]
         errors = [finding.text for finding in found if "[clang-diagnostic-error]" in finding.text]
         if errors:
-            findings.append(unchecked(source.path, f"it does not compile:\n{errors[0]}"))
+            findings = [unchecked(source.path, f"it does not compile:\n{errors[0]}")]
         elif ended.code != 0 and (ended.code != 1 or not found):
             findings.append(unchecked(source.path, ended.out + INCLUDED.sub("", ended.err)))
         return Checked(findings, {pathlib.Path(command.directory, name).resolve()

@@ -15,6 +15,8 @@ from .runner import Runner
 
 # Code that is compiled by another preset, another project or a script.
 BUILT_ELSEWHERE = re.compile(r"(^|/)fuzz/|^tools/examples/|^scenarios/systems/")
+# Where such code finds the headers for users.
+PUBLIC_HEADERS = ("core/system", "tools/wavetank/include")
 INCLUDE = re.compile(r'^#include "(.*)"', re.MULTILINE)
 # Warnings are the compiler's job, and clang does not know all options of g++.
 NOT_FOR_CLANG = re.compile(r"-W|--param=|-pedantic|-fmodule|-fdeps|-c$")
@@ -76,5 +78,7 @@ class CompileCommands:
                     if other.is_relative_to(folder)
                     and (other.suffix == ".c") == (source.language == Language.C)]
             if near:
-                return max(near)[-1]
+                directory, flags = max(near)[-1]
+                return Command(directory, flags + [f"-I{self._root / public}"
+                                                   for public in PUBLIC_HEADERS])
         return None
