@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace wavetank {
 namespace {
@@ -339,10 +340,37 @@ TEST(Simulation, TooManyEventsAreAFailure) {
     EXPECT_EQ(record.events, 500U);
 }
 
+// A key-value store that gives each query the answer to the one before.
+class WrongReads final : public Machine {
+ public:
+    std::string apply(const Command& command) override { return store_.apply(command); }
+    std::string query(std::string_view question) const override {
+        if (previous_.empty()) previous_ = store_.query(question);
+        return std::exchange(previous_, store_.query(question));
+    }
+    void freeze() override { store_.freeze(); }
+    bool save_some(std::string& out, std::size_t bytes_max) override {
+        return store_.save_some(out, bytes_max);
+    }
+    void thaw() override { store_.thaw(); }
+    bool load(std::string_view saved) override { return store_.load(saved); }
+    uint64_t digest() const override { return store_.digest(); }
+
+ private:
+    KvMachine store_;
+    mutable std::string previous_;
+};
+
 TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
     wavetank::Setup setup = calm_setup();
-    setup.linearizability.expansions_max = 1;
+    setup.linearizability.expansions_max = 0;
     EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+
+    setup.machine = make_machine<WrongReads>;
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_TRUE(has_finding(record, "linearizable replies", "an answer to a query is out of date"))
+        << what_was_found(record);
 }
 
 TEST(Simulation, APartOfARunIsNotJudgedForWhatIsOwedAtTheEnd) {
