@@ -43,8 +43,10 @@ step_page() { tools/page; }
 
 # The parts of the real server and its client that have threads.
 step_tsan() {
-    TSAN_OPTIONS=halt_on_error=1 tools/test tsan core_tcp_test core_tcp_client_test core_http_test \
-        core_discovery_test tools_relay_test
+    local timed=EventStreamTest.ASlowReaderIsEnded
+    GTEST_FILTER=-$timed TSAN_OPTIONS=halt_on_error=1 tools/test tsan core_tcp_test \
+        core_tcp_client_test core_http_test core_discovery_test tools_relay_test
+    echo "NOT RUN  $timed: it must pass 900 kB in 200 ms, and ThreadSanitizer is too slow for that"
 }
 
 # The slow test `mutants` is the step mutants-quick.
@@ -86,10 +88,10 @@ run_step() {
     fi
 }
 
-# summary NAME: if the step has run ctest, the tests that did not run and then ctest's summary.
+# summary NAME: the tests that the step did not run, and ctest's summary if it has run ctest.
 summary() {
-    grep -q '% tests passed,' "$logs/$1.log" || return 0
-    say_when "ctest summary of $1"
+    grep -q -e '^NOT RUN ' -e '% tests passed,' "$logs/$1.log" || return 0
+    say_when "summary of $1"
     sed -n '/^NOT RUN /p' "$logs/$1.log"
     sed -n '/% tests passed,/,/^Total Test time/p' "$logs/$1.log"
 }

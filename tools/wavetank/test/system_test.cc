@@ -116,10 +116,14 @@ TEST_F(SystemTest, HuntFindsTheBug) {
 
 // A new project elects a leader at once, in each language whose compiler is there.
 TEST_F(SystemTest, NewProjectsElectALeader) {
+    std::string missing;
     for (const char* language : {"c", "cpp", "rust", "go"}) {
         const std::string name = language;
-        if (name == "rust" && run("rustc", "--version").code != 0) continue;
-        if (name == "go" && run("go", "version").code != 0) continue;
+        if ((name == "rust" && run("rustc", "--version").code != 0) ||
+            (name == "go" && run("go", "version").code != 0)) {
+            missing += " " + name;
+            continue;
+        }
         const std::string folder = folder_ + "/mine_" + name;
         const Ended made = run(WAVETANK_PROGRAM, "new system --language " + name + " " + folder);
         ASSERT_EQ(made.code, 0) << made.err;
@@ -129,6 +133,7 @@ TEST_F(SystemTest, NewProjectsElectALeader) {
     }
     EXPECT_EQ(run(WAVETANK_PROGRAM, "new system --language c " + folder_).code, 74);
     EXPECT_EQ(run(WAVETANK_PROGRAM, "new system --language perl x").code, 64);
+    if (!missing.empty()) GTEST_SKIP() << "only in part; no compiler for:" << missing;
 }
 
 // A bug in a new project. What is left of its scenario must still be possible: for the project
