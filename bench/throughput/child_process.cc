@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -20,11 +21,6 @@
 #include <utility>
 
 #include "core/base/check.h"
-
-// The header of glibc 2.36 lacks the `extern "C"` for its functions.
-extern "C" {
-#include <sys/pidfd.h>
-}
 
 namespace wavetank::bench {
 namespace {
@@ -129,7 +125,7 @@ uint64_t ChildProcess::memory_peak_bytes() const {
 
 void ChildProcess::stop(Duration patience) {
     if (process_ < 0) return;
-    const int watch = pidfd_open(process_, 0);
+    const int watch = static_cast<int>(syscall(SYS_pidfd_open, process_, 0));
     kill(process_, SIGTERM);
     if (watch >= 0) {
         pollfd waiting{.fd = watch, .events = POLLIN, .revents = 0};

@@ -1,7 +1,7 @@
 // Typed access to fields.
 #include "core/config/block.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,7 +1,7 @@
 // The rules between options.
 #include "core/config/server_options.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace wavetank {
 namespace {

@@ -2,7 +2,7 @@
 // and left out.
 #include "core/config/text_format.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
@@ -24,13 +24,13 @@ constexpr std::size_t kMistakesShown = 10;
 
 std::vector<std::string> fields_of(const Descriptor& type) {
     std::vector<std::string> names;
-    for (int i = 0; i < type.field_count(); ++i) names.push_back(type.field(i)->name());
+    for (int i = 0; i < type.field_count(); ++i) names.emplace_back(type.field(i)->name());
     return names;
 }
 
 // --- Values. These return what is wrong with a value, or "". ---
 
-std::string judge_text(const std::string& field, const Token& first, const std::string& value) {
+std::string judge_text(std::string_view field, const Token& first, const std::string& value) {
     if (first.kind == TokenKind::OpenText) {
         return kTextNotClosed;
     }
@@ -52,7 +52,7 @@ std::string judge_text(const std::string& field, const Token& first, const std::
 std::string judge_enum(const FieldDescriptor& field, const std::string& value) {
     std::vector<std::string> names;
     for (int i = 0; i < field.enum_type()->value_count(); ++i) {
-        names.push_back(field.enum_type()->value(i)->name());
+        names.emplace_back(field.enum_type()->value(i)->name());
         if (value == names.back()) return "";
     }
     const std::string near = nearest(value, names);
@@ -61,7 +61,7 @@ std::string judge_enum(const FieldDescriptor& field, const std::string& value) {
 }
 
 template <class Number>
-std::string judge_number(const std::string& field, const std::string& value) {
+std::string judge_number(std::string_view field, const std::string& value) {
     Number number{};
     const char* end = value.data() + value.size();
     const auto read = std::from_chars(value.data(), end, number);
@@ -105,7 +105,7 @@ std::string example(const FieldDescriptor& field) {
         case FieldDescriptor::TYPE_BOOL:
             return "true";
         case FieldDescriptor::TYPE_ENUM:
-            return field.enum_type()->value(0)->name();
+            return std::string(field.enum_type()->value(0)->name());
         default:
             return field.is_repeated() ? "[1, 2]" : "1";
     }
@@ -128,7 +128,7 @@ void find_blocks(const Descriptor& type, const std::string& field,
     for (int i = 0; i < type.field_count(); ++i) {
         const Descriptor* inner = type.field(i)->message_type();
         if (inner == nullptr) continue;
-        const std::string& name = type.field(i)->name();
+        const std::string name(type.field(i)->name());
         const bool is_new = std::find(blocks->begin(), blocks->end(), name) == blocks->end();
         if (is_new && inner->FindFieldByName(field) != nullptr) blocks->push_back(name);
         find_blocks(*inner, field, seen, blocks);

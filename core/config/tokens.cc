@@ -1,7 +1,7 @@
 // Divides a text into tokens, and checks its brackets.
 #include "core/config/tokens.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

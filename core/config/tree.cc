@@ -1,7 +1,7 @@
 // The layout of text format.
 #include "core/config/tree.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <google/protobuf/io/tokenizer.h>
 
 namespace wavetank {

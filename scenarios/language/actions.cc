@@ -2,7 +2,7 @@
 // between fields.
 #include "scenarios/language/actions.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>

@@ -2,6 +2,7 @@
 #include "scenarios/language/explain.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <vector>

@@ -1,7 +1,7 @@
 // Lists folders in sorted order, because the order of a directory differs between machines.
 #include "scenarios/language/files.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>

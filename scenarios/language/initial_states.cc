@@ -2,7 +2,7 @@
 // by the rules of Raft: a term has at most one leader, and it has written all entries of this term.
 #include "scenarios/language/initial_states.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 #include <optional>

@@ -1,7 +1,7 @@
 // Converts the blocks of a scenario file to a Setup.
 #include "scenarios/language/parse.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string>

@@ -1,7 +1,7 @@
 // The lists of fields, in the order in which they are printed, and the rules between them.
 #include "scenarios/language/setup_fields.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>

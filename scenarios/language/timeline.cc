@@ -1,7 +1,7 @@
 // Steps and their conditions.
 #include "scenarios/language/timeline.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <string_view>
 

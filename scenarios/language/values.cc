@@ -1,7 +1,7 @@
 // Probabilities, latencies, links, members and targets.
 #include "scenarios/language/values.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -313,7 +313,7 @@ void collect_set(const Message& message, std::set<std::string>* names) {
     std::vector<const FieldDescriptor*> fields;
     message.GetReflection()->ListFields(message, &fields);
     for (const FieldDescriptor* field : fields) {
-        names->insert(field->full_name());
+        names->emplace(field->full_name());
         if (field->type() != FieldDescriptor::TYPE_MESSAGE) continue;
         if (!field->is_repeated()) {
             collect_set(message.GetReflection()->GetMessage(message, field), names);
@@ -329,7 +329,7 @@ void collect_set(const Message& message, std::set<std::string>* names) {
 void collect_all(const Descriptor& type, std::set<std::string>* names) {
     for (int i = 0; i < type.field_count(); ++i) {
         const FieldDescriptor& field = *type.field(i);
-        if (!names->insert(field.full_name()).second) continue;
+        if (!names->emplace(field.full_name()).second) continue;
         if (field.type() == FieldDescriptor::TYPE_MESSAGE)
             collect_all(*field.message_type(), names);
     }

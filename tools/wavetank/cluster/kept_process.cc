@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <spawn.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -17,11 +18,6 @@
 #include <thread>
 
 #include "core/base/text.h"
-
-// glibc 2.36 declares these functions without extern "C".
-extern "C" {
-#include <sys/pidfd.h>
-}
 
 namespace wavetank {
 namespace {
@@ -126,7 +122,7 @@ bool KeptProcess::gone() const {
     constexpr uint32_t kKernelThread = 0x00200000;
     const pid_t process = noted();
     // This handle always refers to the same process, even if its number is reused while we check.
-    const int handle = process > 0 ? ::pidfd_open(process, 0) : -1;
+    const int handle = process > 0 ? static_cast<int>(::syscall(SYS_pidfd_open, process, 0)) : -1;
     if (handle < 0) return true;
     const std::string folder = fmt::format("/proc/{}", process);
     const std::string words = content_of(folder + "/cmdline");

@@ -233,10 +233,12 @@ void Service::announce() {
     announcer_.reset();
     if (deployment_.announce.empty()) return;
     auto opened = Announcer::open({.about = announcement_of(deployment_, request_.id),
-                                   .leadership = [server = server_.get()] {
-                                       const TcpServer::Counts counts = server->counts();
-                                       return Announcer::Leadership{counts.term, counts.leader};
-                                   }});
+                                   .leadership =
+                                       [server = server_.get()] {
+                                           const TcpServer::Counts counts = server->counts();
+                                           return Announcer::Leadership{counts.term, counts.leader};
+                                       },
+                                   .log = log_});
     log_(opened.ok() ? fmt::format("the cluster is announced as {}", deployment_.announce)
                      : "the cluster is not announced: " + opened.error().message);
     if (opened.ok()) announcer_ = std::move(opened.value());
