@@ -188,6 +188,7 @@ std::optional<Error> Service::load() {
     OpenedStore& storage = opened.value();
 
     log_(to_string(build_info()));
+    for (const std::string& notice : deployment_.notices) log_(notice);
     log_(fmt::format("server {} of cluster {} listens at {}, with {} entries in {}",
                      request_.id.value(), deployment_.cluster, to_string(outside->listen),
                      storage.recovered.entries.size(), request_.data));

@@ -52,6 +52,7 @@ TEST_F(WitnessTest, ARealOneVotesAndNeverLeads) {
     const Ended started = wavetank("cluster start --timeout 60s --dir " + folder_);
     ASSERT_EQ(started.code, 0) << started.err;
     EXPECT_EQ(notices_in(started.err), 1U);
+    EXPECT_EQ(notices_in(read("3.log")), 1U);
     EXPECT_THAT(client("member list").out, HasSubstr("   3  voter"));
     ASSERT_EQ(client("member remove 3").code, 0);
 
