@@ -2,9 +2,13 @@
 add_test(NAME tidy COMMAND ${CMAKE_SOURCE_DIR}/tools/tidy)
 add_test(NAME tidy_self_test COMMAND ${CMAKE_SOURCE_DIR}/tools/tidy --self-test)
 set_tests_properties(tidy tidy_self_test PROPERTIES TIMEOUT 60)
-# scenarios/reference.md says what the comments of the .proto files say.
+# docs/scenario-reference.md says what the comments of the .proto files say.
 add_test(NAME reference COMMAND ${CMAKE_SOURCE_DIR}/tools/reference)
 set_tests_properties(reference PROPERTIES TIMEOUT 60)
+# The links of all Markdown files lead somewhere, and README.md lists every page of docs/.
+add_test(NAME manual_links COMMAND ${CMAKE_SOURCE_DIR}/tools/readme --links)
+add_test(NAME manual_links_self_test COMMAND ${CMAKE_SOURCE_DIR}/tools/manual_links_test.py)
+set_tests_properties(manual_links manual_links_self_test PROPERTIES TIMEOUT 60)
 # The linters, and the scripts of CI.
 foreach(group Choice Cpp Python Go TypeScript)
     add_test(NAME lint.${group} COMMAND python3 ${PROJECT_SOURCE_DIR}/tools/lint_rules/test/lint_test.py ${group})

@@ -42,7 +42,7 @@ class Application {
 
     // What simulated clients send, for example {"4 push {unique}", "2 pop", "1 ?size"}. Each text
     // begins with its weight. "?" marks a query, and "!" a client that waits until the answer to
-    // the query changes. Placeholders: core/README.md.
+    // the query changes. Placeholders: docs/own-service.md.
     virtual std::vector<std::string> examples() const = 0;
 };
 

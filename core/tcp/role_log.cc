@@ -14,7 +14,7 @@ std::string words_of(const HistoryForked& fork) {
         "the logs of two servers contradict each other: this server has entry {} of term {}, and "
         "{} {} of term {} is in the log of server {}. Servers were probably restored from copies "
         "of different times. Before you start this server again, decide which history to keep "
-        "(\"Two histories\" in tools/real_hosts.md)",
+        "(\"Two histories\" in docs/data.md)",
         fork.here.value(), fork.here_term.value(), same ? "another entry" : "entry",
         fork.there.value(), fork.there_term.value(), fork.leader.value());
 }
@@ -24,7 +24,7 @@ std::string words_of(const EntriesLost& lost) {
         "this server's disk was restored from an older copy: it had told the leader, server {}, "
         "that it has the log up to entry {}, but it does not. It has no vote until it has caught "
         "up. Never restore a single server: this may not be detected, and acknowledged writes can "
-        "be lost (\"What to back up, and how to restore it\" in tools/real_hosts.md)",
+        "be lost (\"Backups\" in docs/data.md)",
         lost.leader.value(), lost.acknowledged.value());
 }
 

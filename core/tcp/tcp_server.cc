@@ -298,8 +298,8 @@ void RealServer::look_for_refused_snapshot() {
         Error{fmt::format("server {} stops: this release cannot load its snapshot at {}. Either a "
                           "newer release wrote "
                           "it, or the application's state changed without `since` "
-                          "(core/README.md). Start the release "
-                          "that wrote the snapshot, or replace the server (tools/real_hosts.md)",
+                          "(docs/own-service.md). Start the release "
+                          "that wrote the snapshot, or replace the server (docs/real-hosts.md)",
                           id_.value(), replica_->raft().snapshot()->index().value())};
 }
 

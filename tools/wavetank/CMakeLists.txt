@@ -17,8 +17,8 @@ add_executable(wavetank_server server_main.cc)
 target_link_libraries(wavetank_server PRIVATE wavetank_tools_wavetank_cluster)
 set_target_properties(wavetank wavetank_simulator wavetank_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
-# Runs the examples of core/http/README.md with curl and a cluster of real processes.
-add_test(NAME readme_over_http COMMAND ${CMAKE_SOURCE_DIR}/tools/readme --file core/http/README.md
+# Runs the examples of docs/http.md with curl and a cluster of real processes.
+add_test(NAME readme_over_http COMMAND ${CMAKE_SOURCE_DIR}/tools/readme --file docs/http.md
          --elsewhere --program $<TARGET_FILE:wavetank>)
 set_tests_properties(readme_over_http PROPERTIES TIMEOUT 300)
 

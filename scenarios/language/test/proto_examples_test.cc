@@ -193,7 +193,7 @@ TEST(ProtoExamples, LinesOfTheGuide) {
     const std::regex row(R"(^\| .* \| `(.*)` \|$)");
     int tried = 0;
     bool in_table = false;
-    for (const std::string& line : lines_of_file("scenarios/README.md")) {
+    for (const std::string& line : lines_of_file("docs/scenarios.md")) {
         if (line.starts_with("## ")) in_table = line == "## How to say it";
         std::smatch match;
         if (!in_table || !std::regex_match(line, match, row)) continue;

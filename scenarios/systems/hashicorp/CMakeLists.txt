@@ -7,7 +7,7 @@ go_system(hashicorp_slow_log ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.va
 go_system(hashicorp_slow_heartbeats ${CMAKE_CURRENT_SOURCE_DIR}
           -ldflags "-w -X main.variant=slow_heartbeats")
 
-# Version 1.1.2 has the bug that the README describes.
+# Version 1.1.2 has the bug that docs/bugs-found.md describes.
 set(systems ${PROJECT_BINARY_DIR}/systems)
 set(scenario ${CMAKE_CURRENT_SOURCE_DIR}/late_messages.textproto)
 add_test(NAME hashicorp_term_falls COMMAND wavetank run ${scenario} --system ${systems}/hashicorp.so

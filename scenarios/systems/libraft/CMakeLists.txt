@@ -16,7 +16,7 @@ libraft_adapter(libraft_system raft_adapter)
 libraft_adapter(libraft_without_log_system raft_adapter_without_log)
 target_compile_definitions(libraft_without_log_system PRIVATE wavetank_entry=not_exported)
 
-# Version 0.15 has the bugs that the README describes.
+# Version 0.15 has the bugs that docs/bugs-found.md describes.
 function(libraft_bug name scenario finding target)
     add_test(NAME libraft_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${scenario}.textproto
              --system $<TARGET_FILE:${target}> --seeds 1..50 --jobs 1 --details)

@@ -151,7 +151,7 @@ static int io_send(struct raft_io* io, struct raft_io_send* request, const struc
     char* all = malloc(sizeof w + rest.size);
     memcpy(all, &w, sizeof w);
     if (rest.size > 0) memcpy(all + sizeof w, rest.data, rest.size);
-    /* Server 0 is libraft's leader if it knows none: see README.md. */
+    /* Server 0 is libraft's leader if it knows none: see docs/bugs-found.md. */
     if (m->server_id != 0) wt_send(s->host, (uint32_t)m->server_id, all, sizeof w + rest.size);
     free((void*)rest.data);
     free(all);

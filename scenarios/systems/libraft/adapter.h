@@ -23,7 +23,7 @@ typedef struct server {
     struct job *first_job, **last_job;
     uint64_t snapshot_request; /* the order to take a snapshot; 0: none */
 
-    bool disk_failed; /* from then on nothing is written, as in libraft's own raft_uv */
+    bool disk_failed; /* from then on nothing is written; libraft's raft_uv would go on */
     uint64_t term, vote;
     uint64_t end, sum; /* of the journal */
     place snapshot,

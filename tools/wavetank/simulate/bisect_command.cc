@@ -35,7 +35,7 @@ breaks another rule than BAD does.
   --system PATH     or the library that it builds; this program then runs it
 
 examples:
-  wavetank bisect v0.1 HEAD out/failures/swarm-seed-7
+  wavetank bisect HEAD~20 HEAD out/failures/swarm-seed-7
   wavetank bisect v1.2 HEAD 19 --swarm --build make --system libraft.so
 
 exit code: 0 the commit was found; 1 GOOD does not pass, or BAD does not fail;

@@ -111,7 +111,7 @@ more options:
                         two values occur together. The factors are below. With
                         matrix { leave_out: "loss" } a scenario keeps its loss
   --system LIBRARY      the servers are those of a shared library; see
-                        scenarios/systems/README.md
+                        docs/own-raft.md
   --upgrade LIBRARY     with --system: what each server runs after its first
                         restart, to test a rolling upgrade
   --row N               only this row of the matrix

@@ -1,6 +1,6 @@
 // Operating a cluster: hosts move, ports are in use, addresses differ inside and outside of a host,
 // processes are killed and restarted at once, disks are full. Each command is from
-// tools/real_hosts.md, or is what a service manager would do.
+// docs/real-hosts.md, or is what a service manager would do.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
