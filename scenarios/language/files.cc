@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <system_error>
 
@@ -17,20 +18,46 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view kEnding = ".textproto";
 
+// The usual endings of Protobuf's text format, in any letter case. Files that begin with "._" are
+// the attributes that macOS puts into archives.
+bool names_a_scenario(const fs::path& path) {
+    std::string ending = path.extension().string();
+    for (char& c : ending) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    const bool is_text_format =
+        ending == kEnding || ending == ".txtpb" || ending == ".pbtxt" || ending == ".textpb";
+    return is_text_format && !path.filename().string().starts_with("._");
+}
+
+// Follows links, but walks each folder only once, under its first name in sorted order.
+std::optional<Error> walk_folder(const fs::path& folder, std::set<fs::path>& walked,
+                                 std::vector<std::string>& found) {
+    std::error_code failed;
+    const bool is_new = walked.insert(fs::canonical(folder, failed)).second;
+    if (!is_new && !failed) return std::nullopt;
+    std::set<fs::path> entries;
+    fs::directory_iterator at(folder, failed);
+    for (; !failed && at != fs::directory_iterator(); at.increment(failed)) entries.insert(*at);
+    if (failed) {
+        return Error{
+            fmt::format("cannot list the folder {}: {}", folder.string(), failed.message())};
+    }
+    for (const fs::path& entry : entries) {
+        if (fs::is_directory(entry, failed)) {
+            if (auto error = walk_folder(entry, walked, found)) return error;
+        } else if (names_a_scenario(entry) && fs::is_regular_file(entry, failed)) {
+            found.push_back(entry.string());
+        } else if (names_a_scenario(entry) && !entry.filename().string().starts_with(".#")) {
+            // ".#NAME" is the lock of an editor: a link to nothing.
+            return Error{fmt::format("{} is no file, or a link to none", entry.string())};
+        }
+    }
+    return std::nullopt;
+}
+
 Result<std::vector<std::string>> scenarios_below(const std::string& folder) {
     std::vector<std::string> found;
-    std::error_code failed;
-    fs::recursive_directory_iterator walk(folder, failed);
-    while (!failed && walk != fs::recursive_directory_iterator()) {
-        std::error_code unreadable;
-        if (walk->path().extension() == kEnding && walk->is_regular_file(unreadable)) {
-            found.push_back(walk->path().string());
-        }
-        walk.increment(failed);
-    }
-    if (failed) {
-        return Error{fmt::format("cannot list the folder {}: {}", folder, failed.message())};
-    }
+    std::set<fs::path> walked;
+    if (auto error = walk_folder(folder, walked, found)) return *std::move(error);
     if (found.empty()) {
         return Error{fmt::format("the folder {} holds no scenario; a scenario file ends in {}",
                                  folder, kEnding)};

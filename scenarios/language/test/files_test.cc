@@ -72,5 +72,22 @@ TEST_F(Files, WhatIsNotThereIsSaid) {
         "the folder " + path("empty") + " holds no scenario; a scenario file ends in .textproto");
 }
 
+TEST_F(Files, NoScenarioOfAFolderIsLeftOut) {
+    for (const char* name :
+         {"empty/a.txtpb", "empty/b.pbtxt", "empty/c.TEXTPROTO", "empty/._d.textproto"}) {
+        std::ofstream(root_ / name) << "story: \"s\"\n";
+    }
+    fs::create_directory_symlink(root_ / "b/deep", root_ / "empty/link");
+    fs::create_directory_symlink(root_ / "empty", root_ / "b/deep/circle");
+    fs::create_symlink(root_ / "gone", root_ / "empty/.#a.txtpb");
+    EXPECT_THAT(find_scenarios({path("empty")}).value(),
+                testing::ElementsAre(path("empty/a.txtpb"), path("empty/b.pbtxt"),
+                                     path("empty/c.TEXTPROTO"), path("empty/link/y.textproto")));
+
+    fs::create_symlink(root_ / "gone", root_ / "empty/gone.textproto");
+    EXPECT_THAT(find_scenarios({path("empty")}).error().message,
+                testing::HasSubstr("gone.textproto is no file"));
+}
+
 }  // namespace
 }  // namespace wavetank
