@@ -92,10 +92,11 @@ class LeaderOracle {
     struct Request {
         uint64_t ticket = 0;  // zero if there is none
         Instant since;
-        ServerId target;                 // of a transfer; zero: the leader chooses
-        LogIndex asked_with;             // end of the log when TimeoutNow was last sent; or zero
-        Instant asked_at;                // when it was last sent
-        Configuration::Members members;  // of a membership change
+        ServerId target;                    // of a transfer; zero: the leader chooses
+        LogIndex asked_with;                // end of the log when TimeoutNow was last sent; or zero
+        Instant asked_at;                   // when it was last sent
+        std::optional<Instant> gone_since;  // the target cannot lead any more
+        Configuration::Members members;     // of a membership change
         // Of a membership change: the new voters had not reached `mark`, the end of the log then,
         // since `marked`.
         LogIndex mark;
