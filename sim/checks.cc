@@ -36,6 +36,11 @@ std::string why_no_recovery(const JudgedRun& run) {
     return has(run, "liveness", Verdict::Fail) ? "" : why_not_at_the_end(run);
 }
 
+std::string why_no_comparison(const JudgedRun& run) {
+    if (!run.to_its_end || run.states_compared) return why_not_at_the_end(run);
+    return "the servers have not caught up";
+}
+
 }  // namespace
 
 std::vector<Check> checks_of(const JudgedRun& run) {
@@ -56,7 +61,7 @@ std::vector<Check> checks_of(const JudgedRun& run) {
     const bool undecided = has(run, "linearizability", Verdict::Unknown);
     checks.push_back({"the order of operations that clients see (linearizability)",
                       undecided ? "the history is too long" : why_not_at_the_end(run)});
-    checks.push_back({"equal states at the end", why_not_at_the_end(run)});
+    checks.push_back({"equal states at the end", why_no_comparison(run)});
     return checks;
 }
 

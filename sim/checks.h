@@ -15,6 +15,7 @@ struct JudgedRun {
     bool to_its_end = false;       // the checks at the end were made
     bool disk_restored = false;    // see Judge
     bool waits_are_judged = true;  // see ServiceJudge
+    bool states_compared = true;   // at the end; only if all members have caught up
 };
 std::vector<Check> checks_of(const JudgedRun& run);
 

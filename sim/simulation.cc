@@ -113,6 +113,7 @@ class Simulation::Impl {
     Instant phase_limit_;
     bool duration_over_ = false;
     uint64_t answered_ = 0;  // operations with an answer from before the recovery
+    bool states_compared_ = false;
     uint64_t health_version_ = UINT64_MAX;
 };
 
@@ -328,7 +329,7 @@ void Simulation::Impl::fail_liveness() {
 
 void Simulation::Impl::judge_logs() {
     std::optional<uint64_t> digest;
-    const bool equal = questions_.all_caught_up();
+    const bool equal = states_compared_ = questions_.all_caught_up();
     const Configuration members = present_configuration(world_);
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         const Node& node = world_.node(i);
@@ -422,8 +423,8 @@ RunRecord Simulation::Impl::finish() {
     const bool to_its_end = phase_ == Phase::Over && findings_.empty();
     if (to_its_end) judge();
     RunRecord record;
-    record.checks = checks_of(
-        {setup_, findings_.kept(), to_its_end, judge_.disk_restored(), service_.judges()});
+    record.checks = checks_of({setup_, findings_.kept(), to_its_end, judge_.disk_restored(),
+                               service_.judges(), states_compared_});
     record.scenario = setup_.name;
     record.seed = seed_;
     record.verdict = findings_.verdict();

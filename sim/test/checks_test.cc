@@ -58,5 +58,16 @@ TEST(Checks, ALibraryShowsLess) {
     EXPECT_EQ(why_not(checks, "timers"), "a library does not show them");
 }
 
+TEST(Checks, StatesAreComparedOnlyIfTheServersHaveCaughtUp) {
+    wavetank::Setup setup = short_setup();
+    setup.liveness.owed = false;  // the run ends in the middle of the clients' work
+    int not_compared = 0;
+    for (uint64_t seed = 1; seed <= 10; ++seed) {
+        const std::string why = why_not(run_simulation(setup, seed).checks, "equal states");
+        not_compared += why == "the servers have not caught up" ? 1 : 0;
+    }
+    EXPECT_GT(not_compared, 0);
+}
+
 }  // namespace
 }  // namespace wavetank
