@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <regex>
@@ -139,6 +140,20 @@ TEST(Rules, EveryOracleHasOne) {
         EXPECT_NE(rule_of((*at)[1].str()), "") << (*at)[1];
     }
     EXPECT_GT(found, 30);
+    // Some oracles write their name where they report. `shrink` needs a rule as the story of a
+    // file.
+    const std::regex literal(R"re(\b(?:report|unknown)\(\s*"([^"]+)")re");
+    for (const auto& entry :
+         std::filesystem::recursive_directory_iterator(WAVETANK_SOURCE_DIR "/sim")) {
+        const std::filesystem::path& path = entry.path();
+        if (!entry.is_regular_file() || path.parent_path().filename() == "test") continue;
+        std::ifstream source(path);
+        const std::string text{std::istreambuf_iterator<char>(source), {}};
+        for (std::sregex_iterator at(text.begin(), text.end(), literal), end; at != end;
+             ++at, ++found) {
+            EXPECT_NE(rule_of((*at)[1].str()), "") << (*at)[1] << " in " << path;
+        }
+    }
     EXPECT_EQ(rule_of("no such oracle"), "");
 }
 

@@ -133,7 +133,7 @@ class Replay {
         // This may take as long as the state is large. So it is asked less often for a long log.
         const bool asks = place % (1 + log_.size() / kComplaintsMax) == 0;
         if (const std::string complaint = asks ? fresh.complaint() : ""; !complaint.empty()) {
-            findings_.report("application", "after '{}' at index {}: {}",
+            findings_.report(kApplicationRule, "after '{}' at index {}: {}",
                              words_of_command(command->body), entry.index, complaint);
             return;
         }

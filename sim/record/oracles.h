@@ -10,6 +10,7 @@ constexpr std::string_view kAckTruth = "ack truth";
 constexpr std::string_view kAcknowledgedWrites = "acknowledged writes";
 constexpr std::string_view kActiveConfiguration = "active configuration";
 constexpr std::string_view kAnswers = "answers";
+constexpr std::string_view kApplicationRule = "application";
 constexpr std::string_view kBounds = "resource bounds";
 constexpr std::string_view kCandidacy = "candidacy";
 constexpr std::string_view kCommitRule = "commit rule";
@@ -62,6 +63,7 @@ inline constexpr OracleRule kOracleRules[] = {
     {kAcknowledgedWrites, "A write that a client was told is done must not be lost."},
     {kActiveConfiguration, "A server uses the newest configuration in its log."},
     {kAnswers, "A server answers every message and request that needs an answer."},
+    {kApplicationRule, "The state of the application keeps the rules of its complaint()."},
     {kCandidacy, "Only a voter that may lead and has not lost its disk asks for votes."},
     {kRequests, "A server answers each client request once, in time and truthfully."},
     {kCommitRule, "A server commits only entries that no later leader can replace."},
