@@ -280,7 +280,9 @@ Result<int> replay(const Program& program, const ReplayRequest& request,
     if (record.events >= request.until) {
         program.out << fmt::format("stopped after event {} at {}; the run is not judged\n",
                                    record.events, rounded(record.ended - Instant()));
-        return kExitPassed;
+        if (!request.compares) return kExitPassed;
+        program.out << "nothing was compared; leave out --until for that\n";
+        return kExitUnknown;
     }
     const Session session = session_of(program, scenario, setup, record);
     if (request.details && record.verdict != Verdict::Pass) {

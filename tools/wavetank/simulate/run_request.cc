@@ -59,6 +59,8 @@ std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request)
     } else if (auto error = read_option(arguments, "seeds", &request.seeds)) {
         return error;
     }
+    request.one_of_seeds =
+        arguments.has("seeds") && read_number("", arguments.text("seeds"), {.min = 2}).ok();
     if (arguments.has("shard")) {
         if (!request.has_seeds || request.fresh || arguments.has("seed") || arguments.has("for")) {
             return Error{"--shard divides the seeds of --seeds A..B; give them, without --for"};

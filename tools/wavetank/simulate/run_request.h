@@ -20,8 +20,9 @@ inline constexpr uint64_t kRunsMax = 1'000'000'000;
 struct RunRequest {
     Selection selection;
     SeedRange seeds;
-    bool has_seeds = false;  // seeds were given; otherwise recorded failures use their own
-    bool fresh = false;      // the seeds were derived from the time
+    bool has_seeds = false;     // seeds were given; otherwise recorded failures use their own
+    bool fresh = false;         // the seeds were derived from the time
+    bool one_of_seeds = false;  // --seeds has one number, which a user may take for a count
     bool print_scenario = false;
     uint32_t jobs = 1;
     Duration timeout = seconds(120);

@@ -62,6 +62,10 @@ RunSession::RunSession(const Program& program, RunRequest request, SelectedScena
     session_.program = program.name;
     session_.selection = words_of(request_.selection);
     notes_ = selected.left_out;
+    if (request_.one_of_seeds) {
+        notes_ += fmt::format("--seeds {0} is one seed; for {0} seeds write --seeds 1..{0}\n",
+                              request_.seeds.first);
+    }
     if (!program.engine->system().empty()) {
         session_.system = words_of(program.engine->system());
         session_.selection += " " + session_.system;

@@ -501,5 +501,16 @@ TEST(ProgressLine, TellsRateAndTimeToGo) {
     EXPECT_EQ(progress_text(10, {}, seconds(0)), "0 of 10 runs, 0.0 per second");
 }
 
+TEST_F(ProgramTest, APassSaysIfLessWasDoneThanTheUserMayThink) {
+    const Ended one = wavetank("run good.textproto --seeds 1000");
+    EXPECT_EQ(one.code, 0);
+    EXPECT_THAT(one.out, HasSubstr("is one seed; for 1000 seeds write --seeds 1..1000"));
+    EXPECT_THAT(wavetank("run good.textproto --seeds 5..5").out, Not(HasSubstr("is one seed")));
+
+    const Ended stopped = wavetank("replay 3 bad.textproto --digest 1 --until 5");
+    EXPECT_EQ(stopped.code, 2);
+    EXPECT_THAT(stopped.out, HasSubstr("nothing was compared"));
+}
+
 }  // namespace
 }  // namespace wavetank
