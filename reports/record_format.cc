@@ -193,9 +193,22 @@ void fill(format::Build& out, const BuildInfo& build) {
     out.set_commit(build.commit);
 }
 
+BuildInfo build_from(const format::Build& build) {
+    return BuildInfo{.version = build.version(),
+                     .compiler = build.compiler(),
+                     .build_type = build.build_type(),
+                     .commit = build.commit()};
+}
+
 void fill(format::Session& out, const Session& session) {
     fill(*out.mutable_build(), session.build);
     out.set_format_version(kFormatVersion);
+    out.set_tested(digest_text(session.tested));
+    for (const auto& [scenario, digest] : session.scenario_texts) {
+        format::ScenarioText& text = *out.add_scenario_texts();
+        text.set_scenario(printable(scenario));
+        text.set_digest(digest_text(digest));
+    }
     out.set_started(session.started);
     out.set_host(printable(session.host));
     out.set_wall_seconds(wall_seconds(session.wall));
@@ -289,11 +302,7 @@ Result<std::optional<BuildInfo>> build_from_json(std::string_view json) {
     format::RunRecord message;
     if (auto error = parse_known_version(json, &message)) return *error;
     if (!message.has_build()) return std::optional<BuildInfo>();
-    const format::Build& build = message.build();
-    return std::optional(BuildInfo{.version = build.version(),
-                                   .compiler = build.compiler(),
-                                   .build_type = build.build_type(),
-                                   .commit = build.commit()});
+    return std::optional(build_from(message.build()));
 }
 
 Result<Session> session_from_json(std::string_view json) {
@@ -304,6 +313,11 @@ Result<Session> session_from_json(std::string_view json) {
     };
     Session session;
     session.wall = duration(message.wall_seconds());
+    session.build = build_from(message.build());
+    session.tested = parse_digest(message.tested()).value_or(0);
+    for (const format::ScenarioText& text : message.scenario_texts()) {
+        session.scenario_texts[text.scenario()] = parse_digest(text.digest()).value_or(0);
+    }
     for (const std::string& probe : message.sometimes_reached()) {
         session.sometimes_reached[probe] = 1;
     }

@@ -27,7 +27,8 @@ std::string record_to_json(const RunRecord& record, const BuildInfo& build);
 Result<RunRecord> record_from_json(std::string_view json);
 // The build that made a record. Nothing if it names none, as those before release 0.2.0.
 Result<std::optional<BuildInfo>> build_from_json(std::string_view json);
-// Only the runs, their real time, and the coverage probes that were reached, each counted once.
+// Only the runs, what they are results of, their real time, and the coverage probes that were
+// reached, each counted once.
 Result<Session> session_from_json(std::string_view json);
 
 // One line, without a newline at its end.

@@ -30,7 +30,10 @@ struct Session {
     std::string selection;             // the arguments that select all of its scenarios
     std::string story;                 // the description of the scenario, if there is only one
     BuildInfo build;
-    std::string started;  // UTC, YYYY-MM-DDThh:mm:ss
+    // What the runs are results of, besides the build. Only results of the same may be merged.
+    uint64_t tested = 0;  // a digest of the application and of the libraries of --system
+    std::map<std::string, uint64_t> scenario_texts;  // digests, by the name of the scenario
+    std::string started;                             // UTC, YYYY-MM-DDThh:mm:ss
     std::string host;
     Duration wall;
     Duration timeout;  // of one run, in real time

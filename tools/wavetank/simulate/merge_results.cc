@@ -12,8 +12,25 @@
 #include "reports/record_format.h"
 
 namespace wavetank {
+namespace {
 
-Result<Session> merge_results(const std::string& folder) {
+// Empty if the part has run what `wanted` would run. The compiler does not matter.
+std::string what_differs(const Session& part, const Session& wanted) {
+    if (part.build.version != wanted.build.version || part.build.commit != wanted.build.commit) {
+        return "another build: " + printable(to_string(part.build));
+    }
+    if (part.tested != wanted.tested) return "another application, or another library as --system";
+    for (const auto& [scenario, digest] : wanted.scenario_texts) {
+        const auto found = part.scenario_texts.find(printable(scenario));
+        if (found == part.scenario_texts.end() || found->second == digest) continue;
+        return "another text of the scenario " + printable(scenario);
+    }
+    return "";
+}
+
+}  // namespace
+
+Result<Session> merge_results(const std::string& folder, const Session& wanted) {
     Session merged;
     std::set<std::tuple<std::string, std::string, uint64_t>> taken;
     std::error_code failed;
@@ -22,6 +39,10 @@ Result<Session> merge_results(const std::string& folder) {
         Result<Session> part = session_from_json(read_file(file.path()).value_or(""));
         if (!part.ok()) {
             return Error{fmt::format("'{}': {}", file.path().string(), part.error().message)};
+        }
+        if (const std::string other = what_differs(part.value(), wanted); !other.empty()) {
+            return Error{fmt::format("'{}' has results of {}; make that part again",
+                                     file.path().string(), other)};
         }
         for (RunEntry& run : part.value().runs) {
             const RunRecord& record = run.record;

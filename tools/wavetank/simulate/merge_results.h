@@ -11,6 +11,7 @@ namespace wavetank {
 
 // The runs of all files FOLDER/*.json. A run that is in several files counts once, because a part
 // may have been made twice. The real time is that of the slowest part.
-Result<Session> merge_results(const std::string& folder);
+// An error if a part is the result of another build, system or scenario text than `wanted`.
+Result<Session> merge_results(const std::string& folder, const Session& wanted);
 
 }  // namespace wavetank

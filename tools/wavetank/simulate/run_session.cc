@@ -10,6 +10,7 @@
 #include <iostream>
 #include <set>
 
+#include "core/base/hash.h"
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
@@ -50,6 +51,17 @@ std::vector<std::string> all_marks() {
     return {names.begin(), names.end()};
 }
 
+// An application is known by its examples, a library by its bytes.
+uint64_t digest_of_tested(const Program& program) {
+    Digest digest;
+    for (const std::string& example : program.examples) digest.add_bytes(example);
+    const SystemSetup system = program.engine->system();
+    for (const std::string& library : {system.library, system.upgrade}) {
+        digest.add_bytes(library.empty() ? "" : read_file(library).value_or(library));
+    }
+    return digest.value();
+}
+
 }  // namespace
 
 RunSession::RunSession(const Program& program, RunRequest request, SelectedScenarios selected)
@@ -72,6 +84,14 @@ RunSession::RunSession(const Program& program, RunRequest request, SelectedScena
     }
     if (scenarios_.size() == 1 && scenarios_[0].setup) session_.story = scenarios_[0].setup->story;
     session_.build = build_info();
+    if (!request_.json_file.empty() || !request_.merged_directory.empty()) {
+        session_.tested = digest_of_tested(program);
+        for (const Selected& scenario : scenarios_) {
+            if (!scenario.setup) continue;  // the build alone decides what the swarm draws
+            session_.scenario_texts[scenario.name] =
+                hash_bytes(text_of(*program.engine, scenario, 0));
+        }
+    }
     session_.started = utc_now();
     session_.host = host_name();
     session_.timeout = request_.timeout;
@@ -344,7 +364,7 @@ Result<int> RunSession::make_runs() {
 
 // Takes the results of other machines. Returns zero, like make_runs() without a signal.
 Result<int> RunSession::merge_runs() {
-    Result<Session> merged = merge_results(request_.merged_directory);
+    Result<Session> merged = merge_results(request_.merged_directory, session_);
     if (!merged.ok()) return merged.error();
     for (RunEntry& run : merged.value().runs) {
         const uint64_t seed = run.record.seed;

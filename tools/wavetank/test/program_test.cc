@@ -512,5 +512,21 @@ TEST_F(ProgramTest, APassSaysIfLessWasDoneThanTheUserMayThink) {
     EXPECT_THAT(stopped.out, HasSubstr("nothing was compared"));
 }
 
+TEST_F(ProgramTest, PartsOfAnotherTextOrBuildAreNotMerged) {
+    const std::string all = "run good.textproto --seeds 1..2";
+    ASSERT_EQ(wavetank(all + " --json parts/1.json").code, 0);
+    write("good.textproto", "fail 1\n");
+    const Ended edited = wavetank(all + " --merge parts");
+    EXPECT_EQ(edited.code, 64);
+    EXPECT_THAT(edited.err, HasSubstr("another text of the scenario good"));
+
+    write("good.textproto", "");
+    ASSERT_EQ(wavetank(all + " --merge parts").code, 0);
+    std::string part = read("parts/1.json");
+    const std::string commit = R"("commit": ")";
+    write("parts/1.json", part.insert(part.find(commit) + commit.size(), "0"));
+    EXPECT_THAT(wavetank(all + " --merge parts").err, HasSubstr("another build"));
+}
+
 }  // namespace
 }  // namespace wavetank

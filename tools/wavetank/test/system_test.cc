@@ -179,5 +179,14 @@ TEST_F(SystemTest, WhatIsNotPossibleIsSaid) {
     EXPECT_THAT(needs.err, HasSubstr("transfer needs leadership transfers"));
 }
 
+TEST_F(SystemTest, PartsOfAnotherLibraryAreNotMerged) {
+    const std::string all = "run --swarm --seeds 1..2";
+    ASSERT_EQ(wavetank(all + " --json parts/1.json", WAVETANK_STUDENT).code, 0);
+    EXPECT_EQ(wavetank(all + " --merge parts", WAVETANK_STUDENT).code, 0);
+    const Ended other = wavetank(all + " --merge parts", WAVETANK_STUDENT_WITH_BUG);
+    EXPECT_EQ(other.code, 64);
+    EXPECT_THAT(other.err, HasSubstr("another library"));
+}
+
 }  // namespace
 }  // namespace wavetank
