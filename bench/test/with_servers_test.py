@@ -87,10 +87,10 @@ class Bench(unittest.TestCase):
         self.assertEqual([(row["messages"], row["elapsed_ns"]) for row in rows],
                          [("0", "50000000")])
 
-    def test_a_warmup_without_a_unit_is_seconds_and_may_get_a_notice(self):
-        ended = self.measure(*ONE_CELL, "--messages", "5", "--warmup", "1")
-        self.assertIn("--warmup-messages 1;", ended.stderr)
-        self.assertIn("after 1s of warm-up", " ".join(ended.stdout.split()))
+    def test_a_warmup_without_a_unit_counts_messages_only_beside_them(self):
+        ended = self.measure(*ONE_CELL, "--messages", "5", "--warmup", "77")
+        self.assertNotIn("notice", ended.stderr)
+        self.assertRegex(" ".join(ended.stdout.split()), "after 77 (messages )?of warm-up")
         for warmup, told in [("1000", True), ("1000s", False), ("2", False)]:
             ended = self.call(WAVETANK, "bench", "cluster", "--warmup", warmup, "--data", "missing",
                               code=64)

@@ -55,7 +55,8 @@ more options:
                       are examples in bench/plans). Lists on the command line
                       replace the lists of all its tables
   --warmup TIME       the same load before each measurement; default 1s. A
-                      number without a unit means seconds
+                      number without a unit means seconds, but with --messages
+                      or --time-limit it means messages
   --warmup-messages N with --messages: the warm-up as a number of messages;
                       default 1000, unless --warmup is given
   --time-limit TIME   with --messages: end a measurement after this time, also
@@ -162,14 +163,23 @@ std::optional<Error> choose_length(const Arguments& arguments, bench::Plan* plan
     return std::nullopt;
 }
 
+// Beside numbers of messages, which release b4c874ca does not accept, --warmup without a unit has
+// the meaning that it has in 82b04be.
+bool warmup_counts_messages(const Arguments& arguments, const bench::Plan& plan) {
+    return bench::has_counted_table(plan) && !arguments.has("warmup-messages") &&
+           read_number("--warmup", arguments.text("warmup")).ok();
+}
+
 std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) {
+    const bool counts = warmup_counts_messages(arguments, *plan);
     if (arguments.has("warmup")) plan->warmup_messages.reset();
-    if (arguments.has("warmup-messages")) {
-        const auto count = read_number("--warmup-messages", arguments.text("warmup-messages"),
-                                       {.max = bench::PlanLimits::kMessages});
+    if (const std::string name = counts ? "warmup" : "warmup-messages"; arguments.has(name)) {
+        const auto count =
+            read_number("--" + name, arguments.text(name), {.max = bench::PlanLimits::kMessages});
         if (!count.ok()) return count.error();
         plan->warmup_messages = count.value();
     }
+    if (counts) return std::nullopt;
     const std::string text = arguments.text("warmup");
     if (text != "0" && text != "0s") return read_option(arguments, "warmup", &plan->warmup);
     plan->warmup = Duration{};
@@ -177,12 +187,12 @@ std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) 
 }
 
 // In the first release, --warmup was a number of messages. Returns a notice if the value looks like
-// one: it has no unit, and it is large or stands beside numbers of messages.
+// one: it has no unit, and it is large.
 std::string warmup_notice(const Arguments& arguments, const bench::Plan& plan) {
     constexpr uint64_t kUsualSecondsMax = 10;
     const Result<uint64_t> number = read_number("--warmup", arguments.text("warmup"), {.min = 1});
     if (!number.ok()) return "";
-    if (number.value() <= kUsualSecondsMax && !bench::has_counted_table(plan)) return "";
+    if (number.value() <= kUsualSecondsMax || warmup_counts_messages(arguments, plan)) return "";
     return fmt::format(
         "notice: --warmup {0} means {0} seconds before each measurement. For {0} messages, write "
         "--warmup-messages {0}; for seconds, --warmup {0}s\n",
