@@ -28,11 +28,7 @@ std::string labelled(const Step& step, const std::string& what) {
 }  // namespace
 
 Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
-    : parts_(parts), steps_(std::move(steps)) {
-    for (const Step& step : steps_) {
-        if (step.action && !step.round_of.empty()) ++rounds_[step.round_of].all;
-    }
-}
+    : parts_(parts), steps_(std::move(steps)) {}
 
 void Timeline::remind(Instant when) {
     if (reminder_ <= when) return;
@@ -89,7 +85,7 @@ bool Timeline::repeat_transfer(const Expect& awaited) {
 // The answer to a question that has failed, with what may explain it.
 std::string Timeline::outcome(const Expect& expect) const {
     const uint64_t value = parts_.questions.answer(expect.metric, expect.since_mark);
-    return fmt::format("it is {}{}{}{}", value, parts_.faults.refusals(), last_miss_.words,
+    return fmt::format("it is {}{}{}", value, parts_.faults.refusals(),
                        advice_on(expect, value, parts_.world));
 }
 
@@ -124,40 +120,11 @@ void Timeline::carry_out(const Step& step) {
     };
     std::visit(begin, *step.action);
     parts_.faults.log_to(log);
-    judge_effect(step);
-}
-
-// A step must do what it says, unless it allows otherwise. A repeated step must do so in at least
-// one round: then its fault has happened.
-void Timeline::judge_effect(const Step& step) {
-    const Faults& faults = parts_.faults;
-    Rounds only_one{.all = 1};
-    Rounds& rounds = step.round_of.empty() ? only_one : rounds_.at(step.round_of);
-    ++rounds.done;
-    if (faults.problem().empty()) {
-        rounds.acted = true;
-        if (last_miss_.round_of == step.round_of) last_miss_ = {};
-    } else if (faults.miss().empty() || rounds.all == 1) {
-        fail(step, faults.problem());
-    } else if (!rounds.acted && rounds.done == rounds.all) {
-        fail(step, fmt::format("the step did what it says in none of its {} rounds: {}", rounds.all,
-                               faults.problem()));
-    } else {
-        const std::string words = labelled(step, faults.miss());
-        if (parts_.world.tracing()) {
-            parts_.world.trace({TraceKind::Fault, {}, {}, FaultKind::Request}, words);
-        }
-        last_miss_ = {step.round_of, "; an earlier step had a missing target (" + words + ")"};
-        count_miss(step, faults.miss());
-        return;
-    }
-    if (!faults.allowed_problem().empty()) count_miss(step, faults.allowed_problem());
-}
-
-void Timeline::count_miss(const Step& step, const std::string& what) {
-    if (++missed_targets_.steps > 1) return;
+    if (!parts_.faults.problem().empty()) fail(step, parts_.faults.problem());
+    const std::string& allowed = parts_.faults.allowed_problem();
+    if (allowed.empty() || ++missed_targets_.steps > 1) return;
     missed_targets_.first =
-        fmt::format("{} s: {}", to_string(parts_.world.now()), labelled(step, what));
+        fmt::format("{} s: {}", to_string(parts_.world.now()), labelled(step, allowed));
 }
 
 void Timeline::carry_out(const Invoke& invoke, const Step& step) {

@@ -3,7 +3,6 @@
 // expectation that is not met.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -41,8 +40,6 @@ class Timeline {
     void remind(Instant when);
     bool repeat_transfer(const Expect& awaited);
     void carry_out(const Step& step);
-    void judge_effect(const Step& step);
-    void count_miss(const Step& step, const std::string& what);
     std::string outcome(const Expect& expect) const;
     void carry_out(const Invoke& invoke, const Step& step);
     void carry_out(const ChangeDisk& change, const Step& step);
@@ -58,20 +55,6 @@ class Timeline {
     Instant condition_since_;
     bool condition_started_ = false;
     MissedTargets missed_targets_;
-
-    // Of a step that is repeated.
-    struct Rounds {
-        uint64_t all = 0;
-        uint64_t done = 0;
-        bool acted = false;  // in one of them it has done what it says
-    };
-    std::map<std::string, Rounds> rounds_;  // by Step::round_of
-    // The last round of such a step that found no server, until a later round finds one.
-    struct Miss {
-        std::string round_of;
-        std::string words;
-    };
-    Miss last_miss_;
 };
 
 }  // namespace wavetank

@@ -89,14 +89,6 @@ const NumberQuestion* number_question_of(const Expect& expect) {
     return nullptr;
 }
 
-// False for actions that never fail for lack of a server.
-bool may_miss(const Action& action) {
-    if (const auto* invoke = std::get_if<Invoke>(&action)) return !invoke->target.may_be_nobody;
-    return !std::holds_alternative<Mark>(action) && !std::holds_alternative<Expect>(action) &&
-           !std::holds_alternative<RunClients>(action) &&
-           !std::holds_alternative<HealNetwork>(action);
-}
-
 // Reads the steps of a file in order, and keeps what is needed to check the next one.
 class Timeline {
  public:
@@ -131,10 +123,6 @@ class Timeline {
             return;
         }
         if (!action.empty()) step.action = read_action(block, setup_);
-        if (repeated && step.action && may_miss(*step.action)) {
-            step.round_of = fmt::format("{}:{}", block.place().line, block.place().column);
-        }
-        block.read("round_of", &step.round_of);
         if (step.action && std::holds_alternative<Mark>(*step.action)) marked_ = true;
         if (action == "expect") check_mark(block.child("expect"));
         steps->push_back(std::move(step));
@@ -270,7 +258,6 @@ TextTree print_step(const Step& step, const LinkQuality& network) {
         if (step.within != Step().within) tree.add("within", step.within);
     }
     if (!step.label.empty() && !step.label.starts_with("line ")) tree.add("label", step.label);
-    if (!step.round_of.empty()) tree.add("round_of", step.round_of);
     if (step.action) {
         PrintedAction action = print_action(*step.action, network);
         tree.add(action.name, std::move(action.block));

@@ -64,7 +64,7 @@ void Faults::carry_out(const ChangeDisk& change) {
         if (lasts(what.kind, world_.node(position).of_library())) {
             disturbances.push_back(disturb_disk(position, what));
         } else if (const auto error = change_disk(position, what)) {
-            report_mistake(error->message);
+            if (problem_.empty()) problem_ = error->message;
         }
     }
     if (!any) {

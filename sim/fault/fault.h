@@ -232,9 +232,6 @@ struct Step {
     Duration within = seconds(60);
     std::optional<Action> action;  // none: the step only waits
     std::string label;             // for messages, for example "line 12"
-    // Steps with the same text here are the rounds of one step that is repeated. It may find no
-    // server in some of them, but not in all. Empty: the step is not repeated.
-    std::string round_of = {};
 };
 
 }  // namespace wavetank

@@ -100,13 +100,7 @@ void Faults::report(bool allowed, const std::string& what, const char* advice) {
         allowed_problem_ = what;
     } else if (problem_.empty()) {
         problem_ = fmt::format("{}{}; if that may happen, add may_be_nobody: true", what, advice);
-        miss_ = what;
     }
-}
-
-void Faults::report_mistake(const std::string& what) {
-    if (problem_.empty() || !miss_.empty()) problem_ = what;
-    miss_.clear();
 }
 
 void Faults::report_no_leader(bool allowed) {
@@ -375,7 +369,7 @@ std::function<void()> Faults::start_partition(const Partition& partition) {
     if (links.empty() && has_target) {
         report(partition.target, "there is no link that this could cut");
     } else if (links.empty() && partition.shape != PartitionShape::Random) {
-        report_mistake("there are too few servers for this partition");
+        problem_ = "there are too few servers for this partition";
     }
     world_.note(links.size());
     Ongoing cuts;

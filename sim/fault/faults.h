@@ -51,13 +51,10 @@ class Faults {
     // servers were selected, the action has no effect on them, or there is no leader. Empty if
     // there was no problem.
     const std::string& problem() const { return problem_; }
-    // The problem without its advice, if the target could have allowed it. Otherwise empty.
-    const std::string& miss() const { return miss_; }
     // The same if the target allows it.
     const std::string& allowed_problem() const { return allowed_problem_; }
     void forget_problem() {
         problem_.clear();
-        miss_.clear();
         allowed_problem_.clear();
     }
     // Why the cluster refused the last ChangeMembership and TransferLeadership, each after "; ".
@@ -142,8 +139,6 @@ class Faults {
     // only the trace tells it.
     void report(bool allowed, const std::string& what, const char* advice = "");
     void report_no_leader(bool allowed);
-    // For a problem that no target can allow.
-    void report_mistake(const std::string& what);
     void report(const Target& target, const std::string& what) {
         report(target.may_be_nobody, what);
     }
@@ -232,7 +227,6 @@ class Faults {
     };
     std::optional<EarlyTransfer> early_transfer_;  // see repeat_early_transfer
     std::string problem_;
-    std::string miss_;
     std::string allowed_problem_;
     bool disks_changed_ = false;  // true if any disk was changed in this run
 };

@@ -181,7 +181,7 @@ step { change_clock { target { all: true } freeze_for: "1s" } }
 step { change_clock { target { all: true } strobe { by: "-5ms" every: "1ms" lasts: "1s" } } }
 step { change_members { set { voters: [2, 3] learners: [1] } } }
 step { change_members { set { voters: [2, 3] learners: [1] witnesses: [5] } } }
-step { round_of: "7:5" change_members { add { servers: [4] } as: WITNESS } }
+step { change_members { add { servers: [4] } as: WITNESS } }
 step { change_members { add { servers: [4] } may_be_nobody: true } }
 step { change_members { add { random: 1 } as: LEARNER remove { leader: true } } }
 step { change_members { remove { servers: [4] } } }
