@@ -35,8 +35,8 @@ REQUESTS = [
     ("PUT", "/v1/kv/%FF", "v"), ("GET", "/v1/kv/%FF", ""), ("PATCH", "/v1/kv/k", ""),
     ("GET", "/v1/members", ""), ("POST", "/v1/members", '{"add": 3, "as": "learner"}'),
     ("POST", "/v1/members", '{"remove": 3}'), ("POST", "/v1/members", '{"remove": "x"}'),
-    ("POST", "/v1/transfer", '{"to": 2}'), ("GET", "/healthz", ""), ("GET", "/readyz", ""),
-    ("GET", "/livez", ""), ("GET", "/nowhere", "")]
+    ("GET", "/healthz", ""), ("GET", "/readyz", ""), ("GET", "/livez", ""), ("GET", "/nowhere", ""),
+    ("POST", "/v1/transfer", '{"to": 2}')]  # last, because there is no leader for a moment
 APPLICATION_REQUESTS = [("POST", "/v1/command", "create s"), ("POST", "/v1/command", "nonsense"),
                         ("GET", "/v1/query/size%20s", "")]
 
@@ -127,10 +127,13 @@ def metric_facts(text: str) -> Facts:
 
 
 def server_facts(build: Build, work: Path) -> Facts:
-    text = cluster_text({1: "", 2: "", 3: "SPARE"})
+    # An election would change the answers, and a busy machine must not cause one.
+    patient = 'options { election_timeout_min: "3s" election_timeout_max: "4s" }'
+    text = cluster_text({1: "", 2: "", 3: "SPARE"}, patient)
     with Servers(work / "cluster", build.wavetank, text) as servers:
         start_new(servers, founders=2)
         servers.make_leader(1)
+        servers.wait_until_ready(1)
         for place, call in enumerate(CLIENT_CALLS, 1):
             done = attempt(*servers.client_words(*call.split()))
             yield f"exit code client call {place}: {call}", str(done.returncode)
@@ -162,18 +165,19 @@ def promised(release: Release) -> dict[str, str]:
     for later in releases():
         if later.date > release.date:
             newer = json.loads((later.folder / "interface.json").read_text())
-            facts.update({subject: newer[subject] for subject in facts if subject in newer})
+            # A request that has another status now has another answer, too.
+            changed = tuple(f"{subject} answer" for subject, value in facts.items()
+                            if newer.get(subject, value) != value)
+            facts = {subject: newer.get(subject, value) for subject, value in facts.items()
+                     if not subject.startswith(changed)}
     return facts
 
 
 def compare_interface(build: Build, release: Release, work: Path) -> None:
     facts = promised(release)
     now = observe(build, work, facts)
-    gone = release.exceptions("interface_that_is_gone.txt")
     wrong = [f"{subject}: was {value!r}, is {now.get(subject)!r}"
-             for subject, value in facts.items() if now.get(subject) != value
-             and subject not in gone]
-    wrong += [f"{subject}: is listed as gone, but is there" for subject in gone if subject in now]
+             for subject, value in facts.items() if now.get(subject) != value]
     need(not wrong, "\n".join(wrong))
 
 
