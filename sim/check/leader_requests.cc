@@ -220,11 +220,8 @@ void LeaderOracle::judge_asked_target(const ServerStep& step, Leader& leader) {
     const Duration limit = options.election_timeout_max + options.heartbeat_interval * 2;
     // So does it with a target that cannot lead any more. Other timers may fire before that.
     const Instant now = step.server.memory.local_time;
-    if (!open.target || may_take_over(members, step.server.id, open.target)) {
-        open.gone_since.reset();
-    } else if (!open.gone_since) {
-        open.gone_since = now;
-    }
+    const bool may_lead = !open.target || may_take_over(members, step.server.id, open.target);
+    open.gone_since = may_lead ? std::nullopt : std::optional(open.gone_since.value_or(now));
     const bool gone = open.gone_since && now - *open.gone_since >= options.heartbeat_interval;
     if (!step.woken() || (!gone && step.server.memory.local_time - open.since < limit)) return;
     findings_.report(kLeaderWork,

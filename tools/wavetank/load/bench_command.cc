@@ -38,8 +38,7 @@ application (Application::examples), whose {unique} is as long as the payload.
   --duration TIME     how long each measurement lasts; default 10s
   --messages LIST     measure these numbers of messages instead of a time
   --repeats N         measurements of each combination; default 3
-  --plot FILE         draw latency over throughput: .svg, .pdf, .png, or .html
-                      with all tables
+  --plot FILE         draw latency over throughput: .svg, .pdf, .png or .html
 
 examples:
   wavetank bench cluster --payload 4,4096 --concurrency 64

@@ -232,6 +232,14 @@ int not_written(const Program& program, const std::string& problem) {
     return kExitNotWritten;
 }
 
+int tell_stop(const Program& program, const ReplayRequest& request, const RunRecord& record) {
+    program.out << fmt::format("stopped after event {} at {}; the run is not judged\n",
+                               record.events, rounded(record.ended - Instant()));
+    if (!request.compares) return kExitPassed;
+    program.out << "nothing was compared; leave out --until for that\n";
+    return kExitUnknown;
+}
+
 Result<int> replay(const Program& program, const ReplayRequest& request,
                    const SelectedScenarios& selected, const Expectation& expected) {
     const Selected& scenario = selected.scenarios[0];
@@ -278,11 +286,7 @@ Result<int> replay(const Program& program, const ReplayRequest& request,
         return kExitFailed;
     }
     if (record.events >= request.until) {
-        program.out << fmt::format("stopped after event {} at {}; the run is not judged\n",
-                                   record.events, rounded(record.ended - Instant()));
-        if (!request.compares) return kExitPassed;
-        program.out << "nothing was compared; leave out --until for that\n";
-        return kExitUnknown;
+        return tell_stop(program, request, record);
     }
     const Session session = session_of(program, scenario, setup, record);
     if (request.details && record.verdict != Verdict::Pass) {
