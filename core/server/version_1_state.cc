@@ -8,9 +8,11 @@
 
 namespace wavetank {
 
-SessionLimits limits_of_version_1(SessionLimits options) {
-    options.reply_bytes_max = UINT64_MAX;
-    return options;
+SessionLimits limits_of_version_1(const SessionLimits& options) {
+    return {.sessions_max = options.sessions_max,
+            .replies_max = options.replies_max,
+            .expire_after = options.expire_after,
+            .reply_bytes_max = UINT64_MAX};
 }
 
 void SessionTable::advance_as_version_1(Place place, const SessionLimits& options) {

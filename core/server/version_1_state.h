@@ -14,7 +14,7 @@
 namespace wavetank {
 
 // The limits that make a table behave like one of that release with these options.
-SessionLimits limits_of_version_1(SessionLimits options);
+SessionLimits limits_of_version_1(const SessionLimits& options);
 
 // The same state in today's format. Nothing if its sessions are invalid, or exceed the options.
 std::optional<std::string> convert_snapshot_of_version_1(std::string_view data,

@@ -29,6 +29,10 @@ constexpr std::array kMigrations = {
 constexpr int64_t kApplicationId = 0x5776546b;  // "WvTk"
 constexpr int64_t kNewest = kOldest + static_cast<int64_t>(kMigrations.size()) - 1;
 constexpr int64_t kLogFiles = kNewest + 1;  // has the schema of kNewest
+// These are kNewest and kLogFiles for a database that had version 1. Release b4c874ca would apply
+// its entries by the wrong rules (core/raft/version_1_entry.h), so it must refuse the database.
+constexpr int64_t kConverted = kLogFiles + 1;
+constexpr int64_t kConvertedLogFiles = kConverted + 1;
 
 // The migrations still needed by a database of `version`; 0: a new database.
 std::span<const char* const> migrations_after(int64_t version) {
@@ -114,7 +118,7 @@ Result<bool> is_new_database(SqliteDatabase& database) {
                         application.value(), kApplicationId)};
     }
     const auto found = static_cast<uint64_t>(std::max<int64_t>(version.value(), 0));
-    if (auto error = refuse_newer("its schema", {.found = found, .newest = kLogFiles})) {
+    if (auto error = refuse_newer("its schema", {.found = found, .newest = kConvertedLogFiles})) {
         return *std::move(error);
     }
     if (version.value() > kVersion1 && version.value() < kOldest) {
@@ -142,17 +146,21 @@ Result<bool> has_version_1(SqliteDatabase& database) {
 }
 
 std::optional<Error> mark_converted(SqliteDatabase& database) {
-    return database.execute(fmt::format("PRAGMA user_version={}", kOldest));
+    return database.execute(fmt::format("PRAGMA user_version={}", kConverted));
 }
 
 Result<bool> has_log_files(SqliteDatabase& database) {
     const Result<int64_t> version = database.integer("PRAGMA user_version");
     if (!version.ok()) return version.error();
-    return version.value() == kLogFiles;
+    return version.value() == kLogFiles || version.value() == kConvertedLogFiles;
 }
 
 std::optional<Error> mark_log_files(SqliteDatabase& database, bool in_files) {
-    return database.execute(fmt::format("PRAGMA user_version={}", in_files ? kLogFiles : kNewest));
+    const Result<int64_t> version = database.integer("PRAGMA user_version");
+    if (!version.ok()) return version.error();
+    const int64_t in_database = version.value() >= kConverted ? kConverted : kNewest;
+    return database.execute(
+        fmt::format("PRAGMA user_version={}", in_database + (in_files ? 1 : 0)));
 }
 
 std::optional<Error> migrate(SqliteDatabase& database, const StoredIdentity& identity) {

@@ -5,7 +5,7 @@
 //
 // Tables:
 //   records(id, content)    1: identity, 2: state, 3: the mark of the last seal (wal_audit.h),
-//                           which is only read from SQLite's log
+//                           which is only read from SQLite's log, 4: options (version_1.h)
 //   runs(first, entries)    the log: one run in each row, with the index of its first entry as
 //                           key; runs that end before the base are deleted a few at a time
 //   pieces(place, content)  pieces of snapshots: see snapshot_pieces.h

@@ -18,6 +18,7 @@ namespace wavetank {
 namespace {
 
 constexpr std::size_t kConvertedPieceBytes = 64 << 10;
+constexpr int64_t kOptionsRecord = 4;
 
 std::optional<Error> put_row(SqliteDatabase& database, const char* table, int64_t key,
                              std::string_view content) {
@@ -200,17 +201,37 @@ std::optional<Error> convert_version_1(SqliteDatabase& database, const SqliteDat
     if (auto error = cut_torn_end(place)) return recovery_error(*error, Recovery::Refused);
     std::optional<Error> error = database.execute("BEGIN IMMEDIATE");
     if (!error) error = rewrite_rows(database, content);
+    if (!error) error = put_row(database, "records", kOptionsRecord, conversion.options);
     if (!error) error = database.execute("COMMIT");
     if (error) return conversion_error(database, *error);  // closing the connection rolls back
     if (!conversion.notice) return std::nullopt;
-    conversion.notice(place.path +
-                      " was converted from version 1; the older program refuses it now");
+    conversion.notice(place.path + " was converted from version 1; earlier releases refuse it now");
     if (content.of_witness) {
         conversion.notice(
             "this server was a witness; it gets all data now, and votes again when "
             "it has caught up");
     }
     return std::nullopt;
+}
+
+std::optional<Error> check_options_of_version_1(const SqliteDatabase::Place& place,
+                                                const Recovered& found,
+                                                const Conversion& conversion) {
+    if (found.base.index || found.entries.empty() || !is_of_version_1(found.entries[0])) {
+        return std::nullopt;
+    }
+    Result<SqliteDatabase> database = SqliteDatabase::open(place, SQLITE_OPEN_READONLY);
+    if (!database.ok()) return database.error();
+    const auto options = read_record_bytes(database.value(), kOptionsRecord, "options");
+    // A server that has joined after the conversion has no such record.
+    if (!options.ok())
+        return database.value().refused() ? std::optional(options.error()) : std::nullopt;
+    if (options.value() == conversion.options) return std::nullopt;
+    return Error{
+        fmt::format("the log of {} begins with entries of release 82b04be, and `sessions` in the "
+                    "cluster's file is not what it was at their conversion. Commands could get "
+                    "other results. Restore these limits; docs/upgrade.md says how to change them",
+                    place.path)};
 }
 
 }  // namespace wavetank

@@ -47,10 +47,18 @@ struct Conversion {
     // The data of a snapshot in today's format; nothing if it cannot be converted.
     std::function<std::optional<std::string>(std::string_view)> snapshot;
     std::function<void(const std::string&)> notice;  // for the operator; may be empty
+    // The options by which the entries are applied, in any encoding. The database keeps them.
+    std::string options;
 };
 // Requires the connection that writes, outside of a transaction. After an error the database has
 // version 1, unless the commit itself has failed. The error says what the operator should do.
 std::optional<Error> convert_version_1(SqliteDatabase& database, const SqliteDatabase::Place& place,
                                        const Conversion& conversion);
+
+// After a recovery. An error if the log still begins with entry 1 of version 1, and the options are
+// not those of the conversion: commands would get other results than their clients were told.
+std::optional<Error> check_options_of_version_1(const SqliteDatabase::Place& place,
+                                                const Recovered& found,
+                                                const Conversion& conversion);
 
 }  // namespace wavetank

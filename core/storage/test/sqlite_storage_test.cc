@@ -132,9 +132,9 @@ TEST_F(SqliteStorageTest, RefusesWhatIsNotOurs) {
 
 TEST_F(SqliteStorageTest, RefusesANewerSchema) {
     open();
-    tamper("PRAGMA user_version=5");
+    tamper("PRAGMA user_version=7");
     EXPECT_THAT(refusal(),
-                HasSubstr("its schema has version 5, this program knows versions up to 4"));
+                HasSubstr("its schema has version 7, this program knows versions up to 6"));
 }
 
 TEST_F(SqliteStorageTest, RefusesASchemaOfNoRelease) {

@@ -21,7 +21,7 @@ class OldDirectory {
     // `folder` is in one of the archives of that release, and ends with the server's id.
     explicit OldDirectory(const std::string& folder) {
         const TestDirectory unpacked;
-        for (const char* archive : {"data", "witness_data"}) {
+        for (const char* archive : {"data", "witness_data", "unfinished"}) {
             const std::string command = "tar -C " + unpacked.path() + " -xf " WAVETANK_SOURCE_DIR +
                                         "/tools/releases/82b04be/" + archive + ".tar.xz";
             CHECK(std::system(command.c_str()) == 0);
@@ -55,6 +55,10 @@ class OldDirectory {
     void tamper(const std::string& sql) {
         auto database = SqliteDatabase::open({"data/raft.db", vfs_.name()}, SQLITE_OPEN_READWRITE);
         ASSERT_FALSE(database.value().execute(sql));
+    }
+    int64_t version() {
+        auto database = SqliteDatabase::open({"data/raft.db", vfs_.name()}, SQLITE_OPEN_READONLY);
+        return database.value().integer("PRAGMA user_version").value();
     }
     Inspection inspect() { return inspect_storage({"data/raft.db", vfs_.name(), {}}).value(); }
 
@@ -125,9 +129,7 @@ TEST(Version1, AFullDiskLosesNothing) {
         EXPECT_THAT(refusal, HasSubstr("no space left")) << room;
         EXPECT_THAT(refusal, testing::Not(HasSubstr("cannot be trusted"))) << room;
         old.disk.end_process();
-        auto database = SqliteDatabase::open({"data/raft.db", old.setup.vfs}, SQLITE_OPEN_READONLY);
-        still_old += has_version_1(database.value()).value() ? 1 : 0;
-        database = Error{"closed"};
+        still_old += old.version() == 1 ? 1 : 0;
         EXPECT_EQ(old.digest_after_start(), expected) << room;
     }
     EXPECT_GT(still_old, 3);
@@ -188,6 +190,38 @@ TEST(Version1, AClusterThatNeedsTheVotesOfItsWitnessesIsNotConverted) {
         OldDirectory old(folder);
         EXPECT_THAT(old.refusal(), HasSubstr("remove one witness")) << folder;
         EXPECT_EQ(old.inspect().schema, 1);
+    }
+}
+
+TEST(Version1, AnUnfinishedSnapshotIsDropped) {
+    OldDirectory old("unfinished/3");
+    const Inspection before = old.inspect();
+    EXPECT_THAT(before.damage, testing::IsEmpty());
+    EXPECT_TRUE(before.state.value_or(StoredState()).collecting.has_value());
+    const Result<Recovered> found = old.start();
+    ASSERT_TRUE(found.ok()) << found.error().message;
+    EXPECT_FALSE(found.value().partial.has_value());
+}
+
+// Release b4c874ca knows the versions up to 4.
+TEST(Version1, AConvertedDatabaseHasAVersionOfItsOwn) {
+    OldDirectory old("stopped/2");
+    ASSERT_EQ(old.refusal(), "");
+    EXPECT_EQ(old.version(), 6);
+    ASSERT_TRUE(
+        LogFileStorage::open_database(SimulatedLogFiles::with_files(old.setup, old.disk)).ok());
+    EXPECT_EQ(old.version(), 5);
+}
+
+TEST(Version1, TheOptionsMayChangeOnlyWhenEntry1IsGone) {
+    for (const bool has_entry_1 : {true, false}) {
+        OldDirectory old(has_entry_1 ? "witness_without_snapshot/1" : "witness/1");
+        old.setup.conversion.options = "at the conversion";
+        const Recovered found = old.start().value();
+        const SqliteDatabase::Place place{"data/raft.db", old.setup.vfs};
+        EXPECT_FALSE(check_options_of_version_1(place, found, old.setup.conversion));
+        EXPECT_EQ(check_options_of_version_1(place, found, {.options = "other"}).has_value(),
+                  has_entry_1);
     }
 }
 

@@ -51,7 +51,8 @@ Result<OpenedStore> open_store(const ServeRequest& request, const Deployment& de
                             [&deployment](std::string_view data) {
                                 return convert_snapshot_of_version_1(data, deployment.sessions);
                             },
-                        .notice = log};
+                        .notice = log,
+                        .options = encode_session_limits(limits_of_version_1(deployment.sessions))};
     if (request.join) {
         setup.configuration = Configuration();
     } else if (request.create) {
@@ -75,8 +76,14 @@ Result<OpenedStore> open_store(const ServeRequest& request, const Deployment& de
     if (deployment.log_files) setup.log_bytes = LogFileStorage::kCheckpointBytes;
     const LogFileStorage::Setup storage{
         .database = setup, .directory = std::make_shared<FillingDirectory>(request.data)};
-    return deployment.log_files ? recover(LogFileStorage::open(storage))
-                                : recover(LogFileStorage::open_database(storage));
+    Result<OpenedStore> opened = deployment.log_files
+                                     ? recover(LogFileStorage::open(storage))
+                                     : recover(LogFileStorage::open_database(storage));
+    if (!opened.ok()) return opened;
+    const auto error = check_options_of_version_1({request.data + "/raft.db", ""},
+                                                  opened.value().recovered, setup.conversion);
+    if (error) return *error;
+    return opened;
 }
 
 // The address to listen at: `given` by an option, or the usual one.
