@@ -54,9 +54,7 @@ bool Timeline::due(const Step& step) {
         condition_since_ = parts_.world.now();
     }
     if (parts_.questions.holds(*step.when)) return true;
-    if (parts_.world.now() >= condition_since_ + step.within && repeat_transfer(*step.when)) {
-        condition_since_ = parts_.world.now();
-    }
+    repeat_transfer(*step.when);
     const Instant limit = condition_since_ + step.within;
     if (parts_.world.now() >= limit) {
         fail(step, fmt::format("waited {} for {}; {}", to_string(step.within),
@@ -70,16 +68,17 @@ bool Timeline::due(const Step& step) {
 }
 
 // A new leader refuses transfers until it has committed an entry, and an operator then asks again.
-// This one does so only when the next step has waited in vain for the result, because a scenario
+// This one does so only while the next step waits for the result, because a scenario
 // may also be about the refusal.
-bool Timeline::repeat_transfer(const Expect& awaited) {
-    if (position_ == 0) return false;
+void Timeline::repeat_transfer(const Expect& awaited) {
+    if (position_ == 0) return;
     const std::optional<Action>& before = steps_[position_ - 1].action;
     const bool awaits_result = awaited.metric == Metric::Leader ||
                                awaited.metric == Metric::HighestTerm ||
                                awaited.metric == Metric::TransfersDone;
-    return awaits_result && before && std::holds_alternative<TransferLeadership>(*before) &&
-           parts_.faults.repeat_early_transfer();
+    if (awaits_result && before && std::holds_alternative<TransferLeadership>(*before)) {
+        parts_.faults.repeat_early_transfer();
+    }
 }
 
 // The answer to a question that has failed, with what may explain it.

@@ -38,7 +38,7 @@ class Timeline {
  private:
     bool due(const Step& step);
     void remind(Instant when);
-    bool repeat_transfer(const Expect& awaited);
+    void repeat_transfer(const Expect& awaited);
     void carry_out(const Step& step);
     std::string outcome(const Expect& expect) const;
     void carry_out(const Invoke& invoke, const Step& step);

@@ -196,14 +196,14 @@ void Faults::carry_out(const TransferLeadership& transfer) {
     }
 }
 
-bool Faults::repeat_early_transfer() {
+void Faults::repeat_early_transfer() {
+    if (!early_transfer_ || current_leader(world_) != early_transfer_->leader) return;
+    if (!has_committed_in_its_term(world_.node(early_transfer_->leader).replica().raft())) return;
     const std::optional<EarlyTransfer> early = std::exchange(early_transfer_, std::nullopt);
-    if (!early || current_leader(world_) != early->leader) return false;
     trace({FaultEvent::Transfer}, "leadership transfer requested again from", {early->leader});
     const uint64_t request =
         world_.ask(early->leader, RequestKind::Transfer, encode(TransferRequest{early->to}));
     if (request != 0) transfer_asked_ = request;
-    return request != 0;
 }
 
 std::string Faults::refusals() const {

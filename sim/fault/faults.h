@@ -61,8 +61,8 @@ class Faults {
     // Empty if it refused none.
     std::string refusals() const;
     // Repeats the last TransferLeadership, if its leader still leads and has refused it because it
-    // had not committed an entry of its own term yet. Returns false if nothing was sent.
-    bool repeat_early_transfer();
+    // had not committed an entry of its own term yet, and has committed one now.
+    void repeat_early_transfer();
 
     // From now on, `log` receives what these functions do; null: nobody does. Returns the former
     // one.

@@ -37,11 +37,18 @@ TEST(EarlyTransfer, StaysRefusedOtherwise) {
                 HasSubstr("the last leadership transfer was not made"));
 }
 
-TEST(EarlyTransfer, IsRequestedAgainOnlyOnce) {
+TEST(EarlyTransfer, GetsNoMoreTime) {
     EXPECT_THAT(
         outcome_of_text(R"(disk { write { constant: "40ms" } })" + std::string(kEarlyTransfer) +
                         R"(step { when { leader_is: 2 } within: "5ms" })"),
         HasSubstr("had not committed an entry of its own term yet"));
+}
+
+TEST(EarlyTransfer, MustBeDoneWithinTheTimeOfTheStep) {
+    EXPECT_THAT(
+        outcome_of_text(R"(disk { write { constant: "20ms" } })" + std::string(kEarlyTransfer) +
+                        R"(step { when { leader_is: 2 } within: "70ms" })"),
+        HasSubstr("waited 70ms"));
 }
 
 }  // namespace
