@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <iostream>
 #include <map>
@@ -28,6 +29,13 @@ std::optional<uint64_t> seed_in(std::string_view text) {
     return seed.ok() ? std::optional(seed.value()) : std::nullopt;
 }
 
+// A folder may also hold other files in Protobuf's text format, unless they end in .textproto.
+bool is_of_another_program(const std::string& file, std::string_view text,
+                           const std::vector<std::string>& paths) {
+    const bool was_named = std::find(paths.begin(), paths.end(), file) != paths.end();
+    return !was_named && !file.ends_with(".textproto") && text.find("story") == std::string::npos;
+}
+
 }  // namespace
 
 Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
@@ -40,6 +48,11 @@ Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
     for (const std::string& file : files.value()) {
         Result<std::string> text = file_content(file);
         Result<Setup> setup = text.ok() ? engine.parse(text.value(), file) : text.error();
+        if (!setup.ok() && text.ok() && is_of_another_program(file, text.value(), paths)) {
+            std::cerr << fmt::format(
+                "notice: {} is left out: it has no story, so it is no scenario\n", file);
+            continue;
+        }
         if (!setup.ok()) {
             mistakes += (mistakes.empty() ? "" : "\n") + setup.error().message;
             continue;
@@ -58,6 +71,7 @@ Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
         ++uses_of_name[scenario.setup.name];
     }
     if (!mistakes.empty()) return Error{std::move(mistakes)};
+    if (scenarios.empty()) return Error{"none of these files is a scenario"};
     for (LoadedScenario& scenario : scenarios) {
         for (const std::string& notice : scenario.setup.notices) std::cerr << notice << "\n";
         if (uses_of_name[scenario.setup.name] > 1) scenario.setup.name += "@" + scenario.file;

@@ -207,5 +207,17 @@ TEST_F(SearchTest, DiffComparesTwoPrograms) {
     EXPECT_EQ(search("diff nowhere 1 calm.textproto").code, 74);
 }
 
+TEST_F(SearchTest, AFolderMayHoldTextFormatOfOtherPrograms) {
+    std::filesystem::create_directory(folder_ + "/mine");
+    write("mine/model.pbtxt", "name: \"a model\"");
+    EXPECT_EQ(search("run mine").code, 64);
+    write("mine/calm.txtpb", read("calm.textproto"));
+    const Ended ended = search("run mine");
+    EXPECT_EQ(ended.code, 0) << ended.err;
+    EXPECT_THAT(ended.err, HasSubstr("mine/model.pbtxt is left out"));
+    write("mine/typo.txtpb", "story: \"x\" srevers: 3");
+    EXPECT_EQ(search("run mine").code, 64);
+}
+
 }  // namespace
 }  // namespace wavetank
