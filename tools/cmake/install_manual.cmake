@@ -2,7 +2,8 @@
 # pictures. Each keeps its path of the sources, so links between them work. It runs at
 # `cmake --install`; `sources` is the top of the repository.
 set(patterns docs/* tools/examples/* bench/plans/* core/applications/*.textproto
-    scenarios/systems/*.textproto)
+    scenarios/systems/*.textproto bench/compare/*.textproto bench/budget/*
+    core/applications/chat/chat.h core/applications/job_queue/job_queue.h)
 foreach(folder bench core reports scenarios sim tools)
     list(APPEND patterns ${folder}/*.md ${folder}/*.proto ${folder}/*.png ${folder}/*.svg)
 endforeach()
