@@ -139,7 +139,6 @@ Result<int> run_client(const Program& program, const Arguments& given) {
         return kExitUsage;
     }
     call.deployment = std::move(deployment.value());
-    for (const std::string& notice : call.deployment.notices) program.err << notice << "\n";
     return run_operation(program, call);
 }
 
