@@ -43,7 +43,7 @@ def mypy(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
 
 def shellcheck(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
     return one_by_one(runner, sources, find_tool("shellcheck", package="shellcheck"),
-                      "--external-sources", "--format=gcc")
+                      "--norc", "--external-sources", "--format=gcc")
 
 
 def gofmt(runner: Runner, sources: list[Source]) -> Iterator[Finding]:

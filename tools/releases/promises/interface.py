@@ -25,7 +25,17 @@ SIMULATOR_CALLS = [
     "run calm.textproto --json /dev/full", "check calm.textproto", "check broken.textproto",
     "replay 1 calm.textproto", "replay 7 never.textproto", "replay 1 calm.textproto --digest 1",
     "replay 1 calm.textproto --until 5", "replay 7 never.textproto --record out/never-seed-7",
-    "inspect missing", "no-such-command", "--version", "--help"]
+    "inspect missing", "no-such-command", "--version", "--help",
+    "check-history right.edn", "check-history stale.edn", "check-history missing.edn",
+    "shrink 7 never.textproto --for 5s --to small.textproto", "run small.textproto",
+    "explain 7 never.textproto --to page.html", "new system --language c made",
+    "new system --language cobol other", "cluster status --dir missing", "torture --minutes no",
+    "bisect", "diff"]
+HISTORY = """{:process 0, :type :invoke, :f :write, :value 1}
+{:process 0, :type :ok, :f :write, :value 1}
+{:process 1, :type :invoke, :f :read, :value nil}
+{:process 1, :type :ok, :f :read, :value READ}
+"""
 CLIENT_CALLS = ["put k v", "get k", "get missing", "append k w", "cas k vw x", "cas k other y",
                 "delete k", "delete k", "status", "member list", "member remove 9", "nonsense"]
 REQUESTS = [
@@ -84,6 +94,11 @@ def simulator_facts(build: Build, work: Path) -> Facts:
              "unjudged": CALM + "oracles: false"}
     for name, text in files.items():
         (work / f"{name}.textproto").write_text(text)
+    (work / "right.edn").write_text(HISTORY.replace("READ", "1"))
+    (work / "stale.edn").write_text(HISTORY.replace("READ", "0"))
+    run(build.wavetank, "run", "calm.textproto", "--seeds", "3..5", "--json", "3.json", cwd=work)
+    runs = json.loads((work / "3.json").read_text())["runs"]
+    yield "seeds of --seeds 3..5", " ".join(entry["record"]["seed"] for entry in runs)
     both = [str(build.wavetank), *"run calm.textproto never.textproto --seed 7 --jobs 1".split()]
     run(*both, "--out", "out", "--json", "session.json", "--junit", "junit.xml", "--digests",
         "digests.txt", code=1, cwd=work)
@@ -100,6 +115,8 @@ def simulator_facts(build: Build, work: Path) -> Facts:
     yield "digests file", re.sub(r"[0-9a-f]{16}", "DIGEST", (work / "digests.txt").read_text())
     for call in SIMULATOR_CALLS:
         yield f"exit code {call}", str(attempt(build.wavetank, *call.split(), cwd=work).returncode)
+    yield from ((f"written file {name}", "exists") for name in ("page.html", "made/Makefile")
+                if (work / name).exists())
     for place, column in enumerate(store_bench(build, work / "bench.sqlite")[0], 1):
         yield f"csv bench {column}", "exists"
         yield f"csv bench column {place}", column

@@ -164,3 +164,27 @@ def make_witness_data(build: Build, top: Path) -> Expected:
     del expected["half"]
     remove_traces_of_this_machine(build, top)
     return {"clusters": expected}
+
+
+def make_limits_data(build: Build, top: Path) -> Expected:
+    """A snapshot of several pieces; and a command that the limits of sessions kept from running."""
+    roles, expected = {1: "", 2: "", 3: ""}, {}
+    with Servers(top / "large", build.wavetank, cluster_text(roles, SNAPSHOTS)) as servers:
+        start_new(servers, founders=3)
+        values = Values(servers)
+        for n in range(45):
+            values.put(b"key%d" % n, b"%d," % n * 700)
+        expected["large"] = values.expected(dict.fromkeys(roles, "voter"))
+    text = cluster_text(roles, "sessions { sessions_max: 1 }")
+    with Servers(top / "one_session", build.wavetank, text) as servers:
+        start_new(servers, founders=3)
+        values = Values(servers)
+        values.put(b"k", b"one")
+        values.append("other", "ends the session of the gateway")
+        refused = servers.ask(2, "PUT", "/v1/kv/k?expected=one", b"two")
+        done = servers.ask(2, "PUT", "/v1/kv/k?expected=one", b"three")
+        need(refused[0] != 200 and done[0] == 200, f"the gateway answers {refused} and {done}")
+        values.values[b"k"] = b"three"
+        expected["one_session"] = values.expected(dict.fromkeys(roles, "voter"))
+    remove_traces_of_this_machine(build, top)
+    return {"clusters": expected}

@@ -3,6 +3,7 @@
 import base64
 import csv
 import json
+import re
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
@@ -23,10 +24,28 @@ def compare_values(servers: Servers, server: int, expected: Expected) -> None:
              f"server {server}, {path}: {status} {body[:60]!r}")
 
 
+def own_data(build: Build, folder: Path) -> list[str]:
+    """The term, and where the log and the snapshot end."""
+    return re.findall(r"^term +\d+|^log +entries \d+ to \d+|^snapshot +up to entry \d+",
+                      run(build.wavetank, "inspect", folder), re.MULTILINE)
+
+
+def open_alone(build: Build, servers: Servers, server: int) -> None:
+    """In a cluster, the others would give the server what it has lost."""
+    before = own_data(build, servers.folder / str(server))
+    servers.start(server)
+    servers.wait("it has started", lambda: servers.ask(server, "GET", "/metrics")[0] == 200)
+    servers.end(server, kill=False)
+    after = own_data(build, servers.folder / str(server))
+    need(len(before) > 1 and after == before, f"server {server} had {before}, and has {after}")
+
+
 def open_cluster(build: Build, folder: Path, expected: Expected) -> None:
     with Servers(folder, build.wavetank) as servers:
         for server in servers.with_data():
-            run(build.wavetank, "inspect", folder / str(server))
+            if server not in expected.get("witnesses", []):
+                open_alone(build, servers, server)
+        for server in servers.with_data():
             servers.start(server)
         servers.wait_until_ready()
         members = json.loads(servers.ask(2, "GET", "/v1/members")[1])["members"]
