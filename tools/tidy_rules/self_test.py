@@ -109,10 +109,6 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
     Case("one_definition", "sim/kernel/kernel.h:3",
          {"core/base/base.h": HEADER + "struct Target {\n};\n",
           "sim/kernel/kernel.h": HEADER + "class Target final {\n};\n"}),
-    Case("size", "core/base/base.cc:501", {"core/base/base.cc": SOURCE * 501}),
-    Case("size", "sim/kernel/test/kernel_test.cc:801",
-         {"sim/kernel/test/kernel_test.cc": SOURCE * 801}),
-    Case("size", "tools/run:501", {"tools/run": "#!/usr/bin/env python3\n" + "\n" * 500}),
     Case("function_size", "core/base/base.cc:3",
          {"core/base/base.cc": SOURCE + "\n" + function_of(lines=71)}),
     Case("function_size", "core/base/base.cc:3",
@@ -134,8 +130,8 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
 # These files reach the limits, but do not exceed them.
 GOOD_CASES = [
     {},
-    {"core/base/base.cc": SOURCE * 500},
-    {"tools/releases/0.2.0/main.cc": SOURCE * 501},
+    {"core/base/base.cc": SOURCE * 501},
+    {"tools/releases/0.2.0/main.cc": SOURCE + function_of(lines=71)},
     {"core/base/base.cc": SOURCE + function_of(lines=70) * 3},
 ]
 

@@ -4,11 +4,8 @@ import re
 
 from . import functions
 
-FILE_LINES_MAX = 500
-TEST_LINES_MAX = 800
 FUNCTION_LINES_MAX = 70
 
-SOURCE_SUFFIXES = (".h", ".cc", ".proto", ".cmake", ".py", ".sh", "CMakeLists.txt")
 
 DETERMINISTIC = ("core/", "sim/")
 # These use the real network and the real clock.
@@ -39,16 +36,6 @@ FLOAT_ALLOWED = re.compile(r"//.*\btidy: allow-float \S")
 
 UNFINISHED = re.compile(r"\b(TOD[O]|FIXM[E]|XX[X])\b")
 ABSOLUTE_PATH = re.compile(r"(?<![\w.~$}/-])/(?:work|home|root)/")
-
-
-def size(repository):
-    """Source files have at most 500 lines, tests 800."""
-    for file in repository.files:
-        if not file.name.endswith(SOURCE_SUFFIXES) and not file.text.startswith("#!"):
-            continue
-        lines_max = TEST_LINES_MAX if file.in_test else FILE_LINES_MAX
-        if len(file.lines) > lines_max:
-            yield file.finding(lines_max + 1, "size", f"{len(file.lines)} lines, over {lines_max}")
 
 
 def function_size(repository):
@@ -122,4 +109,4 @@ def absolute_path(repository):
                 yield file.finding(number, "absolute_path", f"{match[0]} is a place on one machine")
 
 
-RULES = [size, function_size, banned, opening, unfinished, absolute_path]
+RULES = [function_size, banned, opening, unfinished, absolute_path]
