@@ -6,8 +6,8 @@
 #include "core/fiber/fiber.h"
 #include "sim/kernel/chance.h"
 #include "sim/kernel/event_queue.h"
-#include "sim/world/message_digest.h"
-#include "sim/world/network.h"
+#include "sim/network/message_digest.h"
+#include "sim/network/network.h"
 
 namespace wavetank::bench {
 namespace {

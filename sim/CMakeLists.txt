@@ -2,15 +2,19 @@ add_subdirectory(kernel)
 add_subdirectory(record)
 add_subdirectory(storage)
 add_subdirectory(histories)
+add_subdirectory(observe)
 add_subdirectory(check)
+add_subdirectory(network)
+add_subdirectory(disk)
 add_subdirectory(world)
 add_subdirectory(fault)
 add_subdirectory(workload)
-add_subdirectory(story)
+add_subdirectory(explain)
 
 wavetank_layer(NAME sim
     SOURCES checks.cc client_rules.cc operator_requests.cc questions.cc recovery_time.cc service.cc
             simulation.cc start.cc systems.cc timeline.cc timeline_advice.cc
-    DEPS core/application core/applications/key_value core/base core/client core/env core/raft core/server sim/check sim/check/linearizability sim/fault
-         sim/kernel sim/record sim/workload sim/world
+    DEPS core/application core/applications/key_value core/base core/client core/env core/raft
+         core/server sim/check sim/check/clients sim/check/library sim/check/linearizability
+         sim/check/safety sim/fault sim/kernel sim/observe sim/record sim/workload sim/world
     LIBS fmt::fmt)

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "sim/check/findings.h"
+#include "sim/observe/findings.h"
 #include "sim/world/members.h"
 
 namespace wavetank {

@@ -107,8 +107,8 @@ struct Setup {
     // replaced while servers still answer.
     bool beyond_limit = false;
 
-    // The clients' replies are judged by the order of the log (sim/check/replies.h), and not by the
-    // model of the key-value store.
+    // The clients' replies are judged by the order of the log (sim/check/clients/replies.h), and
+    // not by the model of the key-value store.
     bool judged_by_log = false;
     // The oracles that watch every event. They are off only to measure what they cost. A run
     // without them has the verdict Unknown, unless it fails for another reason.

@@ -7,20 +7,20 @@
 #include <algorithm>
 
 #include "core/base/sometimes.h"
-#include "sim/check/availability.h"
-#include "sim/check/findings.h"
+#include "sim/check/clients/availability.h"
 #include "sim/check/linearizability/check.h"
 #include "sim/checks.h"
 #include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
 #include "sim/judge.h"
+#include "sim/observe/findings.h"
+#include "sim/observe/words.h"
 #include "sim/operator_requests.h"
 #include "sim/recovery_time.h"
 #include "sim/start.h"
 #include "sim/timeline.h"
 #include "sim/timeline_advice.h"
 #include "sim/world/system_library.h"
-#include "sim/world/words.h"
 
 namespace wavetank {
 namespace {

@@ -16,7 +16,7 @@
 
 namespace wavetank {
 
-class Observer;  // sim/check/observation.h
+class Observer;  // sim/observe/observation.h
 
 struct RunOptions {
     // Receives every event as text. This is slow; the digest is the same with and without it.

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/findings.h"
 #include "sim/fault/faults.h"
+#include "sim/observe/findings.h"
 #include "sim/questions.h"
 #include "sim/record/run_record.h"
 #include "sim/workload/clients.h"

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "reports/session.h"
+#include "sim/explain/recording.h"
+#include "sim/explain/story.h"
 #include "sim/record/history.h"
-#include "sim/story/recording.h"
-#include "sim/story/story.h"
 
 namespace wavetank {
 

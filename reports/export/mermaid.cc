@@ -8,7 +8,7 @@
 #include "reports/causes.h"
 #include "reports/export/formats.h"
 #include "reports/reproduction.h"
-#include "sim/story/shown_steps.h"
+#include "sim/explain/shown_steps.h"
 
 namespace wavetank {
 namespace {

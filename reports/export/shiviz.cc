@@ -9,7 +9,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/export/formats.h"
-#include "sim/story/shown_steps.h"
+#include "sim/explain/shown_steps.h"
 
 namespace wavetank {
 namespace {

@@ -13,8 +13,8 @@
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/reproduction.h"
+#include "sim/explain/shown_steps.h"
 #include "sim/record/oracles.h"
-#include "sim/story/shown_steps.h"
 
 namespace wavetank {
 namespace {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "reports/session.h"
-#include "sim/story/recording.h"
-#include "sim/story/story.h"
+#include "sim/explain/recording.h"
+#include "sim/explain/story.h"
 
 namespace wavetank {
 

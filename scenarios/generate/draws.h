@@ -12,7 +12,7 @@
 
 #include "core/base/check.h"
 #include "core/base/time.h"
-#include "sim/world/ratio.h"
+#include "sim/kernel/ratio.h"
 
 namespace wavetank {
 

@@ -4,8 +4,8 @@
 
 #include "core/config/fields.h"
 #include "sim/fault/fault.h"
-#include "sim/world/latency.h"
-#include "sim/world/ratio.h"
+#include "sim/kernel/latency.h"
+#include "sim/kernel/ratio.h"
 
 namespace wavetank {
 

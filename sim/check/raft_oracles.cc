@@ -8,14 +8,14 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "sim/check/commits.h"
-#include "sim/check/disks.h"
-#include "sim/check/elections.h"
-#include "sim/check/logs.h"
-#include "sim/check/membership.h"
-#include "sim/check/roles.h"
-#include "sim/check/sends.h"
-#include "sim/check/snapshots.h"
+#include "sim/check/safety/commits.h"
+#include "sim/check/safety/disks.h"
+#include "sim/check/safety/elections.h"
+#include "sim/check/safety/logs.h"
+#include "sim/check/safety/membership.h"
+#include "sim/check/safety/roles.h"
+#include "sim/check/safety/sends.h"
+#include "sim/check/safety/snapshots.h"
 
 namespace wavetank {
 namespace {

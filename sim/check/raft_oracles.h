@@ -10,15 +10,15 @@
 // the rare run in which it causes damage.
 #pragma once
 
-#include "sim/check/bounds.h"
-#include "sim/check/exactly_once.h"
-#include "sim/check/findings.h"
-#include "sim/check/observation.h"
-#include "sim/check/outcomes.h"
-#include "sim/check/reads.h"
-#include "sim/check/repetition.h"
-#include "sim/check/shadow.h"
-#include "sim/check/transfers.h"
+#include "sim/check/conformance/bounds.h"
+#include "sim/check/conformance/repetition.h"
+#include "sim/check/conformance/transfers.h"
+#include "sim/check/safety/exactly_once.h"
+#include "sim/check/safety/outcomes.h"
+#include "sim/check/safety/reads.h"
+#include "sim/check/shadow/shadow.h"
+#include "sim/observe/findings.h"
+#include "sim/observe/observation.h"
 
 namespace wavetank {
 

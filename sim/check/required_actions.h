@@ -5,13 +5,13 @@
 // must get a result or a reason (admission.h, client_requests.h, status_answers.h).
 #pragma once
 
-#include "sim/check/admission.h"
-#include "sim/check/answers.h"
-#include "sim/check/client_requests.h"
-#include "sim/check/leaders.h"
+#include "sim/check/conformance/admission.h"
+#include "sim/check/conformance/answers.h"
+#include "sim/check/conformance/client_requests.h"
+#include "sim/check/conformance/leaders.h"
+#include "sim/check/conformance/status_answers.h"
+#include "sim/check/conformance/timers.h"
 #include "sim/check/raft_oracles.h"
-#include "sim/check/status_answers.h"
-#include "sim/check/timers.h"
 
 namespace wavetank {
 

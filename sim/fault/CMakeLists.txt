@@ -1,4 +1,5 @@
 wavetank_layer(NAME sim/fault
-    SOURCES administration.cc membership_changes.cc clocks.cc disk_faults.cc disk_health.cc fault_log.cc faults.cc nemesis.cc nemesis_disks.cc ongoing_faults.cc replacements.cc
-    DEPS core/base core/env core/quorum core/server sim/record sim/world
+    SOURCES administration.cc clocks.cc disk_faults.cc disk_health.cc fault_log.cc faults.cc
+            membership_changes.cc nemesis.cc nemesis_disks.cc ongoing_faults.cc replacements.cc
+    DEPS core/base core/env core/quorum core/server sim/disk sim/record sim/world
     LIBS fmt::fmt)

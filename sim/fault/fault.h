@@ -12,9 +12,9 @@
 #include "core/base/time.h"
 #include "core/quorum/configuration.h"
 #include "core/server/session_limits.h"
+#include "sim/disk/disk_change.h"
 #include "sim/record/metrics.h"
 #include "sim/world/conditions.h"
-#include "sim/world/disk_change.h"
 
 namespace wavetank {
 

@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "core/base/time.h"
+#include "sim/disk/disk_change.h"
 #include "sim/world/conditions.h"
-#include "sim/world/disk_change.h"
 
 namespace wavetank {
 

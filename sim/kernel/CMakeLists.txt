@@ -1,3 +1,4 @@
 wavetank_layer(NAME sim/kernel
-    SOURCES node_clock.cc
-    DEPS core/base)
+    SOURCES bandwidth.cc latency.cc node_clock.cc quantiles.cc ratio.cc
+    DEPS core/base
+    LIBS fmt::fmt)

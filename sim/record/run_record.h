@@ -78,7 +78,7 @@ struct RunRecord : RunCounts {
     uint64_t seed = 0;
     Verdict verdict = Verdict::Pass;
     std::vector<Finding> findings;  // in the order of their events; only the first few are kept
-    std::vector<Fact> story;        // how the first one came about (sim/story/story.h)
+    std::vector<Fact> story;        // how the first one came about (sim/explain/story.h)
     std::vector<Check> checks;
 
     uint64_t digest = 0;  // covers every event of the run

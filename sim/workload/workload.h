@@ -7,8 +7,8 @@
 
 #include "core/base/fields.h"
 #include "core/base/time.h"
-#include "sim/world/latency.h"
-#include "sim/world/ratio.h"
+#include "sim/kernel/latency.h"
+#include "sim/kernel/ratio.h"
 
 namespace wavetank {
 

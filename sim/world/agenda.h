@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "sim/world/slab.h"
+#include "sim/kernel/slab.h"
 #include "sim/world/world.h"
 
 namespace wavetank {

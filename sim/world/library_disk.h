@@ -9,8 +9,8 @@
 #include <string>
 #include <variant>
 
+#include "sim/disk/sim_disk.h"
 #include "sim/world/conditions.h"
-#include "sim/world/sim_disk.h"
 
 namespace wavetank {
 

@@ -9,9 +9,9 @@
 
 #include "core/base/check.h"
 #include "core/env/administration.h"
+#include "sim/disk/sim_file.h"
 #include "sim/world/library_command.h"
 #include "sim/world/library_libc.h"
-#include "sim/world/sim_file.h"
 #include "sim/world/world.h"
 
 namespace wavetank {

@@ -23,7 +23,7 @@
 #include "core/raft/entry.h"
 #include "core/raft/options.h"
 #include "core/server/replicated_state.h"
-#include "sim/check/observation.h"
+#include "sim/observe/observation.h"
 #include "sim/world/conditions.h"
 #include "sim/world/library_disk.h"
 #include "sim/world/server_facts.h"

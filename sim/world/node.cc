@@ -1,9 +1,12 @@
 // Starts and crashes of a node, and the actions of its server.
 #include "sim/world/node.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "sim/observe/words.h"
 #include "sim/world/library_server.h"
 #include "sim/world/world.h"
 
@@ -329,6 +332,21 @@ void Node::restored(const SnapshotMeta& snapshot, uint64_t machine_digest) {
     if (world_.observer() != nullptr) {
         world_.observer()->on_restored(id(), snapshot, machine_digest);
     }
+}
+
+std::string words_of_state(const Node& node) {
+    const std::string disk = words_of_disk(node.storage(), node.disk_stalled());
+    if (node.lost_for_good()) return "  down, because its disk is lost\n";
+    if (!node.running()) return "  down\n" + (node.of_library() ? "" : disk);
+    if (node.of_library()) {
+        const ServerFacts facts = node.facts();
+        return fmt::format(
+            "  {}{} in term {}\n  members: {}\n  log: up to {}, committed {}, applied {}\n",
+            name_of(facts.role), node.paused() ? " (paused)" : "", facts.term.value(),
+            facts.members.to_string(), facts.last.value(), facts.commit.value(),
+            facts.applied.value());
+    }
+    return words_of_core(node.replica().raft(), node.paused(), disk);
 }
 
 }  // namespace wavetank

@@ -13,13 +13,13 @@
 #include "core/env/environment.h"
 #include "core/server/replica.h"
 #include "core/server/session_limits.h"
+#include "sim/disk/disk_change.h"
+#include "sim/disk/sqlite_host.h"
 #include "sim/kernel/event_queue.h"
 #include "sim/kernel/node_clock.h"
 #include "sim/storage/memory_storage.h"
 #include "sim/world/conditions.h"
-#include "sim/world/disk_change.h"
 #include "sim/world/server_facts.h"
-#include "sim/world/sqlite_host.h"
 #include "sim/world/system_library.h"
 
 namespace wavetank {
@@ -211,5 +211,8 @@ class Node final : public Environment {
     uint64_t seal_ordinal_ = 0;
     uint64_t crash_ordinal_ = 0;
 };
+
+// Several lines: role, term, log, progress, disk.
+std::string words_of_state(const Node& node);
 
 }  // namespace wavetank

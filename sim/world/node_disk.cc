@@ -5,7 +5,8 @@
 
 #include "core/base/check.h"
 #include "core/storage/sqlite_storage.h"
-#include "sim/world/bandwidth.h"
+#include "sim/disk/write_size.h"
+#include "sim/kernel/bandwidth.h"
 #include "sim/world/library_server.h"
 #include "sim/world/node.h"
 #include "sim/world/world.h"

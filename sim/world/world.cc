@@ -5,10 +5,10 @@
 
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
-#include "sim/world/message_digest.h"
-#include "sim/world/payloads.h"
-#include "sim/world/round_trip.h"
-#include "sim/world/words.h"
+#include "sim/network/message_digest.h"
+#include "sim/network/payloads.h"
+#include "sim/network/round_trip.h"
+#include "sim/observe/words.h"
 
 namespace wavetank {
 namespace {

@@ -14,15 +14,15 @@
 #include "core/base/hash.h"
 #include "core/env/client_messages.h"
 #include "core/raft/configurations.h"
-#include "sim/check/observation.h"
 #include "sim/kernel/chance.h"
 #include "sim/kernel/event_queue.h"
+#include "sim/kernel/slab.h"
+#include "sim/network/network.h"
+#include "sim/observe/observation.h"
 #include "sim/record/metrics.h"
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
-#include "sim/world/network.h"
 #include "sim/world/node.h"
-#include "sim/world/slab.h"
 #include "sim/world/store_requests.h"
 
 namespace wavetank {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/world/words.h"
+#include "sim/observe/words.h"
 #include "sim/world/world.h"
 
 namespace wavetank {

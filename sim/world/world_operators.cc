@@ -1,7 +1,7 @@
 // Requests of operators. The server handles them like requests of clients, but there is no network:
 // the request arrives at once, and so does the reply.
-#include "sim/world/round_trip.h"
-#include "sim/world/words.h"
+#include "sim/network/round_trip.h"
+#include "sim/observe/words.h"
 #include "sim/world/world.h"
 
 namespace wavetank {

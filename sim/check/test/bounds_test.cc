@@ -1,5 +1,5 @@
 // Tests of the resource bounds. The known bugs named here are in scenarios/bugs.
-#include "sim/check/bounds.h"
+#include "sim/check/conformance/bounds.h"
 
 #include "sim/check/test/story.h"
 

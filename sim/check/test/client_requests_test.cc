@@ -1,10 +1,10 @@
 // Tests of the answers to clients' requests, and of the rules of their sessions.
-#include "sim/check/client_requests.h"
+#include "sim/check/conformance/client_requests.h"
 
 #include <gtest/gtest.h>
 
 #include "core/env/administration.h"
-#include "sim/check/session_rules.h"
+#include "sim/check/safety/session_rules.h"
 
 namespace wavetank {
 namespace {

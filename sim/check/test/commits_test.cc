@@ -1,6 +1,6 @@
 // Tests of monotonic, durable quorum and state machine safety. The known bugs named here are in
 // scenarios/bugs.
-#include "sim/check/commits.h"
+#include "sim/check/safety/commits.h"
 
 #include "sim/check/test/story.h"
 

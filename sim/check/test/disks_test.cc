@@ -1,5 +1,5 @@
 // Tests of write truth and recovery. The known bugs named here are in scenarios/bugs.
-#include "sim/check/disks.h"
+#include "sim/check/safety/disks.h"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // Tests of vote truth, election safety and leader completeness. The known bugs named here are in
 // scenarios/bugs.
-#include "sim/check/elections.h"
+#include "sim/check/safety/elections.h"
 
 #include "sim/check/test/story.h"
 

@@ -1,11 +1,11 @@
 // Tests that commands are executed exactly once, and that no acknowledged write is lost. The known
 // bugs named here are in scenarios/bugs.
-#include "sim/check/exactly_once.h"
+#include "sim/check/safety/exactly_once.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "sim/check/acknowledged_writes.h"
+#include "sim/check/clients/acknowledged_writes.h"
 
 namespace wavetank {
 namespace {

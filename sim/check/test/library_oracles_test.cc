@@ -1,5 +1,5 @@
 // What is reported of servers whose inside is unknown.
-#include "sim/check/library_oracles.h"
+#include "sim/check/library/library_oracles.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Each rule for servers that show their log accepts what is right and rejects what is wrong.
-#include "sim/check/library_state.h"
+#include "sim/check/library/library_state.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Tests of log matching, leader append-only, no phantom and truncation. The known bugs named here
 // are in scenarios/bugs.
-#include "sim/check/logs.h"
+#include "sim/check/safety/logs.h"
 
 #include "sim/check/test/story.h"
 

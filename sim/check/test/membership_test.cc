@@ -1,6 +1,6 @@
 // Tests of configuration safety and active configuration, and that only members count. The known
 // bugs named here are in scenarios/bugs.
-#include "sim/check/membership.h"
+#include "sim/check/safety/membership.h"
 
 #include "sim/check/test/story.h"
 

@@ -1,5 +1,5 @@
 // Tests of outcome truth. The known bugs named here are in scenarios/bugs.
-#include "sim/check/outcomes.h"
+#include "sim/check/safety/outcomes.h"
 
 #include "sim/check/test/story.h"
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "core/base/hash.h"
-#include "sim/check/observation.h"
-#include "sim/check/shadow.h"
+#include "sim/check/shadow/shadow.h"
+#include "sim/observe/observation.h"
 #include "sim/storage/memory_storage.h"
 
 namespace wavetank {

@@ -1,5 +1,5 @@
 // Tests of read index and lease exclusivity. The known bugs named here are in scenarios/bugs.
-#include "sim/check/reads.h"
+#include "sim/check/safety/reads.h"
 
 #include "sim/check/test/story.h"
 

@@ -1,5 +1,5 @@
 // Tests of needless repetition.
-#include "sim/check/repetition.h"
+#include "sim/check/conformance/repetition.h"
 
 #include "sim/check/test/story.h"
 

@@ -1,6 +1,6 @@
 // Replies without a model: what fits the order of the log passes, and each kind of contradiction is
 // found.
-#include "sim/check/replies.h"
+#include "sim/check/clients/replies.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

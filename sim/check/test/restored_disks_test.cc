@@ -1,5 +1,5 @@
 // A server with an older disk gives up its vote, and waits until it gets it back.
-#include "sim/check/restored_disks.h"
+#include "sim/check/safety/restored_disks.h"
 
 #include <gtest/gtest.h>
 

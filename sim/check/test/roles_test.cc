@@ -1,6 +1,6 @@
 // Tests of role edges, candidacy and leader stickiness. The known bugs named here are in
 // scenarios/bugs.
-#include "sim/check/roles.h"
+#include "sim/check/safety/roles.h"
 
 #include "sim/check/test/story.h"
 

@@ -1,6 +1,6 @@
 // Tests of persist before send, message truth and ack truth. The known bugs named here are in
 // scenarios/bugs.
-#include "sim/check/sends.h"
+#include "sim/check/safety/sends.h"
 
 #include "sim/check/test/story.h"
 

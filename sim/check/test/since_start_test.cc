@@ -1,5 +1,5 @@
 // Tests of the state that oracles keep for each server since its start.
-#include "sim/check/since_start.h"
+#include "sim/check/shadow/since_start.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Tests of snapshot truth, compaction, snapshot equals prefix, and recovery with snapshots. The
 // known bugs named here are in scenarios/bugs.
-#include "sim/check/snapshots.h"
+#include "sim/check/safety/snapshots.h"
 
 #include "sim/check/test/story.h"
 

@@ -1,5 +1,5 @@
 // Tests of what servers report to operators about themselves.
-#include "sim/check/status_answers.h"
+#include "sim/check/conformance/status_answers.h"
 
 #include <gtest/gtest.h>
 

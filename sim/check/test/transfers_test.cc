@@ -1,5 +1,5 @@
 // Tests of snapshot transfers: a leader keeps what a follower needs.
-#include "sim/check/transfers.h"
+#include "sim/check/conformance/transfers.h"
 
 #include "sim/check/test/story.h"
 

@@ -1,5 +1,6 @@
 // Writes take time for their bytes, the same with every storage.
-#include "sim/world/bandwidth.h"
+#include "sim/kernel/bandwidth.h"
+#include "sim/disk/write_size.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The text for messages, steps and servers: every kind has its own text with the important numbers.
-#include "sim/world/words.h"
+#include "sim/observe/words.h"
 
 #include <gtest/gtest.h>
 

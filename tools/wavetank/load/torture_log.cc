@@ -9,7 +9,7 @@
 #include "core/server/replicated_state.h"
 #include "core/server/session_command.h"
 #include "core/storage/inspection.h"
-#include "sim/check/replies.h"
+#include "sim/check/clients/replies.h"
 
 namespace wavetank {
 namespace {

@@ -4,7 +4,7 @@
 //   - It comes to the state that the servers have.
 //   - Each acknowledged command was carried out once, and no command twice.
 //   - Its replies are those that the clients got, in an order that respects real time
-//     (sim/check/replies.h).
+//     (sim/check/clients/replies.h).
 #pragma once
 
 #include <cstdint>

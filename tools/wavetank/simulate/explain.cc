@@ -10,8 +10,8 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
-#include "sim/story/recording.h"
-#include "sim/story/story.h"
+#include "sim/explain/recording.h"
+#include "sim/explain/story.h"
 #include "tools/wavetank/simulate/trials.h"
 #include "tools/wavetank/simulate/worker_pool.h"
 

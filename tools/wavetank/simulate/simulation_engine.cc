@@ -11,7 +11,7 @@
 #include "scenarios/language/files.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/print.h"
-#include "sim/story/story.h"
+#include "sim/explain/story.h"
 #include "sim/systems.h"
 #include "sim/workload/generator.h"
 #include "tools/wavetank/simulate/scenario_libraries.h"

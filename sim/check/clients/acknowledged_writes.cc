@@ -1,0 +1,53 @@
+// Matches replies to places in the log, and compares these places at the end.
+#include "sim/check/clients/acknowledged_writes.h"
+
+#include "core/server/session_command.h"
+#include "sim/record/oracles.h"
+
+namespace wavetank {
+namespace {
+
+bool is_command(const Entry& entry, SessionId session, uint64_t sequence) {
+    const auto command = decode_session_command(entry.payload.bytes());
+    return entry.kind == EntryKind::Command && command && command->session == session &&
+           command->sequence == sequence;
+}
+
+}  // namespace
+
+void AcknowledgedWrites::on_acknowledged(const Operation& operation) {
+    if (operation.command.read_only()) return;
+    const LogIndex place = executed_.place_of(operation.session, operation.sequence);
+    if (!place) {
+        findings_.report(kAcknowledgedWrites,
+                         {{phrase("client {}", operation.client),
+                           phrase("hears ok for '{}'", words_of_command(operation.command.body))},
+                          cluster_fact("has not executed that command ({})",
+                                       CommandName{operation.session, operation.sequence})},
+                         "client {} hears ok for a write that was never executed",
+                         operation.client);
+        return;
+    }
+    acknowledged_.push_back(
+        {operation.session, operation.sequence, place, operation.client, findings_.event()});
+}
+
+void AcknowledgedWrites::check_log(ServerId server, const Log& log, LogIndex applied) {
+    for (const Acknowledged& write : acknowledged_) {
+        // The server has not applied that index yet, or the entry is no longer in its memory.
+        if (write.index > applied || !log.in_memory(write.index)) continue;
+        if (is_command(log.entry_at(write.index), write.session, write.sequence)) continue;
+        const CommandName name{write.session, write.sequence};
+        findings_.report(
+            kAcknowledgedWrites,
+            {since(write.event,
+                   {phrase("client {}", write.client),
+                    phrase("hears ok for its write (command {}, at index {})", name, write.index),
+                    0, subject_of(name)}),
+             fact(server, "has another entry at index {}", write.index)},
+            "an acknowledged write is missing on server {}", server);
+        return;
+    }
+}
+
+}  // namespace wavetank

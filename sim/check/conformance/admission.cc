@@ -1,0 +1,160 @@
+// Checks refusals, and questions that a follower has forwarded. Most steps have neither.
+#include "sim/check/conformance/admission.h"
+
+#include <algorithm>
+
+#include "sim/record/oracles.h"
+
+namespace wavetank {
+
+void AdmissionOracle::on_step(const ServerStep& step, const Waiting& waiting) {
+    for (const ProposeDone& done : step.now.output->proposed) {
+        judge_proposal(step, done, waiting.proposals);
+    }
+    for (const ReadDone& done : step.now.output->reads) judge_read(step, done, waiting.reads);
+    std::vector<PassedOn>& passed_on = servers_[step.server].passed_on;
+    if (asks(step) && step.now.role != Role::Leader) note_passed_on(step, passed_on);
+    if (!passed_on.empty()) judge_passed_on(step, passed_on);
+}
+
+void AdmissionOracle::note_passed_on(const ServerStep& step, std::vector<PassedOn>& passed_on) {
+    const Options& options = step.server.options;
+    for (const Send& send : step.now.output->sends) {
+        const auto* forwarded = std::get_if<ForwardProposal>(&send.message);
+        const auto* propose = std::get_if<Propose>(step.now.input);
+        if (forwarded != nullptr && propose != nullptr) {
+            passed_on.push_back({propose->ticket, forwarded->context, step.now.current_term,
+                                 step.server.memory.local_time + options.election_timeout_max,
+                                 propose->commands.size(), LogIndex()});
+        }
+        const auto* asked = std::get_if<ReadIndex>(&send.message);
+        const auto* read = std::get_if<Read>(step.now.input);
+        if (asked != nullptr && read != nullptr) {
+            passed_on.push_back({read->ticket, asked->context, step.now.current_term,
+                                 step.server.memory.local_time + options.election_timeout_min, 0,
+                                 LogIndex()});
+        }
+    }
+}
+
+// True if the server must know the outcome of `question` by now, and report it in this step.
+bool AdmissionOracle::is_over(const ServerStep& step, PassedOn& question) {
+    if (const auto* reply = step.received<ForwardProposalReply>()) {
+        if (reply->context == question.context && !question.last) {
+            if (!reply->accepted) return true;
+            question.last = reply->index.plus(question.commands).previous();
+        }
+    } else if (const auto* index = step.received<ReadIndexReply>()) {
+        if (index->context == question.context) return true;
+    }
+    if (question.last) return question.last <= step.now.commit_index;
+    if (step.now.current_term != question.term) return true;  // the leader no longer leads
+    return (step.woken() && step.server.memory.local_time >= question.give_up) ||
+           step.deadline > question.give_up;
+}
+
+void AdmissionOracle::judge_passed_on(const ServerStep& step, std::vector<PassedOn>& passed_on) {
+    const Output& output = *step.now.output;
+    std::erase_if(passed_on, [&](const PassedOn& question) {
+        const auto ended = [&](const auto& what) { return what.ticket == question.ticket; };
+        return std::any_of(output.outcomes.begin(), output.outcomes.end(), ended) ||
+               std::any_of(output.reads.begin(), output.reads.end(), ended);
+    });
+    std::erase_if(passed_on, [&](PassedOn& question) {
+        if (!is_over(step, question)) return false;
+        findings_.report(kAnswers,
+                         "server {} (term {}) has forwarded {} {} to its leader and does not "
+                         "report the result, although the leader has answered or the time is over",
+                         step.server.id, step.now.current_term,
+                         question.commands > 0 ? "proposal" : "read", question.ticket);
+        return true;
+    });
+}
+
+void AdmissionOracle::report_read(const ServerStep& step, uint64_t ticket) {
+    findings_.report(kAnswers,
+                     "server {} ({}, term {}) does not answer read {}, although a majority has "
+                     "confirmed its round or its leadership has ended",
+                     step.server.id, name_of(step.now.role), step.now.current_term, ticket);
+}
+
+void AdmissionOracle::judge_failed(const Observation& now) {
+    if (!now.output->write.id && now.output->sends.empty() && now.role != Role::Leader) return;
+    findings_.report(kAnswers,
+                     "the disk of server {} has failed, but the server continues as {} of term {}: "
+                     "it sends {} messages and write {} (0: none)",
+                     now.server, name_of(now.role), now.current_term,
+                     uint64_t{now.output->sends.size()}, now.output->write.id);
+}
+
+void AdmissionOracle::judge_removed(const ServerStep& step, std::size_t open) {
+    const ServerShadow& server = step.server;
+    const Instant led_at = servers_[step.server].led_at;
+    const auto& events = step.now.output->events;
+    const bool led = std::any_of(events.begin(), events.end(), [](const Event& event) {
+        const auto* down = std::get_if<SteppedDown>(&event);
+        return down != nullptr && down->reason == StepDownReason::Removed;
+    });
+    // A vote restarts its election timeout, so allow several timeouts.
+    const Duration silence =
+        server.memory.local_time - std::max(server.memory.heard_leader.at, led_at);
+    const bool alone = step.woken() && !step.now.configuration->contains(server.id) &&
+                       silence > server.options.election_timeout_max * 8;
+    if (!led && !alone) return;
+    findings_.report(kAnswers,
+                     "server {} is removed from the cluster and does not report an unknown result "
+                     "for {} proposals",
+                     server.id, uint64_t{open});
+}
+
+void AdmissionOracle::judge_overdue(const ServerStep& step, uint64_t ticket) {
+    if (ticket == 0) return;
+    findings_.report(
+        kAnswers,
+        "server {} has committed its log up to index {}, which decides proposal {}, but "
+        "does not report it",
+        step.server.id, step.now.commit_index, ticket);
+}
+
+void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& done,
+                                     std::size_t open) {
+    const ServerShadow& server = step.server;
+    const auto* propose = std::get_if<Propose>(step.now.input);
+    if (propose == nullptr || propose->ticket != done.ticket) return;
+    bool has_reason = true;
+    if (done.status == ProposeStatus::Accepted && leaders_.transfers(step)) {
+        findings_.report(kRefusals,
+                         "server {}, leader of term {}, accepts proposal {} during a leadership "
+                         "transfer, which delays the next leader",
+                         server.id, step.now.current_term, done.ticket);
+    }
+    if (done.status == ProposeStatus::Busy) {
+        uint64_t bytes = 0;
+        for (const Payload& command : propose->commands) bytes += command.size();
+        has_reason = open >= server.options.open_proposals_max ||
+                     (step.leads_on && leaders_.may_refuse_commands(step, bytes));
+    } else if (done.status == ProposeStatus::NotLeader) {
+        const auto& heard = server.memory.heard_leader;
+        const bool hears =
+            step.now.role == Role::Follower && heard.term && heard.term == step.now.current_term &&
+            server.memory.local_time - heard.at < server.options.election_timeout_min;
+        has_reason = step.now.role != Role::Leader &&
+                     !(hears && server.options.forward_proposals && !propose->commands.empty());
+    }
+    if (has_reason) return;
+    findings_.report(kRefusals,
+                     "server {} ({}, term {}) refuses proposal {} with status {} without a reason; "
+                     "{} proposals are open",
+                     server.id, name_of(step.now.role), step.now.current_term, done.ticket,
+                     static_cast<uint64_t>(done.status), uint64_t{open});
+}
+
+void AdmissionOracle::judge_read(const ServerStep& step, const ReadDone& done,
+                                 std::size_t waiting) {
+    if (done.ok || !step.leads_on || waiting >= step.server.options.pending_reads_max) return;
+    findings_.report(kRefusals,
+                     "server {}, leader of term {}, refuses read {}, although only {} reads wait",
+                     step.server.id, step.now.current_term, done.ticket, uint64_t{waiting});
+}
+
+}  // namespace wavetank

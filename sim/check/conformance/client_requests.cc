@@ -1,0 +1,362 @@
+// The server passes a request to its core under a ticket. The oracle follows the request by that
+// ticket.
+#include "sim/check/conformance/client_requests.h"
+
+#include <algorithm>
+
+#include "core/base/text.h"
+#include "core/env/administration.h"
+#include "core/env/request_id.h"
+#include "sim/record/oracles.h"
+
+namespace wavetank {
+namespace {
+
+bool is_write(RequestKind kind) {
+    return kind == RequestKind::Command || kind == RequestKind::OpenSession ||
+           kind == RequestKind::KeepAlive || kind == RequestKind::CloseSession;
+}
+
+bool is_for_operators(RequestKind kind) {
+    return kind == RequestKind::ChangeMembers || kind == RequestKind::Transfer;
+}
+
+// The reply that an operator must get for a membership change or a leadership transfer.
+template <class Status>
+ReplyStatus reply_to_operator(Status status) {
+    if (status == Status::Done) return ReplyStatus::Ok;
+    if (status == Status::NotLeader) return ReplyStatus::NotLeader;
+    if (status == Status::Busy) return ReplyStatus::Busy;
+    return status == Status::Unknown ? ReplyStatus::Unknown : ReplyStatus::Refused;
+}
+
+const char* name_of(ReplyStatus status) {
+    switch (status) {
+        case ReplyStatus::Ok:
+            return "ok";
+        case ReplyStatus::NotLeader:
+            return "not the leader";
+        case ReplyStatus::Busy:
+            return "busy";
+        case ReplyStatus::Unknown:
+            return "unknown";
+        case ReplyStatus::SessionExpired:
+            return "session expired";
+        case ReplyStatus::Refused:
+            return "refused";
+        case ReplyStatus::Forbidden:
+            return "forbidden";
+    }
+    return "?";
+}
+
+}  // namespace
+
+bool RequestOracle::was_given_up(const Request& request) const {
+    if (request.kind != RequestKind::Command) return false;
+    const auto acknowledged = acknowledged_.find(request.session);
+    return acknowledged != acknowledged_.end() && request.sequence < acknowledged->second;
+}
+
+void RequestOracle::unanswered(const ServerShadow& server, const Request& request) {
+    if (was_given_up(request)) return;
+    findings_.report(kRequests,
+                     "server {} ({}, term {}) does not answer request {} of client {}, although it "
+                     "knows the result",
+                     server.id, wavetank::name_of(server.memory.role), server.memory.term,
+                     request.request, request.client);
+}
+
+void RequestOracle::judge_handled(const ServerShadow& server, Requests& requests) {
+    if (!requests.handled) return;
+    const Request request = *std::exchange(requests.handled, std::nullopt);
+    const bool nonsense =
+        request.request == 0 || (request.kind == RequestKind::Command && request.sequence == 0);
+    if (!nonsense) unanswered(server, request);
+}
+
+void RequestOracle::judge_overdue(const ServerShadow& server, Requests& requests) {
+    if (requests.due == 0) return;
+    std::erase_if(requests.waiting, [&](const Request& request) {
+        if (!request.due || request.index > server.memory.applied) return false;
+        if (request.watches) return false;
+        unanswered(server, request);
+        --requests.due;
+        return true;
+    });
+}
+
+void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
+    Requests& requests = at(id);
+    judge_handled(shadow_.server(id), requests);
+    judge_overdue(shadow_.server(id), requests);
+    const ServerShadow& server = shadow_.server(id);
+    const bool leads = server.memory.role == Role::Leader;
+    const ConfigurationId members = shadow_.tree[server.memory.log.last()].configuration;
+    requests.handled = Request{.client = request.client,
+                               .request = request.request,
+                               .kind = request.kind,
+                               .session = request.session,
+                               .sequence = request.sequence,
+                               .body = is_for_operators(request.kind) ? request.body : Payload(),
+                               .members_since = leads ? shadow_.tree.index_of(members) : LogIndex(),
+                               .arrived = shadow_.now,
+                               .watches = request.known_answer != 0,
+                               .begins_snapshot = false,
+                               .due = {},
+                               .index = {}};
+    if (request.unacknowledged == 0) return;
+    uint64_t& acknowledged = acknowledged_[request.session];
+    acknowledged = std::max(acknowledged, request.unacknowledged);
+}
+
+void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
+                            const Observation& now) {
+    const Input& input = *now.input;
+    if (std::holds_alternative<BeginSnapshot>(input)) requests.handled->begins_snapshot = true;
+    uint64_t ticket = 0;
+    if (const auto* propose = std::get_if<Propose>(&input)) ticket = propose->ticket;
+    if (const auto* read = std::get_if<Read>(&input)) ticket = read->ticket;
+    if (const auto* change = std::get_if<ChangeMembers>(&input)) ticket = change->ticket;
+    if (const auto* transfer = std::get_if<Transfer>(&input)) ticket = transfer->ticket;
+    if (ticket == 0) return;
+    judge_passed_on(server, *requests.handled, now);
+    requests.waiting.push_back(*std::exchange(requests.handled, std::nullopt));
+    requests.waiting.back().ticket = ticket;
+    const RequestKind kind = requests.waiting.back().kind;
+    if (is_for_operators(kind)) return;
+    const bool writes = is_write(kind);
+    const uint64_t limit =
+        writes ? server.options.open_proposals_max : server.options.pending_reads_max + uint64_t{1};
+    if (requests.waiting.size() <= limit) return;
+    const auto waiting = static_cast<uint64_t>(std::count_if(
+        requests.waiting.begin(), requests.waiting.end(), [&](const Request& request) {
+            return is_write(request.kind) == writes && !is_for_operators(request.kind) &&
+                   !request.watches;
+        }));
+    if (waiting <= limit) return;
+    findings_.report(kBounds, "{} clients wait at server {} for their {}; the limit is {}", waiting,
+                     server.id, writes ? "commands" : "reads", limit);
+}
+
+void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& request,
+                                    const Observation& now) {
+    const Input& input = *now.input;
+    bool as_asked = true;
+    if (const auto* transfer = std::get_if<Transfer>(&input)) {
+        const auto wanted = decode_transfer_request(request.body.bytes());
+        as_asked = wanted && wanted->target == transfer->target;
+    } else if (const auto* change = std::get_if<ChangeMembers>(&input)) {
+        const auto wanted = decode_members_request(request.body.bytes());
+        as_asked = wanted && wanted->members == change->members;
+        // A repeated request is answered at once, and changes nothing.
+        const bool accepted = now.output->changes.empty();
+        if (wanted && wanted->expected < request.members_since && accepted) {
+            findings_.report(kRequests,
+                             "server {}, leader of term {}, accepts a membership change that was "
+                             "based on the members of index {}; since index {} there are others",
+                             server.id, server.memory.term, wanted->expected,
+                             request.members_since);
+        }
+    }
+    if (as_asked) return;
+    findings_.report(kRequests, "server {} executes something else than the operator's request {}",
+                     server.id, request.request);
+}
+
+void RequestOracle::become_due(Requests& requests, uint64_t ticket, ReplyStatus status,
+                               LogIndex index) {
+    const auto found =
+        std::find_if(requests.waiting.begin(), requests.waiting.end(),
+                     [&](const Request& request) { return request.ticket == ticket; });
+    if (found == requests.waiting.end() || found->due) return;
+    found->due = status;
+    found->index = index;
+    ++requests.due;
+}
+
+void RequestOracle::follow(const ServerShadow& server, Requests& requests, const Observation& now) {
+    if (requests.handled) pass_on(server, requests, now);
+    // The server may process a slice of a snapshot first.
+    if (requests.handled && requests.handled->arrived < shadow_.now) {
+        judge_handled(server, requests);
+    }
+    judge_overdue(server, requests);
+    if (requests.waiting.empty()) return;
+    const auto due = [&](uint64_t ticket, ReplyStatus status, LogIndex index = {}) {
+        become_due(requests, ticket, status, index);
+    };
+    const Output& output = *now.output;
+    for (const ProposeDone& done : output.proposed) {
+        if (done.status == ProposeStatus::Busy) due(done.ticket, ReplyStatus::Busy);
+        if (done.status == ProposeStatus::NotLeader) due(done.ticket, ReplyStatus::NotLeader);
+    }
+    for (const Outcome& outcome : output.outcomes) {
+        if (outcome.kind == OutcomeKind::Committed) {
+            due(outcome.ticket, ReplyStatus::Ok, outcome.index);
+        } else {
+            const bool lost = outcome.kind == OutcomeKind::Lost;
+            due(outcome.ticket, lost ? ReplyStatus::NotLeader : ReplyStatus::Unknown);
+        }
+    }
+    for (const ReadDone& read : output.reads) {
+        const auto refused = now.role == Role::Leader ? ReplyStatus::Busy : ReplyStatus::NotLeader;
+        due(read.ticket, read.ok ? ReplyStatus::Ok : refused, read.index);
+    }
+    for (const ChangeDone& done : output.changes) due(done.ticket, reply_to_operator(done.status));
+    for (const TransferDone& done : output.transfers) {
+        due(done.ticket, reply_to_operator(done.status));
+    }
+}
+
+void RequestOracle::finish() {
+    for (const ServerShadow& server : shadow_.servers()) {
+        if (!server.memory.running) continue;
+        const Duration most = server.options.election_timeout_max * 10;
+        for (const Request& request : at(server.id).waiting) {
+            // The outcome of a write is known only when the commit index reaches its place again.
+            if (shadow_.now - request.arrived <= most || is_write(request.kind)) continue;
+            if (request.watches) continue;
+            findings_.report(kRequests,
+                             "server {} ({}, term {}) has not answered request {} of client {} (0: "
+                             "an operator) for {}",
+                             server.id, wavetank::name_of(server.memory.role), server.memory.term,
+                             request.request, request.client,
+                             rounded(shadow_.now - request.arrived));
+        }
+    }
+}
+
+// True for a read at an index that the server does not know to be committed, while it knows no
+// leader.
+bool RequestOracle::is_given_up(const ServerShadow& server, const Request& request,
+                                const ClientReply& reply) {
+    return request.kind == RequestKind::Query && reply.status == ReplyStatus::NotLeader &&
+           !reply.leader && request.index > server.memory.commit;
+}
+
+void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
+    const ServerShadow& server = shadow_.server(id);
+    Requests& requests = at(id);
+    if (requests.dying) return;
+    judge_hint(server, reply);
+    const auto is_it = [&](const Request& request) {
+        return request.client == reply.client && request.request == reply.request;
+    };
+    if (requests.handled && is_it(*requests.handled)) {
+        judge_at_once(server, requests, *requests.handled, reply);
+        requests.handled.reset();
+        return;
+    }
+    // If there are several copies of the request, prefer one that is due and whose status fits this
+    // reply.
+    const auto is_due = [&](const Request& request) {
+        return is_it(request) && request.due &&
+               (request.index <= server.memory.applied || is_given_up(server, request, reply));
+    };
+    const auto fits = [&](const Request& request) {
+        return is_due(request) && (is_given_up(server, request, reply) ||
+                                   fitting_status(server, request, reply.status) == reply.status);
+    };
+    auto found = std::find_if(requests.waiting.begin(), requests.waiting.end(), fits);
+    if (found == requests.waiting.end()) {
+        found = std::find_if(requests.waiting.begin(), requests.waiting.end(), is_due);
+    }
+    if (found == requests.waiting.end()) {
+        findings_.report(kRequests,
+                         "server {} answers request {} of client {} with \"{}\", but does not know "
+                         "the result yet, or has answered before",
+                         id, reply.request, reply.client, name_of(reply.status));
+        return;
+    }
+    if (!is_given_up(server, *found, reply)) judge_status(server, *found, reply);
+    requests.waiting.erase(found);
+    --requests.due;
+}
+
+void RequestOracle::judge_at_once(const ServerShadow& server, const Requests& requests,
+                                  const Request& request, const ClientReply& reply) {
+    const auto waiting = [&](bool reads) {
+        return static_cast<std::size_t>(
+            std::count_if(requests.waiting.begin(), requests.waiting.end(), [&](const Request& r) {
+                return reads ? r.kind == RequestKind::Query : is_write(r.kind);
+            }));
+    };
+    bool has_reason = true;
+    if (reply.status == ReplyStatus::Busy) {
+        has_reason =
+            request.kind == RequestKind::Query
+                ? waiting(true) > server.options.pending_reads_max
+                : is_write(request.kind) && waiting(false) >= server.options.open_proposals_max;
+    } else if (reply.status == ReplyStatus::SessionExpired) {
+        has_reason = !request.session && request.kind != RequestKind::OpenSession;
+    } else if (reply.status == ReplyStatus::Ok) {  // a repeated request
+        has_reason = request.kind == RequestKind::Command || request.kind == RequestKind::Status ||
+                     request.begins_snapshot;
+    } else if (reply.status == ReplyStatus::Refused) {
+        has_reason = request.kind == RequestKind::ChangeMembers ||
+                     (request.kind == RequestKind::TakeSnapshot && !request.begins_snapshot);
+    } else if (reply.status == ReplyStatus::NotLeader || reply.status == ReplyStatus::Unknown) {
+        has_reason = false;  // the server has not asked its core
+    }
+    if (has_reason) return;
+    findings_.report(kRequests,
+                     "server {} ({}, term {}) answers request {} of client {} at once with \"{}\" "
+                     "without a reason",
+                     server.id, wavetank::name_of(server.memory.role), server.memory.term,
+                     request.request, request.client, name_of(reply.status));
+}
+
+// The status that a request must get when its outcome is known. Returns `given` if that is allowed.
+ReplyStatus RequestOracle::fitting_status(const ServerShadow& server, const Request& request,
+                                          ReplyStatus given) const {
+    const bool write =
+        request.kind == RequestKind::Command || request.kind == RequestKind::KeepAlive;
+    if (*request.due != ReplyStatus::Ok || !write) return *request.due;
+    const Applied* const applied = shadow_.find_applied(request.index);
+    const Applied entry = applied == nullptr ? Applied() : *applied;
+    // When a session has ended, the results of its commands are no longer known.
+    const bool later =
+        server.memory.applied > request.index || server.memory.snapshot >= request.index;
+    if (request.kind == RequestKind::KeepAlive) {
+        if (!entry.in_session) return ReplyStatus::SessionExpired;
+        return later && given == ReplyStatus::SessionExpired ? given : ReplyStatus::Ok;
+    }
+    if (given == ReplyStatus::Unknown && (later || !entry.executed)) return given;
+    if (entry.executed || given == ReplyStatus::Ok) return ReplyStatus::Ok;
+    // The command was not executed. Either its request id names another command, or its session has
+    // ended or holds too many replies.
+    if (has_request_id(request.session)) return ReplyStatus::Refused;
+    return entry.in_session ? ReplyStatus::Busy : ReplyStatus::SessionExpired;
+}
+
+void RequestOracle::judge_status(const ServerShadow& server, const Request& request,
+                                 const ClientReply& reply) {
+    const ReplyStatus fitting = fitting_status(server, request, reply.status);
+    if (reply.status != fitting) {
+        findings_.report(
+            kRequests, "server {} answers request {} of client {} with \"{}\"; it should be \"{}\"",
+            server.id, request.request, request.client, name_of(reply.status), name_of(fitting));
+    }
+    const bool opened = request.kind == RequestKind::OpenSession && fitting == ReplyStatus::Ok;
+    if (!opened || reply.session == SessionId(request.index.value())) return;
+    findings_.report(kRequests, "server {} tells client {} that its new session is {}; it is {}",
+                     server.id, request.client, reply.session, request.index);
+}
+
+void RequestOracle::judge_hint(const ServerShadow& server, const ClientReply& reply) {
+    const auto& heard = server.memory.heard_leader;
+    const bool hears = server.memory.role == Role::Follower && heard.term == server.memory.term &&
+                       server.memory.local_time - heard.at < server.options.election_timeout_min;
+    const LeadershipRecord* leadership = shadow_.leaderships.find(server.memory.term);
+    if (reply.status != ReplyStatus::NotLeader || server.memory.write_failed || !hears ||
+        leadership == nullptr)
+        return;
+    if (reply.leader == leadership->server) return;
+    findings_.report(kRequests,
+                     "server {} refers client {} to server {} (0: none), but it hears server {}, "
+                     "the leader of term {}",
+                     server.id, reply.client, reply.leader, leadership->server, server.memory.term);
+}
+
+}  // namespace wavetank

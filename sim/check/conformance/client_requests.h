@@ -1,0 +1,102 @@
+// Oracle of client requests: a server answers each request once, in time, and with the true result.
+//
+// A request is answered at once, or when the core has reported its outcome. If that outcome is a
+// commit or a read index, the server must first apply its log up to that index. The status must
+// fit: a command that was executed is not reported as refused, and Busy has a reason. A command may
+// stay without an answer only if its client no longer waits for it, as a later request of the
+// session says. NotLeader names the leader that the server hears from. A client that opens a
+// session gets the id of that session. A client is not told that its session is open when the
+// session has ended.
+//
+// Requests of operators reach the core unchanged. The exception is a membership change that was
+// based on an older configuration than the one in force. The operator gets the result that the core
+// reports.
+//
+// Evidence: requests as they reach a server, replies as they leave it, the outcome that the core
+// reports for each proposal and read, and which commands were executed.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "core/env/client_messages.h"
+#include "sim/check/shadow/shadow.h"
+#include "sim/check/shadow/since_start.h"
+#include "sim/observe/findings.h"
+#include "sim/observe/observation.h"
+
+namespace wavetank {
+
+class RequestOracle {
+ public:
+    // Both outlive the oracle.
+    RequestOracle(Shadow& shadow, Findings& findings)
+        : shadow_(shadow), findings_(findings), servers_(shadow) {}
+
+    void on_request(ServerId server, const ClientRequest& request);
+    // Called when the faults have stopped and the cluster is idle: no read and no operator's
+    // request may be waiting for long.
+    void finish();
+    // The server crashes during this event, so its replies may be incomplete.
+    void on_dying(ServerId server) { at(server).dying = true; }
+    // Called when the shadow shows the state after the step.
+    void on_step(const ServerShadow& server, const Observation& now) {
+        Requests& requests = servers_[server];
+        if (requests.handled || !requests.waiting.empty()) follow(server, requests, now);
+    }
+    void on_reply(ServerId server, const ClientReply& reply);
+
+ private:
+    struct Request {
+        ClientId client;
+        uint64_t request = 0;
+        RequestKind kind = RequestKind::Query;
+        SessionId session;
+        uint64_t sequence = 0;
+        Payload body;                  // of an operator's request
+        LogIndex members_since;        // at a leader: index of the configuration in force when the
+                                       // request came
+        Instant arrived;               // true time
+        bool watches = false;          // a query that is answered when the answer changes
+        bool begins_snapshot = false;  // it has made the server take a snapshot
+        uint64_t ticket = 0;
+        // The status that the core's report requires. It is due at once, or, if it is Ok, when
+        // `index` is applied.
+        std::optional<ReplyStatus> due;
+        LogIndex index;
+    };
+    struct Requests {
+        std::optional<Request> handled;  // received, but neither answered nor passed to the core
+        std::vector<Request> waiting;    // passed to the core
+        std::size_t due = 0;             // the number of them whose outcome is known
+        bool dying = false;
+    };
+
+    Requests& at(ServerId id) { return servers_[shadow_.server(id)]; }
+    void follow(const ServerShadow& server, Requests& requests, const Observation& now);
+    // Requires requests.handled.
+    void pass_on(const ServerShadow& server, Requests& requests, const Observation& now);
+    void judge_passed_on(const ServerShadow& server, const Request& request,
+                         const Observation& now);
+    void judge_handled(const ServerShadow& server, Requests& requests);
+    void become_due(Requests& requests, uint64_t ticket, ReplyStatus status, LogIndex index);
+    void judge_overdue(const ServerShadow& server, Requests& requests);
+    void unanswered(const ServerShadow& server, const Request& request);
+    void judge_at_once(const ServerShadow& server, const Requests& requests, const Request& request,
+                       const ClientReply& reply);
+    void judge_status(const ServerShadow& server, const Request& request, const ClientReply& reply);
+    ReplyStatus fitting_status(const ServerShadow& server, const Request& request,
+                               ReplyStatus given) const;
+    void judge_hint(const ServerShadow& server, const ClientReply& reply);
+    static bool is_given_up(const ServerShadow& server, const Request& request,
+                            const ClientReply& reply);
+    bool was_given_up(const Request& request) const;
+
+    Shadow& shadow_;
+    Findings& findings_;
+    SinceStart<Requests> servers_;
+    std::map<SessionId, uint64_t> acknowledged_;  // no client waits for replies below this sequence
+};
+
+}  // namespace wavetank

@@ -1,0 +1,78 @@
+// Oracle of timers: what a server does because time has passed, and when it asks to be woken.
+//
+// --- Election timeouts (paper 5.2, 9.3; Options::priority) ---
+//
+// The timeout begins when the server last heard from its leader, voted, or campaigned. It is a
+// random time between the minimum and the maximum, plus an extra time for a low priority. The
+// server does not campaign earlier, and a voter that may lead does not wait longer. The times must
+// be random: servers with equal timeouts would split the votes again and again. A candidate becomes
+// leader in the step in which it gets the votes of a majority. A pre-candidate campaigns in the
+// step in which it gets the pre-votes of a majority. A server that may not campaign stops asking
+// its leader after the timeout.
+//
+// --- Heartbeats (paper 5.2) ---
+//
+// A leader sends AppendEntries to every member when it is elected, and in each heartbeat interval.
+//
+// --- Stalled disk ---
+//
+// A leader steps down if its disk finishes nothing for the maximum election timeout. It gives this
+// reason in no other case.
+//
+// All of these actions need a wake-up. So the oracle also checks the deadline that the server asks
+// for: a server that is never woken would do nothing more, and so nothing wrong. All times are by
+// the server's own clock.
+#pragma once
+
+#include <vector>
+
+#include "sim/check/conformance/server_step.h"
+#include "sim/check/shadow/since_start.h"
+#include "sim/observe/findings.h"
+
+namespace wavetank {
+
+class TimerOracle {
+ public:
+    // Both outlive the oracle.
+    TimerOracle(Shadow& shadow, Findings& findings)
+        : shadow_(shadow), findings_(findings), timers_(shadow) {}
+
+    void on_step(const ServerStep& step);
+
+ private:
+    struct Timers {
+        bool running = false;
+        // The election timeout began at `since`. Its duration is between `least` and `most`.
+        Instant since;
+        Duration least;
+        Duration most;
+        uint32_t fruitless = 0;         // timeouts since the server last heard from a leader
+        bool leader_is_silent = false;  // the timeout has passed, but it may not campaign
+        Duration drawn;                 // the random part of the last timeout
+        uint32_t drawn_again = 0;       // how often in a row it was the same
+        std::vector<ServerId> votes;    // votes or pre-votes of the present candidacy
+        Instant heartbeat;              // the leader's last heartbeat to all members
+        Instant disk_moved;             // a write was done, or the first one was issued
+    };
+
+    void begin_timeout(const ServerStep& step, Timers& timers);
+    bool restarts_timeout(const ServerStep& step) const;
+    void follow_events(const ServerStep& step, Timers& timers);
+    // Requires that the server was a candidate or pre-candidate before the step.
+    void count_votes(const ServerStep& step, Timers& timers);
+    void judge_follower(const ServerStep& step, Timers& timers);
+    void judge_without_leader(const ServerStep& step);
+    void judge_randomness(const ServerStep& step, Timers& timers);
+    void judge_leader(const ServerStep& step, Timers& timers);
+    void judge_heartbeat(const ServerStep& step);
+    void judge_disk(const ServerStep& step, const Timers& timers);
+    // True for a voter that may lead.
+    bool must_campaign(const ServerShadow& server) const;
+
+    Shadow& shadow_;
+    Findings& findings_;
+    SinceStart<Timers> timers_;
+};
+
+}  // namespace wavetank

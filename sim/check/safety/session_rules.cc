@@ -1,0 +1,135 @@
+// Uses a list and simple loops, because a run has few sessions.
+#include "sim/check/safety/session_rules.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace wavetank {
+
+// Clocks may have any value, so the difference of two times may not fit into a Duration.
+bool SessionRules::is_too_old(Instant used) const {
+    const uint64_t unused = static_cast<uint64_t>(time_.nanos) - static_cast<uint64_t>(used.nanos);
+    return unused >= static_cast<uint64_t>(limits_.expire_after.nanos);
+}
+
+// One entry advances the time by half of expire_after at most, and not at all if its own time is
+// earlier than the last one.
+void SessionRules::pass_time(Instant entry) {
+    const Instant before = std::exchange(entry_time_, entry);
+    if (entry <= before) return;
+    const Duration most = limits_.expire_after - limits_.expire_after / 2;
+    const uint64_t between =
+        static_cast<uint64_t>(entry.nanos) - static_cast<uint64_t>(before.nanos);
+    const bool little = between < static_cast<uint64_t>(most.nanos);
+    time_ = time_ + std::min(little ? entry - before : most, Instant::never() - time_);
+}
+
+void SessionRules::expire() {
+    if (sessions_.empty() || !is_too_old(none_used_before_)) return;
+    std::erase_if(sessions_,
+                  [this](const Session& session) { return is_too_old(session.used_time); });
+    none_used_before_ = time_;
+    for (const Session& session : sessions_) {
+        none_used_before_ = std::min(none_used_before_, session.used_time);
+    }
+}
+
+bool SessionRules::is_open(SessionId id) const {
+    return std::any_of(sessions_.begin(), sessions_.end(),
+                       [id](const Session& open) { return open.id == id; });
+}
+
+uint64_t SessionRules::Session::reply_bytes() const {
+    uint64_t sum = 0;
+    for (const Done& command : done) sum += command.reply_bytes;
+    return sum;
+}
+
+void SessionRules::enforce_limits() {
+    const auto too_many = [this](const auto& all, uint64_t most, auto bytes_of) {
+        uint64_t bytes = 0;
+        for (const auto& each : all) bytes += bytes_of(each);
+        return all.size() > most || (all.size() > 1 && bytes > limits_.reply_bytes_max);
+    };
+    while (too_many(sessions_, limits_.sessions_max,
+                    [](const Session& session) { return session.reply_bytes(); })) {
+        sessions_.erase(std::min_element(
+            sessions_.begin(), sessions_.end(),
+            [](const Session& a, const Session& b) { return a.used_at < b.used_at; }));
+    }
+    while (too_many(named_, limits_.request_ids_max,
+                    [](const Named& command) { return command.reply_bytes; })) {
+        named_.erase(named_.begin());
+    }
+}
+
+bool SessionRules::carries_out(Session& session, const Done& command) {
+    if (command.sequence < session.unacknowledged) return false;
+    const uint64_t ahead = command.sequence - session.unacknowledged;
+    if (ahead >= limits_.replies_max) return false;
+    if (ahead > 0 && session.reply_bytes() >= limits_.reply_bytes_max) return false;
+    const bool repeated =
+        std::any_of(session.done.begin(), session.done.end(),
+                    [&](const Done& earlier) { return earlier.sequence == command.sequence; });
+    if (repeated) return false;
+    session.done.push_back(command);
+    enforce_limits();
+    return true;
+}
+
+void SessionRules::forget_named(LogIndex index) {
+    while (!named_.empty() && is_too_old(named_.front().time) &&
+           index.value() - named_.front().index.value() >= limits_.request_ids_max) {
+        named_.erase(named_.begin());
+    }
+}
+
+bool SessionRules::carries_out_named(const Named& command) {
+    const bool known = std::any_of(named_.begin(), named_.end(),
+                                   [&](const Named& earlier) { return earlier.id == command.id; });
+    if (known) return false;
+    named_.push_back(command);
+    enforce_limits();
+    return true;
+}
+
+bool SessionRules::apply(LogIndex index, const Entry& entry,
+                         const std::optional<SessionCommand>& command, uint64_t reply_bytes) {
+    pass_time(entry.time);
+    expire();
+    forget_named(index);
+    if (!command) return false;
+    if (command->kind == SessionCommandKind::SetLimits) {
+        Decoder body(command->body);
+        limits_ = decode_session_limits(body).value_or(limits_);
+        enforce_limits();
+        return false;
+    }
+    if (has_request_id(command->session)) {
+        return command->kind == SessionCommandKind::Command &&
+               carries_out_named({command->session, index, time_, reply_bytes});
+    }
+    if (command->kind == SessionCommandKind::Open) {
+        if (sessions_.empty()) none_used_before_ = time_;
+        sessions_.push_back({SessionId(index.value()), index, time_, 1, {}});
+        enforce_limits();
+        return false;
+    }
+    const auto session = std::find_if(sessions_.begin(), sessions_.end(), [&](const Session& open) {
+        return open.id == command->session;
+    });
+    if (session == sessions_.end()) return false;
+    if (command->kind == SessionCommandKind::Close) {
+        sessions_.erase(session);
+        return false;
+    }
+    session->used_at = index;
+    session->used_time = time_;
+    session->unacknowledged = std::max(session->unacknowledged, command->unacknowledged);
+    std::erase_if(session->done,
+                  [&](const Done& earlier) { return earlier.sequence < session->unacknowledged; });
+    return command->kind == SessionCommandKind::Command &&
+           carries_out(*session, {command->sequence, reply_bytes});
+}
+
+}  // namespace wavetank

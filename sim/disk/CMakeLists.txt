@@ -1,0 +1,15 @@
+wavetank_layer(NAME sim/disk
+    SOURCES sim_directory.cc sim_disk.cc sim_locks.cc sim_vfs.cc sqlite_host.cc sqlite_leftovers.cc
+            sqlite_places.cc
+    DEPS core/base core/raft core/storage sim/kernel sim/storage
+    LIBS fmt::fmt SQLite::SQLite3
+    TEST_DEPS core/server)
+add_test(NAME sim_vfs_crashes
+    COMMAND sim_disk_test --gtest_also_run_disabled_tests --gtest_filter=Sim*.DISABLED_NothingIsLost*)
+set_tests_properties(sim_vfs_crashes PROPERTIES LABELS slow TIMEOUT 1800)
+# One for each kind of storage.
+foreach(kind RANGE 1)
+    add_test(NAME storage_sweep_${kind}
+        COMMAND sim_disk_test --gtest_also_run_disabled_tests --gtest_filter=Sweep/${kind}.DISABLED_*)
+    set_tests_properties(storage_sweep_${kind} PROPERTIES LABELS slow TIMEOUT 1800)
+endforeach()

@@ -1,0 +1,36 @@
+// The standing quality of a disk: its speed, what a crash leaves, and the storage on it.
+#pragma once
+
+#include <cstdint>
+
+#include "core/base/fields.h"
+#include "sim/kernel/latency.h"
+
+namespace wavetank {
+
+// What happens to unsynced writes when a node crashes. A write has parts in this order: hard state,
+// piece of a snapshot, snapshot with compaction, truncation, entries.
+enum class CrashRule : uint8_t {
+    LoseAll,  // all are lost
+    InOrder,  // the first few survive completely
+    Torn,     // the first few survive, and the first parts of the next one
+};
+
+// The storage that a server uses.
+enum class StorageKind : uint8_t {
+    Memory,    // a model of a storage: fast
+    Sqlite,    // the storage of a real server, over SQLite on a simulated disk
+    LogFiles,  // the same, with the log in files of its own (core/storage/log_file_storage.h)
+};
+
+struct DiskQuality {
+    Latency write{
+        .kind = LatencyKind::Uniform, .base = microseconds(100), .spread = microseconds(200)};
+    uint64_t bytes_per_second = 0;  // in addition to the time `write`; 0: unlimited
+    CrashRule on_crash = CrashRule::Torn;
+    StorageKind storage = StorageKind::Memory;
+    friend bool operator==(const DiskQuality&, const DiskQuality&) = default;
+};
+WAVETANK_FIELDS(DiskQuality, write, bytes_per_second, on_crash, storage);
+
+}  // namespace wavetank

@@ -1,0 +1,132 @@
+// The disk of a node that stores its state as a real server does: with the production storage, on
+// SQLite, on a simulated disk. The log is in the database, or in files of its own. The node also
+// has a MemoryStorage, which shows the oracles what is durable. Writes are queued in both, and are
+// committed at the virtual time at which they become durable. A crash can interrupt a commit or a
+// seal at any call of the disk. Afterwards the MemoryStorage is set to what SQLite finds.
+//
+// While no fault damages the disk, the storage must not refuse to start, and must find nothing that
+// a crash cannot leave. A CHECK ends the run otherwise. If one bit has changed or one write was
+// misplaced, the storage may refuse to start. It must still not accept an older state if the disk
+// was sealed before the crash, and must never accept a changed entry. The same holds if the newest
+// part of a log in files is missing.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+
+#include "core/storage/store.h"
+#include "sim/disk/disk_change.h"
+#include "sim/disk/sim_disk.h"
+#include "sim/disk/sim_vfs.h"
+#include "sim/storage/memory_storage.h"
+
+namespace wavetank {
+
+class SqliteHost {
+ public:
+    struct Setup {
+        ServerId server;
+        uint64_t seed = 0;       // seed for the effects of crashes
+        bool log_files = false;  // the log is in files of its own
+    };
+    // Starts with `initial`, all of it durable, and with the content of its snapshot, if it has
+    // one. Requires that `initial` has no unfinished snapshot.
+    SqliteHost(const Setup& setup, const Recovered& initial, const Payload& snapshot = Payload());
+
+    // What the server finds when it starts. An error if its storage refuses, or cannot read or
+    // write. `shadow` as in crash().
+    struct Found {
+        Result<Recovered> recovered;
+        DiskState state = DiskState::Sound;  // Sound with an error: a later start may succeed
+    };
+    Found recover(const MemoryStorage& shadow);
+    // Queues a copy of a write.
+    void submit(const Write& write) { queue_.push_back(write); }
+    // Makes the oldest queued write durable. Returns false if that failed: the disk may hold any
+    // part of it, and the server must stop. Requires that a write is queued.
+    [[nodiscard]] bool sync_one();
+    WriteId oldest_write() const { return queue_.front().id; }
+    // Compares the storage with `shadow`, for some of the writes that removed or replaced
+    // something.
+    void compare(const MemoryStorage& shadow);
+    // The storage removes unused rows step by step. This checks that at most one is left in the
+    // end. It must be the last call to this host.
+    void check_leftovers();
+    // See SqliteStorage. Returns false in the same case as sync_one.
+    bool seal_due() const { return storage_ && storage_->seal_due_after(); }
+    [[nodiscard]] bool seal();
+    // The server is down: its next start opens the files again.
+    void close() { storage_.reset(); }
+    // True if a read has found damage. The server must stop then.
+    bool found_damage() const { return storage_ && storage_->damage().has_value(); }
+
+    // The state of the writes when a crash happens: the first `whole` queued writes are durable,
+    // and the commit of the next one is interrupted after a number of disk calls, if at all.
+    struct Crash {
+        std::size_t whole = 0;
+        std::optional<uint64_t> calls_of_next;
+        bool sealing = false;  // a seal was under way before all of them
+        // Only the process ends and the host keeps its power, so the next process reads all written
+        // data, synced or not. Only used while the disk has never failed or been damaged.
+        bool process_only = false;
+    };
+    // Afterwards `shadow` holds what is left on the disk. If acknowledged data is missing there,
+    // `shadow` still holds that data.
+    DiskState crash(const Crash& crash, MemoryStorage& shadow);
+    // Replaces the disk by an empty one, for a new server that waits to be added.
+    void wipe();
+
+    // Fail, Fill, Mend, Rot, Misplace and Save are possible at any time. The other changes replace
+    // the whole disk and require that the server is down; Clone copies the disk of `other`. For
+    // Restore, `shadow` must be as it was when the disk was saved. Returns the new state, as far as
+    // it is known before the next start, or an error without any change if the given place does not
+    // exist (Rot, LoseLog).
+    Result<DiskState> change(const DiskChange& change, const MemoryStorage& shadow,
+                             const SqliteHost* other);
+
+    std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) {
+        return storage_->read_entries(first, count);
+    }
+    std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) {
+        return storage_->read_snapshot(index, part);
+    }
+
+ private:
+    using Opened = Result<std::unique_ptr<Store>>;
+    struct Place {
+        SimDisk& disk;
+        std::string vfs;  // of this disk
+    };
+    Opened open_at(const Place& place, const Configuration& configuration) const;
+    void open_new(const Configuration& configuration);
+    Result<Recovered> reopen();
+    Result<Recovered> look();
+    bool is_sound() const { return !damaged_ && !calls_failed_ && !commit_failed_; }
+    void check_log() const;
+    std::optional<Error> rot(const RotPlace& place, uint32_t bits);
+    std::optional<Error> lose_log(LogPart part);
+    DiskState judge(const Result<Recovered>& found, const MemoryStorage& shadow) const;
+
+    const Setup setup_;
+    SimDisk disk_;
+    SimVfs vfs_;
+    std::unique_ptr<Store> storage_;
+    std::deque<Write> queue_;
+    SimDisk::Image saved_;
+    bool compare_due_ = false;
+    uint64_t compared_ = 0;
+    uint64_t largest_write_ = 0;
+    bool damaged_ = false;  // a fault has damaged or replaced this disk
+    // The last transaction before a crash has no seal, and the disk was too full or broken to add
+    // it when the server started again. So a single bit can make this transaction disappear.
+    bool unsealed_ = false;
+    // The same, but until the next seal. An older copy of the newest log file then looks intact.
+    bool end_unknown_ = false;
+    bool may_be_older_ = false;   // the damage may look like an older, intact state
+    bool calls_failed_ = false;   // or may have, since the storage was opened
+    bool commit_failed_ = false;  // since the storage was opened
+};
+
+}  // namespace wavetank

@@ -1,0 +1,186 @@
+// The parts of a story about messages between servers, and about the requests of clients.
+#include <algorithm>
+
+#include "sim/explain/teller.h"
+#include "sim/observe/findings.h"
+
+namespace wavetank {
+namespace {
+
+using SaidKind = Said::Kind;
+
+// The one that was sent for the first time last, and the one that was repeated last.
+template <class Wanted>
+std::vector<const Said*> latest(const Teller& teller, const Wanted& wanted) {
+    const Said* newest = nullptr;
+    const Said* repeated = nullptr;
+    for (const Said& said : teller.course().messages.all()) {
+        if (said.first > teller.end() || !wanted(said)) continue;
+        if (newest == nullptr || said.first >= newest->first) newest = &said;
+        if (repeated == nullptr || said.last >= repeated->last) repeated = &said;
+    }
+    if (newest == nullptr) return {};
+    return newest == repeated ? std::vector{newest} : std::vector{newest, repeated};
+}
+
+// What the client was told last.
+const Said* last_answer(const Teller& teller, ClientId client) {
+    const Said* found = nullptr;
+    for (const Said& said : teller.course().messages.all()) {
+        const bool to_it = said.kind == SaidKind::Answer && said.to.client == client;
+        if (to_it && (found == nullptr || said.last >= found->last)) found = &said;
+    }
+    return found;
+}
+
+// The last terms that a server and others lead: who is deposed may not know it.
+void tell_leaderships(Teller& teller, ServerId server) {
+    const auto leads = teller.find(Moment::Kind::Leads, [](const Moment&) { return true; });
+    const auto own = std::find_if(leads.rbegin(), leads.rend(),
+                                  [&](const Moment* m) { return m->server == server; });
+    if (own != leads.rend()) tell_leader_of(teller, (*own)->term);
+    if (!leads.empty()) tell_leader_of(teller, leads.back()->term);
+}
+
+// All requests for the command are one step, whichever servers they went to.
+void tell_requests(Teller& teller, const CommandName& name) {
+    const Said* first = nullptr;
+    uint64_t times = 0;
+    uint64_t last = 0;
+    for (const Said& said : teller.course().messages.all()) {
+        if (said.kind != SaidKind::Request || said.command != name) continue;
+        if (first == nullptr) first = &said;
+        times += said.times;
+        last = std::max(last, said.last);
+    }
+    if (first == nullptr) return;
+    std::string what = phrase("asks {}: {}", words_of(first->to), first->words);
+    if (times > 1) what += phrase("; asks {} times, until event {}", times, last);
+    teller
+        .choose(Teller::Main, {words_of(first->from), std::move(what), first->first},
+                {first->first, first->to.server})
+        .said = *first;
+}
+
+}  // namespace
+
+void tell_link(Teller& teller) {
+    std::vector<ServerId> servers = teller.subject().servers;
+    if (servers.empty()) return;
+    if (const Said* cause = teller.cause()) servers.push_back(cause->from.server);
+    const ServerId one = servers.front();
+    const auto other =
+        std::find_if(servers.begin(), servers.end(), [&](ServerId id) { return id && id != one; });
+    if (other == servers.end()) return;
+    for (const auto& [from, to] : {std::pair{one, *other}, std::pair{*other, one}}) {
+        const auto wanted = [&, from = from, to = to](const Said& said) {
+            return said.from.server == from && said.to.server == to &&
+                   said.kind != SaidKind::Sign && said.kind != SaidKind::Other &&
+                   said.last_came != teller.end();
+        };
+        for (const Said* said : latest(teller, wanted)) {
+            if (said->first < teller.end()) teller.choose_sent(Teller::Main, *said);
+        }
+    }
+}
+
+// The server may have handled them only later, because it waited for its disk. So it is not known
+// which of them decided.
+bool tell_old_messages(Teller& teller) {
+    constexpr std::size_t kRecent = 10;
+    const Subject& subject = teller.subject();
+    if (subject.servers.empty() || subject.terms.empty()) return false;
+    const Term newest = *std::max_element(subject.terms.begin(), subject.terms.end());
+    std::vector<const Said*> came;
+    for (const Said& said : teller.course().messages.all()) {
+        const bool here = said.to.server == subject.servers.front() && said.is_of_library();
+        if (here && said.came > 0 && said.last_came <= teller.end()) came.push_back(&said);
+    }
+    std::sort(came.begin(), came.end(),
+              [](const Said* a, const Said* b) { return a->last_came < b->last_came; });
+    if (came.size() > kRecent) came.erase(came.begin(), came.end() - kRecent);
+    std::erase_if(came, [&](const Said* said) { return !said->term || said->term >= newest; });
+    if (came.empty()) return false;
+    // Those of the same sender and term are one step.
+    const Said& last = *came.back();
+    const auto others = std::count_if(came.begin(), came.end(), [&](const Said* said) {
+        return said != &last && said->from == last.from && said->term == last.term;
+    });
+    tell_leader_of(teller, last.term);
+    std::string what = phrase("receives from {}: {}", words_of(last.from), last.words);
+    if (others > 0) what += phrase(", after {} more of that term", static_cast<uint64_t>(others));
+    teller
+        .choose(Teller::Main, {words_of(last.to), std::move(what), last.last_came},
+                {last.last_came, last.to.server})
+        .said = last;
+    return true;
+}
+
+void tell_commands(Teller& teller) {
+    const std::vector<LogIndex>& indexes = teller.subject().indexes;
+    if (teller.subject().commands.empty()) return tell_entry(teller);
+    for (const CommandName& name : teller.subject().commands) {
+        tell_requests(teller, name);
+        for (const auto& [place, entry] : teller.course().entries) {
+            if (entry.command != name || entry.event == 0) continue;
+            const auto [index, term] = place;
+            const bool named = std::find(indexes.begin(), indexes.end(), index) != indexes.end();
+            if (!indexes.empty() && !named) continue;
+            const auto appended =
+                teller.find(Moment::Kind::Appends, [&, index = index, term = term](const auto& m) {
+                    return m.term == term && m.from <= index && index <= m.to;
+                });
+            if (appended.empty()) continue;
+            tell_leader_of(teller, term);
+            teller.choose(Teller::Main, {appended.front()},
+                          phrase("appends that command as entry {} of term {}", index, term));
+        }
+    }
+}
+
+void tell_read(Teller& teller) {
+    if (teller.subject().clients.empty()) return;
+    const Said* answer = last_answer(teller, teller.subject().clients.front());
+    if (answer == nullptr) return;
+    const ServerId server = answer->from.server;
+    teller.name(server);
+    const auto asks = [&](const Said& said) {
+        return said.kind == SaidKind::Request && said.from.client == answer->to.client &&
+               said.request == answer->request && said.to.server == server;
+    };
+    for (const Said* said : latest(teller, asks)) teller.choose_sent(Teller::Main, *said);
+    teller.choose_sent(Teller::Main, *answer);
+    for (const CommandName& write : teller.subject().commands) {
+        if (const Said* told = teller.course().messages.acknowledgement(write)) {
+            teller.choose(Teller::Main,
+                          {words_of(told->to),
+                           phrase("is told by {} that its write is done: {}", words_of(told->from),
+                                  told->asked),
+                           told->first},
+                          {told->first, told->from.server});
+        }
+    }
+    tell_leaderships(teller, server);
+}
+
+void tell_waiting(Teller& teller) {
+    tell_link(teller);
+    for (const ClientId client : teller.subject().clients) {
+        const auto asks = [&](const Said& said) {
+            return said.kind == SaidKind::Request && said.from.client == client;
+        };
+        for (const Said* said : latest(teller, asks)) teller.choose_sent(Teller::Main, *said);
+        if (const Said* answer = last_answer(teller, client)) {
+            teller.choose_sent(Teller::Main, *answer);
+        }
+    }
+    for (const ServerId server : teller.subject().servers) {
+        const auto installed = teller.find(Moment::Kind::Installs,
+                                           [&](const Moment& m) { return m.server == server; });
+        if (installed.empty()) continue;
+        const Moment* last = installed.back();
+        teller.choose(Teller::Main, {last}, phrase("installs a snapshot up to entry {}", last->to));
+    }
+}
+
+}  // namespace wavetank

@@ -1,0 +1,295 @@
+// Converts what the simulator shows to moments.
+#include "sim/explain/moments.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "core/quorum/configuration.h"
+#include "core/server/session_command.h"
+#include "sim/observe/findings.h"
+#include "sim/record/history.h"
+
+namespace wavetank {
+namespace {
+
+const char* words_of(SessionCommandKind kind) {
+    switch (kind) {
+        case SessionCommandKind::Open:
+            return "opens a session";
+        case SessionCommandKind::KeepAlive:
+            return "keeps a session alive";
+        case SessionCommandKind::Close:
+            return "closes a session";
+        case SessionCommandKind::SetLimits:
+            return "sets the limits of sessions";
+        case SessionCommandKind::Command:
+            break;
+    }
+    return "a command";
+}
+
+std::string range_words(LogIndex first, LogIndex last) {
+    return first == last ? phrase("entry {}", first) : phrase("entries {} to {}", first, last);
+}
+
+std::string words_of(const Write& write) {
+    std::vector<std::string> parts;
+    if (write.hard_state) {
+        const ServerId vote = write.hard_state->voted_for;
+        parts.push_back(phrase("term {}", write.hard_state->current_term));
+        if (vote) parts.push_back(phrase("its vote for server {}", vote));
+    }
+    for (const SnapshotPiece& piece : write.pieces) {
+        parts.push_back(phrase("a piece of the snapshot up to entry {}", piece.meta.index()));
+    }
+    if (write.compaction) {
+        parts.push_back(
+            phrase("the removal of its log up to entry {}", write.compaction->base.index));
+    }
+    if (write.truncate_from) {
+        parts.push_back(phrase("the removal of its entries from {} on", *write.truncate_from));
+    }
+    for (const EntryRange& range : write.append) {
+        if (!range.empty()) parts.push_back(range_words(range.first_index(), range.last_index()));
+    }
+    return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+const char* words_of_cause(const Input& input) {
+    if (std::holds_alternative<Wake>(input)) return "its timer fires";
+    if (std::holds_alternative<Written>(input)) return "learns that its last write is on its disk";
+    if (std::holds_alternative<WriteFailed>(input)) return "learns that a write has failed";
+    return nullptr;
+}
+
+}  // namespace
+
+void Moments::on_start(const Options& options, const Recovered&) {
+    old_writes_.insert(options.id);
+    committed_[options.id] = LogIndex();
+    seen_[options.id].restarts = true;
+    seen_[options.id].damaged = false;
+    if (!started_.insert(options.id).second) {
+        add({.kind = Moment::Kind::Up, .server = options.id});
+    }
+}
+
+void Moments::on_wiped(ServerId server) {
+    // The trace has told it, too.
+    std::vector<Moment>& all = course_.moments;
+    while (!all.empty() && all.back().event == event_ && all.back().fault == FaultKind::Disk) {
+        all.pop_back();
+    }
+    add({.kind = Moment::Kind::Wiped, .server = server});
+}
+
+void Moments::on_write(ServerId server, const Write& write) {
+    std::vector<OpenWrite>& open = course_.open_writes[server];
+    if (old_writes_.erase(server) > 0) open.clear();
+    open.push_back({write.id, event_, words_of(write)});
+    if (write.compaction && write.compaction->whole_log) {
+        add({.kind = Moment::Kind::Installs, .server = server, .to = write.compaction->base.index});
+    }
+    if (write.truncate_from) {
+        add({.kind = Moment::Kind::Removes, .server = server, .from = *write.truncate_from});
+    }
+    for (const EntryRange& range : write.append) {
+        for (uint32_t i = 0; i < range.size(); ++i) {
+            const LogIndex index = range.first_index().plus(i);
+            const Term term = range[i].term;
+            note_entry(index, range[i]);
+            Moment* last = course_.moments.empty() ? nullptr : &course_.moments.back();
+            const bool continues = last != nullptr && last->event == event_ &&
+                                   last->kind == Moment::Kind::Appends && last->server == server &&
+                                   last->term == term;
+            if (continues) {
+                last->to = index;
+            } else {
+                add({.kind = Moment::Kind::Appends,
+                     .server = server,
+                     .term = term,
+                     .from = index,
+                     .to = index});
+            }
+        }
+    }
+}
+
+void Moments::on_step(const Observation& now) {
+    course_.cause = {event_, now.server, words_of_cause(*now.input)};
+    if (const auto* recv = std::get_if<Recv>(now.input)) {
+        course_.messages.on_arrival(event_, now.server, *recv);
+        const auto* vote = std::get_if<RequestVoteReply>(&recv->message);
+        if (vote != nullptr && vote->granted) {
+            add({.kind = Moment::Kind::Elected,
+                 .server = now.server,
+                 .term = vote->term,
+                 .other = recv->from});
+        }
+    }
+    for (const Event& event : now.output->events) {
+        if (const auto* won = std::get_if<BecameLeader>(&event)) {
+            add({.kind = Moment::Kind::Leads, .server = now.server, .term = won->term});
+        } else if (const auto* left = std::get_if<SteppedDown>(&event)) {
+            add({.kind = Moment::Kind::Deposed, .server = now.server, .term = left->term});
+        } else if (const auto* asks = std::get_if<BecameCandidate>(&event)) {
+            add({.kind = Moment::Kind::Campaigns, .server = now.server, .term = asks->term});
+        }
+    }
+    note_commit(now.server, now.commit_index);
+}
+
+void Moments::on_library_step(const LibraryStep& now) {
+    Seen& seen = seen_[now.server];
+    const Term term = now.current_term;
+    course_.messages.on_term(event_, now.server, term);
+    if (now.entry) follow_log(now, seen);
+    seen.restarts = false;
+    if (seen.role == Role::Leader && (now.role != Role::Leader || now.wins)) {
+        add({.kind = Moment::Kind::Deposed, .server = now.server, .term = seen.term});
+    }
+    if (now.role == Role::Candidate && (seen.role != Role::Candidate || term != seen.term)) {
+        add({.kind = Moment::Kind::Campaigns, .server = now.server, .term = term});
+    }
+    const bool votes = now.vote && (now.vote != seen.vote || term != seen.term);
+    if (votes && now.vote != now.server) {
+        add({.kind = Moment::Kind::Votes, .server = now.server, .term = term, .other = now.vote});
+    }
+    if (now.wins) {
+        for (const auto& [id, voter] : seen_) {
+            const bool helped = voter.term == term && voter.vote == now.server && id != now.server;
+            if (!helped) continue;
+            add({.kind = Moment::Kind::Elected, .server = now.server, .term = term, .other = id});
+        }
+        add({.kind = Moment::Kind::Leads, .server = now.server, .term = term});
+    }
+    seen.term = term;
+    seen.vote = now.vote;
+    seen.role = now.role;
+    note_commit(now.server, now.commit_index);
+}
+
+void Moments::on_library_disk_error(ServerId server, DiskError error) {
+    seen_[server].damaged = error == DiskError::Damage;
+    add({.kind = Moment::Kind::DiskFails, .server = server, .words = std::string(words_of(error))});
+}
+
+void Moments::on_library_send(ServerId from, ServerId to, uint64_t message) {
+    course_.messages.on_send(event_, at_, {from, to, message});
+}
+
+void Moments::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
+    const Said* said = course_.messages.on_arrival(event_, at_, {from, at, message});
+    last_message_ = said == nullptr ? "a message" : said->words;
+}
+
+// Entries only change at the end of a log.
+void Moments::follow_log(const LibraryStep& now, Seen& seen) {
+    std::vector<Term>& log = seen.log;
+    const std::size_t end = now.last_index.value() + 1;
+    std::size_t same = std::min(log.size(), end);
+    const auto first = static_cast<std::size_t>(now.first_index.value());
+    while (same > first && now.entry(LogIndex(same - 1)).term != log[same - 1]) --same;
+    if (same < log.size()) {
+        const auto kind = seen.restarts ? Moment::Kind::Loses : Moment::Kind::Removes;
+        add({.kind = kind, .server = now.server, .from = LogIndex(same), .damaged = seen.damaged});
+    }
+    log.resize(end);
+    for (std::size_t i = std::max(same, first); i < end; ++i) {
+        const LogIndex index(i);
+        const LibraryEntry entry = now.entry(index);
+        log[i] = entry.term;
+        const KnownEntry fresh{.event = event_, .digest = entry.digest};
+        const auto known = course_.entries.try_emplace({index, entry.term}, fresh).first;
+        const bool conflicts = known->second.digest != entry.digest;
+        if (i > same && i > first && log[i] == log[i - 1] &&
+            course_.moments.back().conflicts == conflicts) {
+            course_.moments.back().to = index;
+            continue;
+        }
+        add({.kind = Moment::Kind::Appends,
+             .server = now.server,
+             .term = log[i],
+             .from = index,
+             .to = index,
+             .conflicts = conflicts});
+    }
+}
+
+void Moments::note_commit(ServerId server, LogIndex commit) {
+    LogIndex& committed = committed_[server];
+    if (commit <= committed) return;
+    add({.kind = Moment::Kind::Commits, .server = server, .from = committed.next(), .to = commit});
+    committed = commit;
+}
+
+void Moments::note_entry(LogIndex index, const Entry& entry) {
+    KnownEntry& known = course_.entries[{index, entry.term}];
+    if (known.event == 0) known.event = event_;
+    if (!known.words.empty()) return;
+    if (entry.kind == EntryKind::Configuration) {
+        const auto members = decode_configuration(entry.payload.bytes());
+        known.words = "members " + (members ? members->to_string() : "?");
+        known.members = true;
+        return;
+    }
+    const auto command = decode_session_command(entry.payload.bytes());
+    if (entry.kind == EntryKind::Empty || !command) {
+        known.words = "empty";
+        return;
+    }
+    known.command = {command->session, command->sequence};
+    known.client = command->client;
+    known.words = command->kind == SessionCommandKind::Command ? words_of_command(command->body)
+                                                               : words_of(command->kind);
+}
+
+// The commands in the log of a library have no term, but the log has.
+void Moments::on_apply(ServerId server, const AppliedEntry& application) {
+    const std::vector<Term>& log = terms_in_log(server);
+    const auto index = static_cast<std::size_t>(application.index.value());
+    if (application.entry.term || index >= log.size()) return;
+    Entry entry = application.entry;
+    entry.term = log[index];
+    note_entry(application.index, entry);
+}
+
+void Moments::on_durable(ServerId server, WriteId upto) {
+    std::erase_if(course_.open_writes[server],
+                  [&](const OpenWrite& write) { return write.id <= upto; });
+}
+
+void Moments::on_send(ServerId from, const Send& send) {
+    course_.messages.on_send(event_, from, send);
+    const auto* vote = std::get_if<RequestVoteReply>(&send.message);
+    if (vote == nullptr || !vote->granted) return;
+    add({.kind = Moment::Kind::Votes, .server = from, .term = vote->term, .other = send.to});
+}
+
+void Moments::on_request(ServerId server, const ClientRequest& request) {
+    course_.messages.on_request(event_, server, request);
+}
+
+void Moments::on_reply(ServerId server, const ClientReply& reply) {
+    course_.messages.on_reply(event_, server, reply);
+}
+
+// What happens to processes is known already, and the operator's requests are messages. Several
+// lines may tell the same; the first one says most.
+void Moments::on_event(const TraceEvent& event) {
+    if (event.kind != TraceKind::Fault || event.fault == FaultKind::Request) return;
+    if (event.fault == FaultKind::Process) return;
+    if (event.words.ends_with("no server")) return;  // a fault without a target
+    if (!course_.moments.empty() && course_.moments.back().event == event_) {
+        const Moment& last = course_.moments.back();
+        if (last.kind == Moment::Kind::Fault && last.fault == event.fault) return;
+    }
+    add({.kind = Moment::Kind::Fault,
+         .server = event.server,
+         .words = event.words,
+         .fault = event.fault,
+         .concerned = event.concerned});
+}
+
+}  // namespace wavetank

@@ -1,0 +1,146 @@
+// Records what may belong to a story while a run is made.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/explain/messages.h"
+#include "sim/observe/observation.h"
+#include "sim/record/trace.h"
+
+namespace wavetank {
+
+struct Moment {
+    enum class Kind : uint8_t {
+        Appends,    // writes the entries `from` to `to` of `term` to its disk
+        Removes,    // removes the entries from `from` on
+        Loses,      // has lost them in a crash, or because its disk is `damaged`
+        Installs,   // replaces its log up to `to` by a snapshot
+        Commits,    // knows the entries `from` to `to` to be committed
+        Campaigns,  // asks for votes in `term`, or before that for pre-votes
+        Votes,      // for `other` in `term`
+        Elected,    // receives the vote of `other` in `term`
+        Leads,      // wins `term`
+        Deposed,    // leads `term` no more
+        Down,
+        Up,
+        Wiped,      // has lost its disk
+        DiskFails,  // a server of a library gets an error: `words`
+        Fault,      // of its clock, disk and so on, or of the network between `concerned`: `words`
+    };
+    Kind kind;
+    uint64_t event = 0;
+    ServerId server;  // zero for a fault of the network
+    Term term;
+    LogIndex from;
+    LogIndex to;
+    ServerId other;
+    std::string words;
+    bool conflicts = false;  // Appends: not the same entry as others have there
+    bool damaged = false;
+    FaultKind fault = FaultKind::Process;
+    std::vector<ServerId> concerned = {};
+};
+
+// An entry that some server has written.
+struct KnownEntry {
+    uint64_t event = 0;  // when it was written first
+    std::string words;   // "put k1 2.1"
+    bool members = false;
+    ClientId client;  // zero: not a client's command
+    CommandName command;
+    uint64_t digest = 0;  // of those of a library
+};
+
+// A write that a server has begun, and that is not on its disk.
+struct OpenWrite {
+    WriteId id;
+    uint64_t event = 0;
+    std::string words;  // "entries 5 to 7 and its vote for server 2"
+};
+
+// The course of a run.
+struct Course {
+    std::vector<Moment> moments;
+    Messages messages;
+    std::map<std::pair<LogIndex, Term>, KnownEntry> entries;
+    // Now, or when the server crashed last.
+    std::map<ServerId, std::vector<OpenWrite>> open_writes;
+    // What the last step of a server was about, if no message caused it: "its timer fires".
+    struct Cause {
+        uint64_t event = 0;
+        ServerId server;
+        const char* words = nullptr;
+    } cause;
+};
+
+class Moments : public Observer, public TraceSink {
+ public:
+    const Course& all() const { return course_; }
+
+    void on_event(uint64_t number, Instant at) override {
+        event_ = number;
+        at_ = at;
+    }
+    void on_start(const Options& options, const Recovered&) override;
+    void on_crash(ServerId server) override { add({.kind = Moment::Kind::Down, .server = server}); }
+    void on_pause(ServerId server, bool paused) override {
+        add({.kind = Moment::Kind::Fault,
+             .server = server,
+             .words = paused ? "is paused" : "continues",
+             .fault = FaultKind::Stall});
+    }
+    void on_wiped(ServerId server) override;
+    void on_write(ServerId server, const Write& write) override;
+    void on_step(const Observation& now) override;
+    void on_library_step(const LibraryStep& now) override;
+    void on_library_disk_error(ServerId server, DiskError error) override;
+    void on_library_send(ServerId from, ServerId to, uint64_t message) override;
+    void on_library_arrival(ServerId at, ServerId from, uint64_t message) override;
+    void on_send(ServerId from, const Send& send) override;
+    void on_restored(ServerId, const SnapshotMeta&, uint64_t) override {}
+    void on_apply(ServerId server, const AppliedEntry& application) override;
+    void on_match(ServerId, ServerId, LogIndex) override {}
+    void on_durable(ServerId server, WriteId upto) override;
+    void on_request(ServerId server, const ClientRequest& request) override;
+    void on_reply(ServerId server, const ClientReply& reply) override;
+    void on_event(const TraceEvent& event) override;
+
+ protected:
+    // The terms of the entries, by index, as a server of a library has last shown them.
+    const std::vector<Term>& terms_in_log(ServerId server) { return seen_[server].log; }
+    // The message of a library that has arrived last.
+    const std::string& words_of_last_message() const { return last_message_; }
+
+ private:
+    // A server of a library after its last step.
+    struct Seen {
+        Term term;
+        ServerId vote;
+        Role role = Role::Follower;
+        bool restarts = false;  // no step since its last start
+        bool damaged = false;   // it has read a changed byte then
+        std::vector<Term> log;
+    };
+    void follow_log(const LibraryStep& now, Seen& seen);
+    void note_commit(ServerId server, LogIndex commit);
+    void note_entry(LogIndex index, const Entry& entry);
+    void add(Moment moment) {
+        moment.event = event_;
+        course_.moments.push_back(std::move(moment));
+    }
+
+    Course course_;
+    uint64_t event_ = 0;
+    Instant at_;
+    std::string last_message_;
+    std::set<ServerId> started_;
+    std::map<ServerId, LogIndex> committed_;
+    std::map<ServerId, Seen> seen_;
+    std::set<ServerId> old_writes_;  // of these, open_writes are from before their last start
+};
+
+}  // namespace wavetank

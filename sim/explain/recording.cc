@@ -1,0 +1,307 @@
+// The trace gives the words, the observer everything else.
+#include "sim/explain/recording.h"
+
+#include <algorithm>
+
+#include "core/quorum/configuration.h"
+#include "sim/network/message_digest.h"
+#include "sim/observe/words.h"
+
+namespace wavetank {
+namespace {
+
+using MarkKind = Recording::Kind;
+
+// A message that arrives for the second time is looked for among so many.
+constexpr std::size_t kRecentFlights = 1000;
+
+MarkKind kind_of(const TraceEvent& event) {
+    switch (event.kind) {
+        case TraceKind::Deliver:
+            return event.peer ? MarkKind::Delivery : MarkKind::Request;
+        case TraceKind::Wake:
+            return MarkKind::Timer;
+        case TraceKind::Durable:
+            return MarkKind::Disk;
+        case TraceKind::Client:
+            return MarkKind::Request;
+        case TraceKind::Check:
+            return MarkKind::Check;
+        case TraceKind::Lost:
+        case TraceKind::Fault:
+            break;
+    }
+    return MarkKind::Fault;
+}
+
+std::vector<Recording::Terms> terms_of(const Log& log) {
+    std::vector<Recording::Terms> terms;
+    for (LogIndex last = log.last_index(); last > log.base().index;) {
+        const Term term = log.term_at(last);
+        const LogIndex before = log.last_index_with_term_at_most(last, term.previous());
+        terms.push_back({before.next(), term});
+        last = before;
+    }
+    std::reverse(terms.begin(), terms.end());
+    return terms;
+}
+
+// The same for the terms of single entries, by index.
+std::vector<Recording::Terms> terms_of(const std::vector<Term>& log, LogIndex first) {
+    std::vector<Recording::Terms> terms;
+    for (LogIndex index = first; index.value() < log.size(); index = index.next()) {
+        const Term term = log[index.value()];
+        if (terms.empty() || terms.back().term != term) terms.push_back({index, term});
+    }
+    return terms;
+}
+
+}  // namespace
+
+Term Recording::State::term_at(LogIndex index) const {
+    if (index <= base || index > last) return Term();
+    Term found;
+    for (const Terms& terms : log) {
+        if (terms.first <= index) found = terms.term;
+    }
+    return found;
+}
+
+std::optional<uint32_t> Recording::find(uint64_t event, ServerId server) const {
+    auto mark = std::lower_bound(marks.begin(), marks.end(), event,
+                                 [](const Mark& m, uint64_t number) { return m.event < number; });
+    while (mark != marks.end() && mark->event == event && mark->server != server) ++mark;
+    if (mark == marks.end() || mark->event != event) return std::nullopt;
+    return static_cast<uint32_t>(mark - marks.begin());
+}
+
+Recording Recorder::take() {
+    std::map<std::pair<SessionId, uint64_t>, uint64_t> told;
+    for (const Said& said : all().messages.all()) {
+        if (said.kind == Said::Kind::Answer && said.ok) {
+            told.try_emplace({said.command.session, said.command.sequence}, said.first);
+        }
+    }
+    for (const auto& [place, entry] : all().entries) {
+        if (entry.event < from_ || entry.words.empty()) continue;
+        const auto ok = entry.command.sequence == 0
+                            ? told.end()
+                            : told.find({entry.command.session, entry.command.sequence});
+        recording_.entries.push_back({.index = place.first,
+                                      .term = place.second,
+                                      .words = entry.words,
+                                      .client = entry.client,
+                                      .told = ok == told.end() ? 0 : ok->second});
+    }
+    std::stable_sort(
+        recording_.flights.begin(), recording_.flights.end(),
+        [](const Recording::Flight& a, const Recording::Flight& b) { return a.left < b.left; });
+    return std::move(recording_);
+}
+
+// The mark of this event at the server; nothing if the event is not kept.
+std::optional<uint32_t> Recorder::place(ServerId server) {
+    std::vector<Recording::Mark>& marks = recording_.marks;
+    for (std::size_t i = marks.size(); i > 0 && marks[i - 1].event == event_; --i) {
+        if (marks[i - 1].server == server) return static_cast<uint32_t>(i - 1);
+    }
+    if (event_ < from_ && !also_.contains(event_)) return std::nullopt;
+    marks.push_back({.event = event_, .at = at_, .server = server, .words = "", .cause = {}});
+    return static_cast<uint32_t>(marks.size() - 1);
+}
+
+Recording::Mark* Recorder::here(ServerId server) {
+    const std::optional<uint32_t> mark = place(server);
+    return mark ? &recording_.marks[*mark] : nullptr;
+}
+
+void Recorder::on_event(uint64_t number, Instant at) {
+    Moments::on_event(number, at);
+    event_ = number;
+    at_ = at;
+}
+
+void Recorder::on_event(const TraceEvent& event) {
+    Moments::on_event(event);
+    if (event.kind == TraceKind::Lost) return lose({event.peer, event.server});
+    if (event.kind == TraceKind::Client && !event.server) return;  // a client has got a reply
+    Recording::Mark* mark = here(event.server);
+    if (mark == nullptr) return;
+    const bool decided = mark->kind == MarkKind::Start || mark->kind == MarkKind::Crash;
+    if (mark->words.empty() && !decided) mark->kind = kind_of(event);
+    mark->words += (mark->words.empty() ? "" : "\n") + event.words;
+}
+
+void Recorder::on_start(const Options& options, const Recovered& recovered) {
+    Moments::on_start(options, recovered);
+    if (Recording::Mark* mark = here(options.id)) mark->kind = MarkKind::Start;
+    // A new server has nothing yet, and that of a library shows it in its first step.
+    if (!recovered.hard_state.current_term) return;
+    Recording::State state{.role = Role::Follower,
+                           .term = recovered.hard_state.current_term,
+                           .voted_for = recovered.hard_state.voted_for,
+                           .base = recovered.base.index,
+                           .last = recovered.base.index.plus(recovered.entries.size()),
+                           .members = recovered.configuration.to_string()};
+    if (recovered.snapshot) state.commit = state.applied = recovered.snapshot->index();
+    for (std::size_t i = 0; i < recovered.entries.size(); ++i) {
+        const Term term = recovered.entries[i].term;
+        const bool is_new = state.log.empty() || state.log.back().term != term;
+        if (is_new) state.log.push_back({recovered.base.index.plus(i + 1), term});
+    }
+    set_state(options.id, std::move(state));
+}
+
+void Recorder::on_crash(ServerId server) {
+    Moments::on_crash(server);
+    if (Recording::Mark* mark = here(server)) mark->kind = MarkKind::Crash;
+    Recording::State state;
+    if (!recording_.states[server].empty()) state = recording_.states[server].back();
+    state.role.reset();
+    state.paused = false;
+    set_state(server, std::move(state));
+}
+
+void Recorder::on_pause(ServerId server, bool paused) {
+    Moments::on_pause(server, paused);
+    Recording::State state;
+    if (!recording_.states[server].empty()) state = recording_.states[server].back();
+    state.paused = paused;
+    set_state(server, std::move(state));
+}
+
+void Recorder::on_wiped(ServerId server) {
+    Moments::on_wiped(server);
+    set_state(server, {});
+}
+
+void Recorder::on_write(ServerId server, const Write& write) {
+    Moments::on_write(server, write);
+    if (const auto mark = place(server)) writes_[{server, write.id}] = *mark;
+}
+
+void Recorder::on_durable(ServerId server, WriteId upto) {
+    Moments::on_durable(server, upto);
+    const auto write = writes_.find({server, upto});
+    if (write == writes_.end()) return;
+    if (Recording::Mark* mark = here(server)) mark->cause = write->second;
+    writes_.erase(write);
+}
+
+void Recorder::on_step(const Observation& now) {
+    Moments::on_step(now);
+    if (const auto* recv = std::get_if<Recv>(now.input)) {
+        arrive(now.server, recv->from, digest_of(recv->message), wavetank::words_of(recv->message));
+    }
+    set_state(now.server, {.role = now.role,
+                           .term = now.current_term,
+                           .voted_for = now.voted_for,
+                           .base = now.log->base().index,
+                           .last = now.log->last_index(),
+                           .commit = now.commit_index,
+                           .applied = now.last_applied,
+                           .log = terms_of(*now.log),
+                           .members = now.configuration->to_string()});
+}
+
+void Recorder::on_library_step(const LibraryStep& now) {
+    Moments::on_library_step(now);
+    set_state(now.server, {.role = now.role,
+                           .term = now.current_term,
+                           .voted_for = now.vote,
+                           .base = LogIndex(now.first_index.value() - 1),
+                           .last = now.last_index,
+                           .commit = now.commit_index,
+                           .applied = now.last_applied,
+                           .log = terms_of(terms_in_log(now.server), now.first_index),
+                           .members = Configuration::of_voters(now.voters).to_string()});
+}
+
+void Recorder::set_state(ServerId server, Recording::State state) {
+    // In an event that is not kept, the state changes before the next mark.
+    const auto next = static_cast<uint32_t>(recording_.marks.size());
+    state.mark = place(server).value_or(next);
+    std::vector<Recording::State>& states = recording_.states[server];
+    if (!states.empty() && states.back().mark == state.mark) states.pop_back();
+    if (!states.empty()) {
+        Recording::State before = states.back();
+        before.mark = state.mark;
+        if (before == state) return;
+    }
+    states.push_back(std::move(state));
+}
+
+void Recorder::on_send(ServerId from, const Send& send) {
+    Moments::on_send(from, send);
+    Recording::Flight flight{.came = {}, .from = from, .to = send.to};
+    flight.type = name_of(send.message);
+    flight.digest = digest_of(send.message);
+    const auto* append = std::get_if<AppendEntries>(&send.message);
+    if (append != nullptr && !append->entries.empty()) {
+        flight.first = append->entries.first_index();
+        flight.last = append->entries.last_index();
+    }
+    depart(flight);
+}
+
+void Recorder::on_library_send(ServerId from, ServerId to, uint64_t message) {
+    Moments::on_library_send(from, to, message);
+    depart({.came = {}, .from = from, .to = to, .type = "message", .digest = message});
+}
+
+void Recorder::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
+    Moments::on_library_arrival(at, from, message);
+    arrive(at, from, message, words_of_last_message());
+}
+
+void Recorder::depart(Recording::Flight flight) {
+    const std::optional<uint32_t> mark = place(flight.from);
+    if (!mark) return;
+    flight.left = *mark;
+    under_way_[{flight.from, flight.to}].push_back(
+        static_cast<uint32_t>(recording_.flights.size()));
+    recording_.flights.push_back(flight);
+}
+
+void Recorder::arrive(ServerId server, ServerId from, uint64_t digest, std::string words) {
+    const std::optional<uint32_t> mark = place(server);
+    if (!mark) return;
+    recording_.last_message = std::move(words);
+    std::vector<Recording::Flight>& flights = recording_.flights;
+    std::deque<uint32_t>& link = under_way_[{from, server}];
+    const auto found = std::find_if(link.begin(), link.end(),
+                                    [&](uint32_t i) { return flights[i].digest == digest; });
+    if (found != link.end()) {
+        flights[*found].came = mark;
+        recording_.marks[*mark].cause = flights[*found].left;
+        link.erase(found);
+        return;
+    }
+    const std::size_t oldest = flights.size() - std::min(flights.size(), kRecentFlights);
+    for (std::size_t i = flights.size(); i > oldest; --i) {
+        Recording::Flight again = flights[i - 1];
+        if (again.digest != digest || again.from != from || again.to != server) continue;
+        again.came = mark;
+        recording_.marks[*mark].cause = again.left;
+        flights.push_back(again);
+        return;
+    }
+}
+
+// A message is lost at once, or when it should arrive. Then it is the oldest one.
+void Recorder::lose(const Link& link) {
+    std::deque<uint32_t>& flights = under_way_[link];
+    if (flights.empty()) return;
+    const auto sent_in = [&](uint32_t flight) {
+        return recording_.marks[recording_.flights[flight].left].event;
+    };
+    const bool at_once = sent_in(flights.back()) == event_;
+    recording_.flights[at_once ? flights.back() : flights.front()].lost = true;
+    if (at_once) {
+        flights.pop_back();
+    } else {
+        flights.pop_front();
+    }
+}
+
+}  // namespace wavetank

@@ -1,0 +1,128 @@
+// A run as data, for a picture of it: what each event did at each server, the messages between
+// them, and the states that every server went through.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/raft/role.h"
+#include "sim/explain/moments.h"
+
+namespace wavetank {
+
+struct Recording {
+    enum class Kind : uint8_t { Delivery, Timer, Disk, Request, Start, Crash, Fault, Check };
+
+    // What one event did at one server.
+    struct Mark {
+        uint64_t event = 0;
+        Instant at;
+        ServerId server;  // zero: of no single server
+        Kind kind = Kind::Fault;
+        std::string words;  // as `replay --narrate` tells it
+        // The mark at which its message was sent, or at which its write was begun.
+        std::optional<uint32_t> cause;
+    };
+    // A message between servers. One that arrives twice is there twice.
+    struct Flight {
+        uint32_t left = 0;             // a mark
+        std::optional<uint32_t> came;  // a mark; nothing: it is lost, or still under way
+        bool lost = false;
+        ServerId from;
+        ServerId to;
+        std::string_view type;  // "AppendEntries"
+        LogIndex first;         // the entries in it; zero: none
+        LogIndex last;
+        uint64_t digest = 0;  // or the name of a library's message
+    };
+    // Entries of the same term.
+    struct Terms {
+        LogIndex first;
+        Term term;
+        friend bool operator==(const Terms&, const Terms&) = default;
+    };
+    struct State {
+        uint32_t mark = 0;         // since when
+        std::optional<Role> role;  // nothing: the server is down
+        bool paused = false;
+        Term term;
+        ServerId voted_for;
+        LogIndex base;  // the log begins after it
+        LogIndex last;
+        LogIndex commit;
+        LogIndex applied;
+        std::vector<Terms> log;
+        std::string members;
+        friend bool operator==(const State&, const State&) = default;
+
+        // Zero if there is no such entry, or it is compacted.
+        Term term_at(LogIndex index) const;
+    };
+    struct Entry {
+        LogIndex index;
+        Term term;
+        std::string words;  // "put k1 2.1"
+        ClientId client;    // zero: not a client's command
+        uint64_t told = 0;  // event in which the client's request was answered with ok; zero: never
+    };
+
+    std::vector<Mark> marks;  // in the order of time
+    std::vector<Flight> flights;
+    std::map<ServerId, std::vector<State>> states;
+    std::vector<Entry> entries;  // those that were written in the recorded time
+    std::string last_message;    // the last one that arrived, in words
+
+    // Nothing if the recording has no such mark.
+    std::optional<uint32_t> find(uint64_t event, ServerId server) const;
+};
+
+class Recorder : public Moments {
+ public:
+    // Long runs would need too much memory. So only the events from `from` on are kept, and those
+    // in `also`.
+    explicit Recorder(uint64_t from = 1, std::set<uint64_t> also = {})
+        : from_(from), also_(std::move(also)) {}
+    // Call this once, after the run.
+    Recording take();
+
+    void on_event(uint64_t number, Instant at) override;
+    void on_event(const TraceEvent& event) override;
+    void on_start(const Options& options, const Recovered& recovered) override;
+    void on_crash(ServerId server) override;
+    void on_pause(ServerId server, bool paused) override;
+    void on_wiped(ServerId server) override;
+    void on_write(ServerId server, const Write& write) override;
+    void on_step(const Observation& now) override;
+    void on_library_step(const LibraryStep& now) override;
+    void on_send(ServerId from, const Send& send) override;
+    void on_library_send(ServerId from, ServerId to, uint64_t message) override;
+    void on_library_arrival(ServerId at, ServerId from, uint64_t message) override;
+    void on_durable(ServerId server, WriteId upto) override;
+
+ private:
+    using Link = std::pair<ServerId, ServerId>;
+
+    Recording::Mark* here(ServerId server);
+    std::optional<uint32_t> place(ServerId server);
+    void set_state(ServerId server, Recording::State state);
+    void depart(Recording::Flight flight);
+    void arrive(ServerId server, ServerId from, uint64_t digest, std::string words);
+    void lose(const Link& link);
+
+    const uint64_t from_;
+    const std::set<uint64_t> also_;
+    Recording recording_;
+    uint64_t event_ = 0;
+    Instant at_;
+    std::map<Link, std::deque<uint32_t>> under_way_;  // flights, in the order of sending
+    std::map<std::pair<ServerId, WriteId>, uint32_t> writes_;
+};
+
+}  // namespace wavetank

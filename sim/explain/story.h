@@ -1,0 +1,38 @@
+// How a failure came about, in a few sentences: the events that decided it, out of thousands. A
+// chain of messages does not choose them, because heartbeats connect everything with everything.
+// What the finding is about does: an entry, a term, a read, a command of a client, who waits for
+// whom. story.cc has the table of all kinds. The story ends with the message or timer that made the
+// server do the wrong thing. It names only faults that can explain this kind of finding, that
+// touched its servers, and that are not older than the rest of the story.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "sim/explain/moments.h"
+#include "sim/record/run_record.h"
+#include "sim/setup.h"
+
+namespace wavetank {
+
+// In the order of time; at most kStoryMax. Makes the run again up to the finding. Empty if the
+// finding names no event.
+inline constexpr std::size_t kStoryMax = 7;
+std::vector<Fact> story_of(const Setup& setup, uint64_t seed, const Finding& finding);
+
+// What one event did at one server; a fault of the network has no server.
+struct ServerEvent {
+    uint64_t event = 0;
+    ServerId server;
+};
+struct StoryStep {
+    Fact fact;
+    std::vector<ServerEvent> places;  // all that it tells of, for example each vote
+    // What it tells of, or the first of them.
+    std::optional<Moment> moment = {};
+    std::optional<Said> said = {};
+};
+// The same story, from the course of the run. Without a finding: who led, and the first faults.
+std::vector<StoryStep> steps_of(const Course& course, const Finding* finding);
+
+}  // namespace wavetank

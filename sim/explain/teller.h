@@ -1,0 +1,101 @@
+// Collects the steps of a story. The parts below choose them: each follows one thing that a finding
+// names through the course of the run, for example an entry of the log.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/explain/story.h"
+
+namespace wavetank {
+
+class Teller {
+ public:
+    using Found = std::vector<const Moment*>;
+    // If there are too many steps, those of low weight are left out first.
+    enum Weight : uint8_t { Fault, Detail, Main };
+
+    // Both must outlive this object. Without a finding, the story is about the whole run.
+    Teller(const Course& course, const Finding* finding);
+
+    const Course& course() const { return course_; }
+    const Subject& subject() const { return subject_; }
+    // The event of the finding; without one, none is as late.
+    uint64_t end() const { return end_; }
+    std::size_t size() const { return chosen_.size(); }
+    // The first event that was chosen so far; zero if that is only the last one.
+    uint64_t beginning() const;
+    // The message that arrived in the last event; null: something else happened then.
+    const Said* cause() const;
+
+    // True if the finding or a step names this server.
+    bool names(ServerId server) const { return named_.contains(server); }
+    void name(ServerId server) { named_.insert(server); }
+
+    // All such moments until the end, in order. What was so before the first event does not count.
+    template <class Wanted>
+    Found find(Moment::Kind kind, const Wanted& wanted) const {
+        Found found;
+        for (const Moment& moment : course_.moments) {
+            if (moment.kind != kind || moment.event > end_ || moment.event == 0) continue;
+            if (wanted(moment)) found.push_back(&moment);
+        }
+        return found;
+    }
+
+    // The same happened at these moments. Returns the step, which may be there already.
+    StoryStep& choose(Weight weight, const Found& moments, std::string what);
+    StoryStep& choose(Weight weight, Fact fact, const ServerEvent& place);
+    // That this was sent, and what became of it.
+    void choose_sent(Weight weight, const Said& said);
+
+    // In the order of time; at most kStoryMax.
+    std::vector<StoryStep> steps();
+
+ private:
+    struct Chosen {
+        StoryStep step;
+        Weight weight;
+    };
+
+    const Course& course_;
+    const Subject subject_;
+    const uint64_t end_;
+    std::set<ServerId> named_;
+    std::vector<Chosen> chosen_;
+};
+
+std::string servers_of(const Teller::Found& moments);  // "servers 1, 3"
+
+// An entry: in which terms there was one at this place, who had it, and who led these terms.
+void tell_entry(Teller& teller);
+// The election of the leader whose term the finding names.
+void tell_leader(Teller& teller);
+void tell_leader_of(Teller& teller, Term term);
+// The last two elections. Every server is named then.
+void tell_last_leaders(Teller& teller);
+// Who voted for whom.
+void tell_votes(Teller& teller);
+// The first of these that the finding is about.
+void tell_entry_or_votes(Teller& teller);
+// The last changes of the members.
+void tell_members(Teller& teller);
+// What a server has begun to write, and what is not on its disk.
+void tell_writes(Teller& teller);
+// What a server did last with its log.
+void tell_server(Teller& teller);
+
+// What two servers have last said to each other.
+void tell_link(Teller& teller);
+// Messages of a library that were sent in an earlier term than the finding is about, and that have
+// arrived last. False if there are none.
+bool tell_old_messages(Teller& teller);
+// A command: to whom its client sent it, and where it is in the log.
+void tell_commands(Teller& teller);
+// Who waits for whom, and since when.
+void tell_waiting(Teller& teller);
+// A read: which write it should have seen, who answered it, and why that server believed it could.
+void tell_read(Teller& teller);
+
+}  // namespace wavetank

@@ -1,0 +1,72 @@
+// What a recording says agrees with the run.
+#include "sim/explain/recording.h"
+
+#include <gtest/gtest.h>
+
+#include "sim/simulation.h"
+
+namespace wavetank {
+namespace {
+
+using Kind = Recording::Kind;
+
+// The leader crashes after a second, and starts again after another one.
+Recording record(Recorder recorder = Recorder()) {
+    Setup setup;
+    setup.oracles = false;
+    setup.duration = seconds(3);
+    setup.timeline = {
+        {.at = seconds(1),
+         .action = Crash{.target = {.kind = TargetKind::Leader}, .restart_after = seconds(1)}}};
+    run_simulation(setup, 1, {.trace = &recorder, .observer = &recorder});
+    return recorder.take();
+}
+
+TEST(Recording, KnowsWhereEachMessageWasSent) {
+    const Recording run = record();
+    std::size_t arrived = 0;
+    for (const Recording::Mark& mark : run.marks) {
+        if (mark.kind != Kind::Delivery) continue;
+        ++arrived;
+        ASSERT_TRUE(mark.cause) << mark.event << " " << mark.words;
+        EXPECT_LT(run.marks[*mark.cause].event, mark.event);
+    }
+    EXPECT_GT(arrived, 100U);
+}
+
+TEST(Recording, HasTheStatesOfAServerThatCrashes) {
+    const Recording run = record();
+    const auto crash = std::find_if(run.marks.begin(), run.marks.end(),
+                                    [](const auto& mark) { return mark.kind == Kind::Crash; });
+    ASSERT_NE(crash, run.marks.end());
+    std::string roles;
+    for (const Recording::State& state : run.states.at(crash->server)) {
+        const std::string role = state.role ? name_of(*state.role) : "down";
+        if (!roles.ends_with(role)) roles += " " + role;
+    }
+    EXPECT_NE(roles.find("leader down follower"), std::string::npos) << roles;
+}
+
+TEST(Recording, KnowsWhatAnEntrySaysAndWhoWasTold) {
+    const Recording run = record();
+    const auto is_write = [](const Recording::Entry& entry) {
+        return entry.words.starts_with("put ") && entry.told > 0;
+    };
+    const auto entry = std::find_if(run.entries.begin(), run.entries.end(), is_write);
+    ASSERT_NE(entry, run.entries.end());
+    EXPECT_TRUE(entry->client);
+    for (const auto& [server, states] : run.states) {
+        EXPECT_EQ(states.back().term_at(entry->index), entry->term) << server.value();
+    }
+}
+
+TEST(Recording, KeepsOnlyTheEventsThatItShould) {
+    const Recording run = record(Recorder(500, {20}));
+    ASSERT_GT(run.marks.size(), 2U);
+    EXPECT_EQ(run.marks[0].event, 20U);
+    EXPECT_GE(run.marks[2].event, 500U);
+    EXPECT_FALSE(run.find(21, run.marks[0].server));
+}
+
+}  // namespace
+}  // namespace wavetank

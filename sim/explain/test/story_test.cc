@@ -1,0 +1,261 @@
+// What a story tells depends on what the finding is about.
+#include "sim/explain/story.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "sim/record/oracles.h"
+#include "sim/simulation.h"
+
+namespace wavetank {
+namespace {
+
+std::string told(const std::vector<Fact>& story) {
+    std::string text;
+    for (const Fact& fact : story) text += fact.who + " " + fact.what + "\n";
+    return text;
+}
+
+Setup setup_with_a_crash() {
+    Setup setup;
+    setup.duration = seconds(2);
+    setup.timeline = {{.at = seconds(1), .action = Crash{.target = {.kind = TargetKind::Leader}}}};
+    return setup;
+}
+
+TEST(Story, FollowsAnEntryFromItsLeaderToItsCommit) {
+    Finding finding{.event = 1000};
+    finding.subject.add(LogIndex(5));
+    const std::string story = told(story_of(setup_with_a_crash(), 1, finding));
+    EXPECT_NE(story.find("leads term 1, elected by"), std::string::npos) << story;
+    EXPECT_NE(story.find("appends entry 5 of term 1"), std::string::npos) << story;
+    EXPECT_NE(story.find(", which server"), std::string::npos) << story;
+    EXPECT_NE(story.find("knows that entry 5 is committed"), std::string::npos) << story;
+}
+
+TEST(Story, FollowsTheVotesOfATerm) {
+    const RunRecord whole = run_simulation(setup_with_a_crash(), 1);
+    ASSERT_EQ(whole.highest_term, 2U);
+    Finding finding{.oracle = std::string(kVoteTruth), .event = whole.events};
+    finding.subject.add(Term(whole.highest_term));
+    const std::string story = told(story_of(setup_with_a_crash(), 1, finding));
+    EXPECT_NE(story.find("votes for server"), std::string::npos) << story;
+    EXPECT_NE(story.find("leads term 2, elected by"), std::string::npos) << story;
+}
+
+std::string told(const std::vector<Moment>& moments, const Finding& finding) {
+    std::string text;
+    Course course;
+    course.moments = moments;
+    for (const StoryStep& step : steps_of(course, &finding)) {
+        text += step.fact.who + " " + step.fact.what + "\n";
+    }
+    return text;
+}
+
+// What server 2 did with these entries.
+Moment deed(Moment::Kind kind, uint64_t event, uint64_t from = 0, uint64_t to = 0) {
+    return {.kind = kind,
+            .event = event,
+            .server = ServerId(2),
+            .term = Term(1),
+            .from = LogIndex(from),
+            .to = LogIndex(to)};
+}
+Moment vote(Moment::Kind kind, uint64_t event, uint32_t server, uint32_t other) {
+    Moment moment = deed(kind, event);
+    moment.server = ServerId(server);
+    moment.other = ServerId(other);
+    return moment;
+}
+
+// A vote that was lost, and one for another candidate, have not elected the leader.
+TEST(Story, NamesTheVotesThatElectedALeader) {
+    using What = Moment::Kind;
+    Finding finding{.oracle = std::string(kVoteTruth), .event = 20};
+    finding.subject.add(Term(1));
+    EXPECT_EQ(told({vote(What::Votes, 1, 2, 1), vote(What::Votes, 2, 3, 1),
+                    vote(What::Votes, 3, 5, 4), vote(What::Elected, 4, 4, 5),
+                    vote(What::Elected, 5, 1, 2), vote(What::Leads, 5, 1, 0)},
+                   finding),
+              "server 2 votes for server 1 in term 1\n"
+              "server 3 votes for server 1 in term 1\n"
+              "server 5 votes for server 4 in term 1\n"
+              "server 1 leads term 1, elected by 2\n");
+}
+
+TEST(Story, TellsWhatAServerDidWithItsLog) {
+    using What = Moment::Kind;
+    Finding finding{.event = 20};
+    finding.subject.add(ServerId(2));
+    EXPECT_EQ(
+        told({deed(What::Appends, 1, 4, 6), deed(What::Commits, 2, 3, 5), deed(What::Removes, 3, 6),
+              deed(What::Down, 4), deed(What::Wiped, 4), deed(What::Up, 4)},
+             finding),
+        "server 2 appends entries 4 to 6 of term 1\n"
+        "server 2 knows that entries 3 to 5 are committed\n"
+        "server 2 removes its entries from 6 on\n"
+        "server 2 crashes, loses its disk and starts again\n");
+}
+
+TEST(Story, ServersThatReplaceTheSameEntriesAreOneStep) {
+    using What = Moment::Kind;
+    const auto at = [](uint32_t server, Moment moment) {
+        moment.server = ServerId(server);
+        return moment;
+    };
+    Moment newer = deed(What::Appends, 5, 4, 4);
+    newer.term = Term(2);
+    std::vector<Moment> moments{at(1, deed(What::Appends, 1, 4, 4)), at(3, newer)};
+    for (const uint32_t server : {1U, 2U}) {
+        newer.event = 5 + server;
+        moments.push_back(at(server, deed(What::Removes, newer.event, 4)));
+        moments.push_back(at(server, newer));
+    }
+    Finding finding{.event = 20};
+    finding.subject.add(LogIndex(4));
+    EXPECT_EQ(told(moments, finding),
+              "server 1 appends entry 4 of term 1\n"
+              "server 3 appends entry 4 of term 2, which servers 1, 2 receive\n"
+              "servers 1, 2 replace their entries from 4 on with those of term 2\n");
+}
+
+// They come before the votes of others and the faults of the network.
+TEST(Story, TellsTheDiskErrorAndTheCrashOfItsServer) {
+    using What = Moment::Kind;
+    Finding finding{.oracle = std::string(kVoteTruth), .event = 20};
+    finding.subject.add(ServerId(2));
+    finding.subject.add(Term(1));
+    std::vector<Moment> moments{vote(What::Votes, 1, 2, 1), deed(What::DiskFails, 1),
+                                deed(What::Down, 2), deed(What::Up, 3)};
+    moments[1].words = "cannot sync its files";
+    for (uint32_t i = 3; i < 12; ++i) moments.push_back(vote(What::Votes, i + 1, i, 1));
+    const std::string story = told(moments, finding);
+    EXPECT_NE(story.find("server 2 votes for server 1 in term 1\n"
+                         "server 2 cannot sync its files\n"
+                         "server 2 crashes and starts again in event 3\n"),
+              std::string::npos)
+        << story;
+}
+
+// What can explain a finding depends on its kind: clocks matter for leases. Older faults, and those
+// of other servers, explain nothing.
+TEST(Story, NamesOnlyFaultsThatCanExplainTheFinding) {
+    using What = Moment::Kind;
+    Finding finding{.oracle = std::string(kLeaseExclusivity), .event = 20};
+    finding.subject.add(ServerId(2));
+    finding.subject.add(Term(1));
+    Moment clock = deed(What::Fault, 10);
+    clock.words = "its clock is changed";
+    clock.fault = FaultKind::Clock;
+    Moment elsewhere = clock;
+    elsewhere.server = ServerId(3);
+    Moment cut{.kind = What::Fault, .event = 12, .words = "isolate 3", .fault = FaultKind::Network};
+    cut.concerned = {ServerId(3)};
+    const std::vector<Moment> moments{
+        deed(What::Down, 2), deed(What::Up, 3), deed(What::Leads, 5), clock, elsewhere, cut};
+    EXPECT_EQ(told(moments, finding),
+              "server 2 leads term 1\n"
+              "server 2 its clock is changed\n");
+    finding.oracle = kVoteTruth;
+    EXPECT_EQ(told(moments, finding),
+              "server 2 crashes and starts again in event 3\n"
+              "server 2 leads term 1\n")
+        << "the crash may be the reason for the election";
+}
+
+TEST(Story, TellsTheEndOfPartitionsOnce) {
+    using What = Moment::Kind;
+    Finding finding{.oracle = std::string(kStateMachineSafety), .event = 20};
+    finding.subject.add(ServerId(2));
+    Moment cut{.kind = What::Fault, .event = 12, .words = "isolate 2", .fault = FaultKind::Network};
+    cut.concerned = {ServerId(2)};
+    Moment end = cut;
+    end.concerned.clear();
+    end.words = "end of a partition";
+    end.event = 13;
+    Moment last = end;
+    last.event = 15;
+    EXPECT_EQ(told({cut, end, last}, finding),
+              "network isolate 2; end of a partition in event 15\n");
+}
+
+TEST(Story, EndsWithTheMessageThatArrivedThen) {
+    Course course;
+    const Send heartbeat(ServerId(2), AppendEntries{.term = Term(3)});
+    const Send vote(ServerId(2), RequestVoteReply{.term = Term(3), .granted = true});
+    course.messages.on_send(4, ServerId(1), vote);
+    course.messages.on_send(5, ServerId(1), heartbeat);
+    course.messages.on_arrival(6, ServerId(2), {ServerId(1), heartbeat.message});
+    course.messages.on_arrival(7, ServerId(2), {ServerId(1), vote.message});
+    Finding finding{.oracle = std::string(kRoleEdges), .event = 7};
+    finding.subject.add(ServerId(2));
+    const std::vector<StoryStep> steps = steps_of(course, &finding);
+    ASSERT_EQ(steps.size(), 1U);
+    EXPECT_EQ(steps[0].fact.who, "server 2");
+    EXPECT_EQ(steps[0].fact.what,
+              "receives from server 1: a vote in term 3 (late, sent in event 4)");
+}
+
+// Its messages are only bytes. What counts is when they were sent, and in which term.
+TEST(Story, TellsWhichOldMessagesOfALibraryCame) {
+    Course course;
+    const auto sent_and_came = [&](uint64_t name, uint64_t term, uint64_t came) {
+        const Messages::Bytes message{ServerId(1), ServerId(3), name};
+        course.messages.on_send(name, Instant(), message);
+        course.messages.on_term(name, ServerId(1), Term(term));
+        course.messages.on_arrival(came, Instant() + milliseconds(2150), message);
+    };
+    sent_and_came(10, 6, 45);
+    sent_and_came(11, 6, 46);
+    sent_and_came(20, 7, 47);
+    Finding finding{.oracle = std::string(kMonotonic), .event = 50};
+    finding.subject.add(ServerId(3));
+    finding.subject.add(Term(7));
+    finding.subject.add(Term(6));
+    const std::vector<StoryStep> steps = steps_of(course, &finding);
+    ASSERT_EQ(steps.size(), 1U);
+    EXPECT_EQ(steps[0].fact.who, "server 3");
+    EXPECT_EQ(
+        steps[0].fact.what,
+        "receives from server 1: a message of 2.1 s ago, sent in term 6, after 1 more of that "
+        "term");
+    EXPECT_EQ(steps[0].fact.event, 46U);
+}
+
+// A client that is never answered: it asks the same again and again.
+TEST(Story, TellsWhoWaitsSinceWhen) {
+    Course course;
+    const ClientRequest request{.client = ClientId(8), .request = 43};
+    const ClientReply reply{
+        .client = ClientId(8), .request = 43, .status = ReplyStatus::SessionExpired};
+    for (uint64_t event = 10; event < 20; event += 2) {
+        course.messages.on_request(event, ServerId(2), request);
+        course.messages.on_reply(event + 1, ServerId(2), reply);
+    }
+    Finding finding{.oracle = "liveness", .event = 30};
+    finding.subject.add(ClientId(8));
+    std::string text;
+    for (const StoryStep& step : steps_of(course, &finding)) {
+        text += fmt::format("{}: {} {}\n", step.fact.event, step.fact.who, step.fact.what);
+    }
+    EXPECT_NE(text.find("10: client 8 asks server 2:"), std::string::npos) << text;
+    EXPECT_NE(text.find(" (5 times, until event 18)"), std::string::npos) << text;
+    EXPECT_NE(text.find("11: server 2 answers client 8: the session has expired (5 times, until "
+                        "event 19)"),
+              std::string::npos)
+        << text;
+}
+
+TEST(Story, IsShortAndInOrder) {
+    Finding finding{.event = 1000};
+    finding.subject.add(LogIndex(5));
+    const std::vector<Fact> story = story_of(setup_with_a_crash(), 1, finding);
+    EXPECT_LE(story.size(), kStoryMax);
+    for (std::size_t i = 1; i < story.size(); ++i) EXPECT_LE(story[i - 1].event, story[i].event);
+    finding.event = 0;
+    EXPECT_TRUE(story_of(setup_with_a_crash(), 1, finding).empty());
+}
+
+}  // namespace
+}  // namespace wavetank

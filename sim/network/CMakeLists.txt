@@ -1,0 +1,4 @@
+wavetank_layer(NAME sim/network
+    SOURCES message_digest.cc network.cc payloads.cc round_trip.cc
+    DEPS core/base core/env core/raft core/wire sim/kernel sim/observe
+    LIBS fmt::fmt)

@@ -1,0 +1,143 @@
+// Draws what happens to each message.
+#include "sim/network/network.h"
+
+#include <algorithm>
+
+#include "core/base/check.h"
+#include "sim/kernel/bandwidth.h"
+
+namespace wavetank {
+
+Network::Network(Size size, const LinkQuality& quality, const Chance& chance)
+    : servers_(size.servers),
+      endpoints_(size.servers + size.clients),
+      chance_(chance),
+      links_(std::size_t{endpoints_} * servers_ + std::size_t{servers_} * size.clients) {
+    CHECK(endpoints_ <= UINT16_MAX);
+    const LinkProfile* profile = profile_of(quality);
+    for (Link& link : links_) link.standing = link.profile = profile;
+}
+
+const LinkProfile* Network::profile_of(const LinkQuality& quality) {
+    for (const auto& profile : profiles_) {
+        if (profile->quality == quality) return profile.get();
+    }
+    profiles_.push_back(std::make_unique<LinkProfile>(quality));
+    return profiles_.back().get();
+}
+
+void Network::set_standing(Direction direction, const LinkQuality& quality) {
+    reset_quality(direction);
+    Link& link = link_of(direction);
+    link.standing = link.profile = profile_of(quality);
+}
+
+void Network::override_quality(Direction direction, const LinkQuality& quality) {
+    reset_quality(direction);
+    Link& link = link_of(direction);
+    link.profile = profile_of(quality);
+    overrides_ += link.profile == link.standing ? 0 : 1;
+}
+
+void Network::reset_quality(Direction direction) {
+    Link& link = link_of(direction);
+    ++version_;
+    if (link.profile == link.standing) return;
+    --overrides_;
+    link.profile = link.standing;
+    // As over a new connection: nothing waits for the slow messages that are still under way.
+    link.last_arrival = Instant{};
+}
+
+void Network::restore(Direction direction) {
+    Link& link = link_of(direction);
+    CHECK(link.cuts > 0);
+    --link.cuts;
+    --cuts_;
+    ++version_;
+}
+
+std::vector<EventQueue::What> Network::release(Direction direction) {
+    Link& link = link_of(direction);
+    if (link.clogged) --clogs_;
+    link.clogged = false;
+    ++version_;
+    return std::exchange(link.held, {});
+}
+
+void Network::plan(const std::vector<MessageFault>& faults) {
+    const auto endpoint = [this](ServerId server, uint32_t client) {
+        return (server ? server.value() : servers_ + client) - 1;
+    };
+    planned_.clear();
+    for (const MessageFault& fault : faults) {
+        const Direction direction{endpoint(fault.from, fault.from_client),
+                                  endpoint(fault.to, fault.to_client)};
+        planned_.emplace(place_of(direction), fault.number, fault.fate);
+    }
+}
+
+inline bool Network::happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number) {
+    if (!by_chance && (planned_.empty() || !planned_.contains({place, number, fate}))) return false;
+    if (log_ == nullptr) return true;
+    const auto server = [this](uint32_t end) { return ServerId(end < servers_ ? end + 1 : 0); };
+    const auto client = [this](uint32_t end) { return end < servers_ ? 0 : end + 1 - servers_; };
+    const uint32_t from = place >> 16;
+    const uint32_t to = place & UINT16_MAX;
+    log_->push_back({server(from), client(from), server(to), client(to), number, fate});
+    return true;
+}
+
+// A link with a limited bandwidth sends one message after another. Messages that do not fit into
+// its queue are lost.
+bool Network::pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves) {
+    __extension__ using WideRate = unsigned __int128;
+    const LinkQuality& quality = link.profile->quality;
+    const Instant start = std::max(now, link.busy_until);
+    const WideRate waiting =
+        static_cast<WideRate>((start - now).nanos) * quality.bytes_per_second / 1'000'000'000;
+    if (waiting + bytes > quality.queue_bytes_max) return false;
+    leaves = start + transfer_time(bytes, quality.bytes_per_second);
+    link.busy_until = leaves;
+    return true;
+}
+
+Network::Arrivals Network::draw(Link& link, uint32_t place, Instant now, uint64_t bytes) {
+    const LinkProfile& profile = *link.profile;
+    const LinkQuality& quality = profile.quality;
+    const uint64_t ordinal = link.ordinal++;
+    const auto drawn = [&](Ratio ratio, ChanceKind kind, uint64_t name) {
+        return !ratio.never() && ratio.happens(chance_.draw(kind, place, name));
+    };
+    const auto is = [&](MessageFate fate, bool by_chance, uint32_t copy = 0) {
+        return copy > 0 ? by_chance : happens(fate, by_chance, place, ordinal + 1);
+    };
+    if (is(MessageFate::Lost, drawn(quality.loss, ChanceKind::LinkLoss, ordinal))) return {};
+    Instant leaves = now;
+    if (bytes > 0 && !pass_bottleneck(link, now, bytes, leaves)) return {};
+
+    Arrivals arrivals;
+    const bool twice = drawn(quality.duplicate, ChanceKind::LinkDuplicate, ordinal);
+    arrivals.count = is(MessageFate::Duplicated, twice) ? 2 : 1;
+    for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
+        const uint64_t name = ordinal * 2 + copy;
+        if (is(MessageFate::Corrupted, drawn(quality.corrupt, ChanceKind::LinkCorrupt, name),
+               copy)) {
+            arrivals.corrupt_bits[copy] =
+                chance_.draw(ChanceKind::LinkCorruptByte, place, name) | 1;
+        }
+        if (is(MessageFate::Reordered, drawn(quality.reorder, ChanceKind::LinkReorder, name),
+               copy)) {
+            arrivals.at[copy] =
+                leaves +
+                profile.latency.sample(chance_.draw(ChanceKind::LinkLatency, place, name)) +
+                profile.reorder_delay.sample(
+                    chance_.draw(ChanceKind::LinkReorderDelay, place, name));
+        } else {
+            arrivals.at[copy] = arrival_in_order(link, place, name, leaves);
+        }
+    }
+    return arrivals;
+}
+
+}  // namespace wavetank

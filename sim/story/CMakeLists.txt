@@ -1,5 +1,0 @@
-wavetank_layer(NAME sim/story
-    SOURCES log_parts.cc message_parts.cc messages.cc moments.cc reasons.cc recording.cc
-            shown_steps.cc story.cc teller.cc
-    DEPS core/base core/env core/quorum core/raft core/server sim sim/check sim/record sim/world
-    LIBS fmt::fmt)
