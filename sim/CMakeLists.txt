@@ -7,6 +7,7 @@ add_subdirectory(check)
 add_subdirectory(network)
 add_subdirectory(disk)
 add_subdirectory(world)
+add_subdirectory(library)
 add_subdirectory(fault)
 add_subdirectory(workload)
 add_subdirectory(explain)
@@ -16,5 +17,6 @@ wavetank_layer(NAME sim
             simulation.cc start.cc systems.cc timeline.cc timeline_advice.cc
     DEPS core/application core/applications/key_value core/base core/client core/env core/raft
          core/server sim/check sim/check/clients sim/check/library sim/check/linearizability
-         sim/check/safety sim/fault sim/kernel sim/observe sim/record sim/workload sim/world
+         sim/check/safety sim/fault sim/kernel sim/library sim/observe sim/record sim/workload
+         sim/world
     LIBS fmt::fmt)

@@ -187,13 +187,13 @@ uint64_t Questions::members_without_vote() const {
     const auto& members = present_configuration(world_).all();
     return static_cast<uint64_t>(std::count_if(members.begin(), members.end(), [&](ServerId id) {
         const Node& node = world_.node(id.value() - 1);
-        return !node.of_library() && !node.storage().hard_state().joined;
+        return node.abilities().shows_core && !node.storage().hard_state().joined;
     }));
 }
 
 bool Questions::leader_has_set_limits() const {
     const Node& leader = world_.node(*current_leader(world_));
-    if (leader.of_library()) return true;  // it has none
+    if (!leader.abilities().shows_core) return true;  // it has none
     return leader.replica().sessions().limits() == leader.session_limits();
 }
 

@@ -13,14 +13,13 @@
 #include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
 #include "sim/judge.h"
+#include "sim/library/system_library.h"
 #include "sim/observe/findings.h"
-#include "sim/observe/words.h"
 #include "sim/operator_requests.h"
 #include "sim/recovery_time.h"
 #include "sim/start.h"
 #include "sim/timeline.h"
 #include "sim/timeline_advice.h"
-#include "sim/world/system_library.h"
 
 namespace wavetank {
 namespace {
@@ -93,6 +92,7 @@ class Simulation::Impl {
     ClientRules client_rules_;
     Judge judge_;
     World world_;
+    const Abilities abilities_ = world_.node(0).abilities();  // except for files, all have the same
     Agenda agenda_{world_};
     Faults faults_{world_, agenda_};
     Clients clients_;
@@ -183,7 +183,7 @@ bool Simulation::Impl::step() {
         agenda_.run(stepped.subject);
     }
     if (timeline_.waiting()) timeline_.advance();
-    if (setup_.oracles && !library_) operator_.look();
+    if (setup_.oracles && abilities_.guards_admin_requests) operator_.look();
     if (health_version_ != world_.condition_version()) update_health();
     if (options_.event_digests != nullptr) options_.event_digests->push_back(world_.digest());
     if (options_.events != nullptr) *options_.events = world_.counts().events;
@@ -274,11 +274,11 @@ void Simulation::Impl::poll_healing() {
             case Phase::Commit:
                 phase_ = Phase::CatchUp;
                 phase_limit_ = world_.now() + setup_.liveness.caught_up_within;
-                // The disk of a library does not tell who was a member, if all servers were down.
-                if (library_) faults_.start_members();
+                // Otherwise the disks have told who is a member, even if all servers were down.
+                if (!abilities_.shows_core) faults_.start_members();
                 break;
             case Phase::CatchUp:
-                phase_ = library_ ? Phase::Over : Phase::Operator;
+                phase_ = abilities_.guards_admin_requests ? Phase::Operator : Phase::Over;
                 until_operator_ = figures();
                 // One transfer and two membership changes. An election may follow each of them.
                 phase_limit_ = world_.now() + recovery_time(setup_) * 3;
@@ -323,7 +323,7 @@ void Simulation::Impl::fail_liveness() {
                            to_string(owed.caught_up_within), questions_.unrest());
     }
     for (uint32_t i = 0; i < world_.servers(); ++i)
-        what += fmt::format("\nserver {}\n{}", i + 1, words_of_state(world_.node(i)));
+        what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
     findings_.report("liveness", what, questions_.who_waits(), std::move(subject));
 }
 
@@ -334,12 +334,12 @@ void Simulation::Impl::judge_logs() {
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         const Node& node = world_.node(i);
         if (!node.running()) continue;
-        if (!library_) {
+        if (abilities_.shows_core) {
             const Raft& raft = node.replica().raft();
             judge_.finish_log(node.id(), raft.log(), raft.last_applied());
         }
         if (!equal || !members.contains(node.id())) continue;
-        if (library_) judge_.finish_library(node.id(), node.facts().applied);
+        if (!abilities_.shows_core) judge_.finish_library(node.id(), node.facts().applied);
         if (digest && *digest != node.machine_digest()) {
             findings_.report(
                 "equality",
@@ -381,7 +381,7 @@ void Simulation::Impl::judge_history() {
                 missed_write(history, *report.operation, report.counterexample.operations));
             return;
         case Linearizability::Unknown:
-            if (library_) {
+            if (!abilities_.shows_core) {
                 findings_.unknown("linearizability", "the history is too long to be decided");
             } else {
                 decide_by_log();
@@ -471,7 +471,7 @@ RunRecord Simulation::finish() {
 }
 
 std::string Simulation::describe(ServerId server) const {
-    return words_of_state(impl_->world().node(server.value() - 1));
+    return impl_->world().node(server.value() - 1).describe();
 }
 
 ServerId Simulation::server_of_next_event() {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/library/library_server.h"
 #include "sim/world/past.h"
 
 namespace wavetank {
@@ -83,6 +84,8 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries) {
     world.client_network = setup.client_network;
     world.encoded_links = setup.encoded_links;
     const Configuration members = initial_members(setup);
+    const Node::MakeServer server =
+        setup.system.empty() ? Node::MakeServer(Node::own_server) : library_servers(libraries);
     std::optional<Past> past;
     if (setup.past_entries > 0) past = past_of(setup.past_entries, members, setup.machine());
     for (uint32_t i = 0; i < setup.servers; ++i) {
@@ -98,7 +101,7 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries) {
         node.disk = setup.disk;
         node.sessions = setup.sessions;
         node.machine = setup.machine;
-        node.libraries = libraries;
+        node.server = server;
         if (!members.contains(node.options.id)) continue;
         node.initial.configuration = members;
         if (past) begin_after(*past, &node);

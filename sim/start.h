@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "sim/check/raft_oracles.h"
+#include "sim/library/system_library.h"
 #include "sim/setup.h"
 #include "sim/world/world.h"
 

@@ -159,18 +159,23 @@ SqliteHost::Found SqliteHost::recover(const MemoryStorage& shadow) {
     return {found, judge(in_doubt ? look() : found, shadow)};
 }
 
-bool SqliteHost::sync_one() {
-    CHECK(!queue_.empty());
-    if (!storage_->commit(std::span(&queue_.front(), 1)).ok()) {
+bool SqliteHost::sync(std::size_t count) {
+    CHECK(count > 0 && count <= queue_.size());
+    const std::span<Write> writes(queue_.data(), count);
+    if (!storage_->commit(writes).ok()) {
         CHECK(damaged_ || calls_failed_);
         commit_failed_ = true;
         return false;
     }
-    const Write& written = queue_.front();
-    largest_write_ = std::max(largest_write_, bytes_of(written));
+    uint64_t bytes = 0;
+    compare_due_ = false;
+    for (const Write& written : writes) {
+        bytes += bytes_of(written);
+        compare_due_ |= written.truncate_from || written.snapshot || written.compaction;
+    }
+    largest_write_ = std::max(largest_write_, bytes);
     check_log();
-    compare_due_ = written.truncate_from || written.snapshot || written.compaction;
-    queue_.pop_front();
+    queue_.erase(queue_.begin(), queue_.begin() + static_cast<std::ptrdiff_t>(count));
     return true;
 }
 

@@ -12,9 +12,9 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "core/storage/store.h"
 #include "sim/disk/disk_change.h"
@@ -44,9 +44,10 @@ class SqliteHost {
     Found recover(const MemoryStorage& shadow);
     // Queues a copy of a write.
     void submit(const Write& write) { queue_.push_back(write); }
-    // Makes the oldest queued write durable. Returns false if that failed: the disk may hold any
-    // part of it, and the server must stop. Requires that a write is queued.
-    [[nodiscard]] bool sync_one();
+    // Makes the oldest `count` queued writes durable in one commit. Returns false if that failed:
+    // the disk may hold any part of them, and the server must stop. Requires that they are queued.
+    [[nodiscard]] bool sync(std::size_t count);
+    [[nodiscard]] bool sync_one() { return sync(1); }
     WriteId oldest_write() const { return queue_.front().id; }
     // Compares the storage with `shadow`, for some of the writes that removed or replaced
     // something.
@@ -113,7 +114,7 @@ class SqliteHost {
     SimDisk disk_;
     SimVfs vfs_;
     std::unique_ptr<Store> storage_;
-    std::deque<Write> queue_;
+    std::vector<Write> queue_;
     SimDisk::Image saved_;
     bool compare_due_ = false;
     uint64_t compared_ = 0;

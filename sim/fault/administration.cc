@@ -133,10 +133,10 @@ void Faults::carry_out(const ChangeMembership& change) {
     ask_for(next);
 }
 
-// A server without an intact disk starts with an empty one, but not that of a library.
+// A server without an intact disk starts with an empty one, if it can.
 void Faults::set_up(uint32_t position) {
     if (position >= world_.servers() || health_.sound(position)) return;
-    if (world_.node(position).of_library()) return;
+    if (!world_.node(position).abilities().starts_empty) return;
     if (world_.node(position).running()) world_.crash(position);
     world_.wipe(position);
     world_.start(position);
@@ -188,7 +188,8 @@ void Faults::carry_out(const TransferLeadership& transfer) {
     if (to_itself) report(transfer.to, "the leader cannot take over from itself");
     const ServerId to = targets.empty() ? ServerId() : world_.node(targets.front()).id();
     const Node& node = world_.node(*leader);
-    const bool early = !node.of_library() && !has_committed_in_its_term(node.replica().raft());
+    const bool early =
+        node.abilities().shows_core && !has_committed_in_its_term(node.replica().raft());
     transfer_asked_ = world_.ask(*leader, RequestKind::Transfer, encode(TransferRequest{to}));
     const ClientReply* answer = transfer_asked_ == 0 ? nullptr : world_.answer_to(transfer_asked_);
     if (early && answer != nullptr && answer->status == ReplyStatus::Busy) {

@@ -465,8 +465,9 @@ void Faults::end_all() {
     for (const uint32_t position : all()) {
         ongoing_.release_disk(position);
         ongoing_.resume(position);
-        // Servers of a library that are not members may have to replace others.
-        if (members[position] || world_.node(position).of_library()) {
+        // Where a lost disk is the end of a server, those that are not members may have to replace
+        // it.
+        if (members[position] || !world_.node(position).abilities().starts_empty) {
             ongoing_.restart(position);
         } else {
             ongoing_.forget_crashes(position);

@@ -66,7 +66,7 @@ void Replacements::start_what_is_down() {
 }
 
 bool Replacements::possible(uint32_t position) const {
-    if (!world_.node(position).of_library()) return true;
+    if (world_.node(position).abilities().starts_empty) return true;
     return members_that_count(world_)[position] && waiting_server();
 }
 
@@ -87,7 +87,7 @@ bool Replacements::go_on(Job& job) {
             ask(job, false);
             return false;
         }
-        if (world_.node(job.position).of_library()) {
+        if (!world_.node(job.position).abilities().starts_empty) {
             const std::optional<uint32_t> other = waiting_server();
             if (!job.returns || !other) return true;
             job.position = *other;
@@ -135,7 +135,8 @@ void Replacements::ask(Job& job, bool add) {
     if (!wanted.valid(&why)) return;
     if (health_.sound(job.position) && !health_.may_ask_for(wanted)) return;
     faults_.ask_for(members);
-    if (world_.node(*leader).of_library()) job.next_request = world_.now() + kPatienceWithLibrary;
+    if (!world_.node(*leader).abilities().guards_admin_requests)
+        job.next_request = world_.now() + kPatienceWithLibrary;
 }
 
 }  // namespace wavetank

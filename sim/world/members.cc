@@ -29,8 +29,10 @@ std::vector<Configuration> configurations_that_count(const World& world) {
     for (uint32_t i = 0; i < world.servers(); ++i) {
         const Node& node = world.node(i);
         const bool readable = node.running() || node.disk_state() == DiskState::Sound;
-        const auto on_disk = node.storage().configuration_after(committed.index);
-        if (readable && on_disk) count.push_back(on_disk->configuration);
+        if (readable && node.abilities().shows_core) {
+            const auto on_disk = node.storage().configuration_after(committed.index);
+            if (on_disk) count.push_back(on_disk->configuration);
+        }
         if (!node.running()) continue;
         const ServerFacts facts = node.facts();
         if (facts.members_index > committed.index) count.push_back(facts.members);

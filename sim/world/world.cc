@@ -168,7 +168,7 @@ void World::deliver_peer_message(const QueuedEvent& event) {
     if (arrives == Arrival::Lost) {
         trace_lost(direction, name_of(std::get<Recv>(flight.input).message));
     } else {
-        nodes_[flight.to]->on_input(flight.input);
+        nodes_[flight.to]->on_message({.input = &flight.input});
     }
     peer_flights_.give_back(event.subject);
 }
@@ -435,10 +435,10 @@ void World::on_forked() {
 bool World::take_snapshot(uint32_t position) {
     Node& node = *nodes_[position];
     if (!node.running() || node.paused()) return false;
-    if (node.of_library()) {
-        node.take_snapshot();
-    } else {
+    if (node.abilities().guards_admin_requests) {
         ask(position, RequestKind::TakeSnapshot, "");
+    } else {
+        node.take_snapshot();
     }
     return true;
 }

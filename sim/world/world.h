@@ -23,7 +23,6 @@
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
 #include "sim/world/node.h"
-#include "sim/world/store_requests.h"
 
 namespace wavetank {
 
@@ -126,7 +125,6 @@ class World {
     void on_library_snapshot(bool loaded);
     void on_library_disk_error(ServerId server, DiskError error, bool first);
     void on_library_transfer() { ++counts_.transfers_done; }
-    StoreRequests& store_requests() { return store_requests_; }
     // Called before a write reaches its disk. Returns true if the server must crash at the end of
     // this event.
     using Fate = std::function<bool(uint32_t position, const Write& write)>;
@@ -224,7 +222,6 @@ class World {
     ClientPort* client_port_ = nullptr;
     Fate fate_;  // empty: no write makes a server crash
     Network network_;
-    StoreRequests store_requests_;
     std::vector<std::unique_ptr<Node>> nodes_;
     std::vector<std::vector<EventQueue::What>> deferred_;  // of paused nodes, by position
     Slab<PeerFlight> peer_flights_;

@@ -1,4 +1,4 @@
-// Faults of the nodes' disks (node_disk.cc), with their lines in the trace.
+// Faults of the nodes' disks, with their lines in the trace.
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -27,7 +27,7 @@ void World::stall_disk(uint32_t position) {
     Node& node = *nodes_[position];
     if (node.disk_stalled()) return;
     if (tracing()) trace_fault(node, FaultKind::Stall, "its disk hangs");
-    node.stall_disk();
+    node.drive().stall();
     ++condition_version_;
 }
 
@@ -35,7 +35,7 @@ void World::release_disk(uint32_t position) {
     Node& node = *nodes_[position];
     if (!node.disk_stalled()) return;
     if (tracing()) trace_fault(node, FaultKind::Stall, "its disk works again");
-    node.release_disk();
+    node.drive().release();
     ++condition_version_;
 }
 

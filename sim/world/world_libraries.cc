@@ -1,4 +1,4 @@
-// Messages and steps of servers that a library implements (library_server.h).
+// Messages and steps of servers that a library implements (sim/library).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -47,7 +47,7 @@ void World::deliver_bytes(const QueuedEvent& event) {
                   fmt::format("a message of {} bytes", flight.message.size()));
         }
         if (observer_ != nullptr) observer_->on_library_arrival(node.id(), sender, flight.name);
-        node.on_bytes(sender, flight.message);
+        node.on_message({.from = sender, .bytes = flight.message});
     }
     bytes_flights_.give_back(event.subject);
 }

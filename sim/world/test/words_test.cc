@@ -123,9 +123,7 @@ TEST(Words, AServersStateIsTold) {
     small.world.start_all();
     ASSERT_TRUE(small.run_until_holds([&] { return small.has_leader(); }));
     small.run_for(milliseconds(20));
-    const auto words = [&](uint32_t position) {
-        return words_of_state(small.world.node(position));
-    };
+    const auto words = [&](uint32_t position) { return small.world.node(position).describe(); };
     const auto has = [&](uint32_t position, const std::string& part) {
         EXPECT_NE(words(position).find(part), std::string::npos) << part << "\n" << words(position);
     };

@@ -8,7 +8,7 @@
 
 #include "core/base/text.h"
 #include "reports/failure_folder.h"
-#include "sim/world/system_library.h"
+#include "sim/library/system_library.h"
 #include "tools/wavetank/simulate/simulation_engine.h"
 #include "tools/wavetank/simulate/worker_pool.h"
 

@@ -47,7 +47,7 @@ class SystemLibrary {
 
 // What a server runs at its first start, and at all later ones.
 struct Libraries {
-    const SystemLibrary* first = nullptr;  // null: our own core
+    const SystemLibrary* first = nullptr;
     const SystemLibrary* later = nullptr;
 };
 

@@ -1,6 +1,6 @@
 // A shared library calls functions of others through a table of addresses, which the loader has
 // filled in. This replaces some of them (System V ABI, "Global Offset Table").
-#include "sim/world/library_libc.h"
+#include "sim/library/library_libc.h"
 
 #include <dlfcn.h>
 #include <elf.h>

@@ -23,56 +23,52 @@
 #include "core/raft/entry.h"
 #include "core/raft/options.h"
 #include "core/server/replicated_state.h"
+#include "sim/library/library_disk.h"
+#include "sim/library/store_requests.h"
+#include "sim/library/system_library.h"
 #include "sim/observe/observation.h"
 #include "sim/world/conditions.h"
-#include "sim/world/library_disk.h"
-#include "sim/world/server_facts.h"
-#include "sim/world/system_library.h"
+#include "sim/world/hosted_server.h"
+#include "sim/world/node.h"
 
 namespace wavetank {
 
-class Node;
-class World;
+// For Node::Setup::server: the servers of one world. The libraries must outlive it.
+Node::MakeServer library_servers(const Libraries& libraries);
 
-class LibraryServer {
+class LibraryServer final : public HostedServer {
  public:
-    struct Setup {
+    struct Cluster {
         Libraries libraries;
-        const Options& options;  // with the server's id, and timeouts that it may use
-        Configuration members;
-        MakeMachine machine;
-        CrashRule on_crash;
-        uint64_t disk_seed;
+        StoreRequests store_requests;
     };
-    LibraryServer(World& world, Node& node, const Setup& setup);
-    ~LibraryServer();
-    LibraryServer(const LibraryServer&) = delete;
-    LibraryServer& operator=(const LibraryServer&) = delete;
+    LibraryServer(World& world, Node& node, const Node::Setup& setup,
+                  std::shared_ptr<Cluster> cluster);
+    ~LibraryServer() override;
 
-    bool running() const { return server_ != nullptr; }
-    // Requires !running().
-    void start();
-    // Requires running().
-    void crash();
-
-    // Events of the running server.
-    void receive(ServerId from, std::string_view message);
-    void request(const ClientRequest& request);
-    void wake();
-    void take_snapshot();
-    void on_synced();
-    // The disk is faster or slower from now on.
-    void on_disk_speed();
-    // The server has ended itself because of its disk. It must crash at the end of this event.
-    bool stops() const { return stops_; }
-    // A call for its files has failed since its last start, or it has read changed bits.
-    bool disk_has_failed() const { return disk_has_failed_; }
-
+    // HostedServer
+    Abilities abilities() const override { return {.has_files = true}; }
+    std::optional<Recovered> recover() override;
+    bool start(const Recovered& recovered) override;
+    void crash() override;
+    void receive(const PeerMessage& message) override;
+    void request(const ClientRequest& request) override;
+    void wake() override;
+    void take_snapshot() override;
+    void on_written() override;
+    const char* must_stop() override { return stops_ ? "stops because of its disk" : nullptr; }
     // As they were when the server had last finished its work.
-    ServerFacts facts() const;
-    uint64_t machine_digest() const { return state_->digest(); }
+    ServerFacts facts() const override;
+    uint64_t machine_digest() const override { return state_->digest(); }
+    bool goes_on_after_error() const override { return disk_has_failed_; }
+    std::optional<Error> change_disk(const DiskChange& change, HostedServer* source) override;
+    void on_disk_speed() override;
+    DiskState disk_state() const override { return lost_ ? DiskState::Lost : DiskState::Sound; }
+    std::string describe() const override;
 
  private:
+    bool running() const { return server_ != nullptr; }
+
     struct Host : wt_host {
         LibraryServer* server = nullptr;
     };
@@ -151,12 +147,16 @@ class LibraryServer {
 
     World& world_;
     Node& node_;
-    const Libraries libraries_;
+    const std::shared_ptr<Cluster> cluster_;
+    const Libraries& libraries_ = cluster_->libraries;
     const SystemLibrary* library_ = nullptr;  // that the server runs, or ran last
     const Configuration first_members_;
     const MakeMachine make_machine_;
     const CrashRule on_crash_;
     LibraryDisk disk_;
+    SimDisk::Errors errors_;     // the calls that fail now
+    bool changes_bits_ = false;  // a server that starts now reads some changed bits
+    bool lost_ = false;          // the disk, for good
     Host host_;
     void* server_ = nullptr;  // null while it is down
 
@@ -174,6 +174,7 @@ class LibraryServer {
     Instant disk_free_;
     std::deque<Sync> syncing_;                   // those that have begun
     std::deque<std::function<void()>> waiting_;  // events that came while it was busy
+    // A call for its files has failed since its last start, or it has read changed bits.
     bool disk_has_failed_ = false;
     bool has_ended_ = false;          // the library has called `stop`
     bool stops_ = false;              // the server has come to that call

@@ -4,8 +4,8 @@
 #include "core/applications/key_value/kv.h"
 #include "core/base/check.h"
 #include "core/env/administration.h"
-#include "sim/world/library_command.h"
-#include "sim/world/library_server.h"
+#include "sim/library/library_command.h"
+#include "sim/library/library_server.h"
 #include "sim/world/node.h"
 #include "sim/world/world.h"
 
@@ -48,7 +48,7 @@ void LibraryServer::operate(const ClientRequest& request) {
         return;
     }
     const uint64_t number = new_number();
-    StoreRequests::Opened opened = world_.store_requests().open(request, number);
+    StoreRequests::Opened opened = cluster_->store_requests.open(request, number);
     if (opened.answer) node_.reply(*std::move(opened.answer));
     if (!opened.pass) return;
     const std::optional<KvCommand> command = decode_kv_command(request.body.bytes());

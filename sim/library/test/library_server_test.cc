@@ -1,6 +1,6 @@
 // What a library does in one call happens in its order and takes its time, and a crash in the
 // middle loses the rest.
-#include "sim/world/library_server.h"
+#include "sim/library/library_server.h"
 
 #include <gtest/gtest.h>
 
@@ -66,7 +66,8 @@ class LibraryServerTest : public testing::Test {
         setup.disk.write = {.kind = LatencyKind::Constant, .base = nanoseconds(kSync)};
         setup.disk.on_crash = CrashRule::LoseAll;
         WorldSetup world = SmallWorld::world_setup(setup);
-        for (Node::Setup& node : world.nodes) node.libraries = {&library_, &library_};
+        const Node::MakeServer servers = library_servers({&library_, &library_});
+        for (Node::Setup& node : world.nodes) node.server = servers;
         world_.emplace(world, 1, &observer_, nullptr);
         world_->set_client_port(&port_);
     }

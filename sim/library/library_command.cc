@@ -1,5 +1,5 @@
 // Encodes and decodes commands and replies.
-#include "sim/world/library_command.h"
+#include "sim/library/library_command.h"
 
 #include "core/base/bytes.h"
 #include "core/server/session_command.h"

@@ -1,5 +1,5 @@
 // Passes changes to the simulated disk when the syncs before them are done.
-#include "sim/world/library_disk.h"
+#include "sim/library/library_disk.h"
 
 #include <algorithm>
 

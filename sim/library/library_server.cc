@@ -1,5 +1,5 @@
 // Carries out what a library asks for, in order and in virtual time.
-#include "sim/world/library_server.h"
+#include "sim/library/library_server.h"
 
 #include <fmt/format.h>
 
@@ -10,8 +10,8 @@
 #include "core/base/check.h"
 #include "core/env/administration.h"
 #include "sim/disk/sim_file.h"
-#include "sim/world/library_command.h"
-#include "sim/world/library_libc.h"
+#include "sim/library/library_command.h"
+#include "sim/library/library_libc.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -75,14 +75,23 @@ LibraryServer::Host LibraryServer::make_host() {
     return host;
 }
 
-LibraryServer::LibraryServer(World& world, Node& node, const Setup& setup)
+Node::MakeServer library_servers(const Libraries& libraries) {
+    const auto cluster = std::make_shared<LibraryServer::Cluster>();
+    cluster->libraries = libraries;
+    return [cluster](World& world, Node& node, const Node::Setup& setup) {
+        return std::make_unique<LibraryServer>(world, node, setup, cluster);
+    };
+}
+
+LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
+                             std::shared_ptr<Cluster> cluster)
     : world_(world),
       node_(node),
-      libraries_(setup.libraries),
-      first_members_(setup.members),
+      cluster_(std::move(cluster)),
+      first_members_(setup.initial.configuration),
       make_machine_(setup.machine),
-      on_crash_(setup.on_crash),
-      disk_(setup.disk_seed),
+      on_crash_(setup.disk.on_crash),
+      disk_(world.chance().draw(ChanceKind::LibraryDisk, setup.position, 0)),
       host_(make_host()) {
     host_.server = this;
     host_.id = setup.options.id.value();
@@ -109,7 +118,36 @@ void LibraryServer::broken(const std::string& what) const {
     std::abort();
 }
 
-void LibraryServer::start() {
+std::optional<Recovered> LibraryServer::recover() {
+    return lost_ ? std::nullopt : std::optional(Recovered());
+}
+
+std::optional<Error> LibraryServer::change_disk(const DiskChange& change, HostedServer*) {
+    if (change.kind == DiskChangeKind::Fail) errors_ = change.errors;
+    if (change.kind == DiskChangeKind::Fill) errors_ = {.write = true};
+    if (change.kind == DiskChangeKind::Rot) changes_bits_ = true;
+    if (change.kind == DiskChangeKind::Mend) {
+        errors_ = {};
+        changes_bits_ = false;
+    }
+    if (change.kind == DiskChangeKind::Lose) {
+        lost_ = true;
+        if (world_.observer() != nullptr) world_.observer()->on_wiped(node_.id());
+    }
+    return std::nullopt;
+}
+
+std::string LibraryServer::describe() const {
+    if (lost_) return "  down, because its disk is lost\n";
+    if (!running()) return "  down\n";
+    const ServerFacts now = facts();
+    return fmt::format(
+        "  {}{} in term {}\n  members: {}\n  log: up to {}, committed {}, applied {}\n",
+        name_of(now.role), node_.paused() ? " (paused)" : "", now.term.value(),
+        now.members.to_string(), now.last.value(), now.commit.value(), now.applied.value());
+}
+
+bool LibraryServer::start(const Recovered&) {
     CHECK(!running());
     state_.emplace(make_machine_());
     applied_ = LogIndex();
@@ -126,13 +164,17 @@ void LibraryServer::start() {
         const InsideServer inside(&host_);
         server_ = library_->create(&host_);
     }
-    if (server_ != nullptr) return carry_out();
+    if (server_ != nullptr) {
+        carry_out();
+        return true;
+    }
     if (!has_ended_) broken("does not start: wavetank_create returned NULL");
     forget();
+    return false;
 }
 
 void LibraryServer::read_disk() {
-    if (!fails(node_.disk_changes_bits(), DiskError::Damage)) {
+    if (!fails(changes_bits_, DiskError::Damage)) {
         files_ = disk_.durable_files();
         return;
     }
@@ -171,8 +213,8 @@ void LibraryServer::call(std::function<void()> what) {
     carry_out();
 }
 
-void LibraryServer::receive(ServerId from, std::string_view message) {
-    call([this, from, bytes = std::string(message)] {
+void LibraryServer::receive(const PeerMessage& message) {
+    call([this, from = message.from, bytes = std::string(message.bytes)] {
         library_->receive(server_, from.value(), bytes_of(bytes));
     });
 }
@@ -199,14 +241,14 @@ void LibraryServer::on_disk_speed() {
         if (sync->done != before) {  // otherwise it is done together with the last one
             before = sync->done;
             next_sync_ = disk_free_;
-            disk_free_ = next_sync_ + node_.sync_time(sync->bytes);
+            disk_free_ = next_sync_ + node_.drive().time_of(sync->bytes);
         }
         sync->done = disk_free_;
     }
     node_.rearm(true);
 }
 
-void LibraryServer::on_synced() {
+void LibraryServer::on_written() {
     CHECK(!syncing_.empty());
     const Sync sync = syncing_.front();
     syncing_.pop_front();
@@ -251,9 +293,11 @@ void LibraryServer::carry_out(const Act& act) {
     } else if (const auto* sync = std::get_if<Sync>(&act)) {
         disk_.begin_sync();
         syncing_.push_back(*sync);
-        node_.begin_sync(sync->done);
+        const Instant done = std::max(world_.now(), sync->done);
+        node_.drive().occupy_until(done);
+        node_.drive().finish_at(done);
     } else if (const auto* send = std::get_if<SendMessage>(&act)) {
-        node_.send_bytes(send->to, send->bytes);
+        if (node_.message_leaves()) world_.send_bytes(node_.position(), send->to, send->bytes);
     } else if (const auto* applied = std::get_if<Applied>(&act)) {
         if (world_.observer() == nullptr) return;
         AppliedEntry application{applied->index, applied->entry, applied->executed,
@@ -268,7 +312,7 @@ void LibraryServer::carry_out(const Act& act) {
 void LibraryServer::carry_out(const Answer& answer) {
     const auto asker = open_.extract(answer.request);
     if (asker.empty()) {
-        auto operation = world_.store_requests().close(answer.request, answer.reply);
+        auto operation = cluster_->store_requests.close(answer.request, answer.reply);
         if (operation) node_.reply(*std::move(operation));
         return;
     }
@@ -390,7 +434,7 @@ bool LibraryServer::fails(bool by_fault, DiskError error) {
 }
 
 int LibraryServer::write(const char* file, uint64_t offset, std::string_view bytes) {
-    if (fails(node_.disk_errors().write, DiskError::Write)) return WT_FAILED;
+    if (fails(errors_.write, DiskError::Write)) return WT_FAILED;
     SimDisk::File::put(files_[file], offset, bytes);
     unsynced_bytes_ += bytes.size();
     acts_.emplace_back(LibraryDisk::Change{file, offset, std::string(bytes)});
@@ -398,7 +442,7 @@ int LibraryServer::write(const char* file, uint64_t offset, std::string_view byt
 }
 
 int LibraryServer::truncate(const char* file, uint64_t size) {
-    if (fails(node_.disk_errors().write, DiskError::Write)) return WT_FAILED;
+    if (fails(errors_.write, DiskError::Write)) return WT_FAILED;
     std::string& content = files_[file];
     if (size >= content.size()) return 0;
     content.resize(size);
@@ -407,7 +451,7 @@ int LibraryServer::truncate(const char* file, uint64_t size) {
 }
 
 std::size_t LibraryServer::read(const char* file, uint64_t offset, void* to, std::size_t size) {
-    if (fails(node_.disk_errors().read, DiskError::Read)) {
+    if (fails(errors_.read, DiskError::Read)) {
         return static_cast<std::size_t>(WT_FAILED);
     }
     const auto found = files_.find(file);
@@ -420,14 +464,14 @@ int LibraryServer::sync(std::optional<uint64_t> token) {
         broken("calls sync_later, but does not export wavetank_synced");
     }
     const uint64_t bytes = std::exchange(unsynced_bytes_, 0);
-    const Duration takes = node_.sync_time(bytes);
+    const Duration takes = node_.drive().time_of(bytes);
     const Instant now = world_.now() + ahead_;
     if (next_sync_ <= now) {
         next_sync_ = std::max(disk_free_, now);
         disk_free_ = next_sync_ + takes;
     }
     if (!token) ahead_ = disk_free_ - world_.now();
-    const bool failed = fails(node_.disk_errors().sync, DiskError::Sync);
+    const bool failed = fails(errors_.sync, DiskError::Sync);
     acts_.emplace_back(Sync{disk_free_, bytes, token, failed});
     return failed ? WT_FAILED : 0;
 }

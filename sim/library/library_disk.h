@@ -9,8 +9,8 @@
 #include <string>
 #include <variant>
 
+#include "sim/disk/disk_quality.h"
 #include "sim/disk/sim_disk.h"
-#include "sim/world/conditions.h"
 
 namespace wavetank {
 

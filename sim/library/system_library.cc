@@ -1,12 +1,12 @@
 // Looks up the exported functions by their names.
-#include "sim/world/system_library.h"
+#include "sim/library/system_library.h"
 
 #include <dlfcn.h>
 #include <fmt/format.h>
 
 #include <filesystem>
 
-#include "sim/world/library_libc.h"
+#include "sim/library/library_libc.h"
 
 namespace wavetank {
 

@@ -1,0 +1,54 @@
+// Adds errors and the draws of a crash to a MemoryStorage.
+#include "sim/disk/memory_disk.h"
+
+#include "core/base/check.h"
+
+namespace wavetank {
+
+std::optional<Recovered> MemoryDisk::open() {
+    if (errors_.read) return std::nullopt;
+    Result<Recovered> found = contents_.recover();
+    // A memory storage is never damaged. If its content does not verify, the server has written it
+    // so.
+    CHECK(found.ok());
+    return std::move(found.value());
+}
+
+WriteId MemoryDisk::sync(std::size_t count) {
+    WriteId last;
+    if (errors_.write || errors_.sync) return last;
+    for (std::size_t i = 0; i < count; ++i) last = contents_.sync_one();
+    return last;
+}
+
+std::optional<EntryRange> MemoryDisk::read_entries(LogIndex first, uint32_t count) {
+    read_failed_ |= errors_.read;
+    return errors_.read ? std::nullopt : contents_.read_entries(first, count);
+}
+
+std::optional<Payload> MemoryDisk::read_snapshot(LogIndex index, Payload::Part part) {
+    read_failed_ |= errors_.read;
+    return errors_.read ? std::nullopt : contents_.read_snapshot(index, part);
+}
+
+void MemoryDisk::crash(const Crash& crash) {
+    read_failed_ = false;
+    const std::size_t pending = contents_.pending();
+    MemoryStorage::Survivors survivors;
+    if (quality_.on_crash != CrashRule::LoseAll && pending > 0) {
+        survivors.whole = below(draw(ChanceKind::CrashSurvivors, crash.ordinal), pending + 1);
+    }
+    if (quality_.on_crash == CrashRule::Torn && survivors.whole < pending) {
+        const uint64_t bits = draw(ChanceKind::CrashParts, crash.ordinal);
+        survivors.parts = below(bits, contents_.parts(survivors.whole) + 1);
+    }
+    contents_.crash(survivors);
+}
+
+std::optional<Error> MemoryDisk::change(const Change& change) {
+    if (change.what.kind == DiskChangeKind::Fail) errors_ = change.what.errors;
+    if (change.what.kind == DiskChangeKind::Mend) errors_ = {};
+    return NodeDisk::change(change);
+}
+
+}  // namespace wavetank

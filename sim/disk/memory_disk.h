@@ -1,0 +1,29 @@
+// A disk with the model of a storage: fast, and without bits that could be damaged. Its calls can
+// fail.
+#pragma once
+
+#include "sim/disk/node_disk.h"
+
+namespace wavetank {
+
+class MemoryDisk final : public NodeDisk {
+ public:
+    explicit MemoryDisk(const Setup& setup) : NodeDisk(setup) {}
+
+    bool has_files() const override { return false; }
+    void submit(Write& write) override { contents_.submit(write); }
+    WriteId sync(std::size_t count) override;
+    std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override;
+    std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) override;
+    bool unreadable() const override { return read_failed_; }
+    void crash(const Crash& crash) override;
+    std::optional<Error> change(const Change& change) override;
+
+ private:
+    std::optional<Recovered> open() override;
+
+    SimDisk::Errors errors_;
+    bool read_failed_ = false;  // since the last start
+};
+
+}  // namespace wavetank

@@ -1,0 +1,95 @@
+// What runs on a node: our own core (own_server.h), or the Raft of a library (sim/library). The
+// node has the clock, the timer and the speed of the disk, and decides when the server crashes. The
+// server has everything else, also what is stored, which stays while it is down.
+//
+// One place chooses the kind of server (sim/start.cc). All others ask for an ability.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/env/client_messages.h"
+#include "core/raft/input.h"
+#include "sim/disk/disk_change.h"
+#include "sim/world/server_facts.h"
+
+namespace wavetank {
+
+class NodeDisk;
+class Replica;
+
+struct Abilities {
+    // Its core and what it has stored can be read: HostedServer::replica and disk.
+    bool shows_core = false;
+    // It can come back under its id with an empty disk. Otherwise a lost disk is its end.
+    bool starts_empty = false;
+    // It answers every admin request, and refuses one that is repeated or out of date.
+    bool guards_admin_requests = false;
+    // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
+    bool has_files = false;
+    // Changed bits stay on its disk. Otherwise they are only read wrongly, until a Mend.
+    bool keeps_damage = false;
+};
+
+// From another server of the same kind, which fills in the field that it knows.
+struct PeerMessage {
+    const Input* input = nullptr;  // a Recv
+    ServerId from;
+    std::string_view bytes;
+};
+
+class HostedServer {
+ public:
+    HostedServer() = default;
+    virtual ~HostedServer() = default;
+    HostedServer(const HostedServer&) = delete;
+    HostedServer& operator=(const HostedServer&) = delete;
+
+    virtual Abilities abilities() const = 0;
+
+    // --- While it is down ---
+    // What its disk holds for a start, as far as it shows it. Nothing if it cannot start.
+    virtual std::optional<Recovered> recover() = 0;
+    // Returns false if it ends at once because of its disk.
+    [[nodiscard]] virtual bool start(const Recovered& recovered) = 0;
+
+    // --- While it runs ---
+    virtual void crash() = 0;
+    virtual void receive(const PeerMessage& message) = 0;
+    virtual void request(const ClientRequest& request) = 0;
+    virtual void wake() = 0;
+    virtual void take_snapshot() = 0;
+    // The time of the oldest write or sync is over. `finish_write` is what the disk then does, also
+    // if the server crashes before it hears of it in `on_written`. It returns why the server stops
+    // instead; usually null.
+    virtual const char* finish_write() { return nullptr; }
+    virtual void on_written() = 0;
+    // The event of Drive::remind_at. Returns the same as finish_write.
+    virtual const char* on_disk_idle() { return nullptr; }
+    // Why it must stop after the present event, for example "cannot write to its disk"; or null.
+    virtual const char* must_stop() = 0;
+    virtual ServerFacts facts() const = 0;
+    // Of its state machine and sessions.
+    virtual uint64_t machine_digest() const = 0;
+    // True if it has gone on after an error of its disk.
+    virtual bool goes_on_after_error() const { return false; }
+    // At the end of the run: checks that the disk holds no more than the server needs.
+    virtual void check_leftovers() {}
+
+    // --- At any time ---
+    // Null without Abilities::shows_core. The replica is also null while the server is down.
+    virtual const Replica* replica() const { return nullptr; }
+    virtual NodeDisk* disk() { return nullptr; }
+    // Not for Slow. `source` is the other server of a Clone. Returns an error if the given place
+    // does not exist.
+    virtual std::optional<Error> change_disk(const DiskChange& change, HostedServer* source) = 0;
+    // The disk is faster or slower from now on.
+    virtual void on_disk_speed() {}
+    virtual DiskState disk_state() const = 0;
+    // Several lines: role, term, log, progress, disk.
+    virtual std::string describe() const = 0;
+};
+
+}  // namespace wavetank

@@ -1,0 +1,191 @@
+// Carries out what the replica asks for, and tells the observer.
+#include "sim/world/own_server.h"
+
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/storage/sqlite_storage.h"
+#include "sim/disk/write_size.h"
+#include "sim/observe/words.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+namespace {
+
+constexpr const char* kCannotWrite = "cannot write to its disk";
+
+}  // namespace
+
+OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
+    : world_(world),
+      node_(node),
+      drive_(node.drive()),
+      make_machine_(setup.machine),
+      disk_(NodeDisk::create({.server = setup.options.id,
+                              .quality = setup.disk,
+                              .chance = world.chance(),
+                              .initial = setup.initial,
+                              .snapshot = setup.snapshot})) {}
+
+Abilities OwnServer::abilities() const {
+    return {.shows_core = true,
+            .starts_empty = true,
+            .guards_admin_requests = true,
+            .has_files = disk_->has_files(),
+            .keeps_damage = true};
+}
+
+ServerFacts OwnServer::facts() const {
+    const Raft& raft = replica_->raft();
+    return {.role = raft.role(),
+            .term = raft.current_term(),
+            .commit = raft.commit_index(),
+            .applied = raft.last_applied(),
+            .base = raft.log().base().index,
+            .last = raft.log().last_index(),
+            .members = raft.configuration(),
+            .members_index = raft.configuration_index()};
+}
+
+std::string OwnServer::describe() const {
+    const std::string disk = words_of_disk(disk_->contents(), drive_.stalled());
+    return replica_ ? words_of_core(replica_->raft(), node_.paused(), disk) : "  down\n" + disk;
+}
+
+bool OwnServer::start(const Recovered& recovered) {
+    const uint64_t seed =
+        world_.chance().draw(ChanceKind::ServerSeed, node_.position(), node_.incarnation());
+    drive_.occupy_until(world_.now());
+    replica_ = std::make_unique<Replica>(
+        *this, Replica::Setup{node_.options(), recovered, seed, node_.session_limits()},
+        make_machine_());
+    replica_->start();
+    arm_seal();
+    return true;
+}
+
+void OwnServer::crash() {
+    replica_.reset();
+    disk_->crash({.ordinal = node_.incarnation(), .sealing = sealing_});
+    write_failed_ = seal_armed_ = sealing_ = false;
+    if (!std::exchange(forked_, false)) return;
+    disk_->mark_forked();
+    world_.on_forked();
+}
+
+const char* OwnServer::must_stop() {
+    if (disk_->unreadable()) return "finds that its disk cannot be read";
+    if (!replica_->stuck()) return nullptr;
+    const bool snapshot_can_be_loaded = !replica_->snapshot_refused();
+    CHECK(snapshot_can_be_loaded);
+    CHECK(replica_->raft().forked());
+    forked_ = true;
+    return "finds that there are two histories";
+}
+
+std::optional<Error> OwnServer::change_disk(const DiskChange& change, HostedServer* source) {
+    if (change.kind == DiskChangeKind::Save) saved_at_ = world_.now();
+    if (change.kind == DiskChangeKind::Restore && world_.observer() != nullptr) {
+        world_.observer()->on_disk_restored(change.loses_nothing ? Instant::never() : saved_at_);
+    }
+    return disk_->change({.what = change,
+                          .server_runs = replica_ != nullptr,
+                          .source = source != nullptr ? source->disk() : nullptr});
+}
+
+// --- Writes ---
+
+void OwnServer::write(Write& write) {
+    if (!node_.write_leaves()) return;
+    const Instant done = drive_.free_at() + drive_.time_of(drive_.has_rate() ? bytes_of(write) : 0);
+    if (world_.dies_at(node_.position(), write)) node_.crash_after_event();
+    disk_->submit(write);
+    drive_.occupy_until(done);
+    drive_.finish_at(done);
+}
+
+// After a failed write the server stops, but not at once. Events that arrive meanwhile are still
+// handled, and must not lead to any acknowledgement.
+const char* OwnServer::finish_write() {
+    if (write_failed_) return kCannotWrite;
+    written_ = disk_->sync(1);
+    if (!written_) {
+        write_failed_ = true;
+        drive_.finish_at(world_.now() + drive_.time_of(0));
+        return nullptr;
+    }
+    arm_seal();
+    if (world_.observer() != nullptr) world_.observer()->on_durable(node_.id(), written_);
+    return nullptr;
+}
+
+void OwnServer::on_written() {
+    if (written_) {
+        replica_->handle(Written{written_});
+    } else {
+        replica_->handle(WriteFailed{disk_->contents().oldest()});
+    }
+}
+
+// The disk is idle from now on, unless a write is under way.
+void OwnServer::arm_seal() {
+    disk_idle_since_ = world_.now();
+    if (seal_armed_ || !disk_->seal_due()) return;
+    seal_armed_ = true;
+    drive_.remind_at(disk_idle_since_ + SqliteStorage::kIdleBeforeSeal);
+}
+
+// Like the storage worker of a real server: after some idle time the disk is sealed, which takes as
+// long as a write. New writes wait for it.
+const char* OwnServer::on_disk_idle() {
+    if (sealing_) {
+        seal_armed_ = sealing_ = false;
+        return disk_->seal() ? nullptr : kCannotWrite;
+    }
+    seal_armed_ = disk_->contents().pending() == 0;  // otherwise scheduled again after the write
+    if (!seal_armed_) return nullptr;
+    Instant next = disk_idle_since_ + SqliteStorage::kIdleBeforeSeal;
+    if (next <= world_.now()) {
+        sealing_ = true;
+        next = world_.now() + drive_.time_of_seal();
+        drive_.occupy_until(next);
+    }
+    drive_.remind_at(next);
+    return nullptr;
+}
+
+// --- Messages, and what the observer sees ---
+
+void OwnServer::send(Send& send) {
+    if (!node_.message_leaves()) return;
+    if (world_.observer() != nullptr) world_.observer()->on_send(node_.id(), send);
+    world_.send(node_.position(), send);
+}
+
+void OwnServer::stepped(const Raft& raft, const Input& input, const Output& output) {
+    world_.stepped(raft, input, output, node_.write_leaves());
+}
+
+void OwnServer::applied(const Applied& what) {
+    if (world_.observer() == nullptr) return;
+    const SessionTable& sessions = replica_->sessions();
+    AppliedEntry application{what.index, what.entry, what.executed, what.machine_digest,
+                             sessions.size()};
+    application.time = sessions.time();
+    // All servers must come to the same reply, so the first one is enough.
+    if (world_.applies_first(what.index) && what.executed) {
+        const auto command = decode_session_command(what.entry.payload.bytes());
+        const std::string* reply =
+            command ? sessions.find(command->session, command->sequence).reply : nullptr;
+        if (reply != nullptr) application.reply_bytes = reply->size();
+    }
+    world_.observer()->on_apply(node_.id(), application);
+}
+
+void OwnServer::restored(const SnapshotMeta& snapshot, uint64_t machine_digest) {
+    if (world_.observer() != nullptr) {
+        world_.observer()->on_restored(node_.id(), snapshot, machine_digest);
+    }
+}
+
+}  // namespace wavetank

@@ -1,0 +1,78 @@
+// The production server on a node: a Replica, whose Environment this is, and what it has stored.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "core/env/environment.h"
+#include "core/server/replica.h"
+#include "sim/disk/node_disk.h"
+#include "sim/world/hosted_server.h"
+#include "sim/world/node.h"
+
+namespace wavetank {
+
+class OwnServer final : public HostedServer, public Environment {
+ public:
+    OwnServer(World& world, Node& node, const Node::Setup& setup);
+
+    // HostedServer
+    Abilities abilities() const override;
+    std::optional<Recovered> recover() override { return disk_->recover(); }
+    bool start(const Recovered& recovered) override;
+    void crash() override;
+    void receive(const PeerMessage& message) override { replica_->handle(*message.input); }
+    void request(const ClientRequest& request) override { replica_->request(request); }
+    void wake() override { replica_->handle(Wake{}); }
+    void take_snapshot() override { replica_->take_snapshot(); }
+    const char* finish_write() override;
+    void on_written() override;
+    const char* on_disk_idle() override;
+    const char* must_stop() override;
+    ServerFacts facts() const override;
+    uint64_t machine_digest() const override { return replica_->machine_digest(); }
+    void check_leftovers() override { disk_->check_leftovers(); }
+    const Replica* replica() const override { return replica_.get(); }
+    NodeDisk* disk() override { return disk_.get(); }
+    std::optional<Error> change_disk(const DiskChange& change, HostedServer* source) override;
+    DiskState disk_state() const override { return disk_->state(); }
+    std::string describe() const override;
+
+    // Environment
+    ClockReading now() override { return node_.now(); }
+    void set_deadline(Instant deadline) override { node_.set_deadline(deadline); }
+    void send(Send& send) override;
+    void reply(ClientReply reply) override { node_.reply(std::move(reply)); }
+    void write(Write& write) override;
+    std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override {
+        return disk_->read_entries(first, count);
+    }
+    std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) override {
+        return disk_->read_snapshot(index, part);
+    }
+    void stepped(const Raft& raft, const Input& input, const Output& output) override;
+    void applied(const Applied& what) override;
+    void restored(const SnapshotMeta& snapshot, uint64_t machine_digest) override;
+
+ private:
+    void arm_seal();
+
+    World& world_;
+    Node& node_;
+    Drive& drive_;
+    const MakeMachine make_machine_;
+    const std::unique_ptr<NodeDisk> disk_;
+    std::unique_ptr<Replica> replica_;  // null while it is down
+    Instant saved_at_;                  // of NodeDisk::saved
+
+    // Until its next crash:
+    WriteId written_;            // by the last finish_write; zero: that write has failed
+    bool write_failed_ = false;  // the server knows it, and stops soon
+    bool forked_ = false;        // it stops, because it has found that there are two histories
+    Instant disk_idle_since_;    // later if a write is under way
+    bool seal_armed_ = false;    // an event that checks it is queued
+    bool sealing_ = false;       // a seal is being written, and is durable at that event
+};
+
+}  // namespace wavetank
