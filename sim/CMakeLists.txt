@@ -13,10 +13,9 @@ add_subdirectory(workload)
 add_subdirectory(explain)
 
 wavetank_layer(NAME sim
-    SOURCES checks.cc client_rules.cc operator_requests.cc questions.cc recovery_time.cc service.cc
+    SOURCES client_limits.cc judge.cc operator_requests.cc questions.cc recovery_time.cc
             simulation.cc start.cc systems.cc timeline.cc timeline_advice.cc
-    DEPS core/application core/applications/key_value core/base core/client core/env core/raft
-         core/server sim/check sim/check/clients sim/check/library sim/check/linearizability
-         sim/check/safety sim/fault sim/kernel sim/library sim/observe sim/record sim/workload
-         sim/world
+    DEPS core/application core/applications/key_value core/base core/client core/raft core/server
+         sim/check sim/check/clients sim/check/library sim/check/linearizability sim/check/safety
+         sim/check/shadow sim/fault sim/library sim/observe sim/record sim/workload sim/world
     LIBS fmt::fmt)

@@ -113,6 +113,8 @@ struct Setup {
     // The oracles that watch every event. They are off only to measure what they cost. A run
     // without them has the verdict Unknown, unless it fails for another reason.
     bool oracles = true;
+    // Also the rules that only state the policy of our own core (RuleKind::Conformance).
+    bool conformance = true;
     LinearizabilityBudget linearizability{.expansions_max = 2'000'000, .bytes_max = 512 << 20};
     // A run with more events than this fails, because something repeats without end.
     uint64_t events_max = 200'000'000;

@@ -8,14 +8,14 @@
 
 #include "core/base/sometimes.h"
 #include "sim/check/clients/availability.h"
-#include "sim/check/linearizability/check.h"
-#include "sim/checks.h"
 #include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
 #include "sim/judge.h"
 #include "sim/library/system_library.h"
+#include "sim/observe/checks.h"
 #include "sim/observe/findings.h"
 #include "sim/operator_requests.h"
+#include "sim/record/oracles.h"
 #include "sim/recovery_time.h"
 #include "sim/start.h"
 #include "sim/timeline.h"
@@ -25,6 +25,8 @@ namespace wavetank {
 namespace {
 
 constexpr Duration kHealingPoll = milliseconds(5);
+constexpr std::string_view kCheckOfHistory =
+    "the order of operations that clients see (linearizability)";
 
 // Null for an empty path.
 std::unique_ptr<SystemLibrary> loaded(const std::string& path) {
@@ -75,10 +77,11 @@ class Simulation::Impl {
     void fail_liveness();
     void give_up(const std::string& why);
     void update_health();
-    void judge();
-    void judge_history();
-    void decide_by_log();
-    void judge_logs();
+    std::vector<Check> judge();
+    FinalState final_state() const;
+    void judge_history(Checks& checks);
+    bool decide_by_log();
+    void judge_evidence();
 
     const Setup setup_;
     const std::unique_ptr<SystemLibrary> library_;  // null: the servers are our own core
@@ -88,8 +91,6 @@ class Simulation::Impl {
     FaultLog fault_log_;
     Findings findings_;
     Availability availability_;
-    ServiceJudge service_;
-    ClientRules client_rules_;
     Judge judge_;
     World world_;
     const Abilities abilities_ = world_.node(0).abilities();  // except for files, all have the same
@@ -112,8 +113,8 @@ class Simulation::Impl {
     Phase phase_ = Phase::Faults;
     Instant phase_limit_;
     bool duration_over_ = false;
-    uint64_t answered_ = 0;  // operations with an answer from before the recovery
-    bool states_compared_ = false;
+    uint64_t answered_ = 0;         // operations with an answer from before the recovery
+    bool recovery_judged_ = false;  // it has succeeded or failed
     uint64_t health_version_ = UINT64_MAX;
 };
 
@@ -123,9 +124,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
       upgrade_(loaded(setup.system.upgrade)),
       seed_(seed),
       options_(options),
-      service_(setup),
-      client_rules_(setup),
-      judge_(setup.system, cluster_of(setup), findings_, availability_, service_, client_rules_),
+      judge_(setup_, findings_, availability_),
       world_(world_setup(setup, {library_.get(), upgrade_ ? upgrade_.get() : library_.get()}), seed,
              options.observer != nullptr ? options.observer
              : setup.oracles             ? &judge_
@@ -137,7 +136,6 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
                 setup.timeline) {
     findings_.tell(options.on_finding);
     if (options.faults != nullptr) faults_.log_to(&fault_log_);
-    if (setup.judged_by_log) judge_.keep_log();
     judge_.attach(world_, clients_.history());
     reset_sometimes();
     apply_link_setups();
@@ -196,9 +194,9 @@ bool Simulation::Impl::step() {
 void Simulation::Impl::update_health() {
     health_version_ = world_.condition_version();
     availability_.on_health(questions_.majority_healthy(), world_.now());
-    if (setup_.oracles) judge_.judge_service();
-    service_.on_conditions(phase_ == Phase::Faults && questions_.clients_can_be_served(),
-                           world_.now(), questions_.slowest_drift_ppm());
+    if (!setup_.oracles) return;
+    judge_.on_conditions(phase_ == Phase::Faults && questions_.clients_can_be_served(),
+                         questions_.slowest_drift_ppm());
 }
 
 void Simulation::Impl::give_up(const std::string& why) {
@@ -218,8 +216,7 @@ void Simulation::Impl::end_of_duration() {
 
 void Simulation::Impl::heal() {
     if (nemesis_) nemesis_->stop();
-    if (setup_.oracles) judge_.judge_service();
-    service_.on_conditions(false, world_.now());
+    if (setup_.oracles) judge_.on_conditions(false);
     answered_ = clients_.counts().ok;
     if (!setup_.liveness.owed && !setup_.beyond_limit) {
         phase_ = Phase::Over;
@@ -292,10 +289,12 @@ void Simulation::Impl::poll_healing() {
             case Phase::Faults:
             case Phase::Over:
                 phase_ = Phase::Over;
+                recovery_judged_ = true;
                 return;
         }
     }
     if (world_.now() >= phase_limit_) {
+        recovery_judged_ = true;
         fail_liveness();
         phase_ = Phase::Over;
         return;
@@ -327,66 +326,44 @@ void Simulation::Impl::fail_liveness() {
     findings_.report("liveness", what, questions_.who_waits(), std::move(subject));
 }
 
-void Simulation::Impl::judge_logs() {
-    std::optional<uint64_t> digest;
-    const bool equal = states_compared_ = questions_.all_caught_up();
-    const Configuration members = present_configuration(world_);
+FinalState Simulation::Impl::final_state() const {
+    FinalState state{.rests = setup_.liveness.owed && !setup_.beyond_limit};
+    const bool equal = questions_.all_caught_up();
+    const Configuration& members = present_configuration(world_);
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         const Node& node = world_.node(i);
         if (!node.running()) continue;
-        if (abilities_.shows_core) {
-            const Raft& raft = node.replica().raft();
-            judge_.finish_log(node.id(), raft.log(), raft.last_applied());
-        }
-        if (!equal || !members.contains(node.id())) continue;
-        if (!abilities_.shows_core) judge_.finish_library(node.id(), node.facts().applied);
-        if (digest && *digest != node.machine_digest()) {
-            findings_.report(
-                "equality",
-                fmt::format(
-                    "server {} has applied the same entries as the others, but its state differs",
-                    node.id().value()));
-        }
-        digest = node.machine_digest();
+        state.servers.push_back(
+            {.id = node.id(),
+             .log = abilities_.shows_core ? &node.replica().raft().log() : nullptr,
+             .applied = node.facts().applied,
+             .machine_digest = node.machine_digest(),
+             .caught_up = equal && members.contains(node.id())});
     }
+    return state;
 }
 
-// Few runs need the log, so only a second run keeps it.
-void Simulation::Impl::decide_by_log() {
+// Few runs need the log, so only a second run keeps it. Returns false if that cannot decide either.
+bool Simulation::Impl::decide_by_log() {
+    if (!abilities_.shows_core) return false;
     Setup again = setup_;
     again.judged_by_log = true;
     for (const Finding& finding : run_simulation(again, seed_).findings) {
-        if (finding.verdict == Verdict::Fail) {
+        if (finding.verdict == Verdict::Fail && kind_of(finding.oracle) == RuleKind::Safety) {
             findings_.report(finding.oracle, finding.message, finding.facts);
-        } else {
-            findings_.unknown(finding.oracle, finding.message);
         }
     }
+    return true;
 }
 
-void Simulation::Impl::judge_history() {
-    const std::vector<Operation>& history = clients_.history().operations();
-    if (setup_.judged_by_log) {
-        judge_.judge_replies(setup_.machine(), history);
-        return;
-    }
-    const LinearizabilityReport report =
-        check_linearizability(kv_operations(judge_.what_counts(history)), setup_.linearizability);
-    switch (report.verdict) {
-        case Linearizability::Ok:
-            return;
-        case Linearizability::Illegal:
-            judge_.report_history(
-                history[*report.operation], report.evidence,
-                missed_write(history, *report.operation, report.counterexample.operations));
-            return;
-        case Linearizability::Unknown:
-            if (!abilities_.shows_core) {
-                findings_.unknown("linearizability", "the history is too long to be decided");
-            } else {
-                decide_by_log();
-            }
-            return;
+void Simulation::Impl::judge_history(Checks& checks) {
+    if (clients_.counts().ok == 0 && !setup_.judged_by_log) {
+        checks.skipped(kCheckOfHistory, "no operation was answered");
+    } else if (judge_.judge_history() || decide_by_log()) {
+        checks.made(kCheckOfHistory);
+    } else {
+        checks.skipped(kCheckOfHistory, "the history is too long");
+        findings_.unknown("linearizability", "the history is too long to be decided");
     }
 }
 
@@ -396,16 +373,7 @@ Simulation::Impl::Figures Simulation::Impl::figures() const {
 }
 
 // A run that tested nothing must not look like one that passed.
-void Simulation::Impl::judge() {
-    if (!setup_.oracles) {
-        findings_.unknown("judgement", "the scenario has oracles: false, so nothing was checked");
-        return;
-    }
-    judge_.finish(setup_.liveness.owed && !setup_.beyond_limit);
-    judge_logs();
-    // One server is enough for a run: the others have the same storage.
-    world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
-    judge_history();
+void Simulation::Impl::judge_evidence() {
     const WorkloadSetup& workload = setup_.workload;
     const bool has_clients =
         workload.clients + workload.readers > 0 || extra_clients_for(setup_.timeline) > 0;
@@ -418,13 +386,47 @@ void Simulation::Impl::judge() {
     }
 }
 
+std::vector<Check> Simulation::Impl::judge() {
+    const bool over = phase_ == Phase::Over;
+    const bool failed = !findings_.empty();
+    Checks checks;
+    if (!setup_.oracles) {
+        if (over && !failed) {
+            findings_.unknown("judgement",
+                              "the scenario has oracles: false, so nothing was checked");
+        }
+        checks.skipped("anything", "the scenario has oracles: false");
+        return checks.take();
+    }
+    judge_.list_checks(checks);
+    const char* cut_off =
+        failed ? "the run ended with the first failure" : "the run was ended early";
+    checks.made_if(recovery_judged_, "recovery after the faults",
+                   !setup_.liveness.owed ? "the scenario does not ask for it"
+                   : setup_.beyond_limit ? "more disks may fail than a cluster survives"
+                                         : cut_off);
+    if (over && !failed) {
+        judge_.finish(final_state(), checks);
+        // One server is enough for a run: the others have the same storage.
+        world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
+        judge_history(checks);
+        judge_evidence();
+        return checks.take();
+    }
+    checks.skipped(kCheckOfStates, cut_off);
+    // A cluster that stops may also have lost a write, which is worse.
+    if (over && !findings_.unsafe()) {
+        judge_history(checks);
+    } else {
+        checks.skipped(kCheckOfHistory, cut_off);
+    }
+    return checks.take();
+}
+
 RunRecord Simulation::Impl::finish() {
     if (options_.events != nullptr) *options_.events = 0;
-    const bool to_its_end = phase_ == Phase::Over && findings_.empty();
-    if (to_its_end) judge();
     RunRecord record;
-    record.checks = checks_of({setup_, findings_.kept(), to_its_end, judge_.disk_restored(),
-                               service_.judges(), states_compared_});
+    record.checks = judge();
     record.scenario = setup_.name;
     record.seed = seed_;
     record.verdict = findings_.verdict();
@@ -435,9 +437,9 @@ RunRecord Simulation::Impl::finish() {
     const Figures of_scenario = until_operator_ ? *until_operator_ : figures();
     static_cast<RunCounts&>(record) = of_scenario.counts;
     record.events = world_.counts().events;
-    record.lease_margin = judge_.lease_figures().margin;
-    record.lease_drift_ppm = judge_.lease_figures().drift_ppm;
+    judge_.add_figures(record);
     record.operations_ok = clients_.counts().ok;
+    record.operations_fail = clients_.counts().fail;
     record.operations_info = clients_.counts().info + clients_.counts().open;
     record.highest_term = of_scenario.term;
     record.highest_commit = of_scenario.commit;

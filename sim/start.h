@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "sim/check/raft_oracles.h"
+#include "sim/check/shadow/shadow.h"
 #include "sim/library/system_library.h"
 #include "sim/setup.h"
 #include "sim/world/world.h"

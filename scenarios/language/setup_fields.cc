@@ -230,7 +230,7 @@ void list_past_and_clients(const Fields& f) {
 template <class Fields>
 void list_end(const Fields& f) {
     WAVETANK_EACH_FIELD(Setup, nemesis, duration, liveness, linearizability, beyond_limit,
-                        events_max, oracles)
+                        events_max, oracles, conformance)
 }
 
 void read_matrix(const Block& block, std::vector<std::string>* leave_out) {

@@ -6,7 +6,7 @@ add_subdirectory(library)
 add_subdirectory(linearizability)
 
 wavetank_layer(NAME sim/check
-    SOURCES raft_oracles.cc required_actions.cc
-    DEPS core/base sim/check/conformance sim/check/safety sim/check/shadow sim/observe
+    SOURCES raft_oracles.cc
+    DEPS sim/check/clients sim/check/conformance sim/check/safety sim/observe
     LIBS fmt::fmt
-    TEST_DEPS sim/check/clients sim/check/library sim/storage)
+    TEST_DEPS sim/check/library sim/storage)

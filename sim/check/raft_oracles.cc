@@ -1,270 +1,72 @@
-// Calls the oracles, and keeps the shadow up to date. The order within a step matters. First, the
-// requests in the input are noted. Then term, vote and role are compared with the state before the
-// step. Then the shadow of the log follows. Only after that can the log of a new leader, a commit
-// or a configuration be checked. Then the shadow takes over the state after the step, and finally
-// the results in the output are checked against it.
+// The oracles of safety see everything first, because they keep the shadow.
 #include "sim/check/raft_oracles.h"
 
 #include <utility>
 
-#include "core/base/check.h"
-#include "sim/check/safety/commits.h"
-#include "sim/check/safety/disks.h"
-#include "sim/check/safety/elections.h"
-#include "sim/check/safety/logs.h"
-#include "sim/check/safety/membership.h"
-#include "sim/check/safety/roles.h"
-#include "sim/check/safety/sends.h"
-#include "sim/check/safety/snapshots.h"
-
 namespace wavetank {
-namespace {
 
-constexpr Duration kTick = microseconds(1);
-
-// True if the input needs the oracles of requests. Most inputs do not: they are messages without a
-// request, or completed writes. A rejection asks for entries again, and an InstallSnapshotReply
-// asks for the next piece.
-bool asks_for_something(const Observation& now) {
-    if (const auto* recv = std::get_if<Recv>(now.input)) {
-        const auto* reply = std::get_if<AppendEntriesReply>(&recv->message);
-        if (reply != nullptr) return !reply->success;
-        return std::holds_alternative<ReadIndex>(recv->message) ||
-               std::holds_alternative<InstallSnapshotReply>(recv->message);
-    }
-    return !std::holds_alternative<Wake>(*now.input) &&
-           !std::holds_alternative<Written>(*now.input);
+RaftOracles::RaftOracles(Cluster cluster, Findings& findings, const Conformance& conformance)
+    : safety_(std::move(cluster), findings), acknowledged_(safety_.executed(), findings) {
+    if (conformance.limits) limits_.emplace(safety_, findings);
+    if (conformance.required_actions) required_.emplace(safety_, findings);
 }
 
-bool tells_outcomes(const Output& output) {
-    return !output.proposed.empty() || !output.outcomes.empty() || !output.changes.empty() ||
-           !output.transfers.empty();
-}
-
-// True if term, vote and role did not change, and there were no events except commits. That is so
-// for nearly all steps.
-bool is_quiet(const MemoryShadow& before, const Observation& now) {
-    return now.current_term == before.term && now.voted_for == before.vote &&
-           now.role == before.role && only_commits(*now.output);
-}
-
-}  // namespace
-
-RaftOracles::RaftOracles(Cluster cluster, Findings& findings)
-    : findings_(findings),
-      exactly_once_(findings),
-      shadow_(std::move(cluster)),
-      reads_(shadow_, findings),
-      outcomes_(shadow_, findings),
-      bounds_(shadow_, findings),
-      repetition_(shadow_, findings),
-      transfers_(shadow_, findings) {}
-
-void RaftOracles::on_event(uint64_t number, Instant at) {
-    findings_.now(number, at);
-    shadow_.now = at;
-}
-
-void RaftOracles::on_start(const Options& options, const Recovered& recovered) {
-    ServerShadow& server = shadow_.server(options.id);
-    oracles::recovery(shadow_, findings_, server, recovered);
-    const LogIndex contained = recovered.snapshot ? recovered.snapshot->index() : LogIndex();
-    shadow_.start(server);
-    server.options = options;
-    server.disk.used = true;
-    MemoryShadow& memory = server.memory;
-    memory.term = recovered.hard_state.current_term;
-    memory.vote = recovered.hard_state.voted_for;
-    memory.commit = contained;
-    memory.announced_applied = contained;
-    memory.log = server.disk.log;
-    memory.base = recovered.base.index;
-    memory.snapshot = contained;
-    memory.knows_initial = server.disk.has_initial || recovered.snapshot.has_value();
-    memory.chain = shadow_.tree[memory.log.last()].chain;
-}
-
-void RaftOracles::on_crash(ServerId id) {
-    shadow_.server(id).memory = MemoryShadow();
-}
-
-void RaftOracles::on_wiped(ServerId id) {
-    ServerShadow& server = shadow_.server(id);
-    CHECK(!server.memory.running);
-    oracles::wiped(shadow_, findings_, server);
-}
-
-void RaftOracles::on_write(ServerId id, const Write& write) {
-    oracles::write_issued(shadow_, findings_, shadow_.server(id), write);
-    if (!write.pieces.empty() || write.snapshot)
-        bounds_.snapshot_written(shadow_.server(id), write);
-}
-
-// Reads the server's clock, and checks that its error is within the bound that the server was
-// given.
-inline void RaftOracles::read_clock(ServerShadow& server, const Observation& now) {
-    MemoryShadow& memory = server.memory;
-    const Instant local_before = std::exchange(memory.clock_reading, now.clock).local;
-    const Duration passed = shadow_.now - std::exchange(memory.clock_read_at, shadow_.now);
-    const bool first = memory.local_time == MemoryShadow::kNoTime;
-    // If the clock is set back, the server's time continues from where it was.
-    const Duration ran = first ? Duration{} : now.clock.local - local_before;
-    memory.local_time = first ? now.clock.local : memory.local_time + std::max(ran, Duration{});
-    if (ran < Duration{}) memory.lease = {};
-    if (server.clock.broken) return;
-    if (now.clock.bounded()) {
-        const bool fits = now.clock.earliest() <= shadow_.now && shadow_.now <= now.clock.latest();
-        if (!fits) server.clock = {true, false, shadow_.now, now.clock.local - shadow_.now};
-    } else if (server.options.lease_duration.nanos > 0 && !first &&
-               now.clock.local - local_before > passed * 2 + kTick) {
-        // A clock without a bound may drift, but it must not jump: a new leader waits by it
-        // (core/raft/lease.cc).
-        server.clock = {true, true, shadow_.now, now.clock.local - local_before - passed};
-    }
+void RaftOracles::on_write(ServerId server, const Write& write) {
+    saw_write_ = true;
+    safety_.on_write(server, write);
+    if (limits_) limits_->on_write(server, write);
 }
 
 void RaftOracles::on_step(const Observation& now) {
-    ServerShadow& server = shadow_.server(now.server);
-    CHECK(server.memory.running);
-    if (server.abandoned) return;
-    ++server.memory.steps;
-    read_clock(server, now);
-    const bool asks = asks_for_something(now);
-    if (asks) {
-        reads_.before_step(server, now);
-        outcomes_.before_step(server, now);
-        bounds_.before_step(server, now);
-        repetition_.before_step(server, now);
-        transfers_.before_step(server, now);
-        oracles::rejection_received(shadow_, server, now);
-    }
-    follow(server, now);
-    if (server.abandoned) return;
-    if (reads_.waiting(server) > 0 || !now.output->reads.empty()) reads_.after_step(server, now);
-    if (std::holds_alternative<Written>(*now.input)) bounds_.disk_moved(server, now);
-    if (tells_outcomes(*now.output)) outcomes_.after_step(server, now);
-    bounds_.after_step(server, now, {outcomes_.open_proposals(server), reads_.waiting(server)});
-}
-
-inline void RaftOracles::follow(ServerShadow& server, const Observation& now) {
-    MemoryShadow& memory = server.memory;
-    const EntryId last_before = memory.log.last();
-    memory.before = {.term = memory.term,
-                     .vote = memory.vote,
-                     .role = memory.role,
-                     .commit = memory.commit,
-                     .more_to_apply = memory.more_to_apply,
-                     .configuration = shadow_.tree[last_before].configuration};
-    if (!oracles::is_monotonic(server, now)) oracles::report_not_monotonic(findings_, server, now);
-    const bool quiet = is_quiet(memory, now);
-    if (!quiet) {
-        oracles::role_edges(shadow_, findings_, server, now);
-        oracles::vote_truth(shadow_, findings_, server, now);
-    }
-    if (std::holds_alternative<WriteFailed>(*now.input)) memory.write_failed = true;
-    const auto* recv = std::get_if<Recv>(now.input);
-    // Answers to a leader are frequent, and cannot come from a leader or a candidate.
-    const bool answer =
-        recv != nullptr && std::holds_alternative<AppendEntriesReply>(recv->message);
-    if (recv != nullptr && !answer) oracles::leader_stickiness(shadow_, findings_, server, now);
-    if (recv != nullptr) oracles::later_terms_count(findings_, server, now);
-
-    const bool scanned = memory.steps >= memory.whole_scan_at;
-    if (scanned || !oracles::is_unchanged(memory, *now.log)) {
-        oracles::follow_log(shadow_, findings_, server, now);
-    }
-    if (server.abandoned) return;
-    if (memory.writes_to_check > 0) oracles::writes_match_memory(shadow_, findings_, server);
-    const ConfigurationId in_force = shadow_.tree[memory.log.last()].configuration;
-    const bool commits = now.commit_index > memory.commit;
-    if (!quiet || scanned || commits || in_force != memory.configuration_checked) {
-        oracles::configuration_is_active(shadow_, findings_, server, now);
-    }
-    if (in_force != memory.before.configuration) transfers_.members_changed(server);
-    if (!quiet || now.output->restore) oracles::snapshot_events(findings_, server, now);
-
-    const bool leads_anew = now.role == Role::Leader &&
-                            (memory.role != Role::Leader || memory.term != now.current_term);
-    if (leads_anew) oracles::election_won(shadow_, findings_, server, now.current_term);
-    if (recv != nullptr && !answer) oracles::note_verified(shadow_, server, now);
-    if (commits) {
-        oracles::commit_advanced(shadow_, findings_, server, now);
-        if (server.options.lease_duration.nanos > 0) {
-            reads_.committed(server, now);
-        }
-    }
-    if (now.role == Role::Leader && (commits || memory.log.last() != last_before)) {
-        bounds_.leader_moved(server, now, last_before);
-    }
-    if (now.snapshot > memory.snapshot) {
-        bounds_.snapshot_taken(server, now);
-        transfers_.snapshot_taken(server, now);
-    }
-    const bool applies = now.last_applied > memory.announced_applied;
-    if (applies) bounds_.judge_memory(server, now);
-    if (applies || now.output->slice_wanted) bounds_.judge_snapshots(server, now);
-
-    memory.term = now.current_term;
-    memory.vote = now.voted_for;
-    memory.role = now.role;
-    memory.commit = now.commit_index;
-    memory.announced_applied = now.last_applied;
-    memory.snapshot = now.snapshot;
-    memory.more_to_apply = now.output->more_to_apply;
+    saw_step_ = true;
+    limits_ ? limits_->on_step(now) : safety_.on_step(now);
+    if (required_) required_->on_step(now);
 }
 
 void RaftOracles::on_send(ServerId from, const Send& send) {
-    ServerShadow& server = shadow_.server(from);
-    if (server.abandoned) return;
-    oracles::check_send(shadow_, findings_, server, send);
-    // The following oracles judge what leaders send.
-    if (server.memory.role != Role::Leader) return;
-    bounds_.on_send(server, send);
-    repetition_.on_send(server, send);
-    transfers_.on_send(server, send);
-}
-
-void RaftOracles::on_restored(ServerId id, const SnapshotMeta& snapshot, uint64_t machine_digest) {
-    oracles::restored(shadow_, findings_, shadow_.server(id), snapshot, machine_digest);
-}
-
-void RaftOracles::on_apply(ServerId id, const AppliedEntry& application) {
-    const bool first = application.index > shadow_.last_applied();
-    oracles::state_machine_safety(shadow_, findings_, shadow_.server(id), application);
-    if (!first) return;
-    const bool in_session = exactly_once_.on_apply(application);
-    if (shadow_.find_applied(application.index) == nullptr) return;  // a finding was reported
-    shadow_.applied_at(application.index).in_session = in_session;
+    safety_.on_send(from, send);
+    if (limits_) limits_->on_send(from, send);
+    if (required_) required_->on_send(from, send);
 }
 
 void RaftOracles::on_match(ServerId leader, ServerId peer, LogIndex match) {
-    const ServerShadow& server = shadow_.server(leader);
-    if (server.abandoned) return;
-    oracles::ack_truth(shadow_, findings_, server, peer, match);
-    if (const ServerShadow* known = shadow_.find_server(peer)) {
-        bounds_.on_match(server, *known, match);
-        transfers_.on_match(server, *known, match);
+    safety_.on_match(leader, peer, match);
+    if (limits_) limits_->on_match(leader, peer, match);
+    if (required_) required_->on_match(leader, peer, match);
+}
+
+void RaftOracles::on_request(ServerId server, const ClientRequest& request) {
+    if (required_) required_->on_request(server, request);
+}
+
+void RaftOracles::on_reply(ServerId server, const ClientReply& reply) {
+    saw_reply_ |= reply.client != ClientId();
+    if (required_) required_->on_reply(server, reply);
+}
+
+void RaftOracles::finish(const FinalState& state) {
+    safety_.finish();
+    if (state.rests && required_) required_->finish();
+    for (const FinalState::Server& server : state.servers) {
+        safety_.compare_log(server.id, *server.log);
+        acknowledged_.check_log(server.id, *server.log, server.applied);
     }
 }
 
-void RaftOracles::on_durable(ServerId id, WriteId upto) {
-    oracles::synced(shadow_, findings_, shadow_.server(id), upto);
-}
-
-void RaftOracles::compare_log(ServerId id, const Log& log) {
-    ServerShadow& server = shadow_.server(id);
-    if (server.memory.running && !server.abandoned) {
-        oracles::compare_whole_log(shadow_, findings_, server, log);
+void RaftOracles::list_checks(Checks& checks) const {
+    checks.made_if(saw_step_, kChecksOfLogs, "no server ran");
+    checks.made_if(saw_write_, kChecksOfDisks, "no server wrote anything");
+    checks.made_if(saw_reply_, kChecksOfSessions, "no server answered a client");
+    if (limits_ && required_) {
+        checks.made_if(saw_step_, kChecksOfConformance, "no server ran");
+    } else {
+        checks.skipped(kChecksOfConformance, "conformance is turned off");
     }
 }
 
-void RaftOracles::finish() {
-    const LogIndex last = shadow_.chosen.last_index();
-    for (ServerShadow& server : shadow_.servers()) {
-        if (server.disk.log.has(last, shadow_.chosen.last())) continue;
-        oracles::chosen_survives(shadow_, findings_, server, last);
-        return;
-    }
+void RaftOracles::add_figures(RunRecord& record) const {
+    record.lease_margin = safety_.lease_figures().margin;
+    record.lease_drift_ppm = safety_.lease_figures().drift_ppm;
 }
 
 }  // namespace wavetank

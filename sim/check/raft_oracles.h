@@ -1,82 +1,68 @@
-// RaftOracles: an Observer that runs all safety oracles of Raft. They are in separate files
-// (roles.h, elections.h, logs.h, membership.h, snapshots.h, commits.h, disks.h, sends.h, reads.h,
-// outcomes.h, exactly_once.h, bounds.h, repetition.h, transfers.h) and share one shadow of the
-// cluster (shadow.h). This class keeps the shadow up to date and calls the oracles at the right
-// moments.
-//
-// The oracles check the properties of the paper's figure 3, and the conditions that ensure them.
-// Votes, acknowledgements and the content of disks are checked when they occur, not only when two
-// leaders or two machines disagree. So a defect is found at its first wrong step, and not only in
-// the rare run in which it causes damage.
+// The group of oracles for our own core, which shows everything that it does: those of safety, and,
+// unless they are turned off, those of conformance.
 #pragma once
 
-#include "sim/check/conformance/bounds.h"
-#include "sim/check/conformance/repetition.h"
-#include "sim/check/conformance/transfers.h"
-#include "sim/check/safety/exactly_once.h"
-#include "sim/check/safety/outcomes.h"
-#include "sim/check/safety/reads.h"
-#include "sim/check/shadow/shadow.h"
-#include "sim/observe/findings.h"
-#include "sim/observe/observation.h"
+#include <optional>
+#include <string>
+
+#include "sim/check/clients/acknowledged_writes.h"
+#include "sim/check/conformance/limits.h"
+#include "sim/check/conformance/required_actions.h"
+#include "sim/check/safety/safety_oracles.h"
+#include "sim/observe/oracle_group.h"
 
 namespace wavetank {
 
-class RaftOracles final : public Observer {
+// The two halves of conformance: wrong actions, and missing ones.
+struct Conformance {
+    bool limits = true;
+    bool required_actions = true;
+};
+
+class RaftOracles final : public OracleGroup {
  public:
     // `findings` must outlive this.
-    RaftOracles(Cluster cluster, Findings& findings);
+    RaftOracles(Cluster cluster, Findings& findings, const Conformance& conformance = {});
 
-    void on_event(uint64_t number, Instant at) override;
-    void on_start(const Options& options, const Recovered& recovered) override;
-    void on_crash(ServerId server) override;
-    void on_wiped(ServerId server) override;
+    void on_event(uint64_t number, Instant at) override { safety_.on_event(number, at); }
+    void on_start(const Options& options, const Recovered& recovered) override {
+        safety_.on_start(options, recovered);
+    }
+    void on_crash(ServerId server) override { safety_.on_crash(server); }
+    void on_wiped(ServerId server) override { safety_.on_wiped(server); }
     void on_write(ServerId server, const Write& write) override;
     void on_step(const Observation& now) override;
     void on_send(ServerId from, const Send& send) override;
     void on_restored(ServerId server, const SnapshotMeta& snapshot,
-                     uint64_t machine_digest) override;
-    void on_apply(ServerId server, const AppliedEntry& application) override;
+                     uint64_t machine_digest) override {
+        safety_.on_restored(server, snapshot, machine_digest);
+    }
+    void on_apply(ServerId server, const AppliedEntry& application) override {
+        safety_.on_apply(server, application);
+    }
     void on_match(ServerId leader, ServerId peer, LogIndex match) override;
-    void on_durable(ServerId server, WriteId upto) override;
+    void on_durable(ServerId server, WriteId upto) override { safety_.on_durable(server, upto); }
+    void on_request(ServerId server, const ClientRequest& request) override;
+    void on_reply(ServerId server, const ClientReply& reply) override;
 
-    // Compares a whole log with the shadow. Called at the end of a run, if the caller still has the
-    // servers. During the run this happens automatically from time to time.
-    void compare_log(ServerId server, const Log& log);
-    // Called at the end of a run. Checks that everything chosen is on the disks of a majority.
-    void finish();
+    void on_acknowledged(const Operation& operation) override {
+        acknowledged_.on_acknowledged(operation);
+    }
+    void finish(const FinalState& state) override;
+    void list_checks(Checks& checks) const override;
+    std::string broken_contract() const override { return safety_.broken_contract(); }
+    void add_figures(RunRecord& record) const override;
 
-    // For the oracles of required actions, which use the same shadow.
-    Shadow& shadow() { return shadow_; }
-    std::size_t open_proposals(const ServerShadow& server) const {
-        return outcomes_.open_proposals(server);
-    }
-    std::size_t waiting_reads(const ServerShadow& server) const {
-        return reads_.waiting_copies(server);
-    }
-    ReadOracle& reads() { return reads_; }
-    // A committed proposal that this server has not reported; zero if there is none.
-    uint64_t overdue_proposal(const ServerShadow& server) const {
-        return outcomes_.overdue(server);
-    }
-
-    // The index at which each command was executed.
-    const ExactlyOnce& executed() const { return exactly_once_; }
-    const LeaseFigures& lease_figures() const { return reads_.figures(); }
-    std::string broken_contract() const { return shadow_.broken_contract(); }
+    SafetyOracles& safety() { return safety_; }
 
  private:
-    void read_clock(ServerShadow& server, const Observation& now);
-    void follow(ServerShadow& server, const Observation& now);
-
-    Findings& findings_;
-    ExactlyOnce exactly_once_;
-    Shadow shadow_;
-    ReadOracle reads_;
-    OutcomeOracle outcomes_;
-    BoundOracle bounds_;
-    RepetitionOracle repetition_;
-    TransferOracle transfers_;
+    SafetyOracles safety_;
+    AcknowledgedWrites acknowledged_;
+    std::optional<Limits> limits_;
+    std::optional<RequiredActions> required_;
+    bool saw_step_ = false;
+    bool saw_write_ = false;
+    bool saw_reply_ = false;
 };
 
 }  // namespace wavetank

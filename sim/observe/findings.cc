@@ -4,7 +4,19 @@
 
 #include <algorithm>
 
+#include "sim/record/oracles.h"
+
 namespace wavetank {
+namespace {
+
+// For example "commits/leader_commits".
+std::string site_of(const RuleAt& at) {
+    std::string_view file = at.file;
+    file.remove_prefix(file.rfind('/') + 1);
+    return std::string(file.substr(0, file.find('.'))) + "/" + at.function;
+}
+
+}  // namespace
 
 bool Findings::keeps(std::string_view oracle) const {
     if (kept_.size() >= kKeptMax) return false;
@@ -13,18 +25,25 @@ bool Findings::keeps(std::string_view oracle) const {
     return static_cast<std::size_t>(of_oracle) < kKeptPerOracleMax;
 }
 
-void Findings::report(std::string_view oracle, std::string message, std::vector<Fact> facts,
+void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fact> facts,
                       Subject subject) {
-    if (keeps(oracle)) {
-        for (Fact& fact : facts) {
-            if (fact.event == 0) fact.event = event_;
-            subject.add(fact.subject);
-        }
-        kept_.push_back(Finding{std::string(oracle), Verdict::Fail, std::move(message), at_, event_,
-                                std::move(facts), std::move(subject)});
-        if (listener_) listener_(kept_.back());
-    }
+    const RuleKind kind = kind_of(oracle.id);
+    if (kind == RuleKind::Conformance && !conformance_) return;
     ++count_;
+    const bool first_of_safety = kind == RuleKind::Safety && !std::exchange(unsafe_, true);
+    if (!keeps(oracle.id) && !first_of_safety) return;
+    for (Fact& fact : facts) {
+        if (fact.event == 0) fact.event = event_;
+        subject.add(fact.subject);
+    }
+    const auto is_lesser = [](const Finding& f) { return kind_of(f.oracle) != RuleKind::Safety; };
+    const auto place = kind == RuleKind::Safety
+                           ? std::find_if(kept_.begin(), kept_.end(), is_lesser)
+                           : kept_.end();
+    const auto kept =
+        kept_.insert(place, Finding{std::string(oracle.id), Verdict::Fail, std::move(message), at_,
+                                    event_, std::move(facts), std::move(subject), site_of(oracle)});
+    if (listener_) listener_(*kept);
 }
 
 void Findings::unknown(std::string_view oracle, std::string message) {

@@ -88,6 +88,17 @@ inline Fact since(uint64_t event, Fact fact) {
     return fact;
 }
 
+// The id of a rule, and the function that reports it.
+struct RuleAt {
+    template <class Id>
+    RuleAt(const Id& rule, const char* in_file = __builtin_FILE(),
+           const char* in_function = __builtin_FUNCTION())
+        : id(rule), file(in_file), function(in_function) {}
+    std::string_view id;
+    const char* file;
+    const char* function;
+};
+
 class Findings {
  public:
     static constexpr std::size_t kKeptMax = 10;
@@ -100,6 +111,9 @@ class Findings {
     }
     uint64_t event() const { return event_; }
 
+    // From now on, violations of the rules of conformance are no findings.
+    void ignore_conformance() { conformance_ = false; }
+
     // `listener` is called at once for each violation that is kept, because the system under test
     // may crash the process during the same event.
     using Listener = std::function<void(const Finding&)>;
@@ -107,12 +121,12 @@ class Findings {
 
     // Reports a violation. `message` says what is wrong, names the servers, terms and indexes, and
     // gives both values.
-    void report(std::string_view oracle, std::string message, std::vector<Fact> facts = {},
+    void report(const RuleAt& oracle, std::string message, std::vector<Fact> facts = {},
                 Subject subject = {});
 
     // The same, but the message is formatted only if it will be kept.
     template <class First, class... Rest>
-    [[gnu::cold]] [[gnu::noinline]] void report(std::string_view oracle,
+    [[gnu::cold]] [[gnu::noinline]] void report(const RuleAt& oracle,
                                                 WordsFormat<First, Rest...> format,
                                                 const First& first, const Rest&... rest) {
         report(oracle, {}, format, first, rest...);
@@ -121,9 +135,9 @@ class Findings {
     // With the states that contradict each other, the earliest first. The message then only says
     // what is wrong with them.
     template <class... Args>
-    [[gnu::cold]] [[gnu::noinline]] void report(std::string_view oracle, std::vector<Fact> facts,
+    [[gnu::cold]] [[gnu::noinline]] void report(const RuleAt& oracle, std::vector<Fact> facts,
                                                 WordsFormat<Args...> format, const Args&... args) {
-        report(oracle, keeps(oracle) ? phrase(format, args...) : "", std::move(facts),
+        report(oracle, keeps(oracle.id) ? phrase(format, args...) : "", std::move(facts),
                subject_of(args...));
     }
 
@@ -133,7 +147,10 @@ class Findings {
     // Fail if there was a violation; otherwise Unknown if something could not be checked, or Pass.
     Verdict verdict() const;
 
-    // In the order in which they were found.
+    // True if a rule of safety is violated.
+    bool unsafe() const { return unsafe_; }
+
+    // In the order in which they were found, except that those of safety come first.
     const std::vector<Finding>& kept() const { return kept_; }
     // The number of all violations, kept or not.
     uint64_t count() const { return count_; }
@@ -143,6 +160,8 @@ class Findings {
     bool keeps(std::string_view oracle) const;
 
     Listener listener_;
+    bool conformance_ = true;
+    bool unsafe_ = false;
     std::vector<Finding> kept_;
     uint64_t count_ = 0;
     uint64_t unknown_count_ = 0;

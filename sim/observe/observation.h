@@ -51,6 +51,20 @@ inline bool only_commits(const Output& output) {
     return true;
 }
 
+// True if the input needs the oracles of requests. Most inputs do not: they are messages without a
+// request, or completed writes. A rejection asks for entries again, and an InstallSnapshotReply
+// asks for the next piece.
+inline bool asks_for_something(const Observation& now) {
+    if (const auto* recv = std::get_if<Recv>(now.input)) {
+        const auto* reply = std::get_if<AppendEntriesReply>(&recv->message);
+        if (reply != nullptr) return !reply->success;
+        return std::holds_alternative<ReadIndex>(recv->message) ||
+               std::holds_alternative<InstallSnapshotReply>(recv->message);
+    }
+    return !std::holds_alternative<Wake>(*now.input) &&
+           !std::holds_alternative<Written>(*now.input);
+}
+
 // An entry that a server has applied.
 struct AppliedEntry {
     LogIndex index;
@@ -101,18 +115,18 @@ class Observer {
 
     // The number and the true time of the event that is being processed. Called first for each
     // event.
-    virtual void on_event(uint64_t number, Instant at) = 0;
+    virtual void on_event(uint64_t /*number*/, Instant /*at*/) {}
 
     // A server starts, for the first time or again, from what it found on its disk.
-    virtual void on_start(const Options& options, const Recovered& recovered) = 0;
+    virtual void on_start(const Options& /*options*/, const Recovered& /*recovered*/) {}
     // The server crashes. Which of its unsynced writes survive is decided later, and seen at its
     // next start.
-    virtual void on_crash(ServerId server) = 0;
+    virtual void on_crash(ServerId /*server*/) {}
     // The process is paused, or continues. A crash also ends a pause.
     virtual void on_pause(ServerId, bool /*paused*/) {}
     // A server that is down has lost its disk. Its next start is from an empty disk, like that of a
     // new server with the same id.
-    virtual void on_wiped(ServerId server) = 0;
+    virtual void on_wiped(ServerId /*server*/) {}
 
     // Operators have replaced a disk by an older copy, made at `saved`, and its server will start
     // from it. Promises that the server made after `saved` no longer count. `never`: nothing is
@@ -122,18 +136,18 @@ class Observer {
     // Called after each step, in this order: the write issued to the disk (if any), the state, each
     // message in the order of sending and as it leaves, the loaded snapshot, and each applied
     // entry.
-    virtual void on_write(ServerId server, const Write& write) = 0;
-    virtual void on_step(const Observation& now) = 0;
-    virtual void on_send(ServerId from, const Send& send) = 0;
+    virtual void on_write(ServerId /*server*/, const Write& /*write*/) {}
+    virtual void on_step(const Observation& /*now*/) {}
+    virtual void on_send(ServerId /*from*/, const Send& /*send*/) {}
     // The machine and the sessions were loaded from `snapshot`. `machine_digest` is their digest
     // afterwards.
-    virtual void on_restored(ServerId server, const SnapshotMeta& snapshot,
-                             uint64_t machine_digest) = 0;
-    virtual void on_apply(ServerId server, const AppliedEntry& application) = 0;
+    virtual void on_restored(ServerId /*server*/, const SnapshotMeta& /*snapshot*/,
+                             uint64_t /*machine_digest*/) {}
+    virtual void on_apply(ServerId /*server*/, const AppliedEntry& /*application*/) {}
 
     // A leader has processed an acknowledgement. It now has match_index `match` for `peer`, which
     // is a member or a server that was just removed. Called before on_step of that step.
-    virtual void on_match(ServerId leader, ServerId peer, LogIndex match) = 0;
+    virtual void on_match(ServerId /*leader*/, ServerId /*peer*/, LogIndex /*match*/) {}
 
     // A client's request reaches a server, or a reply leaves it.
     virtual void on_request(ServerId, const ClientRequest&) {}
@@ -153,7 +167,7 @@ class Observer {
     virtual void on_library_disk_error(ServerId, DiskError) {}
 
     // The disk has made all writes up to `upto` durable. Called before the server learns of it.
-    virtual void on_durable(ServerId server, WriteId upto) = 0;
+    virtual void on_durable(ServerId /*server*/, WriteId /*upto*/) {}
 };
 
 // What an observer must know of a step, besides the core and what went in and out.

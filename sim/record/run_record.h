@@ -58,6 +58,7 @@ struct Finding {
     uint64_t event = 0;            // number of the event in the run, for `replay --until`
     std::vector<Fact> facts = {};  // the evidence, if states contradict each other
     Subject subject = {};
+    std::string site = {};  // the place that has reported it, whatever its words; empty: unknown
 };
 
 // Steps that found no server, or fewer than they name, and allow that (may_be_nobody).
@@ -77,7 +78,7 @@ struct RunRecord : RunCounts {
     std::string scenario;
     uint64_t seed = 0;
     Verdict verdict = Verdict::Pass;
-    std::vector<Finding> findings;  // in the order of their events; only the first few are kept
+    std::vector<Finding> findings;  // those of safety first, then by their events; only a few
     std::vector<Fact> story;        // how the first one came about (sim/explain/story.h)
     std::vector<Check> checks;
 

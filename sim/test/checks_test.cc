@@ -1,6 +1,4 @@
 // What a run says about its own checks.
-#include "sim/checks.h"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -35,7 +33,7 @@ TEST(Checks, AFailureEndsTheRun) {
     const std::vector<Check> checks = run_simulation(setup, 1).checks;
     EXPECT_EQ(why_not(checks, "elections"), "");
     EXPECT_EQ(why_not(checks, "recovery"), "the run ended with the first failure");
-    EXPECT_EQ(why_not(checks, "linearizability"), "the run ended with the first failure");
+    EXPECT_EQ(why_not(checks, "equal states"), "the run ended with the first failure");
 }
 
 TEST(Checks, TheScenarioDecidesToo) {
@@ -48,14 +46,23 @@ TEST(Checks, TheScenarioDecidesToo) {
               "the scenario has oracles: false");
 }
 
-TEST(Checks, ALibraryShowsLess) {
-    wavetank::Setup setup;
-    setup.system.library = "raft.so";
-    const std::vector<Finding> findings;
-    const std::vector<Check> checks =
-        checks_of({.setup = setup, .findings = findings, .to_its_end = true});
-    EXPECT_EQ(why_not(checks, "leaders"), "");
-    EXPECT_EQ(why_not(checks, "timers"), "a library does not show them");
+TEST(Checks, ACheckWithoutEvidenceWasNotMade) {
+    wavetank::Setup setup = short_setup();
+    setup.servers = 1;
+    setup.workload.clients = 0;
+    const std::vector<Check> checks = run_simulation(setup, 1).checks;
+    EXPECT_EQ(why_not(checks, "equal states"), "there is only one member");
+    EXPECT_EQ(why_not(checks, "waiting clients"),
+              "no client waited while a majority could serve it");
+}
+
+TEST(Checks, ConformanceCanBeTurnedOff) {
+    wavetank::Setup setup = short_setup();
+    setup.conformance = false;
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_EQ(why_not(record.checks, "conformance"), "conformance is turned off");
+    EXPECT_EQ(why_not(record.checks, "elections"), "");
+    EXPECT_EQ(record.digest, run_simulation(short_setup(), 1).digest);
 }
 
 TEST(Checks, StatesAreComparedOnlyIfTheServersHaveCaughtUp) {

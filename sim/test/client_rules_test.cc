@@ -1,8 +1,9 @@
 // Clients that repeat requests, change servers and follow hints correctly, and clients that do not.
-#include "sim/client_rules.h"
+#include "sim/check/clients/client_rules.h"
 
 #include <gtest/gtest.h>
 
+#include "sim/client_limits.h"
 #include "sim/simulation.h"
 
 namespace wavetank {
@@ -48,7 +49,7 @@ class ClientRulesTest : public testing::Test {
     }
     static Instant at_ms(int64_t at) { return Instant{} + milliseconds(at); }
     uint64_t requests_ = 7;
-    ClientRules rules_{setup()};
+    ClientRules rules_{client_rules_of(setup())};
 };
 
 TEST_F(ClientRulesTest, ASilentServerIsNotAskedAgain) {

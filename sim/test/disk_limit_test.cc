@@ -104,7 +104,9 @@ class MustNotLie : public testing::Test {
     std::string oracle() { return findings_.empty() ? "none" : findings_.kept()[0].oracle; }
 
     Findings findings_;
-    RaftOracles oracles_{Cluster{{ServerId(1), ServerId(2), ServerId(3)}, members()}, findings_};
+    RaftOracles oracles_{Cluster{{ServerId(1), ServerId(2), ServerId(3)}, members()},
+                         findings_,
+                         {.required_actions = false}};
     std::optional<World> world_;
 };
 

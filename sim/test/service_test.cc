@@ -1,5 +1,5 @@
 // How long clients may wait, and which requests of operators must succeed.
-#include "sim/service.h"
+#include "sim/client_limits.h"
 
 #include <gtest/gtest.h>
 
@@ -17,7 +17,7 @@ constexpr Instant kStart = Instant{} + seconds(1);
 constexpr Duration kLong = seconds(60);
 
 TEST(ServiceJudge, NoClientWaitsForeverInTimesOfCalm) {
-    ServiceJudge service{RunSetup()};
+    ServiceJudge service{service_of(RunSetup())};
     service.on_conditions(true, kStart);
     service.on_invoke(0, kStart);
     EXPECT_FALSE(service.complaint(kStart + recovery_time(RunSetup())));
@@ -27,7 +27,7 @@ TEST(ServiceJudge, NoClientWaitsForeverInTimesOfCalm) {
 }
 
 TEST(ServiceJudge, AnOperationGivenUpIsNoAnswer) {
-    ServiceJudge service{RunSetup()};
+    ServiceJudge service{service_of(RunSetup())};
     service.on_conditions(true, kStart);
     for (int64_t i = 0; i < 60; ++i) {
         service.on_invoke(0, kStart + seconds(i));
@@ -41,7 +41,7 @@ TEST(ServiceJudge, AnOperationGivenUpIsNoAnswer) {
 }
 
 TEST(ServiceJudge, NothingIsPromisedWhileConditionsChange) {
-    ServiceJudge service{RunSetup()};
+    ServiceJudge service{service_of(RunSetup())};
     service.on_invoke(0, kStart);
     service.on_conditions(false, kStart);
     EXPECT_FALSE(service.complaint(kStart + kLong));
@@ -51,7 +51,7 @@ TEST(ServiceJudge, NothingIsPromisedWhileConditionsChange) {
 }
 
 TEST(ServiceJudge, ClientsWaitLongerWhileAClockIsSlow) {
-    ServiceJudge service{RunSetup()};
+    ServiceJudge service{service_of(RunSetup())};
     service.on_invoke(0, kStart);
     service.on_conditions(true, kStart, -990'000);
     EXPECT_FALSE(service.complaint(kStart + kLong));
@@ -65,9 +65,9 @@ TEST(ServiceJudge, ClientsWaitLongerWhileAClockIsSlow) {
 TEST(ServiceJudge, NothingIsPromisedIfAnswersTakeLongerThanElectionTimeouts) {
     RunSetup setup;
     setup.network.latency.base = setup.options.election_timeout_min / 3;
-    ServiceJudge in_time(setup);
+    ServiceJudge in_time(service_of(setup));
     setup.network.latency.base = setup.options.election_timeout_min / 2;
-    ServiceJudge too_late(setup);
+    ServiceJudge too_late(service_of(setup));
     for (ServiceJudge* service : {&in_time, &too_late}) {
         service->on_conditions(true, kStart);
         service->on_invoke(0, kStart);

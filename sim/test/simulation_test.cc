@@ -361,6 +361,20 @@ class WrongReads final : public Machine {
     mutable std::string previous_;
 };
 
+TEST(Simulation, AFailureOfLivenessDoesNotHideOneOfSafety) {
+    wavetank::Setup setup = calm_setup();
+    setup.liveness.commit_within = nanoseconds(0);
+    const RunRecord only_late = run_simulation(setup, 1);
+    ASSERT_EQ(only_late.findings.size(), 1U);
+    EXPECT_EQ(only_late.findings[0].oracle, "liveness");
+
+    setup.machine = make_machine<WrongReads>;
+    const RunRecord both = run_simulation(setup, 1);
+    ASSERT_EQ(both.findings.size(), 2U);
+    EXPECT_EQ(both.findings[0].oracle, "linearizability");
+    EXPECT_EQ(both.findings[1].oracle, "liveness");
+}
+
 TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
     wavetank::Setup setup = calm_setup();
     setup.linearizability.expansions_max = 0;

@@ -213,12 +213,12 @@ void Client::carry_out(const Call& call, bool counted) {
     open_ = false;
     --owner_.counts_.open;
     const bool ok = reply.has_value();
-    ++(ok ? owner_.counts_.ok : owner_.counts_.info);
+    const bool refused = !session_.refused().empty();
+    ++(ok ? owner_.counts_.ok : refused ? owner_.counts_.fail : owner_.counts_.info);
     if (owner_.observer_ != nullptr) {
         const CommandName name = session_.name();
         owner_.history_.name(place, name.session, name.sequence);
-        const auto without_answer =
-            session_.refused().empty() ? OperationOutcome::Info : OperationOutcome::Fail;
+        const auto without_answer = refused ? OperationOutcome::Fail : OperationOutcome::Info;
         owner_.history_.complete(place, ok ? OperationOutcome::Ok : without_answer,
                                  reply.value_or(""), now());
         owner_.observer_->on_complete(operations[place]);

@@ -121,6 +121,7 @@ class Clients final : public ClientPort {
  public:
     struct Counts {
         uint64_t ok = 0;
+        uint64_t fail = 0;  // refused, so without effect
         uint64_t info = 0;
         uint64_t open = 0;
     };

@@ -297,7 +297,7 @@ void LeaderOracle::judge_new_voters(const ServerStep& step, const Leader& leader
     };
     const Configuration voters({.voters = next.voters(), .outgoing = {}, .learners = {}});
     if (!shadow_.majority(voters, answers)) {
-        findings_.report(kConfigurationSafety,
+        findings_.report(kMembershipSteps,
                          "server {}, leader of term {}, changes the voters to {}, but only {} have "
                          "a vote and answer",
                          server.id, leader.term, voters.to_string(), shadow_.who(voters, answers));
@@ -309,7 +309,7 @@ void LeaderOracle::judge_new_voters(const ServerStep& step, const Leader& leader
         if (!fresh || lacks > leader.last || !step.now.log->in_memory(lacks)) continue;
         const Duration age = step.now.clock.local - step.now.log->entry_at(lacks).time;
         if (age < patience) continue;
-        findings_.report(kConfigurationSafety,
+        findings_.report(kMembershipSteps,
                          "server {}, leader of term {}, gives server {} a vote, which has not "
                          "caught up: it lacks entry {}, which is {} old",
                          server.id, leader.term, id, lacks, rounded(age));

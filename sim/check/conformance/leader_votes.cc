@@ -50,7 +50,7 @@ void LeaderOracle::judge_returned_vote(const ServerShadow& server, const Leader&
     };
     const bool lacks = known.match < known.after_loss;
     if (!lacks && !can_elect(members.voters()) && !can_elect(members.outgoing())) return;
-    findings_.report(kVoteTruth,
+    findings_.report(kLostVotes,
                      "server {}, leader of term {}, gives server {} its vote back, although {} may "
                      "lack entry {}, the first one since that server has an empty disk",
                      server.id, leader.term, to.id, lacks ? "that server" : "a majority",

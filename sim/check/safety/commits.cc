@@ -285,7 +285,7 @@ void state_machine_safety(Shadow& shadow, Findings& findings, ServerShadow& serv
     }
     if (!server.disk.log.has(index, id)) {
         findings.report(
-            kStateMachineSafety,
+            kApplying,
             {fact(server.id, "has {} on disk", shadow.tree.describe_log(server.disk.log.last())),
              fact(server.id, "applies {}", shadow.tree.describe(id))},
             "server {} applies an entry before it is on its own disk", server.id);

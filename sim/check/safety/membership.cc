@@ -65,7 +65,7 @@ void judge_step(Findings& findings, const ServerShadow& leader, const EntryTree:
                         "new ones could have a majority each",
                         leader.id, node.term);
     } else if (!has_allowed_shape(from, next)) {
-        findings.report(kConfigurationSafety,
+        findings.report(kMembershipSteps,
                         "server {} (leader of term {}) appends {} at index {} after {}; a change "
                         "of voters needs a joint configuration in between",
                         leader.id, node.term, next.to_string(), node.index, from.to_string());
@@ -86,7 +86,7 @@ void judge_newcomers(Shadow& shadow, Findings& findings, const ServerShadow& lea
         if (newcomer->lost_acknowledged(shadow.tree[next.entry].term, from_index)) continue;
         const bool caught_up = newcomer->disk.log.has(from_index, from.entry);
         if (caught_up && newcomer->disk.hard_state.joined) continue;
-        findings.report(kConfigurationSafety,
+        findings.report(kMembershipSteps,
                         "server {} (leader of term {}) gives server {} a vote in {}, but that "
                         "server has not {}: its disk has {}, and the change begins at {}",
                         leader.id, shadow.tree[next.entry].term, id, next.configuration.to_string(),

@@ -9,6 +9,14 @@ void RestoredDiskOracle::on_start(ServerId server) {
     servers_.try_emplace(server);
 }
 
+void RestoredDiskOracle::list_checks(Checks& checks) const {
+    checks.made_if(!servers_.empty(), "votes after the restore", "no server has started since");
+    for (const std::string_view what :
+         {kChecksOfLogs, kChecksOfDisks, kChecksOfSessions, kChecksOfConformance}) {
+        checks.skipped(what, "a disk was restored from an older copy");
+    }
+}
+
 void RestoredDiskOracle::judge_rejection(const Observation& now, const AppendEntries& request) {
     for (const Send& send : now.output->sends) {
         const auto* reply = std::get_if<AppendEntriesReply>(&send.message);

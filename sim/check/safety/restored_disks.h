@@ -9,19 +9,21 @@
 #include <utility>
 
 #include "sim/observe/findings.h"
-#include "sim/observe/observation.h"
+#include "sim/observe/oracle_group.h"
 
 namespace wavetank {
 
-class RestoredDiskOracle {
+class RestoredDiskOracle final : public OracleGroup {
  public:
     // `findings` outlives the oracle. Each restore needs a new oracle, because a server may forget
     // with it that it has no vote.
     explicit RestoredDiskOracle(Findings& findings) : findings_(findings) {}
 
     // Only servers that have started since then are judged.
+    void on_start(const Options& options, const Recovered&) override { on_start(options.id); }
     void on_start(ServerId server);
-    void on_step(const Observation& now);
+    void on_step(const Observation& now) override;
+    void list_checks(Checks& checks) const override;
 
  private:
     struct Server {

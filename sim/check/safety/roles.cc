@@ -186,7 +186,7 @@ void RoleWalk::may_campaign() {
                          server_.id, name_of(role_), now_.current_term);
     }
     if (!shadow_.has_joined(server_)) {
-        findings_.report(kCandidacy,
+        findings_.report(kVoteTruth,
                          "server {} is {} (term {}), but its disk was wiped, and it does not have "
                          "all entries that were committed by then, up to index {}",
                          server_.id, name_of(role_), now_.current_term,

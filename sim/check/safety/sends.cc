@@ -132,14 +132,13 @@ void SendJudge::operator()(const PreVoteReply& message) {
     const Campaign* asked = candidate->pre_campaigns.find(message.campaign_term);
     if (asked == nullptr || message.campaign_term <= from_.memory.term ||
         !is_up_to_date(shadow_, from_, *asked) || leader_is_fresh(shadow_, from_, to_)) {
-        findings_.report(kMessageTruth,
-                         "server {} (term {}) grants server {} a pre-vote for term {}, although {}",
-                         from_.id, from_.memory.term, to_, message.campaign_term,
-                         asked == nullptr                             ? "it has never asked for one"
-                         : message.campaign_term <= from_.memory.term ? "that is no later term"
-                         : !is_up_to_date(shadow_, from_, *asked)
-                             ? "its own log is more up to date"
-                             : "it has heard its leader recently");
+        findings_.report(
+            kStickiness, "server {} (term {}) grants server {} a pre-vote for term {}, although {}",
+            from_.id, from_.memory.term, to_, message.campaign_term,
+            asked == nullptr                             ? "it has never asked for one"
+            : message.campaign_term <= from_.memory.term ? "that is no later term"
+            : !is_up_to_date(shadow_, from_, *asked)     ? "its own log is more up to date"
+                                                         : "it has heard its leader recently");
     }
     std::vector<ServerId>& granted = candidate->pre_votes.of(message.campaign_term);
     if (!contains(granted, from_.id)) granted.push_back(from_.id);
@@ -333,13 +332,13 @@ void SendJudge::operator()(const TimeoutNow& message) {
     const Configuration& configuration = shadow_.configuration_of(from_);
     if (!votes_in(configuration, to_)) {
         findings_.report(
-            kMessageTruth,
+            kLeaderWork,
             "server {}, leader of term {}, asks server {} to campaign, which must not lead in {}",
             from_.id, message.term, to_, configuration.to_string());
     }
     const ServerShadow* target = shadow_.find_server(to_);
     if (target != nullptr && target->options.priority == 0) {
-        findings_.report(kMessageTruth,
+        findings_.report(kLeaderWork,
                          "server {}, leader of term {}, asks server {} to campaign, which never "
                          "leads: its priority is zero, as its acknowledgements say",
                          from_.id, message.term, to_);
@@ -347,7 +346,7 @@ void SendJudge::operator()(const TimeoutNow& message) {
     if (target == nullptr || target->disk.hard_state.current_term > message.term) return;
     if (target->lost_acknowledged(message.term, from_.memory.log.last_index())) return;
     if (target->disk.log.has(from_.memory.log.last_index(), from_.memory.log.last())) return;
-    findings_.report(kMessageTruth,
+    findings_.report(kLeaderWork,
                      "server {}, leader of term {}, asks server {} to campaign, whose disk has {}; "
                      "the leader has {}",
                      from_.id, message.term, to_,

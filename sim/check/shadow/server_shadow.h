@@ -70,6 +70,7 @@ struct MemoryShadow {
         Role role = Role::Follower;
         LogIndex commit;
         bool more_to_apply = false;
+        EntryId last;
         ConfigurationId configuration;  // in force
     } before;
 

@@ -21,7 +21,7 @@ TEST(Commits, ALegalSequenceIsAccepted) {
     story.replicate(2, 3, 2, 3);
     story.commit(2, 3);
     story.apply(2, 2, 78);
-    story.oracles.finish();
+    story.oracles.safety().finish();
     story.expect_clean();
 }
 

@@ -90,13 +90,14 @@ TEST(Recovery, TheDiskIsFollowedAcrossCrashes) {
     story.crash(2);
     story.start(2, found(2, 0, log_of(story.server(3), 3)));
     story.step(2);
-    story.oracles.finish();
+    story.oracles.safety().finish();
     story.expect_clean();
 }
 
 TEST(Recovery, WhatServersHoldAtFirstIsBelieved) {
     Findings findings;
-    RaftOracles oracles({Story::members(3).all(), Story::members(3)}, findings);
+    RaftOracles oracles({Story::members(3).all(), Story::members(3)}, findings,
+                        {.required_actions = false});
     for (uint32_t id = 1; id <= 3; ++id) {
         Options options;
         options.id = ServerId(id);
@@ -212,7 +213,7 @@ TEST(Wiped, BeyondTheLimitAMemberIsNotToBlame) {
         story.crash(id);
         story.oracles.on_wiped(ServerId(id));
     }
-    story.oracles.finish();
+    story.oracles.safety().finish();
     story.expect_clean();
 }
 

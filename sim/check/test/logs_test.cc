@@ -17,8 +17,8 @@ TEST(Logs, AConflictingSuffixMayBeReplaced) {
     story.replicate(2, 1, 2, 2);  // replaces both by one entry
     story.commit(2, 2);
     story.expect_clean();
-    story.oracles.compare_log(ServerId(1), story.server(1).log);
-    story.oracles.finish();
+    story.oracles.safety().compare_log(ServerId(1), story.server(1).log);
+    story.oracles.safety().finish();
     story.expect_clean();
 }
 
@@ -54,7 +54,7 @@ TEST(LogMatching, ALogOverwrittenInItsMiddle) {  // found by the periodic scan o
     Log forged;
     forged.append(Story::entry(1, "x"));
     forged.append(Story::entry(1, "a"));
-    story.oracles.compare_log(ServerId(1), forged);
+    story.oracles.safety().compare_log(ServerId(1), forged);
     story.expect("log matching", "both agree up to index 0");
 }
 

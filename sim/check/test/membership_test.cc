@@ -46,7 +46,7 @@ TEST(ConfigurationSafety, AChangeByAJointConfigurationIsAccepted) {
     story.take(1, 4, 3, 3);
     story.sync(4);
     story.commit(1, 3);  // servers 2 and 3 no longer count
-    story.oracles.finish();
+    story.oracles.safety().finish();
     story.expect_clean();
 }
 

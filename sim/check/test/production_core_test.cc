@@ -33,12 +33,13 @@ Ended run_clean(const Cluster& cluster, const Options& options,
                 const RandomCluster::Conditions& conditions, uint64_t seed,
                 uint64_t events = 20'000) {
     Findings findings;
-    RaftOracles oracles(cluster, findings);
+    RaftOracles oracles(cluster, findings, {.required_actions = false});
     RandomCluster random(cluster, options, seed, conditions, oracles);
     for (uint64_t done = 0; done < events && findings.empty(); done += 100) random.run(100);
     if (findings.empty()) {
-        random.each_log([&](ServerId id, const Log& log) { oracles.compare_log(id, log); });
-        oracles.finish();
+        random.each_log(
+            [&](ServerId id, const Log& log) { oracles.safety().compare_log(id, log); });
+        oracles.safety().finish();
     }
     EXPECT_EQ(findings.count(), 0U) << "seed " << seed;
     for (const Finding& finding : findings.kept()) {

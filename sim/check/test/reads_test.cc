@@ -162,8 +162,8 @@ TEST(LeaseExclusivity, ALeaseReadIsAccepted) {
     story.ask(1, 7);
     story.done(1, {7, true, LogIndex(2), true});
     story.expect_clean();
-    EXPECT_EQ(story.oracles.lease_figures().reads, 1U);
-    EXPECT_EQ(story.oracles.lease_figures().margin, std::nullopt);
+    EXPECT_EQ(story.oracles.safety().lease_figures().reads, 1U);
+    EXPECT_EQ(story.oracles.safety().lease_figures().margin, std::nullopt);
 }
 
 TEST(LeaseExclusivity, NotWithoutALease) {
@@ -247,7 +247,7 @@ TEST(LeaseExclusivity, TheSmallestMarginIsAFigure) {
     story.replicate(2, 3, 2, 3);
     story.pass(milliseconds(50));
     story.commit(2, 3);
-    const LeaseFigures& figures = story.oracles.lease_figures();
+    const LeaseFigures& figures = story.oracles.safety().lease_figures();
     ASSERT_TRUE(figures.margin && figures.drift_ppm);
     EXPECT_GT(*figures.margin, seconds(1));  // the election took that long
     EXPECT_EQ(*figures.drift_ppm, figures.margin->nanos / 100);

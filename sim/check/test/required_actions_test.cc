@@ -1,13 +1,14 @@
 // The production core passes the oracles of required actions. If a server leaves out one action, or
 // refuses one without a reason, there is a finding. The class Liar sits between the cores and the
 // oracles, and changes what they see of one server in one step.
-#include "sim/check/required_actions.h"
+#include "sim/check/conformance/required_actions.h"
 
 #include <gtest/gtest.h>
 
 #include <functional>
 #include <map>
 
+#include "sim/check/raft_oracles.h"
 #include "sim/check/test/random_cluster.h"
 
 namespace wavetank {
@@ -19,7 +20,8 @@ class Liar final : public Observer {
     // called again.
     using Lie = std::function<bool(Observation&, Output&)>;
 
-    Liar(const Cluster& cluster, Lie lie) : oracles_(cluster, findings), lie_(std::move(lie)) {}
+    Liar(const Cluster& cluster, Lie lie)
+        : oracles_(cluster, findings, {.required_actions = false}), lie_(std::move(lie)) {}
 
     void on_event(uint64_t number, Instant at) override { oracles_.on_event(number, at); }
     void on_start(const Options& options, const Recovered& recovered) override {
@@ -65,7 +67,7 @@ class Liar final : public Observer {
 
  private:
     RaftOracles oracles_;
-    RequiredActions required_{oracles_, findings};
+    RequiredActions required_{oracles_.safety(), findings};
     Lie lie_;
 };
 

@@ -37,8 +37,8 @@ TEST(Snapshots, TakenSentAndInstalled) {
     story.elect(3, 2, {2});
     story.replicate(3, 2, 5, 5);
     story.commit(3, 5);
-    story.oracles.compare_log(ServerId(3), story.server(3).log);
-    story.oracles.finish();
+    story.oracles.safety().compare_log(ServerId(3), story.server(3).log);
+    story.oracles.safety().finish();
     story.expect_clean();
 }
 

@@ -41,7 +41,8 @@ class Story {
     explicit Story(uint32_t count) : Story(count, members(count)) {}
     // Servers that are not in `initial` wait to be added.
     Story(uint32_t count, const Configuration& initial, bool beyond_limit = false)
-        : oracles(Cluster{members(count).all(), initial, beyond_limit}, findings) {
+        : oracles(Cluster{members(count).all(), initial, beyond_limit}, findings,
+                  {.required_actions = false}) {
         for (uint32_t id = 1; id <= count; ++id) {
             options_[id].id = ServerId(id);
             if (initial.contains(ServerId(id))) server(id).initial = initial;

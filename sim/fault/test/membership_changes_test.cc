@@ -30,7 +30,7 @@ std::string change_in_words(const Configuration& before, const Configuration& af
     return after.voters().size() < before.voters().size() ? "demoted" : "promoted";
 }
 
-class Wipes final : public SilentObserver {
+class Wipes final : public Observer {
  public:
     void on_wiped(ServerId) override { ++count; }
     int count = 0;

@@ -82,7 +82,7 @@ class LibraryServerTest : public testing::Test {
     }
 
     SystemLibrary library_;
-    struct StepObserver : SilentObserver {
+    struct StepObserver : Observer {
         void on_library_step(const LibraryStep& step) override {
             if (step.server == ServerId(1)) known.push_back(step.is_known);
         }

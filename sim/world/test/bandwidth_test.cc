@@ -42,7 +42,7 @@ TEST(Bandwidth, BytesOfAWrite) {
 }
 
 // Records which writes reach the disk, and when they are durable.
-class DiskTimes final : public SilentObserver {
+class DiskTimes final : public Observer {
  public:
     void on_write(ServerId, const Write& write) override {
         bytes += bytes_of(write);

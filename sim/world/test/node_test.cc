@@ -79,7 +79,7 @@ TEST(NodeClock, IncarnationsDrawDifferentTimeouts) {
 // --- Crashes ---
 
 // What a server that is marked for crash still did in its last event.
-class LastActions final : public SilentObserver {
+class LastActions final : public Observer {
  public:
     explicit LastActions(ServerId watched) : watched_(watched) {}
     void on_event(uint64_t, Instant) override {
@@ -184,7 +184,7 @@ bool same(const Recovered& a, const Recovered& b) {
 }
 
 // Records what is written and synced, and describes what a start finds on the disk.
-class DiskWatcher final : public SilentObserver {
+class DiskWatcher final : public Observer {
  public:
     void on_start(const Options& options, const Recovered& recovered) override {
         if (options.id != ServerId(1)) return;
@@ -267,7 +267,7 @@ TEST(NodeDisk, TornKeepsTheBeginningOfAWrite) {
 }
 
 TEST(NodeDisk, WritesAreDoneOneAfterTheOther) {
-    class Times final : public SilentObserver {
+    class Times final : public Observer {
      public:
         explicit Times(const World*& world) : world_(world) {}
         void on_durable(ServerId, WriteId id) override {
@@ -451,7 +451,7 @@ TEST_F(HangingDisk, ReleasingWhatDoesNotHangChangesNothing) {
 }
 
 TEST(NodeDisk, AWipedServerWaitsToBeAdded) {
-    class Wiped final : public SilentObserver {
+    class Wiped final : public Observer {
      public:
         void on_wiped(ServerId server) override { servers.push_back(server); }
         void on_start(const Options& options, const Recovered& recovered) override {

@@ -140,20 +140,4 @@ class SmallWorld final : public ClientPort {
     uint32_t marker_ = 1'000'000;
 };
 
-// An observer that ignores all calls, for tests that need only one or two of them.
-class SilentObserver : public Observer {
- public:
-    void on_event(uint64_t, Instant) override {}
-    void on_start(const Options&, const Recovered&) override {}
-    void on_crash(ServerId) override {}
-    void on_wiped(ServerId) override {}
-    void on_write(ServerId, const Write&) override {}
-    void on_step(const Observation&) override {}
-    void on_send(ServerId, const Send&) override {}
-    void on_restored(ServerId, const SnapshotMeta&, uint64_t) override {}
-    void on_apply(ServerId, const AppliedEntry&) override {}
-    void on_match(ServerId, ServerId, LogIndex) override {}
-    void on_durable(ServerId, WriteId) override {}
-};
-
 }  // namespace wavetank

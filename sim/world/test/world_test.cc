@@ -186,7 +186,7 @@ TEST_F(WorldTest, CountsWhatHappens) {
 }
 
 TEST_F(WorldTest, ACorruptedPayloadIsRefusedAndSentAgain) {
-    class Refusals final : public SilentObserver {
+    class Refusals final : public Observer {
      public:
         void on_step(const Observation& now) override {
             for (const Event& event : now.output->events) {
@@ -351,7 +351,7 @@ TEST(WorldDigest, AnotherSeedAnotherDigest) {
 }
 
 TEST(WorldDigest, WatchingChangesNothing) {
-    SilentObserver observer;
+    Observer observer;
     CountingTrace trace;
     EXPECT_EQ(digests_of_a_run(1, nullptr, nullptr), digests_of_a_run(1, &observer, &trace));
     EXPECT_GT(trace.events, 100U);

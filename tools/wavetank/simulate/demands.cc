@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "reports/causes.h"
-#include "sim/service.h"
+#include "sim/client_limits.h"
 #include "sim/start.h"
 
 namespace wavetank {

@@ -15,7 +15,7 @@ namespace {
 constexpr uint32_t kServers = 5;
 constexpr Duration kLease = milliseconds(200);
 
-class LeasedCluster : public SilentObserver {
+class LeasedCluster : public Observer {
  public:
     explicit LeasedCluster(uint64_t seed) : seed_(seed), small_(setup(seed), this) {
         small_.world.start_all();

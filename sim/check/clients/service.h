@@ -14,22 +14,24 @@
 #include <string>
 #include <vector>
 
+#include "core/base/ids.h"
 #include "core/base/time.h"
-#include "sim/setup.h"
 
 namespace wavetank {
 
-// False if a correct cluster may stay without a leader: because votes can come after others have
-// timed out (the timing requirement of paper 5.6), or because only a minority of the voters may
-// lead, and all of these may miss the last entries.
-bool leaders_can_win(const Setup& setup);
-
 class ServiceJudge {
  public:
+    struct Setup {
+        Duration limit;  // if no clock is slow
+        uint32_t clients = 0;
+        bool each = true;  // every client is checked; else only that some client is served
+        // Why a correct cluster may keep clients waiting for any time; empty if it may not.
+        std::string unlimited_because;
+    };
     explicit ServiceJudge(const Setup& setup);
 
-    // False if a correct cluster may keep clients waiting for any time, so nothing is checked.
-    bool judges() const { return judged_; }
+    // Empty if some client has waited while it could be served.
+    std::string unchecked_because() const;
     // From `now` on clients can or cannot be served. To be called with every change of conditions.
     // `drift_ppm` is that of the slowest clock, or zero if none is slow.
     void on_conditions(bool calm, Instant now, int64_t drift_ppm = 0);
@@ -54,8 +56,9 @@ class ServiceJudge {
 
     const Duration usual_limit_;  // if no clock is slow
     Duration limit_;
-    const bool judged_;  // whether anything is checked
-    const bool each_;    // every client is checked; else only that some client is served
+    const std::string unlimited_because_;
+    const bool each_;
+    bool has_checked_ = false;
     std::vector<Waiting> clients_;
     std::optional<Instant> calm_since_;
     Instant served_at_;  // any client

@@ -12,13 +12,20 @@
 #include <string>
 #include <vector>
 
+#include "core/base/time.h"
 #include "core/env/client_messages.h"
-#include "sim/setup.h"
 
 namespace wavetank {
 
 class ClientRules {
  public:
+    struct Setup {
+        uint32_t servers = 0;
+        uint32_t clients = 0;
+        Duration request_timeout;
+        Duration operation_timeout;
+        Duration pause_max;  // before a repetition
+    };
     explicit ClientRules(const Setup& setup);
 
     // A client of the workload, by position, sends a request, receives a reply, or ends an

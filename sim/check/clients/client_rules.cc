@@ -1,5 +1,5 @@
 // Compares each request with the one before it.
-#include "sim/client_rules.h"
+#include "sim/check/clients/client_rules.h"
 
 #include <fmt/format.h>
 
@@ -11,11 +11,11 @@
 namespace wavetank {
 
 ClientRules::ClientRules(const Setup& setup)
-    : request_timeout_(setup.workload.request_timeout),
-      operation_timeout_(setup.workload.operation_timeout),
-      pause_max_(std::max(largest_latency(setup.workload.backoff), kBackoffMin)),
+    : request_timeout_(setup.request_timeout),
+      operation_timeout_(setup.operation_timeout),
+      pause_max_(setup.pause_max),
       servers_(setup.servers),
-      clients_(setup.workload.clients * setup.workload.lanes + setup.workload.readers),
+      clients_(setup.clients),
       open_(clients_.size()) {}
 
 std::optional<std::string> ClientRules::on_request(uint64_t client, ServerId to,

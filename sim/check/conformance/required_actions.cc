@@ -1,9 +1,9 @@
 // Combines each step with the state before it, and passes both to the oracles.
-#include "sim/check/required_actions.h"
+#include "sim/check/conformance/required_actions.h"
 
 namespace wavetank {
 
-RequiredActions::RequiredActions(RaftOracles& oracles, Findings& findings)
+RequiredActions::RequiredActions(SafetyOracles& oracles, Findings& findings)
     : oracles_(oracles),
       shadow_(oracles.shadow()),
       leaders_(shadow_, findings),

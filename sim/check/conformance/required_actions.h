@@ -1,4 +1,4 @@
-// Required actions: the oracles of what servers must do. RaftOracles finds wrong actions, but a
+// Required actions: the oracles of what servers must do. SafetyOracles finds wrong actions, but a
 // server that did nothing would pass it. The oracles here find missing actions, and refusals
 // without a reason, in the step in which they happen. Servers must answer messages (answers.h) and
 // act when their timeouts end (timers.h). Leaders must do their work (leaders.h). Hosts and clients
@@ -11,14 +11,14 @@
 #include "sim/check/conformance/leaders.h"
 #include "sim/check/conformance/status_answers.h"
 #include "sim/check/conformance/timers.h"
-#include "sim/check/raft_oracles.h"
+#include "sim/check/safety/safety_oracles.h"
 
 namespace wavetank {
 
 class RequiredActions {
  public:
     // Both outlive this. `oracles` must receive every observation first.
-    RequiredActions(RaftOracles& oracles, Findings& findings);
+    RequiredActions(SafetyOracles& oracles, Findings& findings);
 
     void on_step(const Observation& now);
     void on_send(ServerId from, const Send& send);
@@ -37,7 +37,7 @@ class RequiredActions {
  private:
     void judge_reads(const ServerStep& step);
 
-    RaftOracles& oracles_;
+    SafetyOracles& oracles_;
     Shadow& shadow_;
     LeaderOracle leaders_;
     AnswerOracle answers_;

@@ -1,12 +1,8 @@
-// Adds up how long clients wait while they could be served.
-#include "sim/service.h"
-
-#include <fmt/format.h>
+// Adds up how long a client may wait, and looks for reasons why it may wait for ever.
+#include "sim/client_limits.h"
 
 #include <algorithm>
-#include <limits>
 
-#include "sim/kernel/node_clock.h"
 #include "sim/recovery_time.h"
 #include "sim/start.h"
 #include "sim/world/members.h"
@@ -31,9 +27,6 @@ Duration time_to_find_leader(const Setup& setup) {
         loses(setup.network) || loses(setup.client_network) || !setup.message_faults.empty();
     return round * (lossy ? 8 : 2) + slowest_exchange(setup) * 3;
 }
-
-// Can be added to any time without overflow.
-constexpr Duration kLongerThanAnyRun{std::numeric_limits<int64_t>::max() / 2};
 
 bool all_may_lead(const Setup& setup) {
     for (uint32_t i = 1; i <= setup.servers; ++i) {
@@ -89,57 +82,23 @@ bool leaders_can_win(const Setup& setup) {
     return majority_among(initial_members(setup), may_lead);
 }
 
-ServiceJudge::ServiceJudge(const Setup& setup)
-    : usual_limit_(recovery_time(setup) + time_to_find_leader(setup)),
-      limit_(usual_limit_),
-      judged_(setup.system.empty() && leaders_can_win(setup) && !has_past(setup) &&
-              all_may_lead(setup) && !setup.beyond_limit && !swaps_disks(setup)),
-      each_(room_for_all(setup)),
-      clients_(streams(setup.workload)) {}
-
-void ServiceJudge::on_conditions(bool calm, Instant now, int64_t drift_ppm) {
-    calm_since_ = calm && judged_ ? std::optional<Instant>(now) : std::nullopt;
-    served_at_ = no_complaint_until_ = now;
-    const Instant end = Instant{} + usual_limit_;
-    limit_ = std::min(NodeClock(Duration{}, drift_ppm).true_time_of(end, Instant{}) - Instant{},
-                      kLongerThanAnyRun);
-    for (Waiting& client : clients_) client.before = Duration{};
+ServiceJudge::Setup service_of(const Setup& setup) {
+    const bool limited = leaders_can_win(setup) && !has_past(setup) && all_may_lead(setup) &&
+                         !setup.beyond_limit && !swaps_disks(setup);
+    const char* why = limited ? "" : "this scenario allows long waits";
+    return {.limit = recovery_time(setup) + time_to_find_leader(setup),
+            .clients = streams(setup.workload),
+            .each = room_for_all(setup),
+            .unlimited_because =
+                setup.system.empty() ? why : "the timeouts of the library are not known"};
 }
 
-Duration ServiceJudge::waited(const Waiting& client, Instant now) const {
-    if (!calm_since_) return Duration{};
-    return client.before + (client.open ? now - std::max(client.since, *calm_since_) : Duration{});
-}
-
-void ServiceJudge::on_invoke(uint64_t client, Instant now) {
-    if (client >= clients_.size()) return;
-    clients_[client].open = true;
-    clients_[client].since = now;
-}
-
-void ServiceJudge::on_complete(uint64_t position, bool ok, Instant now) {
-    if (position >= clients_.size()) return;
-    Waiting& client = clients_[position];
-    client.before = ok ? Duration{} : waited(client, now);
-    client.open = false;
-    if (ok) served_at_ = now;
-}
-
-std::optional<ServiceJudge::Complaint> ServiceJudge::complaint(Instant now) {
-    if (!calm_since_ || now <= no_complaint_until_) return std::nullopt;
-    Duration longest;
-    for (std::size_t i = 0; i < clients_.size(); ++i) {
-        const Duration waits = waited(clients_[i], now);
-        longest = std::max(longest, waits);
-        if (waits <= limit_ || (!each_ && now - served_at_ <= limit_)) continue;
-        const std::string words = fmt::format(
-            "client {} has waited for {} without an answer, although a majority was connected and "
-            "working all the time; an election and finding the leader take {} at most",
-            i + 1, to_string(waits), to_string(limit_));
-        return Complaint{ClientId(i + 1), words};
-    }
-    if (longest <= limit_) no_complaint_until_ = now + (limit_ - longest);
-    return std::nullopt;
+ClientRules::Setup client_rules_of(const Setup& setup) {
+    return {.servers = setup.servers,
+            .clients = streams(setup.workload),
+            .request_timeout = setup.workload.request_timeout,
+            .operation_timeout = setup.workload.operation_timeout,
+            .pause_max = std::max(largest_latency(setup.workload.backoff), kBackoffMin)};
 }
 
 }  // namespace wavetank

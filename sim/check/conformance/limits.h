@@ -1,0 +1,34 @@
+// Limits: the oracles of what a server may use and send at most (bounds.h, repetition.h,
+// transfers.h). They look at the shadow while it follows a step.
+#pragma once
+
+#include "sim/check/conformance/bounds.h"
+#include "sim/check/conformance/repetition.h"
+#include "sim/check/conformance/transfers.h"
+#include "sim/check/safety/safety_oracles.h"
+
+namespace wavetank {
+
+class Limits {
+ public:
+    // Both outlive this.
+    Limits(SafetyOracles& safety, Findings& findings);
+
+    // Instead of SafetyOracles::on_step, whose parts it calls.
+    void on_step(const Observation& now);
+    // These come after the same calls of SafetyOracles.
+    void on_write(ServerId id, const Write& write);
+    void on_send(ServerId from, const Send& send);
+    void on_match(ServerId leader, ServerId peer, LogIndex match);
+
+ private:
+    void on_followed(const ServerShadow& server, const Observation& now);
+
+    SafetyOracles& safety_;
+    Shadow& shadow_;
+    BoundOracle bounds_;
+    RepetitionOracle repetition_;
+    TransferOracle transfers_;
+};
+
+}  // namespace wavetank

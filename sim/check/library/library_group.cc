@@ -1,0 +1,40 @@
+// Passes on what a library shows, and notes the kinds of evidence.
+#include "sim/check/library/library_group.h"
+
+namespace wavetank {
+
+void LibraryGroup::on_apply(ServerId server, const AppliedEntry& application) {
+    saw_applied_ = true;
+    outside_.on_apply(server, application);
+}
+
+void LibraryGroup::on_library_step(const LibraryStep& now) {
+    saw_leader_ |= now.wins;
+    saw_term_ |= now.current_term != Term();
+    saw_vote_ |= now.vote != ServerId();
+    saw_log_ |= now.entry != nullptr && now.last_index >= now.first_index;
+    if (now.wins) outside_.on_leads(now.server, now.current_term);
+    state_.on_step(now);
+}
+
+void LibraryGroup::on_acknowledged(const Operation& operation) {
+    if (!is_store_) outside_.on_acknowledged(operation);
+}
+
+void LibraryGroup::finish(const FinalState& state) {
+    for (const FinalState::Server& server : state.servers) {
+        if (server.caught_up) outside_.finish(server.id, server.applied);
+    }
+}
+
+void LibraryGroup::list_checks(Checks& checks) const {
+    constexpr std::string_view kNotShown = "the library has not shown them";
+    checks.made_if(saw_leader_, "leaders", kNotShown);
+    checks.made_if(saw_applied_, "the entries that servers apply", kNotShown);
+    checks.made_if(saw_term_, "terms", kNotShown);
+    checks.made_if(saw_vote_, "votes", kNotShown);
+    checks.made_if(saw_log_, "logs and commits", kNotShown);
+    checks.skipped("disks, messages and timers", "a library does not show them");
+}
+
+}  // namespace wavetank

@@ -1,0 +1,219 @@
+// The choice of the oracles, and the checks of what clients see.
+#include "sim/judge.h"
+
+#include <algorithm>
+
+#include "sim/check/library/library_group.h"
+#include "sim/check/linearizability/check.h"
+#include "sim/check/raft_oracles.h"
+#include "sim/check/safety/restored_disks.h"
+#include "sim/client_limits.h"
+#include "sim/record/oracles.h"
+#include "sim/start.h"
+
+namespace wavetank {
+namespace {
+
+std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
+    if (!setup.system.empty()) {
+        return std::make_unique<LibraryGroup>(findings, setup.system.is_store);
+    }
+    const Conformance conformance{.limits = setup.conformance,
+                                  .required_actions = setup.conformance};
+    return std::make_unique<RaftOracles>(cluster_of(setup), findings, conformance);
+}
+
+}  // namespace
+
+Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
+    : setup_(setup),
+      findings_(findings),
+      availability_(availability),
+      servers_(group_for(setup, findings)),
+      service_(service_of(setup)),
+      client_rules_(client_rules_of(setup)) {
+    if (!setup.conformance) findings.ignore_conformance();
+    if (setup.judged_by_log) replies_.emplace();
+}
+
+// --- Servers ---
+
+void Judge::on_disk_restored(Instant saved) {
+    if (!restored_) restored_ = Restored{saved, {}, std::move(servers_)};
+    restored_->saved = std::min(saved, restored_->saved);
+    restored_->at = world_->now();
+    servers_ = std::make_unique<RestoredDiskOracle>(findings_);
+}
+
+void Judge::on_crash(ServerId server) {
+    if (replies_) replies_->watches().on_crash(server);
+    servers_->on_crash(server);
+}
+
+void Judge::on_apply(ServerId server, const AppliedEntry& application) {
+    saw_applied_ = true;
+    if (replies_) {
+        restored_ ? replies_->on_apply_again(application) : replies_->on_apply(application);
+    }
+    servers_->on_apply(server, application);
+}
+
+void Judge::on_request(ServerId server, const ClientRequest& request) {
+    if (replies_) replies_->watches().on_request(server, request);
+    servers_->on_request(server, request);
+}
+
+void Judge::on_reply(ServerId server, const ClientReply& reply) {
+    if (replies_) replies_->watches().on_reply(server, reply);
+    servers_->on_reply(server, reply);
+}
+
+// --- Clients ---
+
+void Judge::on_conditions(bool calm, int64_t drift_ppm) {
+    judge_service();
+    service_.on_conditions(calm, world_->now(), drift_ppm);
+}
+
+// Reports a client that has waited for too long, with its last request.
+void Judge::judge_service() {
+    if (restored_) return;
+    const auto complaint = service_.complaint(world_->now());
+    if (!complaint) return;
+    const std::vector<Operation>& all = history_->operations();
+    const auto last = std::find_if(all.rbegin(), all.rend(), [&](const Operation& operation) {
+        return operation.client == complaint->client;
+    });
+    const Fact fact{phrase("client {}", complaint->client),
+                    phrase("asks for: {}", words_of_command(last->command.body)),
+                    invoked_in_[complaint->client]};
+    findings_.report("service", complaint->words, {fact}, subject_of(complaint->client));
+}
+
+void Judge::on_invoke(const Operation& operation) {
+    availability_.on_invoke(world_->now());
+    invoked_in_[operation.client] = findings_.event();
+    service_.on_invoke(operation.client.value() - 1, world_->now());
+}
+
+void Judge::on_complete(const Operation& operation) {
+    const bool ok = operation.outcome == OperationOutcome::Ok;
+    if (ok) answers_.emplace_back(operation.completed, findings_.event());
+    availability_.on_complete(ok, world_->now());
+    const uint64_t client = operation.client.value() - 1;
+    report(client_rules_.on_complete(client, ok, operation.invoked_at, world_->now()),
+           operation.client);
+    if (restored_) return;
+    judge_service();
+    service_.on_complete(client, ok, world_->now());
+    if (ok) servers_->on_acknowledged(operation);
+}
+
+void Judge::on_ask(uint32_t client, ServerId to, const ClientRequest& request) {
+    report(client_rules_.on_request(client, to, request, world_->now()), ClientId(client + 1));
+}
+
+void Judge::on_answer(uint32_t client, const ClientReply& reply) {
+    client_rules_.on_reply(client, reply, world_->now());
+}
+
+void Judge::report(const std::optional<std::string>& complaint, ClientId client) {
+    if (complaint) findings_.report(kClientRules, *complaint, {}, subject_of(client));
+}
+
+// --- The end ---
+
+void Judge::finish(const FinalState& state, Checks& checks) {
+    servers_->finish(state);
+    for (const FinalState::Server& server : state.servers) {
+        const bool watched = replies_ && state.rests && !restored_ && server.log != nullptr;
+        if (watched) replies_->watches().on_rest(server.id, server.applied);
+    }
+    compare_states(state, checks);
+}
+
+void Judge::compare_states(const FinalState& state, Checks& checks) {
+    std::optional<uint64_t> digest;
+    std::size_t compared = 0;
+    for (const FinalState::Server& server : state.servers) {
+        if (!server.caught_up) continue;
+        ++compared;
+        if (digest && *digest != server.machine_digest) {
+            findings_.report(
+                "equality",
+                "server {} has applied the same entries as the others, but its state differs",
+                server.id);
+        }
+        digest = server.machine_digest;
+    }
+    if (!saw_applied_) return checks.skipped(kCheckOfStates, "no server has shown a state");
+    checks.made_if(compared > 1, kCheckOfStates,
+                   compared == 1 ? "there is only one member" : "the servers have not caught up");
+}
+
+void Judge::list_checks(Checks& checks) const {
+    servers_->list_checks(checks);
+    const std::string why =
+        restored_ ? "a disk was restored from an older copy" : service_.unchecked_because();
+    checks.made_if(why.empty(), "waiting clients", why);
+}
+
+void Judge::add_figures(RunRecord& record) const {
+    (restored_ ? restored_->earlier : servers_)->add_figures(record);
+}
+
+// The operations that the history check must respect. If disks were restored, the cluster may
+// have lost operations that were answered between the first copy of a disk and the last
+// restore. So their outcome counts as unknown.
+std::vector<Operation> Judge::what_counts(const std::vector<Operation>& operations) const {
+    std::vector<Operation> counted = operations;
+    for (Operation& operation : counted) {
+        const bool answered = operation.outcome == OperationOutcome::Ok;
+        // Invoked before the restore and not completed before the copy. A reply may have been
+        // under way when the servers crashed.
+        const bool forgotten =
+            operation.completed_at >= restored_->saved && operation.invoked_at <= restored_->at;
+        if (!answered || !forgotten) continue;
+        const bool read = operation.command.read_only();
+        operation.outcome = read ? OperationOutcome::Fail : OperationOutcome::Info;
+        if (!read) operation.completed = UINT64_MAX;
+    }
+    return counted;
+}
+
+// Reports an operation that no order explains, as a finding of the event in which it was
+// answered. `missed`: a write that it should have seen, or null.
+void Judge::report_history(const Operation& wrong, const std::string& evidence,
+                           const Operation* missed) {
+    const auto answer =
+        std::lower_bound(answers_.begin(), answers_.end(), std::pair{wrong.completed, uint64_t{0}});
+    if (answer != answers_.end() && answer->first == wrong.completed) {
+        findings_.now(answer->second, wrong.completed_at);
+    }
+    const std::string contract = (restored_ ? restored_->earlier : servers_)->broken_contract();
+    Subject subject;
+    subject.add(wrong.client);
+    if (missed != nullptr) subject.add(CommandName{missed->session, missed->sequence});
+    findings_.report("linearizability", evidence + contract, {}, std::move(subject));
+    findings_.now(world_->counts().events, world_->now());
+}
+
+bool Judge::judge_history() {
+    const std::vector<Operation>& history = history_->operations();
+    const std::vector<Operation> after_restore =
+        restored_ ? what_counts(history) : std::vector<Operation>();
+    const std::vector<Operation>& counted = restored_ ? after_restore : history;
+    if (replies_) {
+        replies_->judge(setup_.machine(), counted, findings_);
+        return true;
+    }
+    const LinearizabilityReport report =
+        check_linearizability(kv_operations(counted), setup_.linearizability);
+    if (report.verdict == Linearizability::Illegal) {
+        report_history(history[*report.operation], report.evidence,
+                       missed_write(history, *report.operation, report.counterexample.operations));
+    }
+    return report.verdict != Linearizability::Unknown;
+}
+
+}  // namespace wavetank
