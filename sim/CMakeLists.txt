@@ -17,5 +17,6 @@ wavetank_layer(NAME sim
             simulation.cc start.cc systems.cc timeline.cc timeline_advice.cc
     DEPS core/application core/applications/key_value core/base core/client core/raft core/server
          sim/check sim/check/clients sim/check/library sim/check/linearizability sim/check/safety
-         sim/check/shadow sim/fault sim/library sim/observe sim/record sim/workload sim/world
+         sim/check/shadow sim/fault sim/kernel sim/library sim/observe sim/record sim/workload
+         sim/world
     LIBS fmt::fmt)

@@ -72,8 +72,8 @@ bool swaps_disks(const Setup& setup) {
 }  // namespace
 
 bool leaders_can_win(const Setup& setup) {
-    const Duration answer =
-        largest_latency(setup.network.latency) * 2 + largest_latency(setup.disk.write) * 2;
+    const Duration answer = largest_latency(setup.network.latency) * 2 +
+                            largest_latency(setup.disk.write) * 2 + turns_of_exchange(setup);
     if (answer >= setup.options.election_timeout_min) return false;
     std::vector<bool> may_lead;
     for (uint32_t i = 1; i <= setup.servers; ++i) {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "sim/kernel/bandwidth.h"
+
 namespace wavetank {
 namespace {
 
@@ -17,13 +19,26 @@ Duration slowest(const LinkQuality& link) {
 
 }  // namespace
 
+// Each side has a message and the end of a write as inputs, and each waits for two turns at most.
+Duration turns_of_exchange(const Setup& setup) {
+    if (!setup.processor) return {};
+    const WorkloadSetup& clients = setup.workload;
+    const uint64_t inputs = setup.servers + clients.clients * clients.lanes + clients.readers;
+    Duration turn = largest_latency(setup.processor->turn) +
+                    setup.processor->input * static_cast<int64_t>(inputs);
+    if (const uint64_t rate = setup.processor->bytes_per_second; rate > 0) {
+        turn = turn + transfer_time(inputs * std::max(clients.value_bytes, 64U), rate);
+    }
+    return turn * 8;
+}
+
 Duration slowest_exchange(const Setup& setup) {
     Duration link = slowest(setup.network);
     for (const LinkSetup& own : setup.links) link = std::max(link, slowest(own.quality));
     Duration disk = largest_latency(setup.disk.write);
     for (const DiskSetup& own : setup.disks)
         disk = std::max(disk, largest_latency(own.quality.write));
-    return link * 2 + disk * 2;
+    return link * 2 + disk * 2 + turns_of_exchange(setup);
 }
 
 Duration recovery_time(const Setup& setup) {

@@ -16,4 +16,7 @@ Duration slowest_exchange(const Setup& setup);
 // may still have to expire.
 Duration recovery_time(const Setup& setup);
 
+// The part of an exchange that the processors take.
+Duration turns_of_exchange(const Setup& setup);
+
 }  // namespace wavetank

@@ -99,6 +99,7 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries) {
         node.options.priority = own_priority(setup, node.options.id);
         node.witness = is_witness(setup, node.options.id);
         node.disk = setup.disk;
+        node.processor = setup.processor;
         node.sessions = setup.sessions;
         node.machine = setup.machine;
         node.server = server;

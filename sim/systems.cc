@@ -161,6 +161,7 @@ void without_own_parts(Setup* setup) {
     }
     without_own_faults(setup);
     if (has_other_members(*setup)) setup->members.reset();
+    setup->processor.reset();  // a library gets its inputs one by one anyway
     setup->past_entries = 0;
     setup->initial.clear();
     setup->beyond_limit = false;

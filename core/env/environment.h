@@ -45,6 +45,8 @@ class Environment {
     // Tracer: receives the output of each step before it is carried out, each applied entry, and
     // each snapshot that replaced the state machine's state.
     virtual void stepped(const Raft& raft, const Input& input, const Output& output) = 0;
+    // An input was stepped between Replica::hold and release. Its output follows at the release.
+    virtual void held(const Raft& /*raft*/, const Input& /*input*/) {}
     struct Applied {
         LogIndex index;
         const Entry& entry;

@@ -87,6 +87,9 @@ class Raft {
     }
     // The number of messages that wait until a write is durable.
     std::size_t deferred_messages() const { return deferred_messages_.size(); }
+    // What the steps since the last drain have left for the next one.
+    const std::vector<Send>& undrained_sends() const { return outbox_; }
+    const News& undrained_news() const { return news_; }
     // True while our own snapshot is being written. When it becomes false, the host drops the state
     // that it has kept for it: the snapshot is complete, a leader's snapshot replaces it, or the
     // disk has failed.

@@ -44,6 +44,7 @@ void Replica::step(const Input& input) {
     raft_.step(environment_.now(), input);
     if (held_) {
         undrained_ = true;
+        environment_.held(raft_, input);
     } else {
         settle(input);
     }

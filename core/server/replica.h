@@ -56,8 +56,8 @@ class Replica {
     bool snapshot_refused() const { return snapshot_refused_; }
     // For a host that receives many inputs and requests at once. Those between `hold` and `release`
     // are stepped one by one, but their output is handled together at `release`. So they share one
-    // write, and one message to each follower. The tracer sees this as one step with Wake. `hold`
-    // requires that the replica is not held, `release` that it is.
+    // write, and one message to each follower. The tracer sees each input, and then one step with
+    // Wake. `hold` requires that the replica is not held, `release` that it is.
     void hold();
     void release();
     // Begins a snapshot of the present state, for an operator. False if another snapshot is being

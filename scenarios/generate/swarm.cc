@@ -41,6 +41,7 @@ Setup draw_swarm(uint64_t seed) {
     draw_clocks(draws, &setup);
     draw_server_options(draws, &setup);
     draw_server_sessions(draws, &setup);
+    draw_processor(draws, &setup);
     return setup;
 }
 

@@ -14,6 +14,7 @@ constexpr LatencyKind kLatencyKinds[] = {
     LatencyKind::LogNormal, LatencyKind::Bimodal, LatencyKind::Table,
 };
 constexpr uint64_t kPercentWithSqlite = 4;
+constexpr uint64_t kPercentWithTurns = 60;
 constexpr CrashRule kCrashRules[] = {CrashRule::LoseAll, CrashRule::InOrder, CrashRule::Torn};
 
 // The same data centre, a city, different continents.
@@ -194,6 +195,17 @@ Duration slowest_round(const Setup& setup) {
     for (const DiskSetup& own : setup.disks)
         disk = std::max(disk, largest_latency(own.quality.write));
     return link * 2 + disk * 2;
+}
+
+void draw_processor(Draws& draws, Setup* setup) {
+    if (!draws.happens("processor", kPercentWithTurns)) return;
+    // An exchange takes up to eight turns. The long ones have the most inputs.
+    const Duration longest =
+        std::min(setup->options.election_timeout_min, setup->workload.request_timeout) / 14;
+    const auto shorter = static_cast<int64_t>(draws.scaled("processor.turn", {1, 16}));
+    const Duration turn = microseconds(longest.nanos / shorter / 1000);
+    setup->processor = {.turn = uniform({}, turn), .input = microseconds(turn.nanos / 500'000)};
+    if (draws.happens("processor.bytes", 20)) setup->processor->bytes_per_second = 1'000'000'000;
 }
 
 void draw_clocks(Draws& draws, Setup* setup) {

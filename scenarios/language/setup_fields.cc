@@ -220,6 +220,7 @@ void list_cluster(const Fields& f) {
     f.each("message_fault", &Setup::message_faults, MessageFault{});
     WAVETANK_EACH_FIELD(Setup, encoded_links, disk)
     f.each("server_disk", &Setup::disks, DiskSetup{{}, f.now().disk});
+    f("processor", &Setup::processor);
 }
 template <class Fields>
 void list_past_and_clients(const Fields& f) {

@@ -117,7 +117,8 @@ void Moments::on_write(ServerId server, const Write& write) {
 }
 
 void Moments::on_step(const Observation& now) {
-    course_.cause = {event_, now.server, words_of_cause(*now.input)};
+    if (now.part != StepPart::Drain)
+        course_.cause = {event_, now.server, words_of_cause(*now.input)};
     if (const auto* recv = std::get_if<Recv>(now.input)) {
         course_.messages.on_arrival(event_, now.server, *recv);
         const auto* vote = std::get_if<RequestVoteReply>(&recv->message);

@@ -42,6 +42,8 @@ enum class ChanceKind : uint32_t {
     LibraryDisk,
     LibraryRandom,
     SwapWithCopies,
+    TurnTime,
+    TurnPlace,
 };
 
 class Chance {

@@ -35,6 +35,8 @@ enum class EventKind : uint8_t {
     Control,        // subject: chosen by the simulation
     DiskIdle,       // subject: node position; token: number of its start
     PeerBytes,      // subject: number of the message in flight, from a server of a library
+    TurnEnd,        // subject: node position; token: number of the turn
+    AdminRequest,   // subject: number of the request; is never queued, but waits for a turn
 };
 
 // 16 bytes, because events are moved several times.

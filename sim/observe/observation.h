@@ -23,7 +23,15 @@
 
 namespace wavetank {
 
-// The state of a server right after one step and drain.
+// A server that works in turns steps all inputs of a turn, and then drains its core once. Observers
+// see each of these parts with the output that it has added (turn_parts.h).
+enum class StepPart : uint8_t {
+    Whole,  // one input, and a drain
+    Held,   // one input of a turn: without what only a drain does, and without a deadline
+    Drain,  // the end of a turn; its input is a Wake that the core has not seen
+};
+
+// The state of a server right after one step and drain, or a part of it.
 struct Observation {
     ServerId server;
     ClockReading clock;            // what its clock showed in this step
@@ -41,6 +49,9 @@ struct Observation {
     std::size_t deferred_messages = 0;  // messages that wait for a write
     const Output* output = nullptr;     // the messages, writes and results of the step
     bool dies = false;  // the server crashes in this step, so part of the output is lost
+    StepPart part = StepPart::Whole;
+
+    bool drained() const { return part != StepPart::Held; }
 };
 
 // True if the core reports no events in this output, except that entries are committed.
@@ -175,6 +186,7 @@ struct StepCircumstances {
     ClockReading clock;
     bool write_leaves = true;  // false: the server crashes before its write reaches the disk
     bool dies = false;
+    StepPart part = StepPart::Whole;
 };
 // Tells the observer what a core has done in one step and drain: its match index for the peer that
 // has answered, its write, and its state.
@@ -204,7 +216,8 @@ inline void observe_step(Observer& observer, const Raft& raft, const Input& inpu
                     .uncommitted_bytes = raft.uncommitted_bytes(),
                     .deferred_messages = raft.deferred_messages(),
                     .output = &output,
-                    .dies = now.dies});
+                    .dies = now.dies,
+                    .part = now.part});
 }
 
 }  // namespace wavetank

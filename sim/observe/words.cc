@@ -402,10 +402,10 @@ std::string words_of(const ClientRequest& request) {
 }
 
 std::string words_of_answer(const ClientReply& reply) {
-    static constexpr const char* kStatus[] = {"ok",       "not the leader",          "busy",
-                                              "unknown",  "the session has expired", "refused",
-                                              "forbidden"};
-    return kStatus[static_cast<std::size_t>(reply.status)] + result_words(reply);
+    static constexpr const char* kAnswerWords[] = {"ok",       "not the leader",          "busy",
+                                                   "unknown",  "the session has expired", "refused",
+                                                   "forbidden"};
+    return kAnswerWords[static_cast<std::size_t>(reply.status)] + result_words(reply);
 }
 
 std::string words_of(const ClientReply& reply) {
@@ -413,8 +413,8 @@ std::string words_of(const ClientReply& reply) {
                        words_of_answer(reply));
 }
 
-std::string words_of_step(const Raft& raft, const Input& input, const Output& output) {
-    std::string text = std::visit(InputWords{}, input);
+std::string words_of_step(const Raft& raft, const Input* input, const Output& output) {
+    std::string text = input == nullptr ? "ends its turn" : std::visit(InputWords{}, *input);
     std::string separator = " -> ";
     const auto add = [&](const std::string& words) {
         text += separator + words;

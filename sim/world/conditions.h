@@ -14,6 +14,16 @@
 
 namespace wavetank {
 
+// The time that a node needs for its inputs. It works in turns, as a real server does: a turn takes
+// all inputs that wait, and their output leaves together at its end.
+struct ProcessorQuality {
+    Latency turn{.kind = LatencyKind::Constant, .base = microseconds(20)};
+    Duration input = microseconds(2);
+    uint64_t bytes_per_second = 0;  // of the payloads in its inputs; 0: unlimited
+    friend bool operator==(const ProcessorQuality&, const ProcessorQuality&) = default;
+};
+WAVETANK_FIELDS(ProcessorQuality, turn, input, bytes_per_second);
+
 // A node's own clock: local = offset + true time * (1 + drift).
 struct ClockQuality {
     Duration offset;

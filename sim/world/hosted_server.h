@@ -61,6 +61,9 @@ class HostedServer {
     virtual void request(const ClientRequest& request) = 0;
     virtual void wake() = 0;
     virtual void take_snapshot() = 0;
+    // The inputs in between are one turn. It may keep back their output until the end.
+    virtual void begin_turn() {}
+    virtual void end_turn() {}
     // The time of the oldest write or sync is over. `finish_write` is what the disk then does, also
     // if the server crashes before it hears of it in `on_written`. It returns why the server stops
     // instead; usually null.

@@ -28,6 +28,7 @@ Node::Node(World& world, const Setup& setup)
       drive_(world, setup.position, setup.disk),
       server_(setup.server(world, *this, setup)),
       abilities_(server_->abilities()) {
+    if (setup.processor) processor_.emplace(*setup.processor, world.chance(), position_);
     set_witness(setup.witness);
 }
 
@@ -70,6 +71,7 @@ void Node::crash() {
     CHECK(running());
     running_ = paused_ = marked_for_crash_ = dies_now_ = false;
     before_crash_ = BeforeCrash{};
+    stops_after_turn_ = nullptr;
     if (world_.observer() != nullptr) world_.observer()->on_crash(id());
     server_->crash();
     drive_.on_crash(++incarnation_);  // events from before the crash are ignored
@@ -79,6 +81,10 @@ void Node::crash() {
 // Stops as a real server does when its disk fails. Unsynced data is lost.
 inline bool Node::stop_if(const char* why) {
     if (why == nullptr) return false;
+    if (in_turn_) {
+        stops_after_turn_ = why;
+        return true;
+    }
     world_.on_disk_stop(position_, why);
     crash();
     return true;
@@ -109,11 +115,11 @@ std::optional<Error> Node::change_disk(const DiskChange& change, Node* other) {
 // some messages, or at the end.
 template <class Handle>
 void Node::handle_or_die(Handle handle) {
-    if (!marked_for_crash_) {
+    if (in_turn_ || !marked_for_crash_) {
         handle();
         if (dies_now_) {
             crash();
-        } else {
+        } else if (!stop_if(stops_after_turn_)) {
             stop_if(server_->must_stop());
         }
         return;
@@ -144,19 +150,35 @@ void Node::take_snapshot() {
     handle_or_die([&] { server_->take_snapshot(); });
 }
 
-void Node::on_deadline(Instant at) {
-    if (at != armed_at_) return;  // a later call has scheduled another event
+void Node::take_turn(const std::function<bool()>& next_input) {
+    handle_or_die([&] {
+        server_->begin_turn();
+        in_turn_ = true;
+        while (stops_after_turn_ == nullptr && next_input()) {
+        }
+        in_turn_ = false;
+        server_->end_turn();
+    });
+}
+
+bool Node::is_input(const QueuedEvent& event) {
+    if (event.kind == EventKind::DiskDone) return !drive_.holds(event.kind);
+    if (event.at != armed_at_) return false;  // a later call has scheduled another event
     armed_at_ = Instant::never();
     if (clock_.local(world_.now()) < deadline_) {
         set_deadline(deadline_);  // it was moved to a later time
-        return;
+        return false;
     }
     deadline_ = Instant::never();
+    return true;
+}
+
+void Node::on_deadline() {
     handle_or_die([&] { server_->wake(); });
 }
 
 void Node::on_disk_done() {
-    if (drive_.holds(EventKind::DiskDone) || stop_if(server_->finish_write())) return;
+    if (stop_if(server_->finish_write())) return;
     handle_or_die([&] { server_->on_written(); });
 }
 

@@ -19,6 +19,7 @@
 #include "sim/world/conditions.h"
 #include "sim/world/drive.h"
 #include "sim/world/hosted_server.h"
+#include "sim/world/processor.h"
 
 namespace wavetank {
 
@@ -33,6 +34,7 @@ class Node {
         Options options;
         ClockQuality clock;
         DiskQuality disk;
+        std::optional<ProcessorQuality> processor;
         SessionLimits sessions;
         MakeMachine machine = make_machine<KvMachine>;
         Recovered initial;
@@ -116,9 +118,17 @@ class Node {
     void on_message(const PeerMessage& message);
     void on_request(const ClientRequest& request);
     void take_snapshot();
-    void on_deadline(Instant at);
-    void on_disk_done();
     void on_disk_idle();
+    // For a Deadline or DiskDone event: false if it is no input for the server, or not yet.
+    bool is_input(const QueuedEvent& event);
+    void on_deadline();
+    void on_disk_done();
+
+    // Null if it handles each input alone and at once.
+    Processor* processor() { return processor_ ? &*processor_ : nullptr; }
+    // Handles one turn. `next_input` passes an input to one of the functions above, and returns
+    // false if none is left. It is not called any more if the server crashes or stops.
+    void take_turn(const std::function<bool()>& next_input);
 
     // --- For its server ---
     ClockReading now() const;
@@ -152,11 +162,14 @@ class Node {
     const int64_t standing_drift_ppm_;
     const Duration clock_error_;  // error bound given to the server; ClockReading::kUnknown: none
     Drive drive_;
+    std::optional<Processor> processor_;
 
     bool running_ = false;
     bool paused_ = false;
     bool marked_for_crash_ = false;
-    bool dies_now_ = false;  // crashes at the end of the present event
+    bool in_turn_ = false;
+    const char* stops_after_turn_ = nullptr;  // why
+    bool dies_now_ = false;                   // crashes at the end of the present event
     BeforeCrash before_crash_;
     uint32_t incarnation_ = 0;  // the number of its crashes
     uint32_t starts_ = 0;

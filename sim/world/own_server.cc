@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/sometimes.h"
 #include "core/storage/sqlite_storage.h"
 #include "sim/disk/write_size.h"
 #include "sim/observe/words.h"
@@ -25,7 +26,8 @@ OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
                               .quality = setup.disk,
                               .chance = world.chance(),
                               .initial = setup.initial,
-                              .snapshot = setup.snapshot})) {}
+                              .snapshot = setup.snapshot})),
+      groups_writes_(setup.processor.has_value()) {}
 
 Abilities OwnServer::abilities() const {
     return {.shows_core = true,
@@ -68,6 +70,8 @@ void OwnServer::crash() {
     replica_.reset();
     disk_->crash({.ordinal = node_.incarnation(), .sealing = sealing_});
     write_failed_ = seal_armed_ = sealing_ = false;
+    turn_ = {};
+    told_sends_ = committing_ = waiting_bytes_ = 0;
     if (!std::exchange(forked_, false)) return;
     disk_->mark_forked();
     world_.on_forked();
@@ -97,9 +101,16 @@ std::optional<Error> OwnServer::change_disk(const DiskChange& change, HostedServ
 
 void OwnServer::write(Write& write) {
     if (!node_.write_leaves()) return;
-    const Instant done = drive_.free_at() + drive_.time_of(drive_.has_rate() ? bytes_of(write) : 0);
+    if (drive_.has_rate()) waiting_bytes_ += bytes_of(write);
     if (world_.dies_at(node_.position(), write)) node_.crash_after_event();
     disk_->submit(write);
+    if (committing_ == 0) begin_commit();
+}
+
+void OwnServer::begin_commit() {
+    if (groups_writes_) committing_ = disk_->contents().pending();
+    if (committing_ > 1) SOMETIMES("a disk commits several writes at once");
+    const Instant done = drive_.free_at() + drive_.time_of(std::exchange(waiting_bytes_, 0));
     drive_.occupy_until(done);
     drive_.finish_at(done);
 }
@@ -108,12 +119,14 @@ void OwnServer::write(Write& write) {
 // handled, and must not lead to any acknowledgement.
 const char* OwnServer::finish_write() {
     if (write_failed_) return kCannotWrite;
-    written_ = disk_->sync(1);
+    written_ = disk_->sync(groups_writes_ ? committing_ : 1);
     if (!written_) {
         write_failed_ = true;
         drive_.finish_at(world_.now() + drive_.time_of(0));
         return nullptr;
     }
+    committing_ = 0;
+    if (groups_writes_ && disk_->contents().pending() > 0) begin_commit();
     arm_seal();
     if (world_.observer() != nullptr) world_.observer()->on_durable(node_.id(), written_);
     return nullptr;
@@ -157,13 +170,26 @@ const char* OwnServer::on_disk_idle() {
 // --- Messages, and what the observer sees ---
 
 void OwnServer::send(Send& send) {
+    const bool told = told_sends_ > 0;
+    if (told) --told_sends_;
     if (!node_.message_leaves()) return;
-    if (world_.observer() != nullptr) world_.observer()->on_send(node_.id(), send);
+    if (!told && world_.observer() != nullptr) world_.observer()->on_send(node_.id(), send);
     world_.send(node_.position(), send);
 }
 
+void OwnServer::held(const Raft& raft, const Input& input) {
+    const Output& part = turn_.of_input(raft);
+    world_.stepped(raft, input, part, StepPart::Held);
+    if (world_.observer() == nullptr) return;
+    for (const Send& send : part.sends) world_.observer()->on_send(node_.id(), send);
+}
+
 void OwnServer::stepped(const Raft& raft, const Input& input, const Output& output) {
-    world_.stepped(raft, input, output, node_.write_leaves());
+    told_sends_ = 0;
+    if (!turn_.open()) return world_.stepped(raft, input, output, StepPart::Whole);
+    const Output& part = turn_.of_drain(output);
+    told_sends_ = output.sends.size() - part.sends.size();
+    world_.stepped(raft, input, part, StepPart::Drain);
 }
 
 void OwnServer::applied(const Applied& what) {

@@ -8,6 +8,7 @@
 #include "core/env/environment.h"
 #include "core/server/replica.h"
 #include "sim/disk/node_disk.h"
+#include "sim/observe/turn_parts.h"
 #include "sim/world/hosted_server.h"
 #include "sim/world/node.h"
 
@@ -26,6 +27,8 @@ class OwnServer final : public HostedServer, public Environment {
     void request(const ClientRequest& request) override { replica_->request(request); }
     void wake() override { replica_->handle(Wake{}); }
     void take_snapshot() override { replica_->take_snapshot(); }
+    void begin_turn() override { replica_->hold(); }
+    void end_turn() override { replica_->release(); }
     const char* finish_write() override;
     void on_written() override;
     const char* on_disk_idle() override;
@@ -52,10 +55,12 @@ class OwnServer final : public HostedServer, public Environment {
         return disk_->read_snapshot(index, part);
     }
     void stepped(const Raft& raft, const Input& input, const Output& output) override;
+    void held(const Raft& raft, const Input& input) override;
     void applied(const Applied& what) override;
     void restored(const SnapshotMeta& snapshot, uint64_t machine_digest) override;
 
  private:
+    void begin_commit();
     void arm_seal();
 
     World& world_;
@@ -66,13 +71,20 @@ class OwnServer final : public HostedServer, public Environment {
     std::unique_ptr<Replica> replica_;  // null while it is down
     Instant saved_at_;                  // of NodeDisk::saved
 
+    // As a real server's disk thread does, it commits all writes that wait at once.
+    const bool groups_writes_;
+
     // Until its next crash:
-    WriteId written_;            // by the last finish_write; zero: that write has failed
-    bool write_failed_ = false;  // the server knows it, and stops soon
-    bool forked_ = false;        // it stops, because it has found that there are two histories
-    Instant disk_idle_since_;    // later if a write is under way
-    bool seal_armed_ = false;    // an event that checks it is queued
-    bool sealing_ = false;       // a seal is being written, and is durable at that event
+    TurnParts turn_;
+    std::size_t told_sends_ = 0;  // the observer knows the next messages already
+    std::size_t committing_ = 0;  // writes in the commit under way, if they are grouped
+    uint64_t waiting_bytes_ = 0;  // of the writes after them
+    WriteId written_;             // by the last finish_write; zero: that write has failed
+    bool write_failed_ = false;   // the server knows it, and stops soon
+    bool forked_ = false;         // it stops, because it has found that there are two histories
+    Instant disk_idle_since_;     // later if a write is under way
+    bool seal_armed_ = false;     // an event that checks it is queued
+    bool sealing_ = false;        // a seal is being written, and is durable at that event
 };
 
 }  // namespace wavetank

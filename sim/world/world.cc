@@ -64,14 +64,16 @@ World::World(const WorldSetup& setup, uint64_t seed, Observer* observer, TraceSi
 inline void World::handle(const QueuedEvent& event) {
     switch (event.kind) {
         case EventKind::PeerMessage:
-            deliver_peer_message(event);
+            arrive({peer_flights_[event.subject].from, peer_flights_[event.subject].to}, event);
             return;
         case EventKind::PeerBytes:
-            deliver_bytes(event);
+            arrive({bytes_flights_[event.subject].from, bytes_flights_[event.subject].to}, event);
             return;
-        case EventKind::ClientRequest:
-            deliver_request(event);
+        case EventKind::ClientRequest: {
+            const RequestFlight& flight = request_flights_[event.subject];
+            arrive({endpoint_of_client(flight.client), flight.to}, event);
             return;
+        }
         case EventKind::ClientReply:
             deliver_reply(event);
             return;
@@ -80,24 +82,12 @@ inline void World::handle(const QueuedEvent& event) {
             return;
         case EventKind::Deadline:
         case EventKind::DiskDone:
-        case EventKind::DiskIdle: {
-            Node& node = *nodes_[event.subject];
-            if (!node.running() || node.incarnation() != event.token) return;
-            if (node.paused()) {
-                defer(event.subject, event);
-                return;
-            }
-            if (event.kind == EventKind::Deadline) {
-                node.on_deadline(event.at);
-            } else if (event.kind == EventKind::DiskDone) {
-                node.on_disk_done();
-                if (node.disk_slow_until() == now()) ++condition_version_;
-            } else {
-                node.on_disk_idle();
-            }
+        case EventKind::DiskIdle:
+        case EventKind::TurnEnd:
+            at_node(event);
             return;
-        }
         case EventKind::Control:
+        case EventKind::AdminRequest:
             return;
     }
 }
@@ -129,10 +119,12 @@ ServerId World::server_of_next_event() {
         case EventKind::Deadline:
         case EventKind::DiskDone:
         case EventKind::DiskIdle:
+        case EventKind::TurnEnd:
             return nodes_[next.subject]->id();
         case EventKind::ClientReply:
         case EventKind::ClientTimer:
         case EventKind::Control:
+        case EventKind::AdminRequest:
             return {};
     }
     return {};
@@ -148,44 +140,92 @@ void World::defer(uint32_t position, const QueuedEvent& event) {
     deferred_[position].push_back({event.kind, event.subject, event.token});
 }
 
-inline World::Arrival World::arrival(Network::Direction direction, const QueuedEvent& event) {
-    if (held_by_link(direction, event)) return Arrival::Later;
-    const Node& node = *nodes_[direction.to];
-    if (network_.is_cut(direction) || !node.running()) return Arrival::Lost;
-    if (node.paused()) {
+inline void World::arrive(Network::Direction direction, const QueuedEvent& event) {
+    if (held_by_link(direction, event)) return;
+    Node& node = *nodes_[direction.to];
+    if (network_.is_cut(direction) || !node.running()) {
+        lose({event.kind, event.subject});
+    } else if (node.paused()) {
         defer(direction.to, event);
-        return Arrival::Later;
+    } else {
+        ++counts_.deliveries;
+        offer(node, {event.kind, event.subject});
     }
-    ++counts_.deliveries;
-    return Arrival::Now;
 }
 
-void World::deliver_peer_message(const QueuedEvent& event) {
-    PeerFlight& flight = peer_flights_[event.subject];
-    const Network::Direction direction{flight.from, flight.to};
-    const Arrival arrives = arrival(direction, event);
-    if (arrives == Arrival::Later) return;
-    if (arrives == Arrival::Lost) {
-        trace_lost(direction, name_of(std::get<Recv>(flight.input).message));
-    } else {
-        nodes_[flight.to]->on_message({.input = &flight.input});
+inline void World::at_node(const QueuedEvent& event) {
+    Node& node = *nodes_[event.subject];
+    const bool ends_turn = event.kind == EventKind::TurnEnd;
+    const uint32_t token = ends_turn ? node.processor()->turn() : node.incarnation();
+    if (!node.running() || event.token != token) return;
+    if (node.paused()) {
+        defer(event.subject, event);
+    } else if (ends_turn) {
+        take_turn(node, node.processor()->end());
+    } else if (event.kind == EventKind::DiskIdle) {
+        node.on_disk_idle();
+    } else if (node.is_input(event)) {
+        offer(node, {event.kind, event.subject});
     }
-    peer_flights_.give_back(event.subject);
+    if (event.kind == EventKind::DiskDone && node.disk_slow_until() == now()) ++condition_version_;
 }
 
-void World::deliver_request(const QueuedEvent& event) {
-    RequestFlight& flight = request_flights_[event.subject];
-    const Network::Direction direction{endpoint_of_client(flight.client), flight.to};
-    const Arrival arrives = arrival(direction, event);
-    if (arrives == Arrival::Later) return;
-    if (arrives == Arrival::Lost) {
-        trace_lost(direction, "a client's request");
+inline void World::offer(Node& node, const EventQueue::What& input) {
+    Processor* processor = node.processor();
+    if (processor == nullptr) return deliver(node, input);
+    processor->add(input, payload_of(input));
+    begin_turn(node);
+}
+
+void World::deliver(Node& node, const EventQueue::What& input) {
+    if (input.kind == EventKind::PeerMessage) {
+        node.on_message({.input = &peer_flights_[input.subject].input});
+        peer_flights_.give_back(input.subject);
+    } else if (input.kind == EventKind::DiskDone) {
+        node.on_disk_done();
+    } else if (input.kind == EventKind::Deadline) {
+        node.on_deadline();
+    } else if (input.kind == EventKind::ClientRequest) {
+        deliver_request(node, request_flights_[input.subject].request);
+        request_flights_.give_back(input.subject);
+    } else if (input.kind == EventKind::PeerBytes) {
+        deliver_bytes(node, input.subject);
     } else {
-        Node& node = *nodes_[flight.to];
-        if (tracing()) trace({TraceKind::Deliver, node.id(), {}}, words_of(flight.request));
-        node.on_request(flight.request);
+        CHECK(input.kind == EventKind::AdminRequest);
+        deliver_request(node, admin_request_);
     }
-    request_flights_.give_back(event.subject);
+}
+
+void World::deliver_request(Node& node, const ClientRequest& request) {
+    if (tracing()) trace({TraceKind::Deliver, node.id(), {}}, words_of(request));
+    node.on_request(request);
+}
+
+uint64_t World::payload_of(const EventQueue::What& input) {
+    if (input.kind == EventKind::PeerMessage) {
+        return payload_bytes(std::get<Recv>(peer_flights_[input.subject].input).message);
+    }
+    if (input.kind == EventKind::PeerBytes) return bytes_flights_[input.subject].message.size();
+    if (input.kind != EventKind::ClientRequest) return 0;
+    return request_flights_[input.subject].request.body.size();
+}
+
+void World::begin_turn(Node& node) {
+    Processor& processor = *node.processor();
+    if (!processor.may_begin()) return;
+    const Duration takes = processor.begin();
+    push(now_ + takes, {EventKind::TurnEnd, node.position(), processor.turn()});
+}
+
+void World::take_turn(Node& node, const std::vector<EventQueue::What>& inputs) {
+    if (inputs.size() > 1) SOMETIMES("a server handles several inputs in one turn");
+    std::size_t done = 0;
+    node.take_turn([&] {
+        deliver(node, inputs[done]);
+        return ++done < inputs.size();
+    });
+    for (; done < inputs.size(); ++done) lose(inputs[done]);
+    if (node.running()) begin_turn(node);
 }
 
 void World::deliver_reply(const QueuedEvent& event) {
@@ -313,15 +353,17 @@ void World::note_configuration(const ServerFacts& facts) {
     ++condition_version_;
 }
 
-void World::stepped(const Raft& raft, const Input& input, const Output& output, bool write_leaves) {
+void World::stepped(const Raft& raft, const Input& input, const Output& output, StepPart part) {
     digest_.add(raft.current_term().value(), raft.commit_index().value());
     count_step(input, output, raft);
-    if (tracing()) trace_step(raft, input, output);
+    if (tracing()) trace_step(raft, input, output, part);
     if (observer_ == nullptr) return;
     Node& node = *nodes_[raft.id().value() - 1];
-    observe_step(
-        *observer_, raft, input, output,
-        {.clock = node.now(), .write_leaves = write_leaves, .dies = node.marked_for_crash()});
+    observe_step(*observer_, raft, input, output,
+                 {.clock = node.now(),
+                  .write_leaves = node.write_leaves(),
+                  .dies = node.marked_for_crash(),
+                  .part = part});
 }
 
 void World::start_all() {
@@ -367,6 +409,9 @@ void World::on_crash(uint32_t position) {
     ++condition_version_;
     for (const EventQueue::What& what : deferred_[position]) lose(what);
     deferred_[position].clear();
+    if (Processor* processor = nodes_[position]->processor()) {
+        for (const EventQueue::What& what : processor->end_with_all()) lose(what);
+    }
 }
 
 // Frees the place of a message that will not be delivered.
@@ -466,7 +511,7 @@ void World::trace_lost(Network::Direction direction, const char* what) {
           std::string(what) + " is lost");
 }
 
-void World::trace_step(const Raft& raft, const Input& input, const Output& output) {
+void World::trace_step(const Raft& raft, const Input& input, const Output& output, StepPart part) {
     const auto* recv = std::get_if<Recv>(&input);
     TraceLine line{TraceKind::Wake, raft.id(), {}};
     if (recv != nullptr) line = {TraceKind::Deliver, raft.id(), recv->from};
@@ -474,7 +519,7 @@ void World::trace_step(const Raft& raft, const Input& input, const Output& outpu
     if (std::holds_alternative<Propose>(input) || std::holds_alternative<Read>(input)) {
         line.kind = TraceKind::Client;
     }
-    trace(line, words_of_step(raft, input, output));
+    trace(line, words_of_step(raft, part == StepPart::Drain ? nullptr : &input, output));
 }
 
 }  // namespace wavetank

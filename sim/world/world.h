@@ -118,7 +118,7 @@ class World {
     void reply(uint32_t from, ClientReply reply);
     // `client` is the position. The request's ClientId must be position + 1.
     void request(uint32_t client, ServerId to, const ClientRequest& request);
-    void stepped(const Raft& raft, const Input& input, const Output& output, bool write_leaves);
+    void stepped(const Raft& raft, const Input& input, const Output& output, StepPart part);
     // For servers of a library: one has handled an event, saved or loaded a snapshot, got the first
     // error of its disk, or transferred its leadership.
     void on_library_step(const LibraryStep& step);
@@ -184,9 +184,8 @@ class World {
     static constexpr ClientId kOperator{};  // for all operators; clients begin with 1
 
     void handle(const QueuedEvent& event);
-    void deliver_peer_message(const QueuedEvent& event);
-    void deliver_bytes(const QueuedEvent& event);
-    void deliver_request(const QueuedEvent& event);
+    void deliver_bytes(Node& node, uint32_t number);
+    void deliver_request(Node& node, const ClientRequest& request);
     void deliver_reply(const QueuedEvent& event);
     void answer_operator(uint32_t from, ClientReply reply);
     bool makes_round_trip(uint64_t number) const;
@@ -194,17 +193,23 @@ class World {
     bool held_by_link(Network::Direction direction, const QueuedEvent& event);
     // Stores an event of a paused node until the node is resumed.
     void defer(uint32_t position, const QueuedEvent& event);
-    // Whether a server takes a message that has come to the end of its link.
-    enum class Arrival : uint8_t { Now, Later, Lost };
-    Arrival arrival(Network::Direction direction, const QueuedEvent& event);
+    // A message has come to the end of its link. Its server takes it now or later, or it is lost.
+    void arrive(Network::Direction direction, const QueuedEvent& event);
+    void at_node(const QueuedEvent& event);
+    // The node handles this input now, or in a turn.
+    void offer(Node& node, const EventQueue::What& input);
+    void deliver(Node& node, const EventQueue::What& input);
+    uint64_t payload_of(const EventQueue::What& input);
     void lose(const EventQueue::What& what);
+    void begin_turn(Node& node);
+    void take_turn(Node& node, const std::vector<EventQueue::What>& inputs);
     void trace_lost(Network::Direction direction, const char* what);
     void trace_fault(const Node& node, FaultKind kind, const char* what);
     void count_news(const News& news);
     void count_step(const Input& input, const Output& output, const Raft& raft);
     // A server has this configuration in force, and knows this commit index.
     void note_configuration(const ServerFacts& facts);
-    void trace_step(const Raft& raft, const Input& input, const Output& output);
+    void trace_step(const Raft& raft, const Input& input, const Output& output, StepPart part);
 
     const Chance chance_;
     EventQueue queue_;
@@ -216,6 +221,7 @@ class World {
     Configurations::Placed committed_;
     // The replies to the operators' requests, by request number from 1 on.
     std::vector<std::optional<ClientReply>> operator_requests_;
+    ClientRequest admin_request_;  // the one that is being handled
     Observer* observer_;
     LogIndex applied_;  // the highest index that any server has applied
     TraceSink* trace_;

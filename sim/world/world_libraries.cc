@@ -32,24 +32,16 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message) {
     }
 }
 
-void World::deliver_bytes(const QueuedEvent& event) {
-    BytesFlight& flight = bytes_flights_[event.subject];
-    const Network::Direction direction{flight.from, flight.to};
-    const Arrival arrives = arrival(direction, event);
-    if (arrives == Arrival::Later) return;
-    if (arrives == Arrival::Lost) {
-        trace_lost(direction, "a message");
-    } else {
-        Node& node = *nodes_[flight.to];
-        const ServerId sender = nodes_[flight.from]->id();
-        if (tracing()) {
-            trace({TraceKind::Deliver, node.id(), sender},
-                  fmt::format("a message of {} bytes", flight.message.size()));
-        }
-        if (observer_ != nullptr) observer_->on_library_arrival(node.id(), sender, flight.name);
-        node.on_message({.from = sender, .bytes = flight.message});
+void World::deliver_bytes(Node& node, uint32_t number) {
+    const BytesFlight& flight = bytes_flights_[number];
+    const ServerId sender = nodes_[flight.from]->id();
+    if (tracing()) {
+        trace({TraceKind::Deliver, node.id(), sender},
+              fmt::format("a message of {} bytes", flight.message.size()));
     }
-    bytes_flights_.give_back(event.subject);
+    if (observer_ != nullptr) observer_->on_library_arrival(node.id(), sender, flight.name);
+    node.on_message({.from = sender, .bytes = flight.message});
+    bytes_flights_.give_back(number);
 }
 
 void World::on_library_step(const LibraryStep& step) {

@@ -1,5 +1,6 @@
 // Requests of operators. The server handles them like requests of clients, but there is no network:
-// the request arrives at once, and so does the reply.
+// the request arrives at once, and so does the reply. For this it ends the present turn, and takes
+// any place among its inputs.
 #include "sim/network/round_trip.h"
 #include "sim/observe/words.h"
 #include "sim/world/world.h"
@@ -16,8 +17,17 @@ uint64_t World::ask(uint32_t position, RequestKind kind, std::string_view body) 
     request.kind = kind;
     request.body = Payload::copy_of(body);
     round_trip(request);
-    if (tracing()) trace({TraceKind::Deliver, node.id(), {}}, words_of(request));
-    node.on_request(request);
+    Processor* processor = node.processor();
+    if (processor == nullptr) {
+        deliver_request(node, request);
+        return request.request;
+    }
+    admin_request_ = request;
+    std::vector<EventQueue::What> inputs = processor->end_with_all();
+    const uint64_t bits = chance_.draw(ChanceKind::TurnPlace, position, request.request);
+    const auto place = static_cast<std::ptrdiff_t>(below(bits, inputs.size() + 1));
+    inputs.insert(inputs.begin() + place, {EventKind::AdminRequest});
+    take_turn(node, inputs);
     return request.request;
 }
 

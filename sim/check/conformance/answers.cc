@@ -358,12 +358,12 @@ void AnswerOracle::on_step(const ServerStep& step) {
         const auto hear_it = [&](const auto& message) { hear(step, step.recv->from, message); };
         visit_inline(hear_it, step.recv->message);
     }
-    deadlines_[step.server] = step.deadline;
+    if (step.now.drained()) deadlines_[step.server] = step.deadline;
     // The server may process a slice of a snapshot before it learns that a write is done.
     if (std::holds_alternative<SnapshotSlice>(*step.now.input)) return;
     if (std::holds_alternative<BeginSnapshot>(*step.now.input)) return;
     if (due.grant || due.ask || due.leader) collect_due(step, due);
-    if (step.server.disk.unsynced_count == 0) judge_disk_at_rest(step);
+    if (step.now.drained() && step.server.disk.unsynced_count == 0) judge_disk_at_rest(step);
 }
 
 }  // namespace wavetank

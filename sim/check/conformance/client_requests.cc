@@ -89,8 +89,8 @@ void RequestOracle::judge_overdue(const ServerShadow& server, Requests& requests
 void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
     Requests& requests = at(id);
     judge_handled(shadow_.server(id), requests);
-    judge_overdue(shadow_.server(id), requests);
     const ServerShadow& server = shadow_.server(id);
+    if (!server.memory.in_turn) judge_overdue(server, requests);
     const bool leads = server.memory.role == Role::Leader;
     const ConfigurationId members = shadow_.tree[server.memory.log.last()].configuration;
     requests.handled = Request{.client = request.client,
@@ -181,7 +181,7 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
     if (requests.handled && requests.handled->arrived < shadow_.now) {
         judge_handled(server, requests);
     }
-    judge_overdue(server, requests);
+    if (!server.memory.before.in_turn) judge_overdue(server, requests);
     if (requests.waiting.empty()) return;
     const auto due = [&](uint64_t ticket, ReplyStatus status, LogIndex index = {}) {
         become_due(requests, ticket, status, index);
@@ -200,8 +200,7 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
         }
     }
     for (const ReadDone& read : output.reads) {
-        const auto refused = now.role == Role::Leader ? ReplyStatus::Busy : ReplyStatus::NotLeader;
-        due(read.ticket, read.ok ? ReplyStatus::Ok : refused, read.index);
+        due(read.ticket, read.ok ? ReplyStatus::Ok : ReplyStatus::NotLeader, read.index);
     }
     for (const ChangeDone& done : output.changes) due(done.ticket, reply_to_operator(done.status));
     for (const TransferDone& done : output.transfers) {
@@ -312,6 +311,8 @@ ReplyStatus RequestOracle::fitting_status(const ServerShadow& server, const Requ
                                           ReplyStatus given) const {
     const bool write =
         request.kind == RequestKind::Command || request.kind == RequestKind::KeepAlive;
+    const bool refused_read = request.kind == RequestKind::Query && *request.due != ReplyStatus::Ok;
+    if (refused_read && server.memory.role == Role::Leader) return ReplyStatus::Busy;
     if (*request.due != ReplyStatus::Ok || !write) return *request.due;
     const Applied* const applied = shadow_.find_applied(request.index);
     const Applied entry = applied == nullptr ? Applied() : *applied;

@@ -385,7 +385,10 @@ inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
     if (const std::optional<Match> match = std::exchange(leader.match, std::nullopt)) {
         const std::size_t position = shadow_.server(match->peer).position;
         Peer& peer = leader.peers[position];
-        if (match->index != peer.match) leader.may_be_idle = {position, position + 1};
+        if (match->index != peer.match) {
+            leader.may_be_idle = leader.may_be_idle.empty() ? Positions{position, position + 1}
+                                                            : Positions{0, leader.peers.size()};
+        }
         if (match->index > peer.match) {
             leader.news = match->index > step.before.commit;
             peer.answers = 0;
@@ -413,7 +416,7 @@ inline bool LeaderOracle::has_requests(const ServerStep& step, const Leader& lea
 
 void LeaderOracle::follow(const ServerStep& step, Leader& leader) {
     if (leader.term && leader.term == step.before.term) {
-        if (step.now.role == Role::Leader && !leader.may_be_idle.empty())
+        if (step.now.role == Role::Leader && !step.before.in_turn && !leader.may_be_idle.empty())
             judge_idle_peers(step, leader);
         take_answers(step, leader);
         if (step.leads_on) {
@@ -441,7 +444,8 @@ void LeaderOracle::follow(const ServerStep& step, Leader& leader) {
         leader.all_told = true;
     }
     if (step.woken() && step.leads_on) judge_quorum(step, leader);
-    if (step.now.commit_index > step.before.commit && step.leads_on) {
+    leader.committed |= step.now.commit_index > step.before.commit && step.leads_on;
+    if (step.now.drained() && std::exchange(leader.committed, false)) {
         judge_membership(step);
         judge_told(step, leader);
     }

@@ -128,6 +128,7 @@ class LeaderOracle {
         // answered, or all. Checked and emptied at the beginning of the next step.
         Positions may_be_idle;
         std::optional<Match> match;
+        bool committed = false;    // since its last drain
         bool news = false;         // this step may allow a new commit
         bool lacks_votes = false;  // some peer has said in this term that it has no vote
         Request transfer;

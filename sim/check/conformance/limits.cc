@@ -40,7 +40,9 @@ void Limits::on_step(const Observation& now) {
     if (!safety_.follow(now)) return;
     on_followed(server, now);
     safety_.take_over(now);
-    if (std::holds_alternative<Written>(*now.input)) bounds_.disk_moved(server, now);
+    if (std::holds_alternative<Written>(*now.input) || now.part == StepPart::Drain) {
+        if (now.drained()) bounds_.disk_moved(server, now);
+    }
     bounds_.after_step(server, now,
                        {safety_.open_proposals(server), safety_.reads().waiting(server)});
 }

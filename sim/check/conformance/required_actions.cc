@@ -29,13 +29,13 @@ void RequiredActions::on_step(const Observation& now) {
     }
     const Instant wanted = now.output->deadline;
     const bool wakes = wanted != Instant::never();
-    const ServerStep step{
-        .now = now,
-        .server = server,
-        .deadline = wakes ? wanted + (server.memory.local_time - now.clock.local) : wanted};
+    const Instant deadline = wakes ? wanted + (server.memory.local_time - now.clock.local) : wanted;
+    const ServerStep step{.now = now,
+                          .server = server,
+                          .deadline = now.drained() ? deadline : Instant{INT64_MIN / 2}};
     answers_.on_step(step);
     const std::size_t proposals = oracles_.open_proposals(server);
-    if (step.handled && admission_.has_work(step)) {
+    if ((step.handled || now.part == StepPart::Drain) && admission_.has_work(step)) {
         const bool answers_reads = !now.output->reads.empty();
         admission_.on_step(step, {.proposals = proposals,
                                   .reads = answers_reads ? oracles_.waiting_reads(server) : 0});
@@ -55,7 +55,7 @@ void RequiredActions::judge_reads(const ServerStep& step) {
                               shadow_.tree[step.server.memory.log.last()].configuration;
     uint64_t ticket = 0;
     if (step.leads_on) reads.follow_commit(step.server);
-    if (step.leads_on && same_members) {
+    if (step.leads_on && same_members && step.now.drained()) {
         const ReadOracle::Next next = reads.next(step.server);
         if (next.ticket != 0 && leaders_.is_confirmed(step.server, next.round)) {
             ticket = next.ticket;

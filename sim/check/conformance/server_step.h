@@ -17,8 +17,11 @@ struct ServerStep {
     const Observation& now;
     const ServerShadow& server;  // as after the step
     const MemoryShadow::Before& before = server.memory.before;
-    bool handled = !before.more_to_apply;  // otherwise the step had no input
-    Instant deadline;  // the requested wake-up, in the server's time, which never goes back
+    bool handled =
+        !before.more_to_apply && now.part != StepPart::Drain;  // otherwise the step had no input
+    // The requested wake-up, in the server's time, which never goes back. Within a turn there is
+    // none yet, and this is before all times.
+    Instant deadline;
     const Recv* recv = handled ? std::get_if<Recv>(now.input) : nullptr;  // null: no message
     bool only_commit_events = only_commits(*now.output);
     // The server refused the message as invalid.
@@ -53,6 +56,7 @@ struct ServerStep {
 // that the shadow of its disk has the writes of its last step.
 inline bool knows_durable(const ServerShadow& server, LogIndex upto) {
     const DiskShadow& disk = server.disk;
+    if (server.memory.in_turn) return false;  // it may have changed what is not written yet
     // If fewer writes are in flight than allowed, the server holds back no further write.
     if (disk.unsynced_count >= server.options.writes_in_flight_max) return false;
     for (std::size_t i = 0; i < disk.unsynced_count; ++i) {

@@ -2,6 +2,7 @@
 #include "sim/check/conformance/timers.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/text.h"
 #include "sim/check/safety/elections.h"
@@ -78,7 +79,7 @@ void TimerOracle::follow_events(const ServerStep& step, Timers& timers) {
         } else if (std::holds_alternative<BecameLeader>(event)) {
             timers.fruitless = 0;
             timers.heartbeat = timers.disk_moved = server.memory.local_time;
-            judge_heartbeat(step);
+            timers.heartbeat_due = true;
         } else if (std::holds_alternative<SteppedDown>(event)) {
             begin_timeout(step, timers);
         }
@@ -188,8 +189,9 @@ inline void TimerOracle::judge_leader(const ServerStep& step, Timers& timers) {
     const Duration interval = server.options.heartbeat_interval;
     if (step.woken() && server.memory.local_time >= timers.heartbeat + interval) {
         timers.heartbeat = server.memory.local_time;
-        judge_heartbeat(step);
+        timers.heartbeat_due = true;
     }
+    if (step.now.drained() && std::exchange(timers.heartbeat_due, false)) judge_heartbeat(step);
     if (step.deadline <= timers.heartbeat + interval) return;
     findings_.report(
         kHeartbeats,

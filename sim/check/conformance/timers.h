@@ -53,6 +53,7 @@ class TimerOracle {
         uint32_t drawn_again = 0;       // how often in a row it was the same
         std::vector<ServerId> votes;    // votes or pre-votes of the present candidacy
         Instant heartbeat;              // the leader's last heartbeat to all members
+        bool heartbeat_due = false;     // at the next drain
         Instant disk_moved;             // a write was done, or the first one was issued
     };
 

@@ -127,6 +127,7 @@ bool SafetyOracles::follow(const Observation& now) {
                      .role = memory.role,
                      .commit = memory.commit,
                      .more_to_apply = memory.more_to_apply,
+                     .in_turn = memory.in_turn,
                      .last = last_before,
                      .configuration = shadow_.tree[last_before].configuration};
     if (!oracles::is_monotonic(server, now)) oracles::report_not_monotonic(findings_, server, now);
@@ -179,6 +180,7 @@ void SafetyOracles::take_over(const Observation& now) {
     memory.announced_applied = now.last_applied;
     memory.snapshot = now.snapshot;
     memory.more_to_apply = now.output->more_to_apply;
+    memory.in_turn = !now.drained();
     if (reads_.waiting(server) > 0 || !now.output->reads.empty()) reads_.after_step(server, now);
     if (tells_outcomes(*now.output)) outcomes_.after_step(server, now);
 }

@@ -55,6 +55,7 @@ struct MemoryShadow {
     LogIndex announced_applied;  // what the core told its host to apply
     LogIndex applied;            // what was applied, or loaded with a snapshot
     bool more_to_apply = false;  // the next step has no input, only more entries to apply
+    bool in_turn = false;        // it has not drained its core since its last step
     LogShadow log;               // also has the compacted entries
     LogIndex base;               // the log in memory begins after this index
     LogIndex snapshot;           // last index of its newest snapshot
@@ -70,6 +71,7 @@ struct MemoryShadow {
         Role role = Role::Follower;
         LogIndex commit;
         bool more_to_apply = false;
+        bool in_turn = false;
         EntryId last;
         ConfigurationId configuration;  // in force
     } before;

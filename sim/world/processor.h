@@ -1,0 +1,42 @@
+// The inputs that wait at a node which works in turns (ProcessorQuality). A turn begins when an
+// input arrives at an idle node, or when the last turn ends, and takes the inputs that wait then.
+// They are handled at its end, all in one event.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "sim/kernel/chance.h"
+#include "sim/kernel/event_queue.h"
+#include "sim/world/conditions.h"
+
+namespace wavetank {
+
+class Processor {
+ public:
+    Processor(const ProcessorQuality& quality, const Chance& chance, uint32_t position);
+
+    void add(EventQueue::What input, uint64_t bytes);
+    // True if inputs wait, and no turn is under way.
+    bool may_begin() const { return taken_ == 0 && !inputs_.empty(); }
+    // Returns how long the turn takes. Requires may_begin().
+    Duration begin();
+    // The number of the turn that is under way, or was last.
+    uint32_t turn() const { return turns_; }
+    // Returns the inputs of the turn that is under way.
+    std::vector<EventQueue::What> end();
+    // The same, but with all inputs that wait.
+    std::vector<EventQueue::What> end_with_all();
+
+ private:
+    const ProcessorQuality quality_;
+    const LatencySampler turn_time_;
+    const Chance& chance_;
+    const uint32_t position_;
+    std::vector<EventQueue::What> inputs_;
+    std::size_t taken_ = 0;  // the first ones belong to the present turn
+    uint64_t bytes_ = 0;     // of the others
+    uint32_t turns_ = 0;
+};
+
+}  // namespace wavetank
