@@ -30,3 +30,8 @@ add_test(NAME go_shows_what_goroutines_wait_for
          --system ${PROJECT_BINARY_DIR}/systems/go_hangs.so --timeout 5 --details)
 set_tests_properties(go_shows_what_goroutines_wait_for PROPERTIES
     PASS_REGULAR_EXPRESSION "\\[semacquire\\].*server\\)\\.Look")
+
+go_system(go_journal ${CMAKE_CURRENT_SOURCE_DIR}/journal_test)
+add_test(NAME go_journal_keeps_what_was_saved
+         COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/journal_test/faults.textproto --seeds 1..20 --jobs 1
+         --system ${PROJECT_BINARY_DIR}/systems/go_journal.so)

@@ -173,9 +173,11 @@ func (h *Host) write(file string, offset int64, data []byte) C.int {
 }
 
 // Truncate makes a file shorter.
-func (h *Host) Truncate(file string, size int64) {
+func (h *Host) Truncate(file string, size int64) { h.check(h.truncate(file, size)) }
+
+func (h *Host) truncate(file string, size int64) C.int {
 	h.wait()
-	h.check(C.wt_truncate(h.host, h.name(file), C.uint64_t(size)))
+	return C.wt_truncate(h.host, h.name(file), C.uint64_t(size))
 }
 
 // Read returns fewer bytes than `size` if the file ends before.

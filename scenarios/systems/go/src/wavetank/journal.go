@@ -14,6 +14,7 @@ type Journal struct {
 	end      int64
 	durable  int64 // the end of the records that Save has written
 	failures int   // of Save
+	hasRest  bool  // records whose Save has failed may lie behind the end
 }
 
 // OpenJournal calls `record` with all records, and drops what a crash has left behind them.
@@ -41,8 +42,10 @@ func OpenJournal(host *Host, file string, record func([]byte)) *Journal {
 	return j
 }
 
-// Append writes a record. It is durable after the next Sync.
+// Append writes a record. It is durable after the next Sync. A crash before that may keep a record and
+// lose the next one, so data that belongs together must be one record.
 func (j *Journal) Append(record []byte) {
+	j.host.wait() // see Save
 	all := j.complete(record)
 	at := j.end
 	j.end += int64(len(all))
@@ -53,10 +56,15 @@ func (j *Journal) Append(record []byte) {
 // next record takes this one's place. Until then, the record may be found after a restart. Do not use
 // Append for the same journal.
 func (j *Journal) Save(record []byte) error {
+	// A record gets its place only when it can be written. Otherwise a later one could be synced first, and
+	// a crash would leave it behind a gap.
+	j.host.wait()
 	all := j.complete(record)
-	at, before := j.end, j.failures
+	at, before, hasRest := j.end, j.failures, j.hasRest
 	j.end += int64(len(all))
-	failed := j.host.write(j.file, at, all) != 0 || j.host.sync() != 0
+	j.hasRest = false
+	failed := hasRest && j.host.truncate(j.file, at) != 0
+	failed = failed || j.host.write(j.file, at, all) != 0 || j.host.sync() != 0
 	if j.failures == before && !failed {
 		j.durable = at + int64(len(all))
 		return nil
@@ -64,7 +72,7 @@ func (j *Journal) Save(record []byte) error {
 	// The disk may also have lost the records that other goroutines are saving now.
 	if j.failures == before {
 		j.failures++
-		j.end = j.durable
+		j.end, j.hasRest = j.durable, true
 	}
 	return errors.New("the disk fails")
 }
