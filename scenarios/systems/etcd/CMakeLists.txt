@@ -16,6 +16,17 @@ add_test(NAME etcd_replaces_servers COMMAND wavetank run lost_one_after_the_othe
 # A read is answered with an old value if it is asked again with the same name.
 add_test(NAME etcd_with_same_names_reads_old_values
          COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/late_reads.textproto
-         --system ${PROJECT_BINARY_DIR}/systems/etcd_same_names.so --seeds 6..10 --stop-on-failure --jobs 1)
+         --system ${PROJECT_BINARY_DIR}/systems/etcd_same_names.so --seeds 16..100 --stop-on-failure --jobs 1)
 set_tests_properties(etcd_with_same_names_reads_old_values PROPERTIES
     PASS_REGULAR_EXPRESSION "linearizability")
+
+# Mistakes that a loop around RawNode can make.
+function(etcd_survives name seeds)
+    add_test(NAME etcd_survives_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${name}.textproto
+             --system ${library} --seeds ${seeds} --jobs 1)
+endfunction()
+etcd_survives(first_start 1..20)
+etcd_survives(snapshot_crash 1..5)
+etcd_survives(removed_leader 1..3)
+etcd_survives(waiting_change 1..3)
+etcd_survives(removed_leader_ahead 1..3)

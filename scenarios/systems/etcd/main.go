@@ -59,10 +59,16 @@ func start(host *wavetank.Host) wavetank.Server {
 	if s.durable.Term == 0 && host.ID <= host.Servers {
 		s.bootstrap()
 	}
+	s.startAsFollower()
+	go s.tick()
+	return s
+}
+
+func (s *server) startAsFollower() {
 	node, err := raft.NewRawNode(&raft.Config{
-		ID:                        uint64(host.ID),
+		ID:                        uint64(s.host.ID),
 		HeartbeatTick:             1,
-		ElectionTick:              int(host.ElectionTimeoutMin/host.HeartbeatInterval) + 1,
+		ElectionTick:              electionTicks(s.host),
 		Storage:                   s.storage,
 		Applied:                   s.applied,
 		MaxSizePerMsg:             1 << 16,
@@ -73,8 +79,6 @@ func start(host *wavetank.Host) wavetank.Server {
 	})
 	check(err)
 	s.node = node
-	go s.tick()
-	return s
 }
 
 // The first members begin with the same snapshot. So they need no entry that makes them members.
@@ -83,22 +87,28 @@ func (s *server) bootstrap() {
 	for id := 1; id <= s.host.Servers; id++ {
 		first.Metadata.ConfState.Voters = append(first.Metadata.ConfState.Voters, uint64(id))
 	}
-	s.keep(receivedSnapshot, &first)
-	check(s.storage.ApplySnapshot(first))
-	s.load(first)
-	s.keepState(pb.HardState{Term: 1, Commit: 1})
-	s.host.Sync()
-	s.durable.Term = 1
+	s.persist(raft.Ready{Snapshot: first, HardState: pb.HardState{Term: 1, Commit: 1}})
 }
 
+func electionTicks(host *wavetank.Host) int {
+	return int(host.ElectionTimeoutMin/host.HeartbeatInterval) + 1
+}
+
+// A leader that was removed never steps down. As in etcd, it goes on for one election timeout, so that the
+// others learn of the commit. Then etcd ends it. Here it becomes a follower, because it may be added again.
 func (s *server) tick() {
+	ticksSinceRemoval := 0
 	for {
 		time.Sleep(s.host.HeartbeatInterval)
 		s.do(func() {
-			// A leader that was removed would send heartbeats for ever, and prevent an election.
+			ticksSinceRemoval++
 			if s.isVoter() || s.node.BasicStatus().RaftState != raft.StateLeader {
-				s.node.Tick()
+				ticksSinceRemoval = 0
 			}
+			if ticksSinceRemoval > electionTicks(s.host) {
+				s.startAsFollower()
+			}
+			s.node.Tick()
 		})
 	}
 }
@@ -130,27 +140,7 @@ func (s *server) do(what func()) {
 }
 
 func (s *server) handle(ready raft.Ready) {
-	if !raft.IsEmptySnap(ready.Snapshot) {
-		s.keep(receivedSnapshot, &ready.Snapshot)
-	}
-	for i := range ready.Entries {
-		s.keep(entryRecord, &ready.Entries[i])
-	}
-	if !raft.IsEmptyHardState(ready.HardState) {
-		s.keepState(ready.HardState)
-	}
-	if ready.MustSync || !raft.IsEmptySnap(ready.Snapshot) {
-		s.host.Sync()
-	}
-	if !raft.IsEmptySnap(ready.Snapshot) {
-		check(s.storage.ApplySnapshot(ready.Snapshot))
-		s.load(ready.Snapshot)
-	}
-	check(s.storage.Append(ready.Entries))
-	if !raft.IsEmptyHardState(ready.HardState) {
-		check(s.storage.SetHardState(ready.HardState))
-		s.durable = ready.HardState
-	}
+	s.persist(ready)
 	for _, message := range ready.Messages {
 		data, err := message.Marshal()
 		check(err)
@@ -264,6 +254,7 @@ func (s *server) answer(request uint64, question []byte) {
 }
 
 func (s *server) Order(request uint64, order wavetank.Order, who int) {
+	seen := s.changed
 	s.do(func() {
 		if order == wavetank.TakeSnapshot {
 			s.takeSnapshot()
@@ -282,7 +273,9 @@ func (s *server) Order(request uint64, order wavetank.Order, who int) {
 		case wavetank.Remove:
 			change.Type = pb.ConfChangeRemoveNode
 		}
-		if s.node.ProposeConfChange(change) != nil {
+		// The operator has chosen this change for the members that it saw. After another change, it might
+		// leave no working majority, or no voter. etcd has checks of its own against that.
+		if s.changed != seen || s.node.ProposeConfChange(change) != nil {
 			s.host.Refuse(request, 0)
 		}
 	})

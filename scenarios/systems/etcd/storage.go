@@ -2,10 +2,12 @@
 package main
 
 import (
+	"encoding/binary"
 	"math/rand"
 	"sync"
 	_ "unsafe" // for go:linkname
 
+	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
 
@@ -15,6 +17,7 @@ const (
 	entryRecord
 	receivedSnapshot // replaces the log
 	ownSnapshot      // the log goes on behind it
+	group            // other records, each after its size (4 bytes, little endian)
 )
 
 // The library draws election timeouts from this source, which it seeds once in a process.
@@ -26,17 +29,58 @@ type lockedRand struct {
 //go:linkname globalRand go.etcd.io/etcd/raft.globalRand
 var globalRand *lockedRand
 
-func (s *server) keep(kind byte, what interface{ Marshal() ([]byte, error) }) {
+type marshaler interface{ Marshal() ([]byte, error) }
+
+func recordOf(kind byte, what marshaler) []byte {
 	data, err := what.Marshal()
 	check(err)
-	s.journal.Append(append([]byte{kind}, data...))
+	return append([]byte{kind}, data...)
 }
 
-func (s *server) keepState(state pb.HardState) { s.keep(stateRecord, &state) }
+// Writes the snapshot, the entries and the hard state as one record, so that a crash keeps all of
+// them or none. The library panics if it starts with a snapshot beyond its commit index.
+func (s *server) persist(ready raft.Ready) {
+	all := []byte{group}
+	add := func(kind byte, what marshaler) {
+		record := recordOf(kind, what)
+		all = append(binary.LittleEndian.AppendUint32(all, uint32(len(record))), record...)
+	}
+	hasSnapshot, hasState := !raft.IsEmptySnap(ready.Snapshot), !raft.IsEmptyHardState(ready.HardState)
+	if hasSnapshot {
+		add(receivedSnapshot, &ready.Snapshot)
+	}
+	for i := range ready.Entries {
+		add(entryRecord, &ready.Entries[i])
+	}
+	if hasState {
+		add(stateRecord, &ready.HardState)
+	}
+	if len(all) > 1 {
+		s.journal.Append(all)
+	}
+	if ready.MustSync || hasSnapshot {
+		s.host.Sync()
+	}
+	if hasSnapshot {
+		check(s.storage.ApplySnapshot(ready.Snapshot))
+		s.load(ready.Snapshot)
+	}
+	check(s.storage.Append(ready.Entries))
+	if hasState {
+		check(s.storage.SetHardState(ready.HardState))
+		s.durable = ready.HardState
+	}
+}
 
 func (s *server) recover(record []byte) {
 	data := record[1:]
 	switch record[0] {
+	case group:
+		for len(data) > 0 {
+			end := 4 + binary.LittleEndian.Uint32(data)
+			s.recover(data[4:end])
+			data = data[end:]
+		}
 	case stateRecord:
 		check(s.durable.Unmarshal(data))
 		check(s.storage.SetHardState(s.durable))
@@ -70,7 +114,7 @@ func (s *server) takeSnapshot() {
 		return
 	}
 	snapshot := s.compact(s.applied, &s.voters, s.host.Save())
-	s.keep(ownSnapshot, &snapshot)
+	s.journal.Append(recordOf(ownSnapshot, &snapshot))
 }
 
 // Keeps some entries before the snapshot, for followers that are not far behind.
