@@ -35,6 +35,15 @@ add_test(NAME hashicorp_commits_what_it_never_compared COMMAND wavetank run
          --system ${systems}/hashicorp_slow_heartbeats.so)
 set_tests_properties(hashicorp_commits_what_it_never_compared PROPERTIES
     PASS_REGULAR_EXPRESSION "different entries at index")
+# The adapter must keep the library's contracts.
+function(hashicorp_passes name seeds)
+    add_test(NAME hashicorp_passes_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${name}.textproto
+             --system ${systems}/hashicorp_slow_heartbeats.so --seeds ${seeds} --jobs 1)
+endfunction()
+hashicorp_passes(old_answer 1..5)
+hashicorp_passes(repeated_calls 1..30)
+hashicorp_passes(slow_network 1..3)
+hashicorp_passes(fast_network 1..3)
 # This was a mistake of the simulator.
 add_test(NAME hashicorp_new_member_starts_again COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/new_member.textproto
          --system ${systems}/hashicorp_slow_heartbeats.so --seeds 1..20 --jobs 1)

@@ -38,19 +38,28 @@ func serverOf(id int) raft.Server {
 	return raft.Server{ID: raft.ServerID(strconv.Itoa(id)), Address: addressOf(id)}
 }
 
+func atLeast(limit, duration time.Duration) time.Duration {
+	if duration < limit {
+		return limit
+	}
+	return duration
+}
+
 func start(host *wavetank.Host) wavetank.Server {
 	s := &server{host: host, store: openStore(host), transport: newTransport(host)}
 	config := raft.DefaultConfig()
 	config.LocalID = serverOf(host.ID).ID
 	config.Logger = newLogger(s)
 	config.ShutdownOnRemove = false // the server may be added again
-	config.HeartbeatTimeout = host.ElectionTimeoutMin
-	config.ElectionTimeout = host.ElectionTimeoutMin
-	config.LeaderLeaseTimeout = host.ElectionTimeoutMin / 2
-	config.CommitTimeout = host.HeartbeatInterval
+	// The library refuses shorter times.
+	timeout := atLeast(10*time.Millisecond, host.ElectionTimeoutMin)
+	config.CommitTimeout = atLeast(time.Millisecond, host.HeartbeatInterval)
+	config.HeartbeatTimeout = timeout
+	config.ElectionTimeout = timeout
+	config.LeaderLeaseTimeout = timeout / 2
 	config.MaxAppendEntries = 4 // a simulated link may lose all messages of more than 64 KiB
 	config.TrailingLogs = 10    // few, so that slow followers need snapshots. The default is 10240
-	config.SnapshotInterval = host.ElectionTimeoutMin
+	config.SnapshotInterval = timeout
 	config.SnapshotThreshold = host.SnapshotEntries
 	if host.SnapshotEntries == 0 {
 		config.SnapshotInterval = 1000 * time.Hour

@@ -17,11 +17,13 @@ type transport struct {
 	host      *wavetank.Host
 	requests  chan raft.RPC
 	heartbeat func(raft.RPC)
-	calls     uint64
-	open      map[uint64]chan *message // calls that wait for an answer
+	timeout   time.Duration // of a call
+	// The number of the last call. It begins at random, so that no answer to a process that has crashed
+	// counts for a call of the next one.
+	calls uint64
+	open  map[uint64]chan *message // calls that wait for an answer
+	seen  map[uint64]bool          // the calls of others
 }
-
-const callTimeout = time.Second
 
 const (
 	appendEntries = iota
@@ -40,7 +42,10 @@ type message struct {
 }
 
 func newTransport(host *wavetank.Host) *transport {
-	return &transport{host: host, requests: make(chan raft.RPC), open: map[uint64]chan *message{}}
+	return &transport{
+		host: host, requests: make(chan raft.RPC), timeout: atLeast(time.Second, host.ElectionTimeoutMin),
+		calls: wavetank.Random{}.Uint64(), open: map[uint64]chan *message{}, seen: map[uint64]bool{},
+	}
 }
 
 func (t *transport) call(to raft.ServerAddress, kind int, request, response interface{}) error {
@@ -55,7 +60,7 @@ func (t *transport) callWith(to raft.ServerAddress, kind int, request, response 
 	t.open[number] = answer
 	defer delete(t.open, number)
 	t.host.Send(idOf(to), pack(&message{Call: number, Kind: kind, Body: pack(request), Snapshot: snapshot}))
-	timer := time.NewTimer(callTimeout)
+	timer := time.NewTimer(t.timeout)
 	defer timer.Stop()
 	select {
 	case m := <-answer:
@@ -79,6 +84,10 @@ func (t *transport) receive(from int, data []byte) {
 		}
 		return
 	}
+	if t.seen[m.Call] { // a connection repeats nothing
+		return
+	}
+	t.seen[m.Call] = true
 	answer := make(chan raft.RPCResponse, 1)
 	rpc, isHeartbeat := decode(m)
 	rpc.RespChan = answer
