@@ -18,3 +18,7 @@ add_test(NAME mit_labs_snapshots COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR
 # The forms of other years.
 add_test(NAME mit_labs_years COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/years.sh $<TARGET_FILE:wavetank>
          ${PROJECT_BINARY_DIR}/systems/mit_labs_years)
+add_test(NAME mit_labs_habits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits.sh $<TARGET_FILE:wavetank>
+         ${PROJECT_BINARY_DIR}/systems/mit_labs_habits)
+add_test(NAME mit_labs_alone COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/alone.textproto
+         --system ${library} --seeds 1..3 --jobs 1)

@@ -25,9 +25,8 @@ func (s *alone) Receive(int, []byte) {}
 
 func (s *alone) Request(request uint64, command []byte, _ bool) {
 	s.journal.Append(command)
-	reply := s.apply(command)
-	s.host.Sync()
-	s.host.Reply(request, reply)
+	s.host.Sync() // syncs end in their order, so commands are applied in that of the journal
+	s.host.Reply(request, s.apply(command))
 }
 
 func (s *alone) Look() wavetank.State {

@@ -5,15 +5,14 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/gob"
-	"math/rand"
 	"reflect"
 	"strings"
 	"time"
 	"wavetank"
 )
 
-// How long a call waits for an answer, which may be lost.
-const callTimeout = time.Second
+// How long a call waits for an answer, which may be lost. The course's network delays answers by up to 2.2 s.
+const callTimeout = 2500 * time.Millisecond
 
 // A Network has the calls of one server.
 type Network struct {
@@ -40,7 +39,8 @@ func message(call uint64, method string, body []byte) []byte {
 
 // NewNetwork is called once for each server that starts.
 func NewNetwork(host *wavetank.Host) *Network {
-	return &Network{host, rand.Uint64(), map[uint64]chan []byte{}, map[uint64]bool{}}
+	// Not from math/rand, which many solutions seed with the number of their server.
+	return &Network{host, wavetank.Random{}.Uint64(), map[uint64]chan []byte{}, map[uint64]bool{}}
 }
 
 // Peers returns all servers of the cluster.

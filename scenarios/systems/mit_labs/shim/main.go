@@ -3,6 +3,8 @@ package main
 
 import (
 	"encoding/binary"
+	"encoding/gob"
+	"fmt"
 	"reflect"
 	"time"
 	"wavetank"
@@ -27,6 +29,13 @@ type withCondition interface {
 	CondInstallSnapshot(term int, index int, snapshot []byte) bool
 }
 
+// A clientCommand can be compared, as the commands of the course's tester can. Its type tells it from the
+// entries that a Raft appends itself.
+type clientCommand string
+
+// String is what a solution prints.
+func (c clientCommand) String() string { return fmt.Sprint("request ", wavetank.RequestOf([]byte(c))) }
+
 type server struct {
 	host    *wavetank.Host
 	network *labrpc.Network
@@ -37,6 +46,7 @@ type server struct {
 }
 
 func init() {
+	gob.RegisterName("command", clientCommand(""))
 	wavetank.Start = start
 	// Most students take 300 ms or a little more, for a network with delays of up to 27 ms.
 	wavetank.ElectionTimeoutMin = 300 * time.Millisecond
@@ -45,12 +55,12 @@ func init() {
 func main() {}
 
 func start(host *wavetank.Host) wavetank.Server {
-	if host.Servers == 1 {
-		return startAlone(host)
-	}
 	s := &server{host: host, network: labrpc.NewNetwork(host)}
 	if host.ID > host.Servers {
 		return s // the course has no membership changes
+	}
+	if host.Servers == 1 {
+		return startAlone(host)
 	}
 	persister := raft.OpenPersister(host)
 	if snapshot := persister.ReadSnapshot(); len(snapshot) > 0 {
@@ -92,7 +102,8 @@ func (s *server) apply(messages chan raft.ApplyMsg, persister *raft.Persister) {
 // Some Rafts append entries of their own, which are no command.
 func (s *server) applyCommand(index int, entry interface{}) {
 	s.applied = index
-	if command, ok := entry.([]byte); ok {
+	if text, ok := entry.(clientCommand); ok {
+		command := []byte(text)
 		s.host.Reply(wavetank.RequestOf(command), s.host.Apply(uint64(index), command))
 	}
 	raft, ok := s.raft.(withSnapshots)
@@ -130,7 +141,7 @@ func (s *server) Request(request uint64, command []byte, _ bool) {
 		s.host.Refuse(request, 0)
 		return
 	}
-	if _, _, leads := s.raft.Start(command); !leads {
+	if _, _, leads := s.raft.Start(clientCommand(command)); !leads {
 		s.host.Refuse(request, 0)
 	}
 }

@@ -48,8 +48,11 @@ func OpenPersister(host *wavetank.Host) *Persister {
 	return p
 }
 
-// Save returns when both are durable.
+func clone(data []byte) []byte { return append([]byte{}, data...) }
+
+// Save returns when both are durable. Like the other methods, it copies its arguments before it waits.
 func (p *Persister) Save(state []byte, snapshot []byte) {
+	state, snapshot = clone(state), clone(snapshot)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.save(state, snapshot)
@@ -77,6 +80,7 @@ func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
 
 // SaveRaftState keeps the snapshot.
 func (p *Persister) SaveRaftState(state []byte) {
+	state = clone(state)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.Before2023 = true
@@ -85,16 +89,17 @@ func (p *Persister) SaveRaftState(state []byte) {
 
 // SaveSnapshot keeps the state.
 func (p *Persister) SaveSnapshot(snapshot []byte) {
+	snapshot = clone(snapshot)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.save(p.raftstate, snapshot)
 }
 
 // ReadRaftState returns the state that was saved last.
-func (p *Persister) ReadRaftState() []byte { return append([]byte{}, p.raftstate...) }
+func (p *Persister) ReadRaftState() []byte { return clone(p.raftstate) }
 
 // ReadSnapshot returns the snapshot that was saved last.
-func (p *Persister) ReadSnapshot() []byte { return append([]byte{}, p.snapshot...) }
+func (p *Persister) ReadSnapshot() []byte { return clone(p.snapshot) }
 
 // RaftStateSize returns its size in bytes.
 func (p *Persister) RaftStateSize() int { return len(p.raftstate) }
