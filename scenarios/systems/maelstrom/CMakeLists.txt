@@ -1,7 +1,7 @@
 if(NOT wavetank_IS_TOP_LEVEL)
     return()
 endif()
-set(maelstrom_sources adapter.cc node_time.c node_time.h node_threads.c node_threads.h)
+set(maelstrom_sources adapter.cc clients.h trial.h node_time.c node_time.h node_threads.c node_threads.h)
 # A program in this folder as systems/NAME.so.
 function(maelstrom_system name program)
     set(library ${PROJECT_BINARY_DIR}/systems/${name}.so)
@@ -31,6 +31,26 @@ add_test(NAME maelstrom_wrong_type COMMAND wavetank run --swarm
          --system ${PROJECT_BINARY_DIR}/systems/maelstrom_wrong_type.so --seed 1)
 set_tests_properties(maelstrom_wrong_type PROPERTIES PASS_REGULAR_EXPRESSION "writes what is no message.*in_reply_to")
 
+# Correct nodes that rely on what Maelstrom does. All cases share one library, which finds its node in PATH.
+set(library ${PROJECT_BINARY_DIR}/systems/maelstrom_from_path.so)
+add_custom_command(OUTPUT ${library}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build.sh ${library} env node_under_test
+    DEPENDS build.sh ${maelstrom_sources} ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
+    COMMENT "Building maelstrom_from_path.so" VERBATIM)
+add_custom_target(maelstrom_from_path_system ALL DEPENDS ${library})
+function(maelstrom_case case scenario)
+    add_test(NAME maelstrom_${case} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/with_case.sh ${case}
+             $<TARGET_FILE:wavetank> run ${CMAKE_CURRENT_SOURCE_DIR}/test/${scenario}.textproto
+             --system ${library} --seed 1)
+endfunction()
+foreach(case null_for_missing_key own_message_ids names_from_n0 names_from_n1)
+    maelstrom_case(${case} several_clients)
+endforeach()
+foreach(case error_13 error_20 error_21 error_22 error_30)
+    maelstrom_case(${case} one_client)
+endforeach()
+maelstrom_case(steady_clock odd_clocks)
+
 # Nodes with threads.
 function(maelstrom_repeats name)
     add_test(NAME ${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/partitions.textproto
@@ -46,7 +66,8 @@ if(JAVA_COMPILER)
     set(library ${PROJECT_BINARY_DIR}/systems/maelstrom_java.so)
     add_custom_command(OUTPUT ${library}
         COMMAND ${JAVA_COMPILER} -d ${library}.classes ${CMAKE_CURRENT_SOURCE_DIR}/test/WithThreads.java
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build.sh ${library} java -cp ${library}.classes WithThreads
+        COMMAND ${CMAKE_COMMAND} -E env WAVETANK_FIRST_NODE=n1
+                ${CMAKE_CURRENT_SOURCE_DIR}/build.sh ${library} java -cp ${library}.classes WithThreads
         DEPENDS test/WithThreads.java build.sh ${maelstrom_sources} ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
         COMMENT "Building maelstrom_java.so" VERBATIM)
     add_custom_target(maelstrom_java_system ALL DEPENDS ${library})

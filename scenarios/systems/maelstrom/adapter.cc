@@ -10,7 +10,7 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <wavetank/system.h>
+#include <wavetank_system.h>
 
 #include <algorithm>
 #include <csignal>
@@ -21,19 +21,38 @@
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
+#include "clients.h"
 #include "node_time.h"
+#include "trial.h"
 
 using nlohmann::json;
+using wavetank::MaelstromClients;
 
 namespace {
 
+struct BrokenNode : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
 [[noreturn]] void give_up(const std::string& why) {
-    std::fprintf(stderr, "Maelstrom node: %s\n", why.c_str());
-    std::abort();
+    throw BrokenNode(why);
+}
+
+// Outside of a trial, a broken node ends the run.
+template <class Function>
+auto or_abort(Function function) {
+    try {
+        return function();
+    } catch (const BrokenNode& error) {
+        std::fprintf(stderr, "Maelstrom node: %s\n", error.what());
+        std::abort();
+    }
 }
 
 // Maelstrom's keys and values are numbers, and Wavetank's are texts. A value gets a number that
@@ -57,7 +76,6 @@ class Numbers {
  private:
     std::map<uint64_t, std::string> texts_;
 };
-Numbers numbers;
 
 struct Pipe {
     int read;
@@ -70,13 +88,28 @@ Pipe open_pipe() {
     return {ends[0], ends[1]};
 }
 
+// A node's clock begins near a day, whatever its server's clock shows. node_time.c needs this, to
+// tell a monotonic time from one of the wall clock.
+constexpr int64_t kDay = 86'400'000'000'000;
+constexpr int64_t kDecade = 3650 * kDay;
+
 class Node;
-// That has last answered a client. Most nodes answer only when they lead.
-const Node* leader = nullptr;
+
+// What the nodes of a run share.
+struct Cluster {
+    uint32_t first_number = 0;  // in the name of server 1
+    int64_t first_time = 0;     // on the clock of the first server, when the run began
+    Numbers numbers = {};
+    MaelstromClients clients = {};
+    // That has last answered a client. Most nodes answer only when they lead.
+    const Node* leader = nullptr;
+
+    std::string name_of(uint32_t id) const { return "n" + std::to_string(id - 1 + first_number); }
+};
 
 class Node {
  public:
-    explicit Node(wt_host* host);
+    Node(wt_host* host, Cluster* cluster);
     ~Node() {
         ::kill(process_, SIGKILL);
         ::waitpid(process_, nullptr, 0);
@@ -85,9 +118,12 @@ class Node {
     Node(const Node&) = delete;
     Node& operator=(const Node&) = delete;
 
-    // The server runs again.
+    // Gives the node its name.
+    void start();
+    // The server runs again. Its clock may have begun anew, but the node's must go on.
     void resume(wt_host* host) {
         host_ = host;
+        clock_offset_ = std::max(clock_offset_, now_ - wt_now(host));
         go_on();
     }
     void receive(std::string_view message);
@@ -101,9 +137,13 @@ class Node {
     [[noreturn]] void has_ended();
     void pass_on(const std::string& line);
     void pass_on_message(const std::string& line);
-    void answer(const json& body);
+    void ask(MaelstromClients::Request request, json body);
+    void answer(const std::string& client, const json& body);
 
     wt_host* host_;
+    Cluster* cluster_;
+    int64_t now_;           // on the node's clock, in its last turn
+    int64_t clock_offset_;  // from the server's clock
     pid_t process_;
     int input_;
     int output_;
@@ -120,9 +160,10 @@ class Node {
 // Of the user's environment, a node gets only what its interpreter may need to be found. Anything
 // else could change a run. PYTHONDONTWRITEBYTECODE: the first run must not leave files for the
 // next.
-std::vector<std::string> environment_of_node(uint64_t seed) {
+std::vector<std::string> environment_of_node(uint64_t seed, int64_t now) {
     std::vector<std::string> out = {"LD_PRELOAD=" NODE_TIME,
                                     "WAVETANK_SEED=" + std::to_string(seed),
+                                    "WAVETANK_NOW=" + std::to_string(now),
                                     "LC_ALL=C.UTF-8",
                                     "PYTHONHASHSEED=0",
                                     "PYTHONDONTWRITEBYTECODE=1",
@@ -133,10 +174,14 @@ std::vector<std::string> environment_of_node(uint64_t seed) {
     return out;
 }
 
-Node::Node(wt_host* host) : host_(host) {
+Node::Node(wt_host* host, Cluster* cluster)
+    : host_(host),
+      cluster_(cluster),
+      now_(std::clamp<int64_t>(wt_now(host) - cluster->first_time + kDay, 0, kDecade)),
+      clock_offset_(now_ - wt_now(host)) {
     const Pipe input = open_pipe(), output = open_pipe(), log = open_pipe(), turn = open_pipe(),
                idle = open_pipe();
-    std::vector<std::string> variables = environment_of_node(wt_random(host));
+    std::vector<std::string> variables = environment_of_node(wt_random(host), now_);
     std::vector<char*> environment;
     for (std::string& variable : variables) environment.push_back(variable.data());
     environment.push_back(nullptr);
@@ -160,14 +205,14 @@ Node::Node(wt_host* host) : host_(host) {
     log_ = log.read;
     turn_ = turn.write;
     idle_ = idle.read;
+}
+
+void Node::start() {
     wait();
     json names = json::array();
-    for (uint32_t id = 1; id <= host->servers; ++id) names.push_back("n" + std::to_string(id));
-    const std::string name = "n" + std::to_string(host->id);
-    give({{"src", "c0"},
-          {"dest", name},
-          {"body", {{"type", "init"}, {"msg_id", 1}, {"node_id", name}, {"node_ids", names}}}});
-    go_on();
+    for (uint32_t id = 1; id <= host_->servers; ++id) names.push_back(cluster_->name_of(id));
+    ask({.kind = MaelstromClients::kInit},
+        {{"type", "init"}, {"node_id", cluster_->name_of(host_->id)}, {"node_ids", names}});
 }
 
 // Adds what is in the pipe. False if it is empty.
@@ -216,14 +261,15 @@ void Node::go_on() {
             if (line.size() >= 1 << 20) give_up("gets a message of more than a megabyte");
             if (::write(input_, line.data(), line.size()) < 0) has_ended();
         }
-        const struct turn next = {wt_now(host_), wt_random(host_)};
+        now_ = wt_now(host_) + clock_offset_;
+        const struct turn next = {now_, wt_random(host_)};
         if (::write(turn_, &next, sizeof next) != sizeof next) has_ended();
         wait();
         for (const std::string& line : take_lines(&logged_)) wt_log(host_, line.c_str());
         for (const std::string& line : take_lines(&written_)) pass_on(line);
     } while (!input_lines_.empty());
-    const int64_t soon = wt_now(host_) + 1000;
-    if (waits_until_ != INT64_MAX) wt_wake_at(host_, std::max(waits_until_, soon));
+    if (waits_until_ == INT64_MAX) return;
+    wt_wake_at(host_, wt_now(host_) + std::clamp<int64_t>(waits_until_ - now_, 1000, kDecade));
 }
 
 void Node::pass_on(const std::string& line) {
@@ -237,9 +283,13 @@ void Node::pass_on(const std::string& line) {
 void Node::pass_on_message(const std::string& line) {
     const json message = json::parse(line);
     const std::string to = message.value("dest", "");
-    if (to[0] == 'c') return answer(message.at("body"));
-    const uint32_t id = to[0] == 'n' ? std::strtoul(to.c_str() + 1, nullptr, 10) : 0;
-    if (id == 0 || id > host_->servers) give_up("sends to '" + to + "', which is no server");
+    if (to[0] == 'c') return answer(to, message.at("body"));
+    uint32_t id = host_->servers;
+    while (id > 0 && cluster_->name_of(id) != to) --id;
+    if (id == 0) {
+        give_up("sends to '" + to + "', which is no server; they are " + cluster_->name_of(1) +
+                " to " + cluster_->name_of(host_->servers));
+    }
     if (id == host_->id) return give(message);
     // Maelstrom never repeats a message, but Wavetank does.
     const uint64_t number = wt_random(host_);
@@ -260,7 +310,8 @@ void Node::request(uint64_t request, const wt_operation& operation) {
     const auto text = [](wt_bytes bytes) {
         return std::string(static_cast<const char*>(bytes.data), bytes.size);
     };
-    json body = {{"msg_id", request}, {"key", numbers.of(text(operation.key))}};
+    Numbers& numbers = cluster_->numbers;
+    json body = {{"key", numbers.of(text(operation.key))}};
     if (operation.kind == WT_READ) {
         body["type"] = "read";
     } else if (operation.kind == WT_WRITE) {
@@ -271,26 +322,65 @@ void Node::request(uint64_t request, const wt_operation& operation) {
         body["from"] = numbers.of(text(operation.expected));
         body["to"] = numbers.of(text(operation.value));
     }
-    give({{"src", "c1"}, {"dest", "n" + std::to_string(host_->id)}, {"body", std::move(body)}});
+    ask({.number = request, .kind = operation.kind}, std::move(body));
+}
+
+void Node::ask(MaelstromClients::Request request, json body) {
+    const MaelstromClients::Sender client = cluster_->clients.open(host_->id, request);
+    body["msg_id"] = client.msg_id;
+    give({{"src", client.name}, {"dest", cluster_->name_of(host_->id)}, {"body", std::move(body)}});
     go_on();
 }
 
-void Node::answer(const json& body) {
-    if (body.value("type", "") != "init_ok" && body.value("code", 0) != 11) leader = this;
-    const uint64_t request = body.value("in_reply_to", uint64_t{0});
-    const std::string type = body.value("type", "");
-    if (type == "init_ok") return;
-    if (type != "error") {
-        const std::string value = body.contains("value") ? numbers.text(body["value"]) : "";
-        return wt_reply(host_, request, wt_of(value.data(), value.size()));
-    }
-    const int code = body.value("code", 0);
-    // No such key, or another value than expected.
-    if (code == 20 || code == 22) return wt_reply(host_, request, wt_of(nullptr, 0));
-    // These say that it will never happen. After any other error, nobody knows.
-    const bool refuses = code == 1 || code == 10 || code == 11 || code == 12 || code == 14;
-    if (refuses) wt_refuse(host_, request, 0);
+// Maelstrom's errors that say that a request has no effect. After any other one, nobody knows.
+bool is_definite(int code) {
+    return std::set{1, 10, 11, 12, 14, 20, 21, 22, 30}.contains(code);
 }
+
+// No such key, or another value than expected: the errors that are results of an operation.
+bool is_result(int code, int kind) {
+    return (code == 20 && kind != WT_WRITE) || (code == 22 && kind == WT_CAS);
+}
+
+void Node::answer(const std::string& client, const json& body) {
+    const auto request =
+        cluster_->clients.close({.name = client, .msg_id = body.value("in_reply_to", uint64_t{0})});
+    if (!request || request->kind == MaelstromClients::kInit) return;
+    const auto reply = [&](const std::optional<std::string>& value) {
+        cluster_->leader = this;
+        wt_reply(host_, request->number,
+                 value ? wt_of(value->data(), value->size()) : wt_of(nullptr, 0));
+    };
+    if (body.value("type", "") == "error") {
+        const int code = body.value("code", 0);
+        if (is_result(code, request->kind)) return reply(std::nullopt);
+        if (is_definite(code)) wt_refuse(host_, request->number, 0);
+        return;
+    }
+    if (request->kind != WT_READ) return reply("");
+    const json& value = body.at("value");
+    if (value.is_null()) return reply(std::nullopt);
+    reply(cluster_->numbers.text(value));
+}
+
+bool works_with(uint32_t first_number, uint32_t servers) {
+    Cluster cluster{.first_number = first_number};
+    try {
+        return wavetank::Trial<Node, Cluster>(servers, &cluster).acknowledges_a_write();
+    } catch (const BrokenNode&) {
+        return false;
+    }
+}
+
+// Maelstrom names its nodes from n0, but its documentation from n1, and there are nodes that need
+// either. If a node works with neither, the run shows why.
+uint32_t choose_first_number(uint32_t servers) {
+    const std::string_view chosen = FIRST_NODE;
+    if (!chosen.empty()) return chosen == "n1" ? 1 : 0;
+    return !works_with(0, servers) && works_with(1, servers) ? 1 : 0;
+}
+
+std::optional<Cluster> cluster;
 
 // By the number in the file "node" of the server's disk.
 std::map<uint64_t, std::unique_ptr<Node>> nodes;
@@ -301,34 +391,44 @@ extern "C" {
 
 void* wavetank_create(wt_host* host) {
     if (host->version < WAVETANK_SYSTEM_VERSION) return nullptr;
+    if (!cluster) {
+        cluster = Cluster{.first_number = choose_first_number(host->servers),
+                          .first_time = wt_now(host) - wt_elapsed(host)};
+    }
     uint64_t number = 0;
     wt_read(host, "node", 0, &number, sizeof number);
     const auto known = nodes.find(number);
     if (known != nodes.end()) {
-        known->second->resume(host);
+        or_abort([&] { known->second->resume(host); });
         return known->second.get();
     }
     number = wt_random(host);
     wt_write(host, "node", 0, &number, sizeof number);
     wt_sync(host);
-    return (nodes[number] = std::make_unique<Node>(host)).get();
+    wt_log(host, ("its name is " + cluster->name_of(host->id)).c_str());
+    return or_abort([&] {
+        Node* node = (nodes[number] = std::make_unique<Node>(host, &*cluster)).get();
+        node->start();
+        return node;
+    });
 }
 
 void wavetank_receive(void* node, uint32_t, wt_bytes message) {
-    static_cast<Node*>(node)->receive({static_cast<const char*>(message.data), message.size});
+    const std::string_view bytes(static_cast<const char*>(message.data), message.size);
+    or_abort([&] { static_cast<Node*>(node)->receive(bytes); });
 }
 
 void wavetank_wake(void* node) {
-    static_cast<Node*>(node)->go_on();
+    or_abort([&] { static_cast<Node*>(node)->go_on(); });
 }
 
 void wavetank_operation(void* node, uint64_t request, const wt_operation* operation) {
-    static_cast<Node*>(node)->request(request, *operation);
+    or_abort([&] { static_cast<Node*>(node)->request(request, *operation); });
 }
 
 // The protocol does not tell who leads. This guess is only for faults that are to meet the leader.
 void wavetank_look(void* node, wt_state* state) {
-    if (node == leader) state->role = WT_LEADER;
+    if (node == cluster->leader) state->role = WT_LEADER;
 }
 
 }  // extern "C"

@@ -29,7 +29,9 @@ static int has_turn;     /* 0 while the program starts, until it first waits */
 
 __attribute__((constructor)) static void begin(void) {
     const char* seed = getenv("WAVETANK_SEED");
+    const char* now = getenv("WAVETANK_NOW");
     if (seed) turn.random = strtoull(seed, NULL, 10);
+    if (now) turn.now = strtoll(now, NULL, 10);
 }
 
 /* Returns at `until`, or when a message has come. */

@@ -10,6 +10,6 @@ enum {
 };
 
 struct turn {
-    int64_t now; /* of the server's clock, in nanoseconds */
+    int64_t now; /* of the node's clock, in nanoseconds */
     uint64_t random;
 };

@@ -268,6 +268,8 @@ func init() {
 	const fcntl, setFlags, nonblock = 72, 4, 0x800
 	syscall.Syscall6(fcntl, 0, setFlags, nonblock, 0, 0, 0) // so that only one goroutine waits for input
 	go takeTurns(faketime)
+	now, _ := atoi64(gogetenv("WAVETANK_NOW"))
+	faketime += now
 }
 
 // As in node_time.h, which also has the numbers of the pipes.
