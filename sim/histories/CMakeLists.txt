@@ -1,7 +1,7 @@
 wavetank_layer(NAME sim/histories
-    SOURCES edn.cc history_events.cc read_history.cc write_history.cc
-    DEPS core/base sim/record
-    TEST_DEPS sim/check/linearizability
+    SOURCES edn.cc edn_number.cc history_events.cc history_order.cc history_text.cc judge_history.cc
+            log_line.cc read_history.cc stamp.cc write_history.cc
+    DEPS core/base sim/check/linearizability sim/record
     LIBS fmt::fmt)
 
 if(WAVETANK_FUZZ)

@@ -2,9 +2,13 @@
 #include "sim/histories/edn.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
+
+#include "sim/histories/edn_number.h"
+#include "sim/histories/history_text.h"
 
 namespace wavetank {
 namespace {
@@ -24,31 +28,63 @@ bool closes(char c) {
     return c == ')' || c == ']' || c == '}';
 }
 
-// Appends a code point up to U+FFFF as UTF-8.
-void append_utf8(std::string& text, uint32_t code) {
-    if (code < 0x80) {
-        text.push_back(static_cast<char>(code));
-    } else if (code < 0x800) {
-        text.push_back(static_cast<char>(0xc0 | code >> 6));
-        text.push_back(static_cast<char>(0x80 | (code & 0x3f)));
-    } else {
-        text.push_back(static_cast<char>(0xe0 | code >> 12));
-        text.push_back(static_cast<char>(0x80 | (code >> 6 & 0x3f)));
-        text.push_back(static_cast<char>(0x80 | (code & 0x3f)));
-    }
+// The UTF-16 unit of an escape \uXXXX at the beginning of the text.
+std::optional<uint32_t> escaped_unit(std::string_view text) {
+    if (text.size() < 6 || !text.starts_with("\\u")) return std::nullopt;
+    uint32_t unit = 0;
+    const char* const end = text.data() + 6;
+    if (std::from_chars(text.data() + 2, end, unit, 16).ptr != end) return std::nullopt;
+    return unit;
 }
 
-char unescaped(char c) {
-    switch (c) {
-        case 'n':
-            return '\n';
-        case 't':
-            return '\t';
-        case 'r':
-            return '\r';
-        default:
-            return c;
+// Appends what the escape at the beginning of `text` stands for, and returns its length.
+std::size_t append_escape(std::string& out, std::string_view text) {
+    if (const auto unit = escaped_unit(text)) {
+        const auto both = code_of_surrogates(*unit, escaped_unit(text.substr(6)).value_or(0));
+        append_utf8(out, both.value_or(*unit));
+        return both ? 12 : 6;
     }
+    constexpr std::string_view kNames = "ntrbf\"\\/'";
+    constexpr std::string_view kMeanings = "\n\t\r\b\f\"\\/'";
+    const std::size_t known = kNames.find(text[1]);
+    out += known == std::string_view::npos ? text.substr(0, 2) : kMeanings.substr(known, 1);
+    return 2;
+}
+
+// Word processors put these in the place of quotes, spaces and signs. As part of a name they would
+// silently give another key or value.
+const char* misleading_character(std::string_view atom) {
+    static constexpr std::pair<std::string_view, const char*> kCharacters[] = {
+        {"\u00a0", "a no-break space"},   {"\u202f", "a no-break space"},
+        {"\u200b", "an invisible space"}, {kByteOrderMark, "a byte order mark"},
+        {"\u2018", "a curly quote"},      {"\u2019", "a curly quote"},
+        {"\u201c", "a curly quote"},      {"\u201d", "a curly quote"},
+        {"\u201e", "a curly quote"},      {"\u2013", "a dash"},
+        {"\u2212", "a typographic minus"}};
+    if (std::all_of(atom.begin(), atom.end(), [](char c) { return c > ' ' && c <= '~'; })) {
+        return nullptr;
+    }
+    for (const auto& [bytes, name] : kCharacters) {
+        if (atom.find(bytes) != std::string_view::npos) return name;
+    }
+    const bool control =
+        std::any_of(atom.begin(), atom.end(), [](unsigned char c) { return c < ' '; });
+    return control ? "a control character" : nullptr;
+}
+
+std::string collection_text(const Edn& value, std::string (*item_text)(const Edn&)) {
+    const bool is_map = value.type == Edn::Type::Map;
+    std::vector<std::string> parts;
+    for (std::size_t i = 0; i < value.items.size(); ++i) {
+        if (is_map && i % 2 == 1) {
+            parts.back() += " " + item_text(value.items[i]);
+        } else {
+            parts.push_back(item_text(value.items[i]));
+        }
+    }
+    if (value.type == Edn::Type::Sequence) return fmt::format("[{}]", fmt::join(parts, " "));
+    std::sort(parts.begin(), parts.end());
+    return fmt::format("{}{{{}}}", is_map ? "" : "#", fmt::join(parts, " "));
 }
 
 }  // namespace
@@ -78,16 +114,19 @@ std::string edn_string(std::string_view text) {
 }
 
 std::string to_string(const Edn& value) {
-    if (value.type == Edn::Type::Atom) return value.text;
-    if (value.type == Edn::Type::String) return edn_string(value.text);
-    const bool is_map = value.type == Edn::Type::Map;
-    std::string out(1, is_map ? '{' : '[');
-    for (const Edn& item : value.items) {
-        if (out.size() > 1) out.push_back(' ');
-        out += to_string(item);
+    std::string text = value.type == Edn::Type::Atom     ? value.text
+                       : value.type == Edn::Type::String ? edn_string(value.text)
+                                                         : collection_text(value, to_string);
+    if (!value.tag.empty()) text.insert(0, value.tag + " ");
+    return text;
+}
+
+std::string without_type(const Edn& value) {
+    if (value.type != Edn::Type::Atom && value.type != Edn::Type::String) {
+        return collection_text(value, without_type);
     }
-    out.push_back(is_map ? '}' : ']');
-    return out;
+    if (const auto number = numeric_value(value.text)) return approximate_text(*number);
+    return value.text.substr(value.text.starts_with(':') ? 1 : 0);
 }
 
 Error EdnReader::error(const std::string& what) const {
@@ -96,16 +135,32 @@ Error EdnReader::error(const std::string& what) const {
 
 void EdnReader::take(std::size_t bytes) {
     const std::string_view taken = rest_.substr(0, bytes);
-    line_ += static_cast<uint64_t>(std::count(taken.begin(), taken.end(), '\n'));
+    for (std::size_t at = 0; at < taken.size(); ++at) {
+        if (ends_line(rest_, at)) ++line_;
+    }
     rest_.remove_prefix(taken.size());
 }
 
 void EdnReader::skip_blanks() {
     while (true) {
         take(std::min(rest_.find_first_not_of(kEdnBlanks), rest_.size()));
+        if (rest_.starts_with(kByteOrderMark)) {  // of a file that was appended
+            take(kByteOrderMark.size());
+            continue;
+        }
         if (rest_.empty() || rest_.front() != ';') return;
-        take(std::min(rest_.find('\n'), rest_.size()));
+        take(std::min(rest_.find_first_of("\r\n"), rest_.size()));
     }
+}
+
+std::optional<Error> EdnReader::skip_discarded(int depth) {
+    for (skip_blanks(); rest_.starts_with("#_"); skip_blanks()) {
+        take(2);
+        Edn discarded;
+        if (auto problem = read(discarded, depth + 1)) return problem;
+        if (depth == 0) parts_ = 0;
+    }
+    return std::nullopt;
 }
 
 void EdnReader::enter() {
@@ -116,7 +171,8 @@ void EdnReader::enter() {
 }
 
 Result<std::optional<Edn>> EdnReader::next() {
-    skip_blanks();
+    parts_ = 0;
+    if (const auto problem = skip_discarded(0)) return *problem;
     if (closing_ != 0 && !rest_.empty() && rest_.front() == closing_) {
         take(1);
         skip_blanks();
@@ -129,44 +185,61 @@ Result<std::optional<Edn>> EdnReader::next() {
         return std::optional<Edn>();
     }
     value_line_ = line_;
-    parts_ = 0;
     std::optional<Edn> value(std::in_place);
     if (const auto problem = read(*value, 0)) return *problem;
     return value;
 }
 
 std::optional<Error> EdnReader::read(Edn& value, int depth) {
-    skip_blanks();
+    if (depth > kDepthMax) return error(fmt::format("more than {} brackets deep", kDepthMax));
+    if (auto problem = skip_discarded(depth)) return problem;
     if (rest_.empty()) return error("the text ends within a value");
     if (++parts_ > kPartsMax) {
         return error(fmt::format("a value has more than {} parts", kPartsMax));
     }
-    if (depth > kDepthMax) return error(fmt::format("more than {} brackets deep", kDepthMax));
+    if (rest_.starts_with("#{")) {
+        take(1);
+        return read_items(value, Edn::Type::Set, depth);
+    }
     const char first = rest_.front();
-    if (opens(first)) return read_items(value, depth);
+    if (opens(first)) {
+        return read_items(value, first == '{' ? Edn::Type::Map : Edn::Type::Sequence, depth);
+    }
     if (closes(first)) return error(fmt::format("'{}' closes nothing", first));
-    if (first == '"') return read_string(value);
-    // In a character such as \( the second byte is part of the name.
-    const std::size_t end =
-        std::min(rest_.find_first_of(kEndsAtom, first == '\\' ? 2 : 1), rest_.size());
-    value.type = Edn::Type::Atom;
-    value.text = rest_.substr(0, end);
-    take(end);
-    if (value.text == "#_") return error("#_ is not supported; remove it and the value after it");
-    // After a tag comes the value that it describes. A single "#" begins a set.
-    return first == '#' ? read(value, depth + 1) : std::nullopt;
+    return first == '"' ? read_string(value) : read_atom(value, depth);
 }
 
-std::optional<Error> EdnReader::read_items(Edn& value, int depth) {
+std::optional<Error> EdnReader::read_atom(Edn& value, int depth) {
+    // In a character such as \( the second byte is part of the name.
+    const std::string_view atom =
+        rest_.substr(0, rest_.find_first_of(kEndsAtom, rest_.front() == '\\' ? 2 : 1));
+    if (const char* character = misleading_character(atom)) {
+        return error(fmt::format("'{}' has {}; write plain quotes, spaces and signs",
+                                 atom.substr(0, 40), character));
+    }
+    take(atom.size());
+    // After a tag comes the value that it describes. ##NaN and #'name are no tags.
+    if (atom.starts_with('#') && !atom.starts_with("##") && !atom.starts_with("#'")) {
+        value.tag += atom;
+        return read(value, depth + 1);
+    }
+    value.type = Edn::Type::Atom;
+    value.text = with_usual_spelling(atom);
+    return std::nullopt;
+}
+
+std::optional<Error> EdnReader::read_items(Edn& value, Edn::Type type, int depth) {
     const char closing = closing_of(rest_.front());
-    value.type = closing == '}' ? Edn::Type::Map : Edn::Type::Sequence;
-    value.text.clear();
+    value.type = type;
     take(1);
     while (true) {
-        skip_blanks();
+        if (auto problem = skip_discarded(depth + 1)) return problem;
         if (rest_.empty()) return error(fmt::format("a '{}' is missing", closing));
         if (rest_.front() == closing) break;
         if (const auto problem = read(value.items.emplace_back(), depth + 1)) return problem;
+    }
+    if (type == Edn::Type::Map && value.items.size() % 2 != 0) {
+        return error("a map has an odd number of parts; each key needs exactly one value");
     }
     take(1);
     return std::nullopt;
@@ -182,19 +255,9 @@ std::optional<Error> EdnReader::read_string(Edn& value) {
             continue;
         }
         if (at + 1 >= rest_.size()) break;
-        const std::string_view digits = rest_.substr(std::min(at + 2, rest_.size()), 4);
-        uint32_t code = 0;
-        const char* const end = digits.data() + digits.size();
-        const bool is_code = rest_[at + 1] == 'u' && digits.size() == 4 &&
-                             std::from_chars(digits.data(), end, code, 16).ptr == end;
-        if (is_code) {
-            append_utf8(value.text, code);
-        } else {
-            value.text.push_back(unescaped(rest_[at + 1]));
-        }
-        at += is_code ? 6 : 2;
+        at += append_escape(value.text, rest_.substr(at));
     }
-    if (at >= rest_.size()) return error("a string has no end");
+    if (at >= rest_.size() || rest_[at] != '"') return error("a string has no end");
     take(at + 1);
     return std::nullopt;
 }

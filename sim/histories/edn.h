@@ -1,5 +1,5 @@
 // EDN is the text format of Jepsen's histories. It has numbers, names, strings, vectors, lists,
-// sets, maps, tagged values (the tag is dropped) and comments. Values are read one by one, so a
+// sets, maps, tagged values, comments and values that #_ discards. Values are read one by one, so a
 // long history need not be in memory as a whole. The input may come from any source, so the size of
 // a value is limited.
 #pragma once
@@ -15,19 +15,24 @@
 namespace wavetank {
 
 struct Edn {
-    enum class Type : uint8_t { Atom, String, Sequence, Map };
+    enum class Type : uint8_t { Atom, String, Sequence, Map, Set };
     Type type = Type::Atom;
     std::string text;        // of an atom (":read", "4", "nil") or a string
     std::vector<Edn> items;  // elements of a sequence; for a map: key, value, key, value, ...
+    std::string tag;         // "#inst", or empty
 
     bool is_nil() const { return type == Type::Atom && (text == "nil" || text.empty()); }
     // The value of a keyword in a map; null if there is none.
     const Edn* find(std::string_view keyword) const;
 };
-// Returns the value as EDN, in one line.
+// Returns the value as EDN, in one line. Equal values give the same text: numbers have one
+// spelling, and the elements of sets and maps are sorted.
 std::string to_string(const Edn& value);
 // Returns the string in quotes, with escapes.
 std::string edn_string(std::string_view text);
+// Returns the same text for values that differ in EDN, but that a client may have meant as equal:
+// 1, 1.0 and "1", or :a and "a".
+std::string without_type(const Edn& value);
 
 class EdnReader {
  public:
@@ -44,13 +49,17 @@ class EdnReader {
     Result<std::optional<Edn>> next();
     // The line of the value that next() returned last.
     uint64_t line() const { return value_line_; }
+    // The text after that value.
+    std::string_view rest() const { return rest_; }
 
  private:
     void skip_blanks();
+    std::optional<Error> skip_discarded(int depth);
     void take(std::size_t bytes);
     Error error(const std::string& what) const;
     std::optional<Error> read(Edn& value, int depth);
-    std::optional<Error> read_items(Edn& value, int depth);
+    std::optional<Error> read_atom(Edn& value, int depth);
+    std::optional<Error> read_items(Edn& value, Edn::Type type, int depth);
     std::optional<Error> read_string(Edn& value);
 
     std::string_view rest_;

@@ -9,7 +9,9 @@
 #include <map>
 #include <set>
 
+#include "sim/histories/edn_number.h"
 #include "sim/histories/history_events.h"
+#include "sim/histories/history_text.h"
 
 namespace wavetank {
 namespace {
@@ -63,9 +65,18 @@ bool has_independent_keys(std::string_view text) {
         const HistoryEvent& event = *next.value();
         if (event.type != HistoryEventType::Invoke) continue;
         const bool pair = !event.key && is_pair(event.value);
-        if (event.function == ":read") return pair;
-        if (event.function == ":cas") return pair && is_pair(event.value->items[1]);
+        if (event.function == ":read" || event.function == ":get") return pair;
+        if (event.function != ":cas") continue;
+        // [[1 2] [3 4]] may also swap two pairs.
+        if (pair && is_pair(event.value->items[0]) && is_pair(event.value->items[1])) continue;
+        return pair && is_pair(event.value->items[1]);
     }
+}
+
+// True for the values with which a client says no more than that the operation is done.
+bool only_acknowledges(const Edn& value) {
+    const std::string word = lower_case(without_type(value));
+    return word.empty() || word == kNil || word == "true" || word == "ok";
 }
 
 class HistoryReader {
@@ -83,10 +94,18 @@ class HistoryReader {
         bool open = false;
     };
     bool is_of_client(const HistoryEvent& event) const;
+    std::optional<Error> add_all(HistoryEvents& events, std::string_view text);
     std::optional<Error> add(HistoryEvent& event);
+    std::optional<Error> take_key_from_value(HistoryEvent& event) const;
+    std::string key_of(const Edn& key) const;
+    void note_key(const HistoryEvent& event);
+    void note_value(const HistoryEvent& event);
+    void note_cut_value(const HistoryEvent& event);
     std::optional<Error> invoke(const HistoryEvent& event);
     Result<KvCommand> command_of(const HistoryEvent& event) const;
     std::optional<Error> check_answer(const HistoryEvent& event, const Process& process) const;
+    std::optional<std::string> other_values(const HistoryEvent& event,
+                                            const KvCommand& command) const;
     void complete(const HistoryEvent& event, Process& process);
     std::string text_of(const Edn& value) const;
     void number_clients();
@@ -97,8 +116,14 @@ class HistoryReader {
     RecordedHistory recorded_;
     KvHistory history_;
     std::map<std::string, Process> processes_;
-    std::vector<std::size_t> results_unknown_;  // positions of deletes without a result
-    bool is_edn_ = false;
+    std::vector<std::size_t> results_unknown_;      // positions of deletes without a result
+    std::set<std::string> keys_;                    // as EDN
+    std::map<std::string, Edn> keys_without_type_;  // with the first spelling
+    bool keys_look_alike_ = false;
+    bool found_pair_ = false;  // as the value of a write or read without a key
+    bool found_no_pair_ = false;
+    bool checks_nil_reads_ = false;
+    bool has_keys_ = false;  // the first event has a :key
     bool independent_ = false;
     bool found_nothing_ = false;  // a get or delete found no key
     bool found_empty_ = false;    // a get returned ""
@@ -109,10 +134,61 @@ class HistoryReader {
 std::string HistoryReader::text_of(const Edn& value) const {
     if (value.type != Edn::Type::String) return to_string(value);
     if (recorded_.model == HistoryModel::KeyValue) return value.text;
-    const bool letters = !value.text.empty() && value.text != "nil" && value.text != "true" &&
-                         value.text != "false" &&
+    const bool letters = value.tag.empty() && !value.text.empty() && value.text != "nil" &&
+                         value.text != "true" && value.text != "false" &&
                          std::isalpha(static_cast<unsigned char>(value.text.front())) != 0;
     return letters ? value.text : to_string(value);
+}
+
+std::string HistoryReader::key_of(const Edn& key) const {
+    if (independent_) return text_of(key);
+    return key.type == Edn::Type::String ? key.text : to_string(key);
+}
+
+// If 1 and 1.0 are one key for the system, judging them apart gives a wrong verdict.
+void HistoryReader::note_key(const HistoryEvent& event) {
+    if (!event.key || keys_look_alike_ || !keys_.insert(to_string(*event.key)).second) return;
+    const auto [first, is_new] =
+        keys_without_type_.try_emplace(without_type(*event.key), *event.key);
+    if (is_new) return;
+    if (first->second.type == Edn::Type::String && event.key->type == Edn::Type::String) return;
+    keys_look_alike_ = true;
+    recorded_.doubts.push_back(
+        fmt::format("line {}: the keys {} and {} may be the same; write each key in one way",
+                    event.line, to_string(first->second), to_string(*event.key)));
+}
+
+void HistoryReader::note_value(const HistoryEvent& event) {
+    const auto function = function_of(event.function, recorded_.model);
+    const HistoryEventType with_value =
+        function == KvFunction::Get ? HistoryEventType::Ok : HistoryEventType::Invoke;
+    if (event.type != with_value || !event.value || event.value->is_nil()) return;
+    const auto is_string = [](const Edn& value) { return value.type == Edn::Type::String; };
+    const std::vector<Edn>& items = event.value->items;
+    if (function == KvFunction::CompareAndSet) {
+        recorded_.only_strings &= std::all_of(items.begin(), items.end(), is_string);
+    } else {
+        recorded_.only_strings &= is_string(*event.value);
+        (!event.key && is_pair(event.value) ? found_pair_ : found_no_pair_) = true;
+    }
+}
+
+// A log that ends with ":read 1" may have been cut within ":read 12".
+void HistoryReader::note_cut_value(const HistoryEvent& event) {
+    if (!event.may_be_cut || event.type != HistoryEventType::Ok || !event.value) return;
+    if (function_of(event.function, recorded_.model) != KvFunction::Get) return;
+    if (event.value->type != Edn::Type::Atom) return;
+    const std::string& seen = event.value->text;
+    const auto continues = [&](std::string_view value) {
+        return value.size() > seen.size() && value.starts_with(seen);
+    };
+    bool cut = continues(kNil) || continues(reading_.initial.value_or(""));
+    for (const KvOperation& operation : history_.operations())
+        cut |= continues(operation.command.value);
+    if (!cut) return;
+    recorded_.doubts.push_back(fmt::format(
+        "line {}: the file may be cut within the value {}; if it is whole, end it with a newline",
+        event.line, seen));
 }
 
 // Processes that inject faults have names, and only :info events.
@@ -125,11 +201,12 @@ bool HistoryReader::is_of_client(const HistoryEvent& event) const {
 Result<KvCommand> HistoryReader::command_of(const HistoryEvent& event) const {
     const auto function = function_of(event.function, recorded_.model);
     if (!function) return error_at(event, no_function(event.function, recorded_.model));
-    KvCommand command{*function, event.key.value_or(RecordedHistory::kRegister), "", ""};
-    const Edn nil{Edn::Type::Atom, kNil, {}};
+    KvCommand command{*function, event.key ? key_of(*event.key) : RecordedHistory::kRegister, "",
+                      ""};
     std::vector<Edn> values;
     if (*function == KvFunction::Put || *function == KvFunction::Append) {
-        values = {event.value.value_or(nil)};
+        if (!event.value) return error_at(event, event.function + " is invoked without a :value");
+        values = {*event.value};
         command.value = text_of(values[0]);
     } else if (*function == KvFunction::CompareAndSet) {
         if (!is_pair(event.value)) return error_at(event, "the :value of a :cas is [old new]");
@@ -169,17 +246,41 @@ std::optional<Error> HistoryReader::invoke(const HistoryEvent& event) {
         process.client = ClientId(number.value_or(kNamedClients + recorded_.names.size()));
         if (!number) recorded_.names.emplace_back(process.client, event.process);
     }
-    process.place = history_.invoke(process.client, event.line, std::move(command.value()),
-                                    event.at.value_or(Instant{}));
+    process.place =
+        history_.invoke(process.client, event.line, std::move(command.value()), event.at());
     recorded_.answered.push_back(0);
+    recorded_.times.invoke(event.time, event.line);
+    recorded_.indexes.invoke(event.index, event.line);
+    note_key(event);
     process.line = event.line;
     process.function = event.function;
     process.open = true;
     return std::nullopt;
 }
 
-// An answer must name the invoked operation. In the history of a register it must also repeat the
-// values.
+// If the answer has values that are not those of the command, returns the latter.
+std::optional<std::string> HistoryReader::other_values(const HistoryEvent& event,
+                                                       const KvCommand& command) const {
+    if (event.type == HistoryEventType::Info || !event.value || event.value->is_nil())
+        return std::nullopt;
+    const Edn& value = *event.value;
+    const bool ok = event.type == HistoryEventType::Ok;
+    if (command.function == KvFunction::CompareAndSet) {
+        const bool fits = is_pair(event.value) ? text_of(value.items[0]) == command.expected &&
+                                                     text_of(value.items[1]) == command.value
+                                               : !ok || only_acknowledges(value);
+        if (!fits) return fmt::format("[{} {}]", command.expected, command.value);
+    } else if (command.function == KvFunction::Put || command.function == KvFunction::Append) {
+        if (text_of(value) == command.value) return std::nullopt;
+        // The value of a :fail may be its reason.
+        const bool is_value = ok ? !only_acknowledges(value)
+                                 : numeric_value(value.text) && numeric_value(command.value);
+        if (is_value) return command.value;
+    }
+    return std::nullopt;
+}
+
+// An answer must name the invoked operation. If it has a key or values, they must be the same.
 std::optional<Error> HistoryReader::check_answer(const HistoryEvent& event,
                                                  const Process& process) const {
     const auto other = [&](const std::string& answered, const std::string& invoked) {
@@ -188,20 +289,22 @@ std::optional<Error> HistoryReader::check_answer(const HistoryEvent& event,
     };
     if (event.function != process.function) return other(event.function, process.function);
     const KvCommand& command = history_.operations()[process.place].command;
-    if (event.key && *event.key != command.key) {
-        return other("for key " + *event.key, "for key " + command.key);
+    if (event.key && key_of(*event.key) != command.key) {
+        return other("for key " + key_of(*event.key), "for key " + command.key);
     }
-    const bool repeats = recorded_.model == HistoryModel::Register &&
-                         event.type == HistoryEventType::Ok && event.value &&
-                         !event.value->is_nil();
-    if (repeats && command.function == KvFunction::Put && text_of(*event.value) != command.value) {
-        return other(event.function + " " + text_of(*event.value), command.value);
+    if (const auto invoked = other_values(event, command)) {
+        return other(event.function + " " + text_of(*event.value), *invoked);
     }
-    if (repeats && command.function == KvFunction::CompareAndSet && is_pair(event.value) &&
-        (text_of(event.value->items[0]) != command.expected ||
-         text_of(event.value->items[1]) != command.value)) {
-        return other(event.function + " " + to_string(*event.value),
-                     fmt::format("[{} {}]", command.expected, command.value));
+    if (event.type != HistoryEventType::Ok) return std::nullopt;
+    if (command.function == KvFunction::Get && !event.value) {
+        return error_at(event,
+                        event.function + " is :ok, but has no :value; write nil if there was none");
+    }
+    if (command.function == KvFunction::Delete && event.value && event.value->text != "false" &&
+        !only_acknowledges(*event.value)) {
+        return error_at(event,
+                        "the :value of a :delete that is :ok says whether the key existed: "
+                        "true, false, or nil if that is not known");
     }
     return std::nullopt;
 }
@@ -209,6 +312,9 @@ std::optional<Error> HistoryReader::check_answer(const HistoryEvent& event,
 void HistoryReader::complete(const HistoryEvent& event, Process& process) {
     process.open = false;
     recorded_.answered[process.place] = event.line;
+    recorded_.times.answer(process.place, event.time, event.line);
+    recorded_.indexes.answer(process.place, event.index, event.line);
+    note_cut_value(event);
     const KvFunction function = history_.operations()[process.place].command.function;
     OperationOutcome outcome = event.type == HistoryEventType::Ok     ? OperationOutcome::Ok
                                : event.type == HistoryEventType::Fail ? OperationOutcome::Fail
@@ -218,8 +324,8 @@ void HistoryReader::complete(const HistoryEvent& event, Process& process) {
     const bool is_nil = !event.value || event.value->is_nil();
     const bool is_register = recorded_.model == HistoryModel::Register;
     if (function == KvFunction::Get && is_nil && is_register) {
-        if (!is_edn_) result.value = kNil;
-        if (is_edn_ && ok) {
+        if (checks_nil_reads_) result.value = kNil;
+        if (!checks_nil_reads_ && ok) {
             outcome = OperationOutcome::Info;
             ++recorded_.reads_of_nil;
         }
@@ -231,24 +337,44 @@ void HistoryReader::complete(const HistoryEvent& event, Process& process) {
         found_empty_ |= ok && result.value.empty();
     } else if (function == KvFunction::Delete && ok) {
         // Without a result it is not known whether the key existed. But it is absent now.
-        if (is_nil) results_unknown_.push_back(process.place);
         result.ok = is_nil || event.value->text != "false";
+        if (result.ok && (is_nil || event.value->text != "true"))
+            results_unknown_.push_back(process.place);
         found_nothing_ |= !result.ok;
-    } else if (function == KvFunction::CompareAndSet && event.error == ":did-not-match") {
-        outcome = OperationOutcome::Ok;
-        result.ok = false;
+    } else if (function == KvFunction::CompareAndSet && outcome != OperationOutcome::Info) {
+        // A failure with a reason, such as :timed-out, may not have compared anything.
+        const bool compared = !ok && event.error.empty() && (is_nil || is_pair(event.value));
+        if (event.error == ":did-not-match" || (compared && reading_.failed_cas_is_mismatch)) {
+            outcome = OperationOutcome::Ok;
+            result.ok = false;
+        } else if (compared) {
+            ++recorded_.failed_cas;
+        }
     }
-    history_.complete(process.place, outcome, std::move(result), event.at.value_or(Instant{}));
+    history_.complete(process.place, outcome, std::move(result), event.at());
+}
+
+std::optional<Error> HistoryReader::take_key_from_value(HistoryEvent& event) const {
+    if (is_pair(event.value)) {
+        event.key = event.value->items[0];
+        event.value = Edn(event.value->items[1]);
+    } else if (event.type == HistoryEventType::Invoke || event.type == HistoryEventType::Ok) {
+        return error_at(event,
+                        "the values of this history are [key value], but not this one; "
+                        "that of a :cas is [key [old new]]");
+    }
+    return std::nullopt;
 }
 
 std::optional<Error> HistoryReader::add(HistoryEvent& event) {
-    if (independent_) {
-        if (!is_pair(event.value)) {
-            return error_at(event, "the values of this history are [key value], but not this one");
-        }
-        event.key = text_of(event.value->items[0]);
-        event.value = Edn(event.value->items[1]);
+    if (event.type == HistoryEventType::Invoke && event.key.has_value() != has_keys_) {
+        return error_at(event, fmt::format("this invocation has {} :key, but the first one has {}",
+                                           has_keys_ ? "no" : "a", has_keys_ ? "one" : "none"));
     }
+    if (independent_) {
+        if (auto problem = take_key_from_value(event)) return problem;
+    }
+    note_value(event);
     if (event.type == HistoryEventType::Invoke) return invoke(event);
     const auto process = processes_.find(event.process);
     if (process == processes_.end() || !process->second.open) {
@@ -283,7 +409,7 @@ std::optional<std::string> HistoryReader::initial() const {
         if (reading_.initial || !found_empty_ || found_nothing_) return reading_.initial;
         return "";
     }
-    if (reading_.initial) return reading_.initial;
+    if (reading_.initial) return with_usual_spelling(*reading_.initial);
     // If no operation asks for nil, there is no difference between a register with nil and an
     // absent one.
     const bool asked = std::any_of(
@@ -317,23 +443,39 @@ void HistoryReader::begin_with(const std::string& value) {
     recorded_.operations = std::move(all);
 }
 
-Result<RecordedHistory> HistoryReader::read(std::string_view text) {
-    HistoryEvents events(text);
-    is_edn_ = events.is_edn();
+std::optional<Error> HistoryReader::add_all(HistoryEvents& events, std::string_view text) {
     for (bool first = true;;) {
         Result<std::optional<HistoryEvent>> next = events.next();
         if (!next.ok()) return next.error();
-        if (!next.value()) break;
+        if (!next.value()) return std::nullopt;
         HistoryEvent& event = *next.value();
         if (!is_of_client(event)) continue;
         if (first) {
             recorded_.model = reading_.model.value_or(event.key ? HistoryModel::KeyValue
                                                                 : HistoryModel::Register);
             independent_ = !event.key && has_independent_keys(text);
+            has_keys_ = event.key.has_value();
             first = false;
         }
-        if (const auto problem = add(event)) return *problem;
+        if (auto problem = add(event)) return problem;
     }
+}
+
+Result<RecordedHistory> HistoryReader::read(std::string_view text) {
+    HistoryEvents events(text);
+    checks_nil_reads_ = reading_.checks_nil_reads.value_or(!events.is_edn());
+    std::optional<Error> problem = add_all(events, text);
+    const UnreadParts& unread = events.unread();
+    if (problem) {
+        // An event that is missing is the likely cause.
+        if (unread.events > 0 && !processes_.empty())
+            problem->message += "; see " + to_string(unread);
+        return *problem;
+    }
+    if (unread.events > 0) recorded_.doubts.push_back(to_string(unread));
+    recorded_.unread_fields.assign(unread.fields.begin(), unread.fields.end());
+    for (const auto& [name, process] : processes_) recorded_.unanswered += process.open ? 1 : 0;
+    recorded_.only_pairs = found_pair_ && !found_no_pair_;
     recorded_.processes = processes_.size();
     recorded_.operations = history_.operations();
     for (const std::size_t place : results_unknown_) {
@@ -347,7 +489,10 @@ Result<RecordedHistory> HistoryReader::read(std::string_view text) {
 }  // namespace
 
 Result<RecordedHistory> read_history(std::string_view text, const HistoryReading& reading) {
-    return HistoryReader(reading).read(text);
+    std::string converted;
+    const Result<std::string_view> utf8 = utf8_text(text, converted);
+    if (!utf8.ok()) return utf8.error();
+    return HistoryReader(reading).read(utf8.value());
 }
 
 }  // namespace wavetank

@@ -5,7 +5,8 @@
 //   key-value  :get, :put, :append, :cas and :delete, each with a :key
 // :fail means that the operation had no effect, and :info that its outcome is unknown. A register
 // begins with nil. In EDN, a read of nil says nothing, as in Knossos. In a log it means that the
-// value was nil, as in Porcupine. A get of nil means that there was no such key.
+// value was nil, as in Porcupine. A get of nil means that there was no such key. The operations
+// keep the order of the lines; judge_history.h compares it with :time and :index.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "sim/histories/stamp.h"
 #include "sim/record/history.h"
 
 namespace wavetank {
@@ -28,6 +30,10 @@ struct HistoryReading {
     // absent. But a key begins with "" if some get returned "" and no result shows an absent key,
     // as in Porcupine's files.
     std::optional<std::string> initial;
+    // Whether a register's read of nil means that the value was nil. If not set: only in a log.
+    std::optional<bool> checks_nil_reads = {};
+    // Whether :fail of a :cas means that the value was another one, as in Porcupine.
+    bool failed_cas_is_mismatch = false;
 };
 
 struct RecordedHistory {
@@ -43,7 +49,17 @@ struct RecordedHistory {
     // By operation: the line of its answer, or 0.
     std::vector<uint64_t> answered;
     std::size_t processes = 0;
-    std::size_t reads_of_nil = 0;  // these reads say nothing
+    std::size_t reads_of_nil = 0;            // these reads say nothing
+    std::size_t unanswered = 0;              // operations without any answer, not even :info
+    std::size_t failed_cas = 0;              // these say nothing
+    std::vector<std::string> unread_fields;  // some of them, such as ":node"
+    // The reasons why the operations may not be those that the file means, each with its line.
+    std::vector<std::string> doubts;
+    bool only_strings = true;  // every value is a string or nil
+    bool only_pairs =
+        false;     // every value of a write or read is a pair or nil, and there is no key
+    Stamps times;  // these two have no entries for the initial operations
+    Stamps indexes;
     // Clients whose process is not a number, with its text in the file.
     std::vector<std::pair<ClientId, std::string>> names;
 };

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "sim/check/linearizability/check.h"
+#include "sim/histories/judge_history.h"
 #include "sim/histories/read_history.h"
 #include "sim/histories/write_history.h"
 
@@ -58,6 +59,20 @@ void expect_verdict(const Known& known, const std::vector<KvOperation>& operatio
     EXPECT_NE(report.evidence, "");
 }
 
+// Four of the files have no read with a result, so there is nothing to judge.
+void expect_judgement(const Known& known, const std::string& text) {
+    const std::string name = std::filesystem::path(known.file).stem();
+    const bool no_read = name == "etcd_095" || name == "mongodb-v0-ack-rollback-" ||
+                         name == "mongodb-v0-ack-rollback-10" ||
+                         name == "mongodb-v0-ack-rollback-11";
+    HistoryJudging judging{.budget = kBudget};
+    const std::string verdict = no_read ? "unknown" : known.verdict;
+    EXPECT_EQ(name_of(judge_history(text, judging).value().verdict), verdict) << known.file;
+    if (known.model != "etcd-register") return;
+    judging.reading.failed_cas_is_mismatch = true;
+    EXPECT_EQ(name_of(judge_history(text, judging).value().verdict), verdict) << known.file;
+}
+
 // Checks every file of this model.
 void expect_agreement(const std::string& folder, const std::string& model, std::size_t files) {
     if (!data_present()) GTEST_SKIP() << "no histories in " << kHistories;
@@ -73,6 +88,7 @@ void expect_agreement(const std::string& folder, const std::string& model, std::
             });
         EXPECT_EQ(std::size_t(counted) - read.value().initial, known.operations) << known.file;
         expect_verdict(known, operations);
+        expect_judgement(known, contents(kHistories + folder + "/" + known.file));
         ++checked;
     }
     EXPECT_EQ(checked, files);

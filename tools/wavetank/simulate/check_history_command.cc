@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <set>
@@ -10,7 +11,7 @@
 #include "reports/result.h"
 #include "reports/session.h"
 #include "sim/check/linearizability/check.h"
-#include "sim/histories/read_history.h"
+#include "sim/histories/judge_history.h"
 #include "tools/wavetank/simulate/commands.h"
 
 namespace wavetank {
@@ -31,6 +32,8 @@ Knossos, Porcupine) or a log of Jepsen; - is standard input.
   --model register|kv  register: read, write and cas; kv: get, put, append, cas
                        and delete with a :key. The default depends on the file
   --initial VALUE      the initial value of each key; the default is nil
+  --order ORDER        lines, time or index: what gives the order of events. The
+                       default is lines, unless :time or :index contradicts it
   --effort N           steps of the search, after which the result is unknown;
                        default 10000000, about ten seconds
 
@@ -41,13 +44,25 @@ exit code: 0 linearizable, 1 not linearizable, 2 unknown, 64 wrong usage or file
 )";
 
 constexpr const char* kMoreCheckHistoryHelp = R"(
+more options:
+  --nil-reads check|ignore
+        check: a register's read of nil means that there was no value; the
+        default for a log. ignore: it says nothing, as in Knossos. For EDN the
+        default is to try both; the result is unknown if they disagree
+  --failed-cas ignore|mismatch
+        ignore, the default: a :cas with :fail had no effect and says nothing,
+        as in Knossos. mismatch: it also shows that the value was another one,
+        as in Porcupine
+
+The result is also unknown if a line that looks like an event was not read, or
+if no read was judged.
+
 A register has a value for each key if the values are [key value]. In the kv
 model the initial value is "" if a get returned "" and no get found nothing.
 
-A read of a register that returns nil has no meaning, as in Knossos; in a log it
-means that there was no value. A get that returns nil means that there was no
-such key. Events of :nemesis are ignored, and so are events of processes without
-a number that only have the :type :info.
+A get that returns nil means that there was no such key. Events of :nemesis are
+ignored, and so are events of processes without a number that only have the
+:type :info.
 
 example:
   cat > lost.edn <<END
@@ -60,6 +75,10 @@ example:
 )";
 
 Result<std::string> text_of(const std::string& path) {
+    std::error_code unused;
+    if (path != "-" && std::filesystem::is_directory(path, unused)) {
+        return Error{"cannot be read: it is a folder; give one file, such as history.edn"};
+    }
     std::ifstream file;
     if (path != "-") file.open(path, std::ios::binary);
     std::istream& in = path == "-" ? std::cin : file;
@@ -76,18 +95,45 @@ Result<std::string> text_of(const std::string& path) {
     return text;
 }
 
-Result<HistoryReading> read_options(const Arguments& given) {
-    HistoryReading reading;
-    const std::string model = given.text("model");
-    if (model == "register") {
-        reading.model = HistoryModel::Register;
-    } else if (model == "kv") {
-        reading.model = HistoryModel::KeyValue;
-    } else if (given.has("model")) {
-        return Error{fmt::format("--model must be register or kv, but it is '{}'", model)};
+// Leaves `value` unchanged if the option is not given.
+template <class Value, class Target>
+std::optional<Error> read_history_choice(const Arguments& given, const std::string& option,
+                                         const std::vector<std::pair<std::string, Value>>& choices,
+                                         Target& value) {
+    if (!given.has(option)) return std::nullopt;
+    std::string names;
+    for (const auto& [name, meaning] : choices) {
+        if (name == given.text(option)) {
+            value = meaning;
+            return std::nullopt;
+        }
+        names += (names.empty() ? "" : name == choices.back().first ? " or " : ", ") + name;
+    }
+    return Error{fmt::format("--{} must be {}, but it is '{}'", option, names, given.text(option))};
+}
+
+Result<HistoryJudging> read_options(const Arguments& given) {
+    HistoryJudging judging{.budget = {kEffort, kMemoryBytes}};
+    HistoryReading& reading = judging.reading;
+    for (const std::optional<Error>& error :
+         {read_history_choice<HistoryModel>(
+              given, "model",
+              {{"register", HistoryModel::Register}, {"kv", HistoryModel::KeyValue}},
+              reading.model),
+          read_history_choice<HistoryOrder>(given, "order",
+                                            {{"lines", HistoryOrder::Lines},
+                                             {"time", HistoryOrder::Time},
+                                             {"index", HistoryOrder::Index}},
+                                            judging.order),
+          read_history_choice<bool>(given, "nil-reads", {{"check", true}, {"ignore", false}},
+                                    reading.checks_nil_reads),
+          read_history_choice<bool>(given, "failed-cas", {{"ignore", false}, {"mismatch", true}},
+                                    reading.failed_cas_is_mismatch),
+          read_option(given, "effort", &judging.budget.expansions_max, {.min = 1})}) {
+        if (error) return *error;
     }
     if (given.has("initial")) reading.initial = given.text("initial");
-    return reading;
+    return judging;
 }
 
 // Writes the result like that of a run, and with the lines and names of the recorded history.
@@ -123,17 +169,12 @@ std::string paragraph(const std::string& text) {
 std::string HistoryResult::counts() const {
     std::set<std::string_view> keys;
     for (const KvOperation& operation : history_.operations) keys.insert(operation.command.key);
-    std::string out = fmt::format(
+    return fmt::format(
         "{} by {} on {}\n",
         counted(history_.operations.size() - history_.initial, "operation", "operations"),
         counted(history_.processes, "process", "processes"),
         is_register_ ? counted(keys.size(), "register", "registers")
                      : counted(keys.size(), "key", "keys"));
-    if (history_.reads_of_nil > 0) {
-        out += fmt::format("ignored: {} of nil, which in EDN says nothing about the value\n",
-                           counted(history_.reads_of_nil, "read", "reads"));
-    }
-    return out;
 }
 
 std::string HistoryResult::process(const KvOperation& operation) const {
@@ -225,27 +266,20 @@ std::string HistoryResult::contradiction() const {
     return paragraph(head) + "\n" + table() + "\n" + paragraph(end) + hint();
 }
 
-int judge(const Program& program, const std::string& name, const RecordedHistory& history,
-          uint64_t effort) {
-    const LinearizabilityReport report =
-        check_linearizability(history.operations, {effort, kMemoryBytes});
-    const bool judged = std::any_of(
-        history.operations.begin() + static_cast<std::ptrdiff_t>(history.initial),
-        history.operations.end(),
-        [](const KvOperation& operation) { return operation.outcome == OperationOutcome::Ok; });
-    const HistoryResult result(history, report);
+int print_judgement(const Program& program, const std::string& name,
+                    const HistoryJudgement& judgement) {
+    const HistoryResult result(judgement.history, judgement.report);
     Verdict verdict = Verdict::Unknown;
-    std::string head = "no operation was answered, so there is nothing to judge";
+    std::string head = judgement.reason;
     std::string text = result.counts();
-    if (judged && report.verdict == Linearizability::Ok) {
+    for (const std::string& remark : judgement.remarks) text += paragraph(remark);
+    if (judgement.verdict == Linearizability::Ok) {
         verdict = Verdict::Pass;
         head = "linearizable";
-    } else if (judged && report.verdict == Linearizability::Illegal) {
+    } else if (judgement.verdict == Linearizability::Illegal) {
         verdict = Verdict::Fail;
         head = "not linearizable";
         text += "\n" + result.contradiction();
-    } else if (judged) {
-        head = fmt::format("not decided after {} steps; try a larger --effort", effort);
     }
     program.out << fmt::format("{}  {}: {}\n", verdict_word(verdict, program.out_has_colour),
                                printable(name), head)
@@ -258,21 +292,19 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
         return Error{fmt::format("give one history, or - for standard input; there are {} words",
                                  given.words.size())};
     }
-    const Result<HistoryReading> reading = read_options(given);
-    if (!reading.ok()) return reading.error();
-    uint64_t effort = kEffort;
-    if (auto error = read_option(given, "effort", &effort, {.min = 1})) return *error;
+    const Result<HistoryJudging> judging = read_options(given);
+    if (!judging.ok()) return judging.error();
     const std::string& path = given.words[0];
     const std::string name = path == "-" ? "standard input" : path;
     const Result<std::string> content = text_of(path);
-    const Result<RecordedHistory> history = content.ok()
-                                                ? read_history(content.value(), reading.value())
-                                                : Result<RecordedHistory>(content.error());
-    if (!history.ok()) {
-        program.err << fmt::format("{}: {}\n", name, printable(history.error().message));
+    const Result<HistoryJudgement> judgement = content.ok()
+                                                   ? judge_history(content.value(), judging.value())
+                                                   : Result<HistoryJudgement>(content.error());
+    if (!judgement.ok()) {
+        program.err << fmt::format("{}: {}\n", name, printable(judgement.error().message));
         return kExitUsage;
     }
-    return judge(program, name, history.value(), effort);
+    return print_judgement(program, name, judgement.value());
 }
 
 }  // namespace
@@ -280,7 +312,7 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
 const Subcommand kCheckHistoryCommand{
     .name = "check-history",
     .summary = "check whether a recorded history is linearizable",
-    .options = "model= initial= effort=",
+    .options = "model= initial= effort= order= nil-reads= failed-cas=",
     .run = run_check_history,
     .help = kCheckHistoryHelp,
     .more_help = [] { return std::string(kMoreCheckHistoryHelp); }};
