@@ -22,6 +22,7 @@ Setup draw_swarm(uint64_t seed) {
     draw_clients(draws, &setup);
     draw_nemesis(draws, &setup);
     draw_focus(draws, &setup);
+    draw_lagging_disk(draws, &setup);
     draw_large_backlog(draws, &setup);
     draw_priorities(draws, &setup);
     draw_past(draws, &setup);

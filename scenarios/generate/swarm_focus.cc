@@ -1,6 +1,8 @@
 // Seeds that concentrate on one feature. Many bugs need a fault in the few milliseconds in which an
 // operation is half done, and then an election. Separate draws rarely give this. So these seeds
 // repeat one operation dozens of times, with short timeouts and faults that last for a few of them.
+#include <algorithm>
+
 #include "scenarios/generate/swarm_parts.h"
 
 namespace wavetank {
@@ -65,6 +67,35 @@ void draw_focus(Draws& draws, Setup* setup) {
     if (draws.happens("focus.window_of_one", 30)) setup->options.window_messages_max = 1;
     nemesis.voters_min = static_cast<uint32_t>(draws.between("focus.voters_min", {1, 2}));
     setup->nemesis = nemesis;
+}
+
+void draw_lagging_disk(Draws& draws, Setup* setup) {
+    const bool fits = setup->servers >= 3 && setup->disk.storage == StorageKind::Memory;
+    if (!fits || !draws.happens("lag", 20)) return;
+    set_short_timeouts(setup);
+    setup->disk.on_crash = CrashRule::Torn;
+    constexpr uint32_t kInFlight[] = {1, 2, 3, 4, 8, 16};
+    setup->options.writes_in_flight_max = draws.one_of("lag.writes_in_flight_max", kInFlight);
+    NemesisSetup nemesis;
+    nemesis.lag_disk = 8;
+    // Leaders that are cut off with a few others leave entries that the next one removes.
+    nemesis.partition = 6;
+    nemesis.crash_leader = nemesis.isolate_leader = nemesis.crash = 1;
+    nemesis.transfer = draws.happens("lag.transfer", 60) ? 6 : 0;
+    nemesis.change_members = draws.happens("lag.change_members", 50) ? 8 : 0;
+    nemesis.swap_disk = draws.happens("lag.swap_disk", 15) ? 2 : 0;
+    nemesis.voters_min = 3;
+    nemesis.interval = uniform({}, milliseconds(100));
+    nemesis.duration = uniform(milliseconds(50), milliseconds(350));
+    nemesis.slow_write = uniform({}, draws.scaled_time("lag.write", {milliseconds(50), {2, 16}}));
+    nemesis.active_max = 2;
+    if (draws.happens("lag.crash_at_writes", 50)) nemesis.crash_at_writes = 4;
+    setup->nemesis = nemesis;
+    // Several entries in each term.
+    WorkloadSetup& workload = setup->workload;
+    workload.think = uniform({}, milliseconds(20) * int64_t{workload.clients * workload.lanes});
+    workload.operation_timeout = workload.request_timeout * 2;
+    setup->duration = std::min(setup->duration, seconds(3));
 }
 
 void draw_large_backlog(Draws& draws, Setup* setup) {

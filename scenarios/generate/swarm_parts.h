@@ -45,6 +45,8 @@ void draw_priorities(Draws& draws, Setup* setup);
 // Clocks, and whether there are leases. Requires everything else that affects clocks.
 void draw_clocks(Draws& draws, Setup* setup);
 
+// One disk is many writes behind, while leaders and members change several times.
+void draw_lagging_disk(Draws& draws, Setup* setup);
 // Last, because a turn must be short beside the timeouts of servers and clients.
 void draw_processor(Draws& draws, Setup* setup);
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <memory>
 
 #include "sim/fault/fault_log.h"
@@ -10,20 +11,24 @@
 namespace wavetank {
 namespace {
 
-// A number for each kind of write that does more than append commands.
-std::optional<std::size_t> rare_kind_of(const Write& write) {
-    if (write.compaction && write.compaction->whole_log) return 4;
-    if (!write.pieces.empty() && write.pieces.front().meta.bytes > 0) return 5;  // from a leader
-    if (write.truncate_from) return 0;
-    if (!write.pieces.empty()) return 1;
-    if (write.snapshot || write.compaction) return 2;
-    if (write.hard_state) return 3;
+// A number for each combination of parts; zero for a write that only appends commands.
+std::size_t rare_kind_of(const Write& write) {
+    bool configures = false;
     for (const EntryRange& range : write.append) {
         for (uint32_t i = 0; i < range.size(); ++i) {
-            if (range[i].kind == EntryKind::Configuration) return 6;
+            configures |= range[i].kind == EntryKind::Configuration;
         }
     }
-    return std::nullopt;
+    const bool has_pieces = !write.pieces.empty();
+    std::size_t kind = 0;
+    for (const bool part :
+         {write.hard_state.has_value(), has_pieces,
+          has_pieces && write.pieces.front().meta.bytes > 0,  // from a leader
+          write.snapshot || write.compaction, write.compaction && write.compaction->whole_log,
+          write.truncate_from.has_value(), configures}) {
+        kind = kind * 2 + (part ? 1 : 0);
+    }
+    return kind == 0 ? 0 : kind * 2 + (write.append.empty() ? 0 : 1);
 }
 
 }  // namespace
@@ -161,6 +166,9 @@ std::function<void()> Nemesis::begin(NemesisKind kind) {
             return begin_corruption();
         case NemesisKind::SwapDisk:
             return begin_swap(any_server());
+        case NemesisKind::LagDisk:
+            begin_lag(any_server());
+            return {};
         default:
             CHECK(false);  // a change of a disk
     }
@@ -211,14 +219,16 @@ std::function<void()> Nemesis::begin_crash(const std::vector<uint32_t>& targets)
 }
 
 bool Nemesis::dies_at(uint32_t position, const Write& write) {
-    const std::optional<std::size_t> kind = rare_kind_of(write);
-    if (!kind) return false;
-    const uint64_t before = writes_.at(*kind)++;
+    const std::size_t kind = rare_kind_of(write);
+    if (kind == 0) return false;
+    const uint64_t before = writes_.at(kind)++;
     const uint64_t bits =
-        world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(*kind), before);
+        world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(kind), before);
     if (below(bits, setup_.crash_at_writes + before) != 0 || !may_stop({position})) return false;
     const Duration down = duration_.sample(detail());
-    const uint64_t fault = below(detail(), 6);
+    // Only a crash can leave some parts of a write, and few writes have several.
+    const bool has_parts = std::popcount(kind) > 2 || (write.hard_state && !write.append.empty());
+    const uint64_t fault = below(detail(), has_parts ? 16 : 6);
     if (fault < 2) {
         DiskChange fails{.kind = DiskChangeKind::Fail};
         (fault == 0 ? fails.errors.read : fails.errors.write) = true;
@@ -419,6 +429,25 @@ std::function<void()> Nemesis::begin_stall(uint32_t target) {
         --stopping_[target];
         faults_.ongoing().end(stall);
     };
+}
+
+void Nemesis::begin_lag(uint32_t target) {
+    if (lags_ || world_.node(target).lost_for_good()) return;
+    const std::function<void()> mend =
+        begin_failing_disk(target, {.kind = DiskChangeKind::Slow, .write = setup_.slow_write});
+    if (!mend) return;
+    lags_ = true;
+    Duration lasts;
+    for (int64_t i = 0; i < kLagDurations; ++i) lasts = lasts + duration_.sample(detail());
+    agenda_.at(world_.now() + lasts, [this, target, mend] {
+        lags_ = false;
+        if (stopped_) return;
+        // With the writes that are still in flight.
+        if ((detail() & 1) != 0) {
+            faults_.ongoing().end(faults_.ongoing().crash(target, CrashMoment::Now));
+        }
+        mend();
+    });
 }
 
 std::function<void()> Nemesis::begin_snapshot(uint32_t target) {

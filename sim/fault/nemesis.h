@@ -48,6 +48,7 @@ class Nemesis {
     std::function<void()> begin_snapshot(uint32_t target);
     std::function<void()> begin_transfer();
     std::function<void()> begin_disk_fault(DiskChangeKind kind);
+    void begin_lag(uint32_t target);
     std::function<void()> begin_failing_disk(uint32_t target, const DiskChange& change);
     std::function<void()> begin_changed_bits(uint32_t target, const DiskChange& change);
     std::function<void()> begin_damage(uint32_t target, const DiskChange& change);
@@ -83,7 +84,8 @@ class Nemesis {
     std::vector<Duration> clock_ahead_;  // by server: because of the last step of its clock
     uint64_t strike_ordinal_ = 0;
     uint64_t detail_ordinal_ = 0;
-    std::array<uint64_t, 7> writes_{};  // the number of writes of each rare kind so far
+    bool lags_ = false;                   // a disk
+    std::array<uint64_t, 256> writes_{};  // the number of writes of each rare kind so far
 };
 
 }  // namespace wavetank

@@ -39,6 +39,9 @@ struct NemesisSetup {
     uint32_t stall_disk = 0;      // the disk of one server hangs
     uint32_t fail_disk = 0;       // some calls fail on the disk of one server, which then stops
     uint32_t slow_disk = 0;       // the disk of one server takes `slow_write` for a write
+    // The same, for kLagDurations times as long, and not counted among the active faults. So the
+    // disk falls behind while other faults come and go. One disk at a time.
+    uint32_t lag_disk = 0;
     // One server starts again with an empty disk, or with its disk as it was at the start of the
     // fault. Only if enough other servers have everything that is on the disk.
     uint32_t swap_disk = 0;
@@ -121,7 +124,9 @@ enum class NemesisKind : uint8_t {
     IsolateLeaders,
     SwapDisk,
     LoseLog,
+    LagDisk,
 };
+constexpr int64_t kLagDurations = 8;
 enum class NemesisClass : uint8_t {
     Fault,
     RestoredDisk,  // rare in the swarm, because afterwards most oracles are off
@@ -180,6 +185,7 @@ inline constexpr NemesisFault kNemesisFaults[] = {
     {NemesisKind::SwapDisk, "swap_disk", &NemesisSetup::swap_disk, NemesisClass::RestoredDisk},
     {NemesisKind::LoseLog, "lose_log", &NemesisSetup::lose_log, NemesisClass::DiskDamage,
      DiskChangeKind::LoseLog},
+    {NemesisKind::LagDisk, "lag_disk", &NemesisSetup::lag_disk},
 };
 
 // True if any kind of fault is enabled.

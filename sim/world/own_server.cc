@@ -70,6 +70,7 @@ void OwnServer::crash() {
     replica_.reset();
     disk_->crash({.ordinal = node_.incarnation(), .sealing = sealing_});
     write_failed_ = seal_armed_ = sealing_ = false;
+    probes_.on_crash();
     turn_ = {};
     told_sends_ = committing_ = waiting_bytes_ = 0;
     if (!std::exchange(forked_, false)) return;
@@ -103,6 +104,7 @@ void OwnServer::write(Write& write) {
     if (!node_.write_leaves()) return;
     if (drive_.has_rate()) waiting_bytes_ += bytes_of(write);
     if (world_.dies_at(node_.position(), write)) node_.crash_after_event();
+    probes_.on_write(write);
     disk_->submit(write);
     if (committing_ == 0) begin_commit();
 }
@@ -125,6 +127,7 @@ const char* OwnServer::finish_write() {
         drive_.finish_at(world_.now() + drive_.time_of(0));
         return nullptr;
     }
+    probes_.on_durable(groups_writes_ ? committing_ : 1);
     committing_ = 0;
     if (groups_writes_ && disk_->contents().pending() > 0) begin_commit();
     arm_seal();

@@ -11,6 +11,7 @@
 #include "sim/observe/turn_parts.h"
 #include "sim/world/hosted_server.h"
 #include "sim/world/node.h"
+#include "sim/world/write_probes.h"
 
 namespace wavetank {
 
@@ -75,6 +76,7 @@ class OwnServer final : public HostedServer, public Environment {
     const bool groups_writes_;
 
     // Until its next crash:
+    WriteProbes probes_;
     TurnParts turn_;
     std::size_t told_sends_ = 0;  // the observer knows the next messages already
     std::size_t committing_ = 0;  // writes in the commit under way, if they are grouped

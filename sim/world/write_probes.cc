@@ -1,0 +1,49 @@
+// Looks at the writes that are left when one ends, and at those that a crash meets.
+#include "sim/world/write_probes.h"
+
+#include <algorithm>
+
+#include "core/base/sometimes.h"
+
+namespace wavetank {
+
+std::ptrdiff_t WriteProbes::waiting_with(bool Parts::*part) const {
+    return std::count_if(waiting_.begin(), waiting_.end(),
+                         [part](const Parts& write) { return write.*part; });
+}
+
+void WriteProbes::on_write(const Write& write) {
+    Parts& parts = waiting_.emplace_back();
+    parts.hard_state = write.hard_state.has_value();
+    parts.truncation = write.truncate_from.has_value();
+    parts.snapshot = write.snapshot.has_value();
+    parts.entries = !write.append.empty();
+    for (const EntryRange& range : write.append) {
+        for (uint32_t i = 0; i < range.size(); ++i) {
+            parts.configuration |= range[i].kind == EntryKind::Configuration;
+        }
+    }
+}
+
+void WriteProbes::on_durable(std::size_t count) {
+    waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
+    if (waiting_.empty()) return;
+    if (waiting_with(&Parts::hard_state) > 1)
+        SOMETIMES("a write ends while two later terms or votes wait");
+    if (waiting_with(&Parts::truncation) > 0)
+        SOMETIMES("a write ends while a later truncation waits");
+    if (waiting_with(&Parts::configuration) > 1)
+        SOMETIMES("a write ends while two later configurations wait");
+}
+
+void WriteProbes::on_crash() {
+    for (const Parts& write : waiting_) {
+        if (write.truncation && write.hard_state)
+            SOMETIMES("a crash meets a write of a term and a truncation");
+        if (write.snapshot && write.entries)
+            SOMETIMES("a crash meets a write of a snapshot and entries");
+    }
+    waiting_.clear();
+}
+
+}  // namespace wavetank
