@@ -33,7 +33,8 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
       service_(service_of(setup)),
       client_rules_(client_rules_of(setup)) {
     if (!setup.conformance) findings.ignore_conformance();
-    if (setup.judged_by_log) replies_.emplace();
+    const bool watches = !setup.workload.watches.never() && setup.system.empty();
+    if (setup.judged_by_log || watches) replies_.emplace();
 }
 
 // --- Servers ---
@@ -203,7 +204,7 @@ bool Judge::judge_history() {
     const std::vector<Operation> after_restore =
         restored_ ? what_counts(history) : std::vector<Operation>();
     const std::vector<Operation>& counted = restored_ ? after_restore : history;
-    if (replies_) {
+    if (setup_.judged_by_log) {
         replies_->judge(setup_.machine(), counted, findings_);
         return true;
     }
@@ -212,6 +213,8 @@ bool Judge::judge_history() {
     if (report.verdict == Linearizability::Illegal) {
         report_history(history[*report.operation], report.evidence,
                        missed_write(history, *report.operation, report.counterexample.operations));
+    } else if (replies_) {
+        replies_->judge(setup_.machine(), counted, findings_);
     }
     return report.verdict != Linearizability::Unknown;
 }

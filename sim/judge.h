@@ -55,6 +55,7 @@ class Judge final : public Observer, public ClientObserver {
     void on_start(const Options& options, const Recovered& recovered) override {
         servers_->on_start(options, recovered);
     }
+    void on_dying(ServerId server) override { servers_->on_dying(server); }
     void on_wiped(ServerId server) override { servers_->on_wiped(server); }
     void on_write(ServerId server, const Write& write) override {
         servers_->on_write(server, write);
@@ -93,7 +94,7 @@ class Judge final : public Observer, public ClientObserver {
     std::unique_ptr<OracleGroup> servers_;
     ServiceJudge service_;
     ClientRules client_rules_;
-    std::optional<Replies> replies_;  // with Setup::judged_by_log
+    std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch
     // Of each answered operation: `completed`, and the number of the event. In this order.
     std::vector<std::pair<uint64_t, uint64_t>> answers_;
     const World* world_ = nullptr;

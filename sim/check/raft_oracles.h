@@ -29,6 +29,9 @@ class RaftOracles final : public OracleGroup {
         safety_.on_start(options, recovered);
     }
     void on_crash(ServerId server) override { safety_.on_crash(server); }
+    void on_dying(ServerId server) override {
+        if (required_) required_->on_dying(server);
+    }
     void on_wiped(ServerId server) override { safety_.on_wiped(server); }
     void on_write(ServerId server, const Write& write) override;
     void on_step(const Observation& now) override;

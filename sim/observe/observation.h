@@ -133,6 +133,8 @@ class Observer {
     // The server crashes. Which of its unsynced writes survive is decided later, and seen at its
     // next start.
     virtual void on_crash(ServerId /*server*/) {}
+    // The server crashes in the present event, so a part of what it does now is lost.
+    virtual void on_dying(ServerId /*server*/) {}
     // The process is paused, or continues. A crash also ends a pause.
     virtual void on_pause(ServerId, bool /*paused*/) {}
     // A server that is down has lost its disk. Its next start is from an empty disk, like that of a

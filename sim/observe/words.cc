@@ -197,42 +197,6 @@ struct InputWords {
     }
 };
 
-const char* words_of(ChangeStatus status) {
-    switch (status) {
-        case ChangeStatus::Done:
-            return "done";
-        case ChangeStatus::NotLeader:
-            return "not the leader";
-        case ChangeStatus::Busy:
-            return "busy";
-        case ChangeStatus::Invalid:
-            return "not valid";
-        case ChangeStatus::CatchUpFailed:
-            return "the new members did not catch up";
-        case ChangeStatus::Unknown:
-            return "outcome unknown";
-    }
-    return "?";
-}
-
-const char* words_of(TransferStatus status) {
-    switch (status) {
-        case TransferStatus::Done:
-            return "done";
-        case TransferStatus::NotLeader:
-            return "not the leader";
-        case TransferStatus::Busy:
-            return "busy";
-        case TransferStatus::Invalid:
-            return "not valid";
-        case TransferStatus::TimedOut:
-            return "took too long";
-        case TransferStatus::Unknown:
-            return "outcome unknown";
-    }
-    return "?";
-}
-
 // The sender of a request: a client or an operator.
 std::string sender(ClientId client) {
     return client ? fmt::format("client {}", client.value()) : "operator";
@@ -392,6 +356,43 @@ std::string peer_words(ServerId peer, const Progress& progress) {
 std::string words_of(const Message& message) {
     return std::visit(MessageWords{}, message);
 }
+
+const char* words_of(ChangeStatus status) {
+    switch (status) {
+        case ChangeStatus::Done:
+            return "done";
+        case ChangeStatus::NotLeader:
+            return "not the leader";
+        case ChangeStatus::Busy:
+            return "busy";
+        case ChangeStatus::Invalid:
+            return "not valid";
+        case ChangeStatus::CatchUpFailed:
+            return "the new members did not catch up";
+        case ChangeStatus::Unknown:
+            return "outcome unknown";
+    }
+    return "?";
+}
+
+const char* words_of(TransferStatus status) {
+    switch (status) {
+        case TransferStatus::Done:
+            return "done";
+        case TransferStatus::NotLeader:
+            return "not the leader";
+        case TransferStatus::Busy:
+            return "busy";
+        case TransferStatus::Invalid:
+            return "not valid";
+        case TransferStatus::TimedOut:
+            return "took too long";
+        case TransferStatus::Unknown:
+            return "outcome unknown";
+    }
+    return "?";
+}
+
 std::string words_of(const Event& event) {
     return std::visit(EventWords{}, event);
 }

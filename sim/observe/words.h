@@ -16,6 +16,8 @@ std::string words_of(const ClientReply& reply);
 std::string words_of_wish(const ClientRequest& request);  // "get k1"
 std::string words_of_answer(const ClientReply& reply);    // "ok, 3.17"
 std::string words_of(const Event& event);
+const char* words_of(ChangeStatus status);
+const char* words_of(TransferStatus status);
 // The input, an arrow, and its results: events, writes, messages. Null: the end of a turn.
 std::string words_of_step(const Raft& raft, const Input* input, const Output& output);
 // One line or more.

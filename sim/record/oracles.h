@@ -56,6 +56,10 @@ constexpr std::string_view kSnapshotTruth = "snapshot truth";
 constexpr std::string_view kVoteTruth = "vote truth";
 constexpr std::string_view kWriteTruth = "write truth";
 constexpr std::string_view kApplying = "applying";
+constexpr std::string_view kBroadcasts = "broadcasts";
+constexpr std::string_view kDiskWork = "disk work";
+constexpr std::string_view kFlow = "replication flow";
+constexpr std::string_view kLeaseUse = "lease use";
 constexpr std::string_view kClientRules = "client rules";
 constexpr std::string_view kLostVotes = "lost votes";
 constexpr std::string_view kMembershipSteps = "membership steps";
@@ -99,6 +103,14 @@ inline constexpr OracleRule kOracleRules[] = {
      "Voters change through a joint configuration, and only to ready ones."},
     {kLostVotes, RuleKind::Conformance,
      "A server that has lost its disk counts only when it has safely got its vote back."},
+    {kBroadcasts, RuleKind::Conformance,
+     "A leader writes to all followers exactly when it has a reason."},
+    {kDiskWork, RuleKind::Conformance,
+     "A server writes each change at once and only once, and keeps what its options say."},
+    {kFlow, RuleKind::Conformance,
+     "A leader sends each follower what it needs next, as soon and as much as it may."},
+    {kLeaseUse, RuleKind::Conformance,
+     "A leader answers reads under its lease while it lasts, and renews it."},
     {kApplying, RuleKind::Conformance,
      "A server applies entries when they are committed and on its own disk."},
     {kClientRules, RuleKind::Conformance,

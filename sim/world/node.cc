@@ -128,6 +128,7 @@ void Node::handle_or_die(Handle handle) {
                                                       abilities_.shows_core ? incarnation_ : 0),
                                  8);
     if (point > 0) {
+        if (world_.observer() != nullptr) world_.observer()->on_dying(id());
         before_crash_.write = point > 1;
         before_crash_.sends = point <= 2 ? 0 : (point < 7 ? point - 2 : UINT64_MAX);
         handle();

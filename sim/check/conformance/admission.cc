@@ -3,9 +3,20 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
+namespace {
+
+bool hears_a_leader(const ServerStep& step) {
+    const MemoryShadow& memory = step.server.memory;
+    const auto& heard = memory.heard_leader;
+    return step.now.role == Role::Follower && heard.term && heard.term == step.now.current_term &&
+           memory.local_time - heard.at < step.server.options.election_timeout_min;
+}
+
+}  // namespace
 
 void AdmissionOracle::on_step(const ServerStep& step, const Waiting& waiting) {
     for (const ProposeDone& done : step.now.output->proposed) {
@@ -53,20 +64,60 @@ bool AdmissionOracle::is_over(const ServerStep& step, PassedOn& question) {
            step.deadline > question.give_up;
 }
 
+// The server gives up `question` in this step.
+void AdmissionOracle::judge_end(const ServerStep& step, const PassedOn& question) {
+    const auto* proposal = step.received<ForwardProposalReply>();
+    const auto* read = step.received<ReadIndexReply>();
+    const bool answered = (proposal != nullptr && proposal->context == question.context) ||
+                          (read != nullptr && read->context == question.context && !read->ok);
+    const Instant now = step.server.memory.local_time;
+    if (answered || question.last || now >= question.give_up || !step.only_commit_events) return;
+    findings_.report(
+        kRefusals, "server {} (term {}) gives up {} {} {} too early; its leader has not refused it",
+        step.server.id, step.now.current_term, question.commands > 0 ? "proposal" : "read",
+        question.ticket, rounded(question.give_up - now));
+}
+
+void AdmissionOracle::judge_read_of_follower(const ServerStep& step, std::size_t waiting) {
+    const ReadIndex& asked = *step.received<ReadIndex>();
+    const auto refuses = [&](const ReadIndexReply& r) {
+        return r.context == asked.context && !r.ok;
+    };
+    if (!step.leads_on || asked.term != step.now.current_term ||
+        waiting >= step.server.options.pending_reads_max ||
+        step.sent<ReadIndexReply>(step.recv->from, refuses) == nullptr) {
+        return;
+    }
+    findings_.report(kRefusals,
+                     "server {}, leader of term {}, refuses a read of server {}, although only {} "
+                     "reads wait",
+                     step.server.id, step.now.current_term, step.recv->from, uint64_t{waiting});
+}
+
 void AdmissionOracle::judge_passed_on(const ServerStep& step, std::vector<PassedOn>& passed_on) {
     const Output& output = *step.now.output;
     std::erase_if(passed_on, [&](const PassedOn& question) {
         const auto ended = [&](const auto& what) { return what.ticket == question.ticket; };
-        return std::any_of(output.outcomes.begin(), output.outcomes.end(), ended) ||
-               std::any_of(output.reads.begin(), output.reads.end(), ended);
+        const auto outcome = std::find_if(output.outcomes.begin(), output.outcomes.end(), ended);
+        const auto read = std::find_if(output.reads.begin(), output.reads.end(), ended);
+        if (outcome == output.outcomes.end() && read == output.reads.end()) return false;
+        const bool fails =
+            read != output.reads.end() ? !read->ok : outcome->kind == OutcomeKind::Unknown;
+        if (fails) judge_end(step, question);
+        return true;
     });
     std::erase_if(passed_on, [&](PassedOn& question) {
         if (!is_over(step, question)) return false;
         findings_.report(kAnswers,
                          "server {} (term {}) has forwarded {} {} to its leader and does not "
-                         "report the result, although the leader has answered or the time is over",
+                         "{}",
                          step.server.id, step.now.current_term,
-                         question.commands > 0 ? "proposal" : "read", question.ticket);
+                         question.commands > 0 ? "proposal" : "read", question.ticket,
+                         step.deadline > question.give_up &&
+                                 step.server.memory.local_time < question.give_up &&
+                                 step.recv == nullptr
+                             ? "set its timer to give it up in time"
+                             : "report the result, which is due");
         return true;
     });
 }
@@ -134,23 +185,33 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
         has_reason = open >= server.options.open_proposals_max ||
                      (step.leads_on && leaders_.may_refuse_commands(step, bytes));
     } else if (done.status == ProposeStatus::NotLeader) {
-        const auto& heard = server.memory.heard_leader;
-        const bool hears =
-            step.now.role == Role::Follower && heard.term && heard.term == step.now.current_term &&
-            server.memory.local_time - heard.at < server.options.election_timeout_min;
         has_reason = step.now.role != Role::Leader &&
-                     !(hears && server.options.forward_proposals && !propose->commands.empty());
+                     !(hears_a_leader(step) && server.options.forward_proposals &&
+                       !propose->commands.empty());
     }
     if (has_reason) return;
     findings_.report(kRefusals,
-                     "server {} ({}, term {}) refuses proposal {} with status {} without a reason; "
-                     "{} proposals are open",
+                     "server {} ({}, term {}) answers proposal {} with \"{}\" without a reason; "
+                     "{} proposals are open, and the limit is {}",
                      server.id, name_of(step.now.role), step.now.current_term, done.ticket,
-                     static_cast<uint64_t>(done.status), uint64_t{open});
+                     done.status == ProposeStatus::Busy ? "busy" : "not the leader", uint64_t{open},
+                     uint64_t{server.options.open_proposals_max});
 }
 
 void AdmissionOracle::judge_read(const ServerStep& step, const ReadDone& done,
                                  std::size_t waiting) {
+    const ServerShadow& server = step.server;
+    const auto* read = std::get_if<Read>(step.now.input);
+    if (!done.ok && read != nullptr && read->ticket == done.ticket &&
+        server.options.follower_reads && hears_a_leader(step)) {
+        const std::vector<PassedOn>& open = servers_[server].passed_on;
+        const auto reads = std::count_if(open.begin(), open.end(),
+                                         [](const PassedOn& p) { return p.commands == 0; });
+        if (reads >= int64_t{server.options.pending_reads_max}) return;
+        findings_.report(kRefusals,
+                         "server {} (term {}) refuses read {} instead of asking its leader",
+                         server.id, step.now.current_term, done.ticket);
+    }
     if (done.ok || !step.leads_on || waiting >= step.server.options.pending_reads_max) return;
     findings_.report(kRefusals,
                      "server {}, leader of term {}, refuses read {}, although only {} reads wait",

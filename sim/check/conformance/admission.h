@@ -8,7 +8,7 @@
 //   - A read ends when its ReadIndex round is confirmed, or when the leadership ends.
 //   - The outcome of a proposal is reported in the step in which all of its entries are committed.
 //   - A request that a follower has forwarded to its leader ends when the leader refuses it, or
-//     after an election timeout without an answer.
+//     after an election timeout without an answer; and not before, while that leader is known.
 //   - A removed server ends its open proposals. It does so at once if it was the leader, otherwise
 //     when it has not heard from a leader for several election timeouts.
 #pragma once
@@ -40,6 +40,7 @@ class AdmissionOracle {
         return asks(step) || !output.proposed.empty() || !output.reads.empty() ||
                !servers_[step.server].passed_on.empty();
     }
+    bool forwards(const ServerShadow& server) const { return !servers_[server].passed_on.empty(); }
     // `ticket` names a proposal that is committed but was not reported; zero if there is none.
     void judge_overdue(const ServerStep& step, uint64_t ticket);
     // A removed server does not learn the outcome of its `open` proposals, and must say so.
@@ -51,6 +52,8 @@ class AdmissionOracle {
     }
     // A server whose disk has failed must not take part in the protocol any more.
     void judge_failed(const Observation& now);
+    // The step has a ReadIndex as its input, after which `waiting` reads are open.
+    void judge_read_of_follower(const ServerStep& step, std::size_t waiting);
     void report_read(const ServerStep& step, uint64_t ticket);
 
  private:
@@ -77,6 +80,7 @@ class AdmissionOracle {
     };
     static void note_passed_on(const ServerStep& step, std::vector<PassedOn>& passed_on);
     void judge_passed_on(const ServerStep& step, std::vector<PassedOn>& passed_on);
+    void judge_end(const ServerStep& step, const PassedOn& question);
     static bool is_over(const ServerStep& step, PassedOn& question);
 
     Findings& findings_;

@@ -53,7 +53,9 @@ void AnswerOracle::judge_pre_vote(const ServerStep& step, ServerId from, const P
     const char* why = nullptr;
     if (asked.term <= step.now.current_term) {
         why = "that term has begun before";
-    } else if (!asked.two_voters && !oracles::is_up_to_date(shadow_, step.server, campaign)) {
+    } else if (!asked.two_voters && !shadow_.has_joined(step.server)) {
+        why = "it has lost its disk, and has no vote";
+    } else if (!oracles::is_up_to_date(shadow_, step.server, campaign)) {
         why = "its own log is more up to date";
     } else if (stands_by_leader(step, from)) {
         why = step.before.role == Role::Leader ? "it leads, and a majority answers it"
@@ -77,7 +79,7 @@ void AnswerOracle::hear(const ServerStep& step, ServerId from, const PreVote& as
         return;
     }
     const ServerShadow& server = step.server;
-    if (asked.term <= step.now.current_term || !may_vote(server)) return;
+    if (asked.term <= step.now.current_term || (!may_vote(server) && !asked.two_voters)) return;
     const Campaign campaign{asked.last_log_index, asked.last_log_term, 0, asked.two_voters};
     if (!oracles::is_up_to_date(shadow_, server, campaign) || hears_leader(step, from)) return;
     findings_.report(kRefusals,
@@ -115,7 +117,7 @@ void AnswerOracle::hear(const ServerStep& step, ServerId from, const RequestVote
         due_[step.server].grant = from;
         return;
     }
-    if (earned && may_vote(server)) {
+    if (earned && (may_vote(server) || asked.two_voters)) {
         findings_.report(kRefusals,
                          "server {} does not vote for server {} in term {}, although it has not "
                          "voted and its own log is not more up to date",
@@ -344,6 +346,47 @@ void AnswerOracle::report_unwritten(const ServerStep& step) {
                      "server {} does not write its state to its disk, which is idle", server.id);
 }
 
+void AnswerOracle::judge_refused(const ServerStep& step) {
+    const auto is_intact = [](const EntryRange& entries) {
+        for (uint32_t i = 0; i < entries.size(); ++i) {
+            if (!entries[i].payload.verify()) return false;
+        }
+        return true;
+    };
+    const auto* append = step.received<AppendEntries>();
+    const auto* forwarded = step.received<ForwardProposal>();
+    const auto* install = step.received<InstallSnapshot>();
+    const bool damaged = (append != nullptr && !is_intact(append->entries)) ||
+                         (forwarded != nullptr && !is_intact(forwarded->entries)) ||
+                         (install != nullptr && !install->data.verify());
+    if (damaged) return;
+    findings_.report(kRefusals, "server {} (term {}) ignores {} of server {}, which is intact",
+                     step.server.id, step.now.current_term, name_of(step.recv->message),
+                     step.recv->from);
+}
+
+void AnswerOracle::judge_claims(const ServerStep& step, const Send& send) {
+    const ServerShadow& server = step.server;
+    const char* wrong = nullptr;
+    const auto* pre_vote = std::get_if<PreVote>(&send.message);
+    const auto* vote = std::get_if<RequestVote>(&send.message);
+    if (const auto* reply = std::get_if<AppendEntriesReply>(&send.message)) {
+        if (reply->no_vote != 0 && may_vote(server)) wrong = "whether it has a vote";
+        if (reply->success && reply->never_leads != (server.options.priority == 0)) {
+            wrong = "whether it may lead";
+        }
+    } else if (pre_vote != nullptr || vote != nullptr) {
+        const Configuration& members = shadow_.configuration_of(server);
+        const bool one_of_two = members.two_voters() && votes_in(members, server.id);
+        if ((vote != nullptr ? vote->two_voters : pre_vote->two_voters) != one_of_two) {
+            wrong = "whether it is one of two voters";
+        }
+    }
+    if (wrong == nullptr) return;
+    findings_.report(kAnswers, "server {} (term {}) does not tell server {} in {} truthfully {}",
+                     server.id, step.now.current_term, send.to, name_of(send.message), wrong);
+}
+
 void AnswerOracle::on_step(const ServerStep& step) {
     Due& due = due_[step.server];
     if (due.term != step.now.current_term) due = Due{.term = step.now.current_term};
@@ -357,6 +400,10 @@ void AnswerOracle::on_step(const ServerStep& step) {
     if (step.recv != nullptr && !step.refused) {
         const auto hear_it = [&](const auto& message) { hear(step, step.recv->from, message); };
         visit_inline(hear_it, step.recv->message);
+    }
+    if (step.recv != nullptr && step.refused) judge_refused(step);
+    if (!step.leads_on) {
+        for (const Send& send : step.now.output->sends) judge_claims(step, send);
     }
     if (step.now.drained()) deadlines_[step.server] = step.deadline;
     // The server may process a slice of a snapshot before it learns that a write is done.

@@ -22,7 +22,10 @@
 // It rejects AppendEntries only because of the term, or because its log differs at prev_log_index.
 // In the second case the hint is the last index up to which the logs may agree (paper 5.3, last
 // paragraphs). It accepts entries that fit, and adopts the commit index that comes with them. It
-// campaigns when its leader sends TimeoutNow.
+// campaigns when its leader sends TimeoutNow. It ignores a message as damaged only if it is.
+//
+// What a message says about the sender, its vote and its priority is true: others make exceptions
+// for it.
 #pragma once
 
 #include <vector>
@@ -70,6 +73,8 @@ class AnswerOracle {
     template <class Other>
     void hear(const ServerStep&, ServerId, const Other&) {}
 
+    void judge_refused(const ServerStep& step);
+    void judge_claims(const ServerStep& step, const Send& send);
     void judge_pre_vote(const ServerStep& step, ServerId from, const PreVote& asked);
     void judge_rejection(const ServerStep& step, ServerId from, const AppendEntries& request);
     void judge_taken(const ServerStep& step, ServerId from, const AppendEntries& request);

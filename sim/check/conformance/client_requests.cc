@@ -88,6 +88,7 @@ void RequestOracle::judge_overdue(const ServerShadow& server, Requests& requests
 
 void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
     Requests& requests = at(id);
+    if (requests.dying) return;
     judge_handled(shadow_.server(id), requests);
     const ServerShadow& server = shadow_.server(id);
     if (!server.memory.in_turn) judge_overdue(server, requests);
@@ -142,6 +143,13 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
 void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& request,
                                     const Observation& now) {
     const Input& input = *now.input;
+    const bool has_newest_state = server.memory.applied == shadow_.last_applied();
+    if (request.kind == RequestKind::Command && has_newest_state &&
+        executed_.has_reply(request.session, request.sequence)) {
+        findings_.report(kRequests,
+                         "server {} proposes command {} again, although it has the reply to it",
+                         server.id, CommandName{request.session, request.sequence});
+    }
     bool as_asked = true;
     if (const auto* transfer = std::get_if<Transfer>(&input)) {
         const auto wanted = decode_transfer_request(request.body.bytes());

@@ -6,7 +6,7 @@
 // stay without an answer only if its client no longer waits for it, as a later request of the
 // session says. NotLeader names the leader that the server hears from. A client that opens a
 // session gets the id of that session. A client is not told that its session is open when the
-// session has ended.
+// session has ended. A repeated command whose reply is stored gets no new entry.
 //
 // Requests of operators reach the core unchanged. The exception is a membership change that was
 // based on an older configuration than the one in force. The operator gets the result that the core
@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/env/client_messages.h"
+#include "sim/check/safety/exactly_once.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/check/shadow/since_start.h"
 #include "sim/observe/findings.h"
@@ -30,9 +31,9 @@ namespace wavetank {
 
 class RequestOracle {
  public:
-    // Both outlive the oracle.
-    RequestOracle(Shadow& shadow, Findings& findings)
-        : shadow_(shadow), findings_(findings), servers_(shadow) {}
+    // All outlive the oracle.
+    RequestOracle(Shadow& shadow, Findings& findings, const ExactlyOnce& executed)
+        : shadow_(shadow), findings_(findings), executed_(executed), servers_(shadow) {}
 
     void on_request(ServerId server, const ClientRequest& request);
     // Called when the faults have stopped and the cluster is idle: no read and no operator's
@@ -95,6 +96,7 @@ class RequestOracle {
 
     Shadow& shadow_;
     Findings& findings_;
+    const ExactlyOnce& executed_;
     SinceStart<Requests> servers_;
     std::map<SessionId, uint64_t> acknowledged_;  // no client waits for replies below this sequence
 };

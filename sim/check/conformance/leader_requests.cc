@@ -4,6 +4,7 @@
 
 #include "core/base/text.h"
 #include "sim/check/conformance/leaders.h"
+#include "sim/observe/words.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -97,6 +98,7 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
     const Request& open = leader.transfer;
     const auto* input = std::get_if<Transfer>(step.now.input);
     const auto could_take_over = [&](ServerId id) { return can_succeed(step.server, leader, id); };
+    const auto lacks_vote = [&](ServerId id) { return !peer(leader, id).votes; };
     bool has_reason = true;
     if (status == TransferStatus::NotLeader) {
         has_reason = false;
@@ -118,7 +120,9 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
         has_reason =
             step.server.memory.local_time - open.since >=
                 step.server.options.election_timeout_max ||
-            (open.target ? !could_take_over(open.target) : members_changed || leader.lacks_votes);
+            (open.target ? !could_take_over(open.target)
+                         : members_changed || std::any_of(members.voters().begin(),
+                                                          members.voters().end(), lacks_vote));
     }
     if (status == TransferStatus::Unknown) {
         has_reason = !open.asked_with;
@@ -134,10 +138,10 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
     findings_.report(
         kRefusals,
         "server {}, leader of term {}, ends a transfer to server {} (0: any) after {} "
-        "with status {} without a reason",
+        "with \"{}\" without a reason",
         own, leader.term, input != nullptr ? input->target : open.target,
         rounded(input != nullptr ? Duration{} : step.server.memory.local_time - open.since),
-        static_cast<uint64_t>(status));
+        words_of(status));
 }
 
 // The leader itself has chosen whom it asks to campaign. It prefers a server that answers, because
@@ -241,6 +245,7 @@ void LeaderOracle::judge_change(const ServerStep& step, Leader& leader) {
                       shadow_.tree[in_force].configuration.members() == leader.change.members;
     if (step.leads_on && !done) {
         judge_patience(step, leader);
+        if (step.woken()) judge_promotion(step, leader);
         return;
     }
     findings_.report(
@@ -281,6 +286,39 @@ void LeaderOracle::judge_patience(const ServerStep& step, Leader& leader) {
                      "timeouts",
                      server.id, leader.term, rounded(waited), static_cast<uint64_t>(timeouts));
     open.marked = server.memory.local_time;
+}
+
+// Voters that have the whole log and answer have caught up. The leader sees this at a heartbeat at
+// the latest. If the present round of catching up took too long, it sees it at the next one.
+void LeaderOracle::judge_promotion(const ServerStep& step, Leader& leader) {
+    Request& open = leader.change;
+    const ServerShadow& server = step.server;
+    const Instant now = server.memory.local_time;
+    const Duration patience = server.options.election_timeout_min;
+    const Configuration& members = shadow_.configuration_of(server);
+    const auto is_ready = [&](ServerId id) {
+        if (id == server.id) return true;
+        if (shadow_.find_server(id) == nullptr) return false;
+        const Peer& known = peer(leader, id);
+        return known.votes && known.match == server.memory.log.last_index() &&
+               now - known.heard < patience;
+    };
+    const auto all_ready = [&](const std::vector<ServerId>& ids) {
+        return std::all_of(ids.begin(), ids.end(), is_ready);
+    };
+    if (step.now.commit_index != server.memory.log.last_index() || !all_ready(members.voters()) ||
+        !all_ready(open.members.voters) ||
+        (open.ready_for > 0 && now - open.ready_at >= patience / 2)) {
+        open.ready_for = 0;
+        return;
+    }
+    if (open.ready_for > 0 && now - open.ready_at < server.options.heartbeat_interval) return;
+    open.ready_at = now;
+    if (++open.ready_for < 4) return;
+    findings_.report(kMembershipSteps,
+                     "server {}, leader of term {}, does not go on with the change to {}, although "
+                     "all voters have had its whole log for three heartbeats",
+                     server.id, leader.term, Configuration(open.members).to_string());
 }
 
 // The leader has appended the joint configuration `next`, so the new voters will soon decide alone.
@@ -347,8 +385,8 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader, Ch
     if (has_reason) return;
     findings_.report(
         kRefusals,
-        "server {}, leader of term {}, ends a membership change with status {} without a reason",
-        step.server.id, leader.term, static_cast<uint64_t>(status));
+        "server {}, leader of term {}, ends a membership change with \"{}\" without a reason",
+        step.server.id, leader.term, words_of(status));
 }
 
 }  // namespace wavetank

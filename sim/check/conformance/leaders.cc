@@ -15,6 +15,26 @@ namespace {
 // half of the messages are lost.
 constexpr uint32_t kAnswersMax = 100;
 
+// For a server that has just been elected (core/raft/lease.cc).
+std::optional<Instant> end_of_leases(const ServerStep& step) {
+    const Duration lease = step.server.options.lease_duration;
+    const Log& log = *step.now.log;
+    const LogIndex newest = log.last_index().previous();
+    if (lease.nanos == 0 || !newest) return std::nullopt;
+    if (!step.now.clock.bounded()) return step.server.memory.local_time + lease * 2;
+    const bool known = newest == log.base().index || log.in_memory(newest);
+    const ClockReading appended = known ? log.base_at(newest).clock : step.now.clock;
+    const Instant now = step.now.clock.latest();
+    return (appended.bounded() ? std::min(now, appended.latest()) : now) + lease;
+}
+
+// How long it must still wait for that.
+Duration time_until(Instant leases_end, const ServerStep& step) {
+    const ClockReading& clock = step.now.clock;
+    const Instant now = clock.bounded() ? clock.earliest() : step.server.memory.local_time;
+    return leases_end - now + nanoseconds(1);
+}
+
 }  // namespace
 
 Instant LeaderOracle::majority_answered(const ServerShadow& server, const Leader& leader) const {
@@ -108,8 +128,8 @@ void LeaderOracle::begin_term(const ServerStep& step, Leader& leader) {
     const Instant now = step.server.memory.local_time;
     leader = Leader();
     leader.term = step.now.current_term;
-    leader.elected = leader.configured = now;
-    leader.elected_at = shadow_.now;
+    leader.configured = now;
+    leader.leases_end = end_of_leases(step);
     leader.configuration = shadow_.tree[step.server.memory.log.last()].configuration;
     leader.peers.assign(shadow_.servers().size(), Peer());
     for (Peer& peer : leader.peers) peer.heard = now;
@@ -202,15 +222,20 @@ LogIndex LeaderOracle::held_by(const ServerShadow& server, const Leader& leader,
     return known.votes ? known.match : LogIndex();
 }
 
-// An entry without a command must have a reason. It may be for a peer without a vote. Or it renews
-// the lease; then nothing else is under way.
+// An entry without a command must have a reason. It may be for a peer that has just lost its vote.
+// Or it renews the lease for a read; then nothing else is under way.
 void LeaderOracle::judge_empty_entry(const ServerStep& step, const Leader& leader) {
     const EntryTree::Node& newest = shadow_.tree[step.server.memory.log.last()];
-    if (newest.kind != EntryKind::Empty) return;
-    const auto* reply = step.received<AppendEntriesReply>();
-    const bool renews = step.server.options.lease_duration.nanos > 0 &&
-                        leader.last == step.before.commit && leader.transfer.ticket == 0;
-    if (renews || (reply != nullptr && reply->no_vote != 0)) return;
+    const EntryTree::Placed& members = shadow_.tree[newest.configuration];
+    const bool repeats_members =
+        newest.kind == EntryKind::Configuration &&
+        members.configuration == shadow_.tree[members.before].configuration;
+    if (newest.kind != EntryKind::Empty && !repeats_members) return;
+    const bool reads =
+        std::holds_alternative<Read>(*step.now.input) || step.received<ReadIndex>() != nullptr;
+    const bool renews = step.server.options.lease_duration.nanos > 0 && step.now.clock.bounded() &&
+                        reads && leader.last == step.before.commit && leader.transfer.ticket == 0;
+    if ((renews && !repeats_members) || leader.hears_of_loss) return;
     findings_.report(
         kLeaderWork,
         "server {}, leader of term {}, appends entry {} without a command or a reason; "
@@ -248,12 +273,9 @@ void LeaderOracle::judge_commit(const ServerStep& step, const Leader& leader) {
     if (!may_advance || !same_members) return;
     if (held <= commit || shadow_.tree[server.memory.log.at(held)].term != leader.term) return;
     // An earlier leader may still serve reads from its lease. The new leader commits nothing until
-    // that lease has ended. If its clock is set back and forth, `local_time` passes too fast.
-    const Duration lease = server.options.lease_duration;
-    const Duration leads_for =
-        std::min(shadow_.now - leader.elected_at, server.memory.local_time - leader.elected);
-    const bool first = shadow_.tree[server.memory.log.at(commit)].term != leader.term;
-    if (lease.nanos > 0 && first && leads_for <= lease * 3 + clock_error_ * 4) return;
+    // that lease has ended, and then at once.
+    const Duration wait = leader.leases_end ? time_until(*leader.leases_end, step) : Duration{};
+    if (wait.nanos > 0 && step.deadline <= server.memory.local_time + wait) return;
     findings_.report(kLeaderWork,
                      "server {}, leader of term {}, knows that a majority has its log up to index "
                      "{}, but its commit index stays {}",
@@ -382,6 +404,9 @@ void LeaderOracle::take_rejection(const ServerStep& step, Leader& leader,
 inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
     leader.news = step.handled && std::holds_alternative<Written>(*step.now.input) &&
                   durable_end(step.server) > step.before.commit;
+    leader.hears_of_loss = false;
+    if (leader.leases_end && has_committed(step, leader)) leader.leases_end.reset();
+    if (leader.leases_end && step.woken()) leader.news = true;
     if (const std::optional<Match> match = std::exchange(leader.match, std::nullopt)) {
         const std::size_t position = shadow_.server(match->peer).position;
         Peer& peer = leader.peers[position];

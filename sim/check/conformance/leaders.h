@@ -42,7 +42,6 @@ class LeaderOracle {
         : shadow_(shadow), findings_(findings), leaders_(shadow) {}
 
     void on_step(const ServerStep& step) {
-        clock_error_ = std::max(clock_error_, step.now.clock.error);
         Leader& leader = leaders_[step.server];
         if (leader.term || step.now.role == Role::Leader) follow(step, leader);
     }
@@ -101,6 +100,8 @@ class LeaderOracle {
         // since `marked`.
         LogIndex mark;
         Instant marked;
+        uint32_t ready_for = 0;  // heartbeats in a row at which all new voters had the whole log
+        Instant ready_at;
     };
     // A match_index that changed in the present step.
     struct Match {
@@ -113,9 +114,10 @@ class LeaderOracle {
         bool empty() const { return first == end; }
     };
     struct Leader {
-        Term term;           // zero if it does not lead
-        Instant elected;     // by its clock
-        Instant elected_at;  // in true time
+        Term term;  // zero if it does not lead
+        // No lease of an earlier leader lasts beyond this time: in true time if the error of its
+        // clock is known, otherwise by that clock. Nothing: there is none, or no more.
+        std::optional<Instant> leases_end;
         ConfigurationId configuration;
         Instant configured;              // when that configuration came into force
         std::vector<Peer> peers;         // by position
@@ -128,9 +130,10 @@ class LeaderOracle {
         // answered, or all. Checked and emptied at the beginning of the next step.
         Positions may_be_idle;
         std::optional<Match> match;
-        bool committed = false;    // since its last drain
-        bool news = false;         // this step may allow a new commit
-        bool lacks_votes = false;  // some peer has said in this term that it has no vote
+        bool committed = false;      // since its last drain
+        bool news = false;           // this step may allow a new commit
+        bool hears_of_loss = false;  // in this step a peer first says that it has no vote
+        bool lacks_votes = false;    // some peer has said in this term that it has no vote
         Request transfer;
         Request change;
     };
@@ -190,6 +193,7 @@ class LeaderOracle {
     void judge_choice(const ServerStep& step, const Leader& leader);
     void judge_change(const ServerStep& step, Leader& leader);
     void judge_patience(const ServerStep& step, Leader& leader);
+    void judge_promotion(const ServerStep& step, Leader& leader);
     void judge_new_voters(const ServerStep& step, const Leader& leader, const Configuration& next);
     // True if the leader has committed an entry of its own term.
     bool has_committed(const ServerStep& step, const Leader& leader) const;
@@ -198,7 +202,6 @@ class LeaderOracle {
     Shadow& shadow_;
     Findings& findings_;
     SinceStart<Leader> leaders_;
-    Duration clock_error_;  // the largest clock error of any server so far
 };
 
 }  // namespace wavetank

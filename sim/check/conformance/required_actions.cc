@@ -10,8 +10,12 @@ RequiredActions::RequiredActions(SafetyOracles& oracles, Findings& findings)
       answers_(shadow_, findings, leaders_),
       timers_(shadow_, findings),
       admission_(shadow_, findings, leaders_),
-      requests_(shadow_, findings),
-      status_(shadow_, findings, leaders_) {}
+      requests_(shadow_, findings, oracles.executed()),
+      status_(shadow_, findings, leaders_),
+      flow_(shadow_, findings),
+      broadcasts_(shadow_, findings, leaders_),
+      local_work_(shadow_, findings),
+      arrivals_(shadow_, findings) {}
 
 void RequiredActions::on_step(const Observation& now) {
     const ServerShadow& server = shadow_.server(now.server);
@@ -40,13 +44,20 @@ void RequiredActions::on_step(const Observation& now) {
         admission_.on_step(step, {.proposals = proposals,
                                   .reads = answers_reads ? oracles_.waiting_reads(server) : 0});
     }
+    if (step.received<ReadIndex>() != nullptr) {
+        admission_.judge_read_of_follower(step, oracles_.waiting_reads(server));
+    }
     admission_.follow_removal(step, proposals);
     if (proposals > 0 && now.commit_index > step.before.commit) {
         admission_.judge_overdue(step, oracles_.overdue_proposal(server));
     }
+    if (now.role == Role::Leader) broadcasts_.on_step(step);
     leaders_.on_step(step);
     if (oracles_.reads().waiting(server) > 0) judge_reads(step);
-    timers_.on_step(step);
+    timers_.on_step(step, admission_.forwards(server));
+    local_work_.on_step(step);
+    arrivals_.on_step(step);
+    if (now.role == Role::Leader) flow_.on_step(step, local_work_.may_be_saving(server));
 }
 
 void RequiredActions::judge_reads(const ServerStep& step) {

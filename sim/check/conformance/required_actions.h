@@ -2,13 +2,19 @@
 // server that did nothing would pass it. The oracles here find missing actions, and refusals
 // without a reason, in the step in which they happen. Servers must answer messages (answers.h) and
 // act when their timeouts end (timers.h). Leaders must do their work (leaders.h). Hosts and clients
-// must get a result or a reason (admission.h, client_requests.h, status_answers.h).
+// must get a result or a reason (admission.h, client_requests.h, status_answers.h). All work must
+// be done as soon and as cheaply as the options allow (flow.h, broadcasts.h, local_work.h,
+// arrivals.h).
 #pragma once
 
 #include "sim/check/conformance/admission.h"
 #include "sim/check/conformance/answers.h"
+#include "sim/check/conformance/arrivals.h"
+#include "sim/check/conformance/broadcasts.h"
 #include "sim/check/conformance/client_requests.h"
+#include "sim/check/conformance/flow.h"
 #include "sim/check/conformance/leaders.h"
+#include "sim/check/conformance/local_work.h"
 #include "sim/check/conformance/status_answers.h"
 #include "sim/check/conformance/timers.h"
 #include "sim/check/safety/safety_oracles.h"
@@ -31,6 +37,7 @@ class RequiredActions {
         requests_.on_reply(server, reply);
         status_.on_reply(server, reply);
     }
+    void on_dying(ServerId server) { requests_.on_dying(server); }
     // Called when the faults have stopped and the cluster is idle.
     void finish() { requests_.finish(); }
 
@@ -45,6 +52,10 @@ class RequiredActions {
     AdmissionOracle admission_;
     RequestOracle requests_;
     StatusOracle status_;
+    FlowOracle flow_;
+    BroadcastOracle broadcasts_;
+    LocalWorkOracle local_work_;
+    ArrivalOracle arrivals_;
     ServerId dying_;  // crashes in the present step
 };
 

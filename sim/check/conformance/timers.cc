@@ -14,6 +14,10 @@ namespace {
 // The same random time this often in a row is not a coincidence: the chance for each repetition is
 // one in a million at most.
 constexpr uint32_t kSameDrawsMax = 3;
+// The draws between two starts of a server are not independent: one in a hundred such series stays
+// out of a third of the range for this long. So only several series together show a narrow range.
+constexpr uint32_t kManyDraws = 100;
+constexpr uint32_t kSeriesMin = 5;
 constexpr Duration kWideEnough = milliseconds(1);
 
 std::string timer_of(const ServerStep& step) {
@@ -120,6 +124,17 @@ void TimerOracle::judge_randomness(const ServerStep& step, Timers& timers) {
         options.election_timeout_max - options.election_timeout_min < kWideEnough) {
         return;
     }
+    const Duration third = (options.election_timeout_max - options.election_timeout_min) / 3;
+    has_short_ |= drawn < third;
+    has_long_ |= drawn >= third * 2;
+    if (++timers.draws == kManyDraws && ++starts_with_many_draws_ == kSeriesMin &&
+        !(has_short_ && has_long_)) {
+        findings_.report(kElectionTimeout,
+                         "server {} and others have drawn {} election timeouts, and none is in the "
+                         "{} third of their range",
+                         step.server.id, uint64_t{kManyDraws} * kSeriesMin,
+                         has_short_ ? "last" : "first");
+    }
     timers.drawn_again = drawn == timers.drawn ? timers.drawn_again + 1 : 0;
     timers.drawn = drawn;
     if (timers.drawn_again != kSameDrawsMax) return;
@@ -140,7 +155,7 @@ void TimerOracle::judge_without_leader(const ServerStep& step) {
     }
 }
 
-inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) {
+inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, bool forwards) {
     const ServerShadow& server = step.server;
     const auto& heard = server.memory.heard_leader;
     const bool hears =
@@ -155,7 +170,11 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers) 
     if (hears || restarts_timeout(step)) {
         const bool later = timers.since < server.memory.local_time;
         begin_timeout(step, timers);
-        if (hears && later) judge_randomness(step, timers);
+        timers.has_drawn |= hears && later;
+    }
+    // The timer of a forwarded request may come first.
+    if (step.now.drained() && std::exchange(timers.has_drawn, false) && !forwards) {
+        judge_randomness(step, timers);
     }
     const Instant latest = timers.since + timers.most;
     const bool late = step.woken() && server.memory.local_time >= latest;
@@ -223,7 +242,7 @@ void TimerOracle::judge_disk(const ServerStep& step, const Timers& timers) {
     }
 }
 
-void TimerOracle::on_step(const ServerStep& step) {
+void TimerOracle::on_step(const ServerStep& step, bool forwards) {
     Timers& timers = timers_[step.server];
     if (!timers.running) {
         timers.running = true;
@@ -236,7 +255,7 @@ void TimerOracle::on_step(const ServerStep& step) {
     if (step.now.role == Role::Leader) {
         judge_leader(step, timers);
     } else {
-        judge_follower(step, timers);
+        judge_follower(step, timers, forwards);
     }
     if (step.woken() || !step.only_commit_events) judge_disk(step, timers);
     const bool first = step.now.output->write.id && step.server.disk.unsynced_count == 1;

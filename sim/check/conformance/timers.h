@@ -5,10 +5,10 @@
 // The timeout begins when the server last heard from its leader, voted, or campaigned. It is a
 // random time between the minimum and the maximum, plus an extra time for a low priority. The
 // server does not campaign earlier, and a voter that may lead does not wait longer. The times must
-// be random: servers with equal timeouts would split the votes again and again. A candidate becomes
-// leader in the step in which it gets the votes of a majority. A pre-candidate campaigns in the
-// step in which it gets the pre-votes of a majority. A server that may not campaign stops asking
-// its leader after the timeout.
+// be random over their whole range: servers with equal timeouts would split the votes again and
+// again. A candidate becomes leader in the step in which it gets the votes of a majority. A
+// pre-candidate campaigns in the step in which it gets the pre-votes of a majority. A server that
+// may not campaign stops asking its leader after the timeout.
 //
 // --- Heartbeats (paper 5.2) ---
 //
@@ -38,7 +38,8 @@ class TimerOracle {
     TimerOracle(Shadow& shadow, Findings& findings)
         : shadow_(shadow), findings_(findings), timers_(shadow) {}
 
-    void on_step(const ServerStep& step);
+    // `forwards`: the server waits for its leader to answer a request.
+    void on_step(const ServerStep& step, bool forwards);
 
  private:
     struct Timers {
@@ -49,12 +50,14 @@ class TimerOracle {
         Duration most;
         uint32_t fruitless = 0;         // timeouts since the server last heard from a leader
         bool leader_is_silent = false;  // the timeout has passed, but it may not campaign
+        bool has_drawn = false;         // since its last drain
         Duration drawn;                 // the random part of the last timeout
         uint32_t drawn_again = 0;       // how often in a row it was the same
-        std::vector<ServerId> votes;    // votes or pre-votes of the present candidacy
-        Instant heartbeat;              // the leader's last heartbeat to all members
-        bool heartbeat_due = false;     // at the next drain
-        Instant disk_moved;             // a write was done, or the first one was issued
+        uint32_t draws = 0;
+        std::vector<ServerId> votes;  // votes or pre-votes of the present candidacy
+        Instant heartbeat;            // the leader's last heartbeat to all members
+        bool heartbeat_due = false;   // at the next drain
+        Instant disk_moved;           // a write was done, or the first one was issued
     };
 
     void begin_timeout(const ServerStep& step, Timers& timers);
@@ -62,7 +65,7 @@ class TimerOracle {
     void follow_events(const ServerStep& step, Timers& timers);
     // Requires that the server was a candidate or pre-candidate before the step.
     void count_votes(const ServerStep& step, Timers& timers);
-    void judge_follower(const ServerStep& step, Timers& timers);
+    void judge_follower(const ServerStep& step, Timers& timers, bool forwards);
     void judge_without_leader(const ServerStep& step);
     void judge_randomness(const ServerStep& step, Timers& timers);
     void judge_leader(const ServerStep& step, Timers& timers);
@@ -74,6 +77,10 @@ class TimerOracle {
     Shadow& shadow_;
     Findings& findings_;
     SinceStart<Timers> timers_;
+    // Of all servers: whether a timeout was in the first third of its range, and in the last.
+    bool has_short_ = false;
+    bool has_long_ = false;
+    uint32_t starts_with_many_draws_ = 0;
 };
 
 }  // namespace wavetank

@@ -239,7 +239,10 @@ void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& ser
     if (shadow.majority(configuration, holds)) return;
     // One of two voters may lose its disk (core/raft/no_vote.cc).
     const std::vector<ServerShadow>& all = shadow.servers();
-    if (configuration.two_voters() &&
+    const auto has_lost_disk = [&](const ServerShadow& other) {
+        return votes_in(configuration, other.id) && !holds(other) && other.disk.chosen_when_new;
+    };
+    if (configuration.two_voters() && std::any_of(all.begin(), all.end(), has_lost_disk) &&
         std::any_of(all.begin(), all.end(), [&](const ServerShadow& other) {
             return votes_in(configuration, other.id) && holds(other);
         })) {

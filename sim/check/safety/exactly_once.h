@@ -33,6 +33,10 @@ class ExactlyOnce {
 
     // The index at which the command was executed; zero if it was not executed so far.
     LogIndex place_of(SessionId session, uint64_t sequence) const;
+    // True if the newest state has the reply to this command of a session.
+    bool has_reply(SessionId session, uint64_t sequence) const {
+        return rules_.has_reply(session, sequence);
+    }
 
  private:
     struct Executed {

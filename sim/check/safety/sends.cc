@@ -328,7 +328,6 @@ void SendJudge::operator()(const InstallSnapshotReply& message) {
 void SendJudge::operator()(const TimeoutNow& message) {
     term_at_most("TimeoutNow", message.term, from_.memory.term);
     if (!is_winner("TimeoutNow", message.term)) return;
-    if (from_.memory.role != Role::Leader) return;  // it steps down, so any voter may campaign
     const Configuration& configuration = shadow_.configuration_of(from_);
     if (!votes_in(configuration, to_)) {
         findings_.report(
@@ -336,6 +335,7 @@ void SendJudge::operator()(const TimeoutNow& message) {
             "server {}, leader of term {}, asks server {} to campaign, which must not lead in {}",
             from_.id, message.term, to_, configuration.to_string());
     }
+    if (from_.memory.role != Role::Leader) return;  // it steps down, so any voter may campaign
     const ServerShadow* target = shadow_.find_server(to_);
     if (target != nullptr && target->options.priority == 0) {
         findings_.report(kLeaderWork,

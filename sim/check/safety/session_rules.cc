@@ -39,6 +39,13 @@ bool SessionRules::is_open(SessionId id) const {
                        [id](const Session& open) { return open.id == id; });
 }
 
+bool SessionRules::has_reply(SessionId id, uint64_t sequence) const {
+    const auto is_it = [sequence](const Done& done) { return done.sequence == sequence; };
+    return std::any_of(sessions_.begin(), sessions_.end(), [&](const Session& open) {
+        return open.id == id && std::any_of(open.done.begin(), open.done.end(), is_it);
+    });
+}
+
 uint64_t SessionRules::Session::reply_bytes() const {
     uint64_t sum = 0;
     for (const Done& command : done) sum += command.reply_bytes;

@@ -34,6 +34,7 @@ class SessionRules {
     std::size_t open_sessions() const { return sessions_.size(); }
     // True if a client has opened this session and it has not ended.
     bool is_open(SessionId id) const;
+    bool has_reply(SessionId id, uint64_t sequence) const;
 
  private:
     struct Done {

@@ -14,7 +14,7 @@ struct Requests {
     Requests()
         : shadow({{ServerId(1), ServerId(2), ServerId(3)},
                   Configuration::of_voters({ServerId(1), ServerId(2), ServerId(3)})}),
-          oracle(shadow, findings) {
+          oracle(shadow, findings, executed) {
         server.memory.role = Role::Leader;
         server.memory.term = Term(1);
     }
@@ -74,6 +74,7 @@ struct Requests {
 
     Findings findings;
     Shadow shadow;
+    ExactlyOnce executed{findings};
     RequestOracle oracle;
     ServerShadow& server = shadow.server(ServerId(1));
 };
