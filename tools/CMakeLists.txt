@@ -9,5 +9,6 @@ add_test(NAME slurm_verdicts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/slurm/verdicts_
 add_test(NAME subdirectory COMMAND ${CMAKE_COMMAND}
     -S ${CMAKE_CURRENT_SOURCE_DIR}/examples/subdirectory -B ${PROJECT_BINARY_DIR}/subdirectory)
 if(PROJECT_IS_TOP_LEVEL)
+    add_subdirectory(applications)
     add_subdirectory(cmake/test)
 endif()

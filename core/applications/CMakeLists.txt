@@ -1,8 +1,2 @@
 add_subdirectory(election)
 add_subdirectory(key_value)
-if(wavetank_IS_TOP_LEVEL)
-    add_subdirectory(chat)
-    add_subdirectory(files)
-    add_subdirectory(job_queue)
-    add_subdirectory(stack)
-endif()

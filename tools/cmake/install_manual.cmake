@@ -1,9 +1,9 @@
 # Installs the manual, and the files that it and the help texts name: schemas, examples, plans and
 # pictures. Each keeps its path of the sources, so links between them work. It runs at
 # `cmake --install`; `sources` is the top of the repository.
-set(patterns docs/* tools/examples/* bench/plans/* core/applications/*.textproto
+set(patterns docs/* tools/examples/* bench/plans/* tools/applications/*.textproto
     scenarios/systems/*.textproto bench/compare/*.textproto bench/budget/*
-    core/applications/chat/chat.h core/applications/job_queue/job_queue.h)
+    tools/applications/chat/chat.h tools/applications/job_queue/job_queue.h)
 foreach(folder bench core reports scenarios sim tools)
     list(APPEND patterns ${folder}/*.md ${folder}/*.proto ${folder}/*.png ${folder}/*.svg)
 endforeach()

@@ -14,7 +14,7 @@ from promises.build import Build, Release, attempt, need, run
 from promises.open_data import Check
 from promises.servers import Servers, cluster_text
 
-KEPT = ("*.textproto", "tools/examples/jobs/*", "core/applications/election/example.cc")
+KEPT = ("*.textproto", "tools/examples/jobs/*", "tools/applications/election/example.cc")
 SWARM_SEEDS = range(1, 21)
 ELECTION_PROJECT = """cmake_minimum_required(VERSION 3.16)
 project(election LANGUAGES CXX)
@@ -124,7 +124,7 @@ def build_jobs(top: Path, prefix: Path, compiler: str) -> None:
 
 
 def build_election(top: Path, prefix: Path, compiler: str) -> None:
-    folder = top / "core/applications/election"
+    folder = next(top.glob("*/applications/election/example.cc")).parent  # in core/ or tools/
     (folder / "CMakeLists.txt").write_text(ELECTION_PROJECT)
     compile_project(folder, prefix, compiler)
 

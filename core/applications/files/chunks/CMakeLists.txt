@@ -1,4 +1,0 @@
-wavetank_layer(NAME core/applications/files/chunks
-    SOURCES chunk.cc chunk_service.cc chunk_store.cc remote_chunks.cc transfer.cc
-    DEPS core/base core/tcp core/tcp/client core/tls
-    LIBS Boost::headers OpenSSL::Crypto fmt::fmt)

@@ -1,3 +1,0 @@
-wavetank_layer(NAME core/applications/stack
-    DEPS core/application)
-wavetank_application(stack)

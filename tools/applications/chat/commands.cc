@@ -1,0 +1,27 @@
+// Options and clients of the chat's own commands.
+#include "tools/applications/chat/commands.h"
+
+#include <fmt/format.h>
+
+namespace wavetank {
+
+Result<Deployed> read_cluster(const Arguments& given, const std::string& option) {
+    if (!given.words.empty()) return Error{fmt::format("what is '{}'?", given.words.front())};
+    if (!given.has(option)) return Error{fmt::format("--{} is missing", option)};
+    return load_deployed(given.text(option));
+}
+
+bool begins_with_number(const std::string& reply) {
+    return reply.find_first_of("0123456789") == 0;
+}
+
+ClientSession session_of(const ClientLoop& loop, ClientLoop::Lane& lane, SharedSession& shared) {
+    return {lane,
+            shared,
+            {.client = lane.id(),
+             .servers = loop.servers_from(lane.id().value()),
+             .request_timeout = seconds(1),
+             .operation_timeout = seconds(10)}};
+}
+
+}  // namespace wavetank

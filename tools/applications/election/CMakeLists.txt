@@ -1,0 +1,13 @@
+wavetank_layer(NAME tools/applications/election
+    DEPS core/applications/election
+    TEST_DEPS bench/throughput reports sim/world tools/relay)
+
+wavetank_application(election)
+target_link_libraries(election PRIVATE wavetank_core_applications_election)
+add_executable(scheduler example.cc)
+target_link_libraries(scheduler PRIVATE wavetank_application)
+set_target_properties(scheduler PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/applications)
+
+# The tests with real servers run the program.
+add_dependencies(tools_applications_election_test election)
+target_compile_definitions(tools_applications_election_test PRIVATE WAVETANK_STUB="$<TARGET_FILE:election>")

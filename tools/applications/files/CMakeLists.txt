@@ -1,0 +1,14 @@
+add_subdirectory(chunks)
+wavetank_layer(NAME tools/applications/files
+    SOURCES catalogue.cc
+    DEPS core/application tools/applications/files/chunks
+    LIBS fmt::fmt
+    TEST_DEPS bench/throughput reports)
+
+wavetank_application(files)
+target_sources(files PRIVATE commands.cc get.cc put.cc serve.cc)
+target_link_libraries(files PRIVATE wavetank_tools_applications_files)
+
+# The tests with real servers run the program.
+add_dependencies(tools_applications_files_test files)
+target_compile_definitions(tools_applications_files_test PRIVATE WAVETANK_STUB="$<TARGET_FILE:files>")

@@ -1,0 +1,210 @@
+// The small commands, and what all of them share.
+#include "tools/applications/files/commands.h"
+
+#include <fmt/format.h>
+
+#include "core/application/refuse.h"
+#include "tools/applications/files/chunks/chunk.h"
+
+namespace wavetank {
+namespace {
+
+constexpr Duration kQuiet = seconds(2);  // then the progress is shown
+constexpr Duration kOnTerminal = milliseconds(200);
+constexpr Duration kElsewhere = seconds(10);
+
+constexpr const char* kListHelp = R"(usage: wavetank list --cluster FILE
+
+Lists all files with their sizes in bytes.
+
+exit code: 0 done, 2 no server answers, 64 wrong usage or file
+)";
+
+constexpr const char* kRemoveHelp = R"(usage: wavetank remove --cluster FILE NAME
+
+Removes a file. The servers delete its chunks soon afterwards, unless other
+files have the same ones.
+
+exit code: 0 done, 1 there is no such file, 2 no server answers, 64 wrong usage
+)";
+
+constexpr const char* kStatusHelp = R"(usage: wavetank status --cluster FILE
+
+Shows how much is stored, and how much of it each server has. A server that was
+away fetches what it has missed.
+
+exit code: 0 all servers answer, 1 one does not, 2 the catalogue cannot be read
+)";
+
+// False if the cluster runs another application.
+bool has_catalogue(FilesClient& client) {
+    const std::optional<std::string> total = client.session.call(true, "total");
+    if (!total || (!total->empty() && total->front() >= '0' && total->front() <= '9')) return true;
+    client.program.err << "this cluster has no file store; it replied: " << *total << "\n";
+    return false;
+}
+
+std::optional<int> list(FilesClient& client) {
+    std::string last;
+    while (true) {
+        const std::optional<std::string> lines = client.session.call(true, "list " + last);
+        if (!lines) return std::nullopt;
+        if (lines->empty()) return kExitPassed;
+        for (const std::string& line : split(*lines, '\n')) {
+            last = line.substr(line.find(' ') + 1);
+            client.program.out << fmt::format("{:>12}  {}\n", line.substr(0, line.find(' ')), last);
+        }
+    }
+}
+
+// What this server stores, or why it does not answer.
+Result<RemoteChunks::Status> status_of(FilesClient& client, const std::string& address) {
+    if (address.empty()) return Error{"it has not started yet"};
+    const auto remote =
+        RemoteChunks::connect(client.loop, client.lane, address, client.cluster.credentials);
+    if (!remote.ok()) return remote.error();
+    return remote.value()->status();
+}
+
+std::optional<int> status(FilesClient& client) {
+    const std::optional<std::string> total = client.session.call(true, "total");
+    const std::optional<std::string> places = client.session.call(true, "places");
+    if (!total || !places) return std::nullopt;
+    const std::vector<std::string> numbers = split(*total, ' ');
+    std::ostream& out = client.program.out;
+    out << fmt::format("files: {}, with {} in {} chunks\n", numbers.at(0),
+                       size_text(std::stoull(numbers.at(1))), numbers.at(2));
+    int code = kExitPassed;
+    for (const ServerId server : client.servers()) {
+        const auto status = status_of(client, place_of(*places, server).value_or(""));
+        if (status.ok()) {
+            out << fmt::format("server {}: {} chunks, {} free\n", server.value(),
+                               status.value().chunks, size_text(status.value().bytes_free));
+        } else {
+            out << fmt::format("server {}: {}\n", server.value(), status.error().message);
+            code = kExitFailed;
+        }
+    }
+    return code;
+}
+
+Result<int> run_list(const Program& program, const Arguments& given) {
+    const Result<Deployed> cluster = read_cluster(given, {});
+    if (!cluster.ok()) return cluster.error();
+    return run_client(program, cluster.value(), list);
+}
+
+Result<int> run_remove(const Program& program, const Arguments& given) {
+    const Result<Deployed> cluster = read_cluster(given, {1, 1});
+    if (!cluster.ok()) return cluster.error();
+    return run_client(program, cluster.value(), [&](FilesClient& client) -> std::optional<int> {
+        const auto reply = client.session.call(false, "remove " + given.words[0]);
+        if (!reply) return std::nullopt;
+        if (*reply == "removed") return kExitPassed;
+        program.err << reply_text(*reply) << "\n";
+        return kExitFailed;
+    });
+}
+
+Result<int> run_status(const Program& program, const Arguments& given) {
+    const Result<Deployed> cluster = read_cluster(given, {});
+    if (!cluster.ok()) return cluster.error();
+    return run_client(program, cluster.value(), status);
+}
+
+}  // namespace
+
+int run_client(const Program& program, const Deployed& cluster,
+               const std::function<std::optional<int>(FilesClient& client)>& task) {
+    const auto loop = ClientLoop::make(client_setup(cluster, [](const std::string&) {}));
+    SharedSession shared;
+    std::optional<int> code;
+    std::string why;
+    loop->add([&](ClientLoop::Lane& lane) {
+        ClientSession session(lane, shared,
+                              {.client = lane.id(),
+                               .servers = loop->servers_from(0),
+                               .request_timeout = seconds(1),
+                               .operation_timeout = seconds(20)});
+        FilesClient client{program, cluster, *loop, lane, session};
+        code = has_catalogue(client) ? task(client) : kExitFailed;
+        why = session.forbidden() + session.refused();
+        if (code) session.close();
+        loop->stop();  // lanes of a slow server may still be at work
+    });
+    loop->run();
+    if (code) return *code;
+    program.err << (why.empty() ? "no server answers\n" + complaints_about(cluster) : why + "\n");
+    return why.empty() ? kExitUnknown : kExitFailed;
+}
+
+Result<Deployed> read_cluster(const Arguments& given, WordCount words) {
+    if (given.words.size() < words.min) return Error{"the name of the file is missing"};
+    if (given.words.size() > words.max) {
+        return Error{fmt::format("what is '{}'?", given.words[words.max])};
+    }
+    if (!given.has("cluster")) return Error{"--cluster is missing"};
+    return load_deployed(given.text("cluster"));
+}
+
+std::string size_text(uint64_t bytes) {
+    if (bytes < 10'000) return fmt::format("{} bytes", bytes);
+    if (bytes < 10 << 20) return fmt::format("{} KiB", bytes >> 10);
+    if (bytes < uint64_t{10} << 30) return fmt::format("{} MiB", bytes >> 20);
+    return fmt::format("{} GiB", bytes >> 30);
+}
+
+std::string time_text(Duration time) {
+    const int64_t tenths = (time + milliseconds(50)).nanos / milliseconds(100).nanos;
+    return fmt::format("{}.{} s", tenths / 10, tenths % 10);
+}
+
+ProgressText::ProgressText(const FilesClient& client, std::string what, uint64_t total)
+    : client_(client),
+      what_(std::move(what)),
+      total_(total),
+      start_(client.lane.now()),
+      next_(start_ + kQuiet) {}
+
+ProgressText::~ProgressText() {
+    if (client_.program.err_is_terminal) client_.program.err << "\r\x1b[K" << std::flush;
+}
+
+void ProgressText::show(uint64_t done) {
+    const Instant now = client_.lane.now();
+    if (now < next_) return;
+    const bool terminal = client_.program.err_is_terminal;
+    next_ = now + (terminal ? kOnTerminal : kElsewhere);
+    const auto seconds_gone = static_cast<uint64_t>((now - start_).nanos / seconds(1).nanos);
+    client_.program.err << (terminal ? "\r\x1b[K" : "")
+                        << fmt::format("{}: {} of {}, {} per second", what_, size_text(done),
+                                       size_text(total_), size_text(done / seconds_gone))
+                        << (terminal ? "" : "\n") << std::flush;
+}
+
+std::string read_chunk(std::istream& file, const ChunkPlace& place) {
+    std::string bytes(place.size, '\0');
+    file.clear();
+    file.seekg(static_cast<std::streamoff>(place.offset));
+    file.read(bytes.data(), static_cast<std::streamsize>(place.size));
+    bytes.resize(static_cast<std::size_t>(std::max<std::streamsize>(file.gcount(), 0)));
+    return bytes;
+}
+
+const Subcommand kListCommand{.name = "list",
+                              .summary = "list the files",
+                              .options = "cluster=",
+                              .run = run_list,
+                              .help = kListHelp};
+const Subcommand kRemoveCommand{.name = "remove",
+                                .summary = "remove a file",
+                                .options = "cluster=",
+                                .run = run_remove,
+                                .help = kRemoveHelp};
+const Subcommand kStatusCommand{.name = "status",
+                                .summary = "show how much each server has stored",
+                                .options = "cluster=",
+                                .run = run_status,
+                                .help = kStatusHelp};
+
+}  // namespace wavetank

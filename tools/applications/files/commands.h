@@ -1,0 +1,69 @@
+// The commands that only the program of the file store has, and what they share.
+#pragma once
+
+#include <wavetank/commands.h>
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "tools/applications/files/chunks/transfer.h"
+
+namespace wavetank {
+
+extern const Subcommand kPutCommand;
+extern const Subcommand kGetCommand;
+extern const Subcommand kListCommand;
+extern const Subcommand kRemoveCommand;
+extern const Subcommand kStatusCommand;
+extern const Subcommand kServeFilesCommand;  // `serve`, with the chunk service
+
+// A command that runs as a client of the cluster.
+struct FilesClient {
+    const Program& program;
+    const Deployed& cluster;
+    ClientLoop& loop;
+    ClientLoop::Lane& lane;
+    ClientSession& session;
+
+    std::vector<ServerId> servers() const { return loop.servers_from(0); }
+};
+// Runs the task, which returns the exit code, or nothing if the catalogue did not reply. Then this
+// says why.
+int run_client(const Program& program, const Deployed& cluster,
+               const std::function<std::optional<int>(FilesClient& client)>& task);
+
+// The cluster whose file is the value of --cluster. An error if there are fewer or more words than
+// these.
+struct WordCount {
+    std::size_t min = 0;
+    std::size_t max = 0;
+};
+Result<Deployed> read_cluster(const Arguments& given, WordCount words);
+
+// "12 bytes", "40 MiB"
+std::string size_text(uint64_t bytes);
+// "1.2 s"
+std::string time_text(Duration time);
+
+// Shows the progress of a command that takes longer than two seconds.
+class ProgressText {
+ public:
+    ProgressText(const FilesClient& client, std::string what, uint64_t total);
+    ~ProgressText();
+    ProgressText(const ProgressText&) = delete;
+    ProgressText& operator=(const ProgressText&) = delete;
+    void show(uint64_t done);
+
+ private:
+    const FilesClient& client_;
+    const std::string what_;
+    const uint64_t total_;
+    const Instant start_;
+    Instant next_;
+};
+
+// Reads a chunk of an open file. It is shorter if the file is.
+std::string read_chunk(std::istream& file, const ChunkPlace& place);
+
+}  // namespace wavetank

@@ -1,0 +1,86 @@
+// `files serve`: the usual server, with a chunk service beside it. So `files cluster start` starts
+// all that is needed.
+#include <fmt/format.h>
+
+#include "tools/applications/files/chunks/chunk_service.h"
+#include "tools/applications/files/chunks/chunk_store.h"
+#include "tools/applications/files/commands.h"
+
+namespace wavetank {
+namespace {
+
+// The certificate with which the service reads and changes the catalogue.
+constexpr const char* kCertificate = "files";
+
+constexpr const char* kMoreHelp = R"(
+Chunks:
+  Each server also stores chunks of files, in the folder `chunks` of --data.
+  --chunks-listen ADDRESS[:PORT]  where it offers them. The default is the host
+                                  of the server and any free port; the catalogue
+                                  tells clients the port
+  With TLS, DIR needs the certificate files.pem and files.key of a client with
+  the rights read and write.
+)";
+
+const std::string kOptions = std::string(kServeCommand.options) + " chunks-listen=";
+
+// The address to listen at; its port may be zero.
+Result<Address> listen_address(const Arguments& given, const std::string& host) {
+    if (given.has("chunks-listen")) return parse_listen_address(given.text("chunks-listen"), 0);
+    if (!given.has("listen")) return Address{host, 0};
+    Result<Address> address = parse_listen_address(given.text("listen"), 0);
+    if (address.ok()) address.value().port = 0;
+    return address;
+}
+
+Result<std::shared_ptr<void>> start(const Arguments& given, const OperatorLog& log) {
+    const auto id = read_number("--id", given.text("id"));
+    if (!id.ok()) return id.error();
+    const ServerId server(static_cast<uint32_t>(id.value()));
+    const Result<Deployed> cluster =
+        load_deployed(given.text("cluster"), {.name = kCertificate, .folder = given.text("tls")});
+    if (!cluster.ok()) return cluster.error();
+    auto credentials = load_server_credentials(cluster.value(), server);
+    if (!credentials.ok()) return credentials.error();
+    const std::string& host = cluster.value().find(server)->host;
+    const Result<Address> address = listen_address(given, host);
+    if (!address.ok()) return address.error();
+    if (!credentials.value() && !given.has("insecure") && !is_loopback(address.value().host)) {
+        return Error{
+            fmt::format("chunks would be offered at {} without encryption; give --tls "
+                        "DIR, or --insecure if that is what you want",
+                        address.value().host)};
+    }
+    const std::string folder = given.text("data") + "/chunks";
+    if (auto error = check_version_of_chunks(folder)) return *std::move(error);
+    const Result<Listener> listener = Listener::open(address.value());
+    if (!listener.ok()) return listener.error();
+    const std::string reached_at = to_string(Address{host, listener.value().port()});
+    log("chunks are offered at " + reached_at);
+    return std::shared_ptr<void>(
+        start_chunk_service({.server = server,
+                             .folder = folder,
+                             .listener = listener.value(),
+                             .address = reached_at,
+                             .cluster = client_setup(cluster.value(), [](const std::string&) {}),
+                             .credentials = std::move(credentials.value()),
+                             .log = log}));
+}
+
+Result<int> run_serve(const Program& program, const Arguments& given) {
+    Arguments usual = given;
+    usual.options.erase("chunks-listen");
+    return serve_with(program, usual, [&](const OperatorLog& log) { return start(given, log); });
+}
+
+}  // namespace
+
+const Subcommand kServeFilesCommand{
+    .name = kServeCommand.name,
+    .summary = kServeCommand.summary,
+    .options = kOptions.c_str(),
+    .run = run_serve,
+    .help = kServeCommand.help,
+    .more_help = [] { return kServeCommand.more_help() + kMoreHelp; }};
+
+}  // namespace wavetank
