@@ -1,13 +1,11 @@
 # Programs that measure speed. The normal build includes them, but they are run by hand (README.md).
 # The tests only check that they start.
-add_subdirectory(load)
-add_subdirectory(throughput)
 if(NOT wavetank_IS_TOP_LEVEL)
     return()
 endif()
 
 add_library(wavetank_bench_setup STATIC cluster.cc conditions.cc)
-target_link_libraries(wavetank_bench_setup PUBLIC wavetank_bench_throughput wavetank_sim wavetank_tools_wavetank)
+target_link_libraries(wavetank_bench_setup PUBLIC wavetank_tools_throughput wavetank_sim wavetank_tools_wavetank)
 
 add_executable(wavetank_bench main.cc kernel_bench.cc simulation_bench.cc)
 target_link_libraries(wavetank_bench PRIVATE wavetank_bench_setup benchmark::benchmark)
@@ -58,7 +56,7 @@ endif()
 
 # One load on a cluster that is running, with one line of results.
 add_executable(cluster_load cluster_load.cc)
-target_link_libraries(cluster_load PRIVATE wavetank_bench_load wavetank_tools_wavetank_base
+target_link_libraries(cluster_load PRIVATE wavetank_tools_throughput_load wavetank_tools_wavetank_base
     wavetank_tools_wavetank_cluster)
 set_target_properties(cluster_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 

@@ -11,7 +11,7 @@
 #include <mutex>
 #include <vector>
 
-#include "bench/load/load.h"
+#include "tools/throughput/load/load.h"
 #include "tools/wavetank/base/subcommand.h"
 #include "tools/wavetank/cluster/deployed.h"
 

@@ -1,7 +1,7 @@
 // Conditions of the build and of the machine.
 #include "bench/conditions.h"
 
-#include "bench/throughput/machine.h"
+#include "tools/throughput/machine.h"
 #include "tools/wavetank/base/build_info.h"
 
 namespace wavetank::bench {

@@ -1,12 +1,10 @@
 add_subdirectory(export)
 add_subdirectory(page)
+add_subdirectory(throughput)
 
 wavetank_layer(NAME reports
     SOURCES causes.cc checks.cc event_digests.cc facts.cc failure_folder.cc junit.cc narration.cc record_format.cc
-            reproduction.cc result.cc session.cc summary.cc throughput.cc
-            throughput_comparison.cc throughput_grid.cc throughput_page.cc throughput_plot.cc
-            throughput_svg.cc throughput_table.cc
-            trace_file.cc
+            reproduction.cc result.cc session.cc summary.cc trace_file.cc
     DEPS core/base sim/record
     LIBS fmt::fmt pugixml::pugixml
     PROTOS run_record.proto)

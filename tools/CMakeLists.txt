@@ -1,5 +1,6 @@
 add_subdirectory(relay)
 add_subdirectory(releases)
+add_subdirectory(throughput)
 add_subdirectory(wavetank)
 include(${CMAKE_CURRENT_SOURCE_DIR}/tidy_tests.cmake)
 add_test(NAME slurm COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/slurm/test $<TARGET_FILE:wavetank>)

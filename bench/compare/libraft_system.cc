@@ -10,7 +10,7 @@
 
 #include "bench/compare/libraft_wire.h"
 #include "core/config/deployment.h"
-#include "reports/throughput_table.h"
+#include "reports/throughput/throughput_table.h"
 
 namespace wavetank::bench {
 namespace {

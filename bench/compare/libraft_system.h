@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "bench/compare/socket.h"
-#include "bench/throughput/server_processes.h"
-#include "bench/throughput/system.h"
+#include "tools/throughput/server_processes.h"
+#include "tools/throughput/system.h"
 
 namespace wavetank::bench {
 

@@ -8,11 +8,11 @@
 
 #include "bench/compare/etcd_system.h"
 #include "bench/compare/libraft_system.h"
-#include "bench/throughput/sitting.h"
-#include "bench/throughput/wavetank_system.h"
 #include "core/base/text.h"
-#include "reports/throughput_comparison.h"
-#include "reports/throughput_table.h"
+#include "reports/throughput/throughput_comparison.h"
+#include "reports/throughput/throughput_table.h"
+#include "tools/throughput/sitting.h"
+#include "tools/throughput/wavetank_system.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/signal_guard.h"
 #include "tools/wavetank/base/subcommand.h"
@@ -22,7 +22,7 @@ namespace {
 
 constexpr const char* kUsage = R"(usage: wavetank_compare --plan FILE [OPTIONS]
 
-Measures several systems in one sitting: at each cell of the plan (bench/throughput/bench.proto) they
+Measures several systems in one sitting: at each cell of the plan (tools/throughput/bench.proto) they
 take turns. The first system is compared with each of the others.
 
   --plan FILE      the plan

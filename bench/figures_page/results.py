@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 
 class Cell(NamedTuple):
-    """ThroughputCell of reports/throughput.h, for a closed loop."""
+    """ThroughputCell of reports/throughput/throughput.h, for a closed loop."""
 
     table: str
     servers: int
@@ -63,7 +63,7 @@ def add_sample(results: Throughput, row: sqlite3.Row) -> None:
 
 
 def read_throughput(file: pathlib.Path) -> Throughput:
-    """bench/throughput/result_file.h describes the file."""
+    """tools/throughput/result_file.h describes the file."""
     address = f"{file.resolve().as_uri()}?mode=ro"
     with contextlib.closing(sqlite3.connect(address, uri=True)) as database:
         results = Throughput(dict(database.execute("SELECT name, text FROM condition")))

@@ -8,7 +8,8 @@ KEYWORDS = {"NAME", "SOURCES", "DEPS", "LIBS", "PROTOS", "TEST_DEPS"}
 FREE = ("bench/", "tools/", "examples/", "scenarios/systems/")
 # The commands for real clusters must work without these layers, directly and indirectly.
 SERVER = "tools/wavetank/cluster"
-OF_SIMULATOR = ("sim", "scenarios/", "reports", "bench/", "core/system", "tools/wavetank/simulate")
+OF_SIMULATOR = ("sim", "scenarios/", "reports", "bench/", "core/system", "tools/throughput",
+                "tools/wavetank/simulate")
 
 
 class Target:

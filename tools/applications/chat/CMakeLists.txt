@@ -1,7 +1,7 @@
 wavetank_layer(NAME tools/applications/chat
     SOURCES chat.cc
     DEPS core/application
-    TEST_DEPS bench/throughput reports)
+    TEST_DEPS tools/throughput reports)
 wavetank_application(chat)
 target_sources(chat PRIVATE commands.cc measure.cc pull.cc talk.cc)
 target_link_libraries(chat PRIVATE wavetank_tools_applications_chat)

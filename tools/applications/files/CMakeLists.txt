@@ -3,7 +3,7 @@ wavetank_layer(NAME tools/applications/files
     SOURCES catalogue.cc
     DEPS core/application tools/applications/files/chunks
     LIBS fmt::fmt
-    TEST_DEPS bench/throughput reports)
+    TEST_DEPS tools/throughput reports)
 
 wavetank_application(files)
 target_sources(files PRIVATE commands.cc get.cc put.cc serve.cc)

@@ -7,12 +7,12 @@
 #include <memory>
 #include <sstream>
 
-#include "bench/throughput/plan.h"
-#include "bench/throughput/result_file.h"
-#include "bench/throughput/sitting.h"
-#include "bench/throughput/wavetank_system.h"
 #include "core/config/suggest.h"
-#include "reports/throughput_comparison.h"
+#include "reports/throughput/throughput_comparison.h"
+#include "tools/throughput/plan.h"
+#include "tools/throughput/result_file.h"
+#include "tools/throughput/sitting.h"
+#include "tools/throughput/wavetank_system.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/signal_guard.h"
 #include "tools/wavetank/cluster/deployed.h"
@@ -50,7 +50,7 @@ more options:
   --servers LIST      sizes of the cluster; default 3
   --cluster FILE      measure a cluster that is running already
   --out FILE          the result file; default out/bench-DATE-TIME.sqlite
-  --plan FILE         the tables to measure (bench/throughput/bench.proto; there
+  --plan FILE         the tables to measure (tools/throughput/bench.proto; there
                       are examples in bench/plans). Lists on the command line
                       replace the lists of all its tables
   --warmup TIME       the same load before each measurement; default 1s. A

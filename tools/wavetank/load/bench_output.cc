@@ -11,10 +11,10 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
-#include "reports/throughput_page.h"
-#include "reports/throughput_plot.h"
-#include "reports/throughput_svg.h"
-#include "reports/throughput_table.h"
+#include "reports/throughput/throughput_page.h"
+#include "reports/throughput/throughput_plot.h"
+#include "reports/throughput/throughput_svg.h"
+#include "reports/throughput/throughput_table.h"
 
 namespace wavetank {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "reports/throughput.h"
+#include "reports/throughput/throughput.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {

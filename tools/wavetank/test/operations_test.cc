@@ -11,8 +11,8 @@
 #include <set>
 #include <thread>
 
-#include "bench/throughput/child_process.h"
 #include "core/tcp/listener.h"
+#include "tools/throughput/child_process.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

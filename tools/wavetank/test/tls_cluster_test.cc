@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "bench/throughput/child_process.h"
 #include "core/base/check.h"
+#include "tools/throughput/child_process.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

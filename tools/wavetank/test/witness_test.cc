@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "bench/throughput/child_process.h"
+#include "tools/throughput/child_process.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

@@ -4,7 +4,7 @@
 
 #include <cstdio>
 
-#include "bench/throughput/child_process.h"
+#include "tools/throughput/child_process.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

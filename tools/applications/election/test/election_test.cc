@@ -9,10 +9,10 @@
 #include <filesystem>
 #include <thread>
 
-#include "bench/throughput/child_process.h"
 #include "core/storage/sqlite_storage.h"
 #include "tools/relay/control.h"
 #include "tools/relay/relay.h"
+#include "tools/throughput/child_process.h"
 
 namespace wavetank {
 namespace {

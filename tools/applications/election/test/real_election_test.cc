@@ -6,9 +6,9 @@
 #include <chrono>
 #include <thread>
 
-#include "bench/throughput/child_process.h"
 #include "core/application/contract.h"
 #include "core/applications/election/note.h"
+#include "tools/throughput/child_process.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

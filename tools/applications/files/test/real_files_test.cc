@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "bench/throughput/child_process.h"
 #include "core/base/hash.h"
+#include "tools/throughput/child_process.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

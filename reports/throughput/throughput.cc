@@ -1,0 +1,251 @@
+// Computes rows from samples. A row shows one repeat, and no means or medians of single columns:
+// then its throughput and its latencies were measured together.
+#include "reports/throughput/throughput.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/check.h"
+
+namespace wavetank {
+namespace {
+
+double seconds_of(Duration span) {
+    return static_cast<double>(span.nanos) / 1e9;
+}
+
+using Samples = std::vector<const ThroughputSample*>;
+
+// The worse one first. With a rate, the throughput is given, and the latency is the result.
+bool is_worse(const ThroughputSample* a, const ThroughputSample* b) {
+    if (a->cell.rate > 0) return a->p99 > b->p99;
+    return messages_per_second(*a) < messages_per_second(*b);
+}
+
+const ThroughputSample* median_of(Samples samples) {
+    CHECK(!samples.empty());
+    const auto middle = samples.begin() + static_cast<std::ptrdiff_t>((samples.size() - 1) / 2);
+    std::nth_element(samples.begin(), middle, samples.end(), is_worse);
+    return *middle;
+}
+
+// A percentile needs some messages above it, which are one of `one_of`. In a closed loop, the
+// messages that are in flight together wait for the same event, so they count as one.
+bool has_enough(const ThroughputSample& sample, uint64_t one_of) {
+    constexpr uint64_t kAboveMin = 10;
+    const uint64_t together = sample.cell.rate > 0 ? 1 : sample.cell.concurrency;
+    return sample.messages / one_of >= std::max(kAboveMin, together);
+}
+
+ThroughputRow::Range range_of(const Samples& samples, Duration ThroughputSample::*latency) {
+    const auto [least, most] = std::minmax_element(
+        samples.begin(), samples.end(),
+        [latency](const auto* a, const auto* b) { return a->*latency < b->*latency; });
+    return {.least = (*least)->*latency, .most = (*most)->*latency};
+}
+
+// The fewest messages that were sent in one of the samples.
+uint64_t fewest_sent(const Samples& samples) {
+    uint64_t fewest = UINT64_MAX;
+    for (const ThroughputSample* sample : samples) {
+        fewest = std::min(fewest, sample->messages + sample->failed);
+    }
+    return fewest;
+}
+
+std::string remark_of(const Samples& all, const Samples& measured) {
+    std::string remark;
+    const auto add = [&](const std::string& text) {
+        if (remark.find(text) != std::string::npos) return;
+        remark += (remark.empty() ? "" : "; ") + text;
+    };
+    uint64_t messages = 0;
+    uint64_t refused = 0;
+    uint64_t failed = 0;
+    uint64_t unsent = 0;
+    const auto too_slow = static_cast<std::size_t>(
+        std::count_if(measured.begin(), measured.end(),
+                      [](const ThroughputSample* sample) { return is_too_slow(*sample); }));
+    for (const ThroughputSample* sample : all) {
+        if (!sample->problem.empty()) add(sample->problem);
+        messages += sample->messages;
+        refused += sample->refused;
+        failed += sample->failed;
+        unsent += sample->unsent;
+    }
+    if (refused > 0) {
+        add(fmt::format("the application refused {:.0f} % of the messages",
+                        100.0 * static_cast<double>(refused) / static_cast<double>(messages)));
+    }
+    if (failed > 0) add(fmt::format("{} messages failed", failed));
+    if (too_slow > 0) {
+        add(fmt::format("too slow for this rate{}: latencies grew until the end",
+                        too_slow == measured.size()
+                            ? ""
+                            : fmt::format(" in {} of {} repeats", too_slow, measured.size())));
+    }
+    if (unsent > 0) add(fmt::format("{} messages not sent", unsent));
+    if (const uint64_t sent = fewest_sent(measured); sent < all.front()->cell.messages) {
+        add(fmt::format("time limit after {} messages", sent));
+    }
+    if (!measured.empty() && measured.size() < all.size()) {
+        add(fmt::format("{} of {} repeats", measured.size(), all.size()));
+    }
+    return remark;
+}
+
+void fill_costs(const ThroughputSample& sample, ThroughputRow& row) {
+    const auto messages = static_cast<double>(sample.messages);
+    if (sample.syncs) row.syncs_per_message = static_cast<double>(*sample.syncs) / messages;
+    if (sample.commits && *sample.commits > 0) {
+        row.messages_per_commit = messages / static_cast<double>(*sample.commits);
+    }
+    if (sample.server_cpu) {
+        row.cpu_per_message = *sample.server_cpu / static_cast<int64_t>(sample.messages);
+    }
+    row.memory_peak_bytes = sample.memory_peak_bytes;
+}
+
+ThroughputRow row_of(const Samples& all) {
+    ThroughputRow row{.system = all.front()->system, .cell = all.front()->cell};
+    Samples measured;
+    for (const ThroughputSample* sample : all) {
+        if (sample->problem.empty() && sample->messages > 0) measured.push_back(sample);
+    }
+    row.remark = remark_of(all, measured);
+    row.measured = static_cast<uint32_t>(measured.size());
+    if (measured.empty()) return row;
+    const ThroughputSample& shown = *median_of(measured);
+    row.too_slow = is_too_slow(shown);
+    row.messages_per_second = row.slowest = row.fastest = messages_per_second(shown);
+    for (const ThroughputSample* sample : measured) {
+        row.slowest = std::min(row.slowest, messages_per_second(*sample));
+        row.fastest = std::max(row.fastest, messages_per_second(*sample));
+    }
+    row.megabytes_per_second =
+        row.messages_per_second * static_cast<double>(row.cell.payload_bytes) / 1e6;
+    row.p50 = shown.p50;
+    row.p99 = shown.p99;
+    row.max = shown.max;
+    if (has_enough(shown, 1'000)) row.p999 = shown.p999;
+    row.p50_range = range_of(measured, &ThroughputSample::p50);
+    row.p99_range = range_of(measured, &ThroughputSample::p99);
+    fill_costs(shown, row);
+    return row;
+}
+
+// Adds `value` if it is not there yet.
+template <class Value>
+void add_once(std::vector<Value>& values, const Value& value) {
+    if (std::find(values.begin(), values.end(), value) == values.end()) values.push_back(value);
+}
+
+}  // namespace
+
+double messages_per_second(const ThroughputSample& sample) {
+    if (sample.elapsed.nanos <= 0) return 0;
+    return static_cast<double>(sample.messages) / seconds_of(sample.elapsed);
+}
+
+// After a measurement of 10 s, such a cluster is at least 0.3 s behind. The stops of a cluster that
+// is fast enough are mostly shorter, and only those at the very end matter.
+bool is_too_slow(const ThroughputSample& sample) {
+    return messages_per_second(sample) < 0.97 * static_cast<double>(sample.cell.rate);
+}
+
+std::vector<ThroughputRow> rows_of(const ThroughputSession& session) {
+    std::vector<ThroughputCell> cells;
+    for (const ThroughputSample& sample : session.samples) add_once(cells, sample.cell);
+    std::vector<ThroughputRow> rows;
+    for (const ThroughputCell& cell : cells) {
+        for (const std::string& system : systems_of(session)) {
+            Samples samples;
+            for (const ThroughputSample& sample : session.samples) {
+                if (sample.cell == cell && sample.system == system) samples.push_back(&sample);
+            }
+            if (!samples.empty()) rows.push_back(row_of(samples));
+        }
+    }
+    return rows;
+}
+
+std::vector<std::pair<std::string, std::string>> conditions_of(const ThroughputSession& session) {
+    auto conditions = session.conditions;
+    const std::vector<ThroughputRow> rows = rows_of(session);
+    if (rows.empty()) return conditions;
+    const auto [least, most] =
+        std::minmax_element(rows.begin(), rows.end(),
+                            [](const auto& a, const auto& b) { return a.measured < b.measured; });
+    const std::string range =
+        least->measured == most->measured ? "" : fmt::format("{} to ", least->measured);
+    conditions.emplace_back("repeats",
+                            fmt::format("{}{}{}", range, most->measured,
+                                        most->measured > 1 ? "; a line shows the median one" : ""));
+    return conditions;
+}
+
+std::vector<std::string> warnings_of(const ThroughputSession& session) {
+    constexpr uint64_t kOthersPercentMax = 10;
+    std::size_t disturbed = 0, stopped = 0, limited = 0, few = 0;
+    uint64_t most = 0, most_steal = 0;
+    for (const ThroughputSample& sample : session.samples) {
+        const uint64_t others = sample.others_percent.value_or(0);
+        if (others > kOthersPercentMax) ++disturbed;
+        most = std::max(most, others);
+        const uint64_t steal = sample.steal_percent.value_or(0);
+        if (steal > 0) ++stopped;  // one per cent can determine p99
+        most_steal = std::max(most_steal, steal);
+        if (sample.client_cpu * 10 > sample.elapsed * 9) ++limited;
+        if (sample.problem.empty() && !has_enough(sample, 100)) ++few;
+    }
+    const std::size_t total = session.samples.size();
+    std::vector<std::string> warnings;
+    if (disturbed > 0) {
+        warnings.push_back(
+            fmt::format("other programs used up to {} % of the processors, in {} of "
+                        "{} measurements; repeat them on an idle machine",
+                        most, disturbed, total));
+    }
+    if (stopped > 0) {
+        warnings.push_back(
+            fmt::format("the host stopped this virtual machine for up to {} % of its working time "
+                        "(steal time), in {} of {} measurements; the latencies include these stops",
+                        most_steal, stopped, total));
+    }
+    if (limited > 0) {
+        warnings.push_back(
+            fmt::format("the load generator was at its limit in {} of {} "
+                        "measurements; the cluster may be faster",
+                        limited, total));
+    }
+    if (few > 0) {
+        warnings.push_back(
+            fmt::format("there were too few messages for a reliable p99 in {} of {} measurements; "
+                        "measure for longer",
+                        few, total));
+    }
+    const std::vector<ThroughputRow> rows = rows_of(session);
+    const auto same_cell = [](const auto& a, const auto& b) { return a.cell == b.cell; };
+    if (systems_of(session).size() > 1 &&
+        std::adjacent_find(rows.begin(), rows.end(), same_cell) == rows.end()) {
+        warnings.push_back(
+            "nothing is compared: no two systems have a measurement with the same table, servers, "
+            "payload and load");
+    }
+    return warnings;
+}
+
+std::vector<std::string> systems_of(const ThroughputSession& session) {
+    std::vector<std::string> systems;
+    for (const ThroughputSample& sample : session.samples) add_once(systems, sample.system);
+    return systems;
+}
+
+std::vector<std::string> tables_of(const ThroughputSession& session) {
+    std::vector<std::string> tables;
+    for (const ThroughputSample& sample : session.samples) add_once(tables, sample.cell.table);
+    return tables;
+}
+
+}  // namespace wavetank

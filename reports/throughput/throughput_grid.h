@@ -1,0 +1,24 @@
+// The tables of a session as grids of text, before they become plain text or Markdown. Empty
+// columns are left out.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/throughput/throughput.h"
+
+namespace wavetank {
+
+inline constexpr const char* kRemarkColumn = "remark";
+
+struct ThroughputGrid {
+    std::string title;
+    std::string caption;  // what all lines have in common, e.g. "3 servers, concurrency 64"
+    std::vector<std::string> header;
+    std::vector<std::vector<std::string>> lines;  // each has one text per column
+};
+
+// One grid per table. If there are several systems, a last grid compares them.
+std::vector<ThroughputGrid> grids_of(const ThroughputSession& session);
+
+}  // namespace wavetank

@@ -1,0 +1,17 @@
+// Latency over throughput as a figure for a paper or a page. gnuplot draws it: this writes its
+// script, which contains the data, so that an author can change it and run gnuplot again.
+#pragma once
+
+#include <string>
+
+#include "core/base/result.h"
+#include "reports/throughput/throughput.h"
+
+namespace wavetank {
+
+// The script draws `file`, which must end in .svg, .pdf or .png. There is a line for each system
+// and configuration, with a point for each load. Two panels show the median and the 99th
+// percentile. If several systems got several payload sizes, there is a row of panels for each size.
+Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file);
+
+}  // namespace wavetank

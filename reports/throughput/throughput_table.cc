@@ -1,0 +1,191 @@
+// Writes grids and samples as lines of text.
+#include "reports/throughput/throughput_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "core/base/text.h"
+#include "reports/throughput/throughput_grid.h"
+
+namespace wavetank {
+namespace {
+
+std::string with_commas(const std::string& digits) {
+    std::string out;
+    for (std::size_t i = 0; i < digits.size(); ++i) {
+        if (i > 0 && (digits.size() - i) % 3 == 0) out += ',';
+        out += digits[i];
+    }
+    return out;
+}
+
+// Text for a table: a single line without control characters.
+std::string one_line(const std::string& text) {
+    std::string out = printable(text);
+    for (char& c : out) {
+        if (c == '\n' || c == '\t') c = ' ';
+    }
+    return out;
+}
+
+std::string markdown_word(const std::string& text) {
+    std::string out;
+    for (const char c : one_line(text)) {
+        if (c == '|' || c == '\\') out += '\\';
+        out += c;
+    }
+    return out;
+}
+
+// Removes the column of remarks, if there is one. Returns them for all rows.
+std::vector<std::string> take_remarks(std::vector<std::vector<std::string>>& rows) {
+    std::vector<std::string> remarks(rows.size());
+    const auto found = std::find(rows[0].begin(), rows[0].end(), kRemarkColumn);
+    if (found == rows[0].end()) return remarks;
+    const auto column = found - rows[0].begin();
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        if (i > 0) remarks[i] = rows[i][static_cast<std::size_t>(column)];
+        rows[i].erase(rows[i].begin() + column);
+    }
+    return remarks;
+}
+
+// Remarks are long, so they are below their lines. Columns that do not fit are left out, from the
+// right. Their names are in the last line.
+std::string text_grid(const ThroughputGrid& grid) {
+    std::vector<std::vector<std::string>> rows = {grid.header};
+    rows.insert(rows.end(), grid.lines.begin(), grid.lines.end());
+    for (auto& row : rows) {
+        for (std::string& word : row) word = one_line(word);
+    }
+    const std::vector<std::string> remarks = take_remarks(rows);
+    std::string left_out;
+    std::vector<std::string> lines = table_lines(rows);
+    const auto too_wide = [](const std::string& line) { return line.size() + 2 > kScreenColumns; };
+    while (rows[0].size() > 1 && std::any_of(lines.begin(), lines.end(), too_wide)) {
+        left_out = rows[0].back() + (left_out.empty() ? "" : ", ") + left_out;
+        for (auto& row : rows) row.pop_back();
+        lines = table_lines(rows);
+    }
+    std::string out;
+    if (!grid.title.empty()) out += one_line(grid.title) + "\n";
+    if (!grid.caption.empty()) out += one_line(grid.caption) + "\n";
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+        out += "  " + lines[i] + "\n";
+        if (!remarks[i].empty()) out += "    " + remarks[i] + "\n";
+    }
+    if (!left_out.empty()) out += fmt::format("--format markdown also has: {}\n", left_out);
+    return out;
+}
+
+bool is_number(const std::string& word) {
+    return word.front() >= '0' && word.front() <= '9';
+}
+
+std::string markdown_grid(const ThroughputGrid& grid) {
+    const auto add = [](std::string& out, const std::vector<std::string>& words) {
+        out += "|";
+        for (const std::string& word : words) out += " " + markdown_word(word) + " |";
+        out += "\n";
+    };
+    std::string out;
+    if (!grid.title.empty()) out += "### " + markdown_word(grid.title) + "\n\n";
+    if (!grid.caption.empty()) out += markdown_word(grid.caption) + "\n\n";
+    add(out, grid.header);
+    out += "|";
+    for (std::size_t i = 0; i < grid.header.size(); ++i) {
+        const bool right = std::all_of(grid.lines.begin(), grid.lines.end(), [&](const auto& line) {
+            return line[i].empty() || is_number(line[i]);
+        });
+        out += right ? "---:|" : "---|";
+    }
+    out += "\n";
+    for (const auto& line : grid.lines) add(out, line);
+    return out;
+}
+
+std::string csv_word(const std::string& text) {
+    if (text.find_first_of(",\"\r\n") == std::string::npos) return text;
+    std::string out = "\"";
+    for (const char c : text) {
+        if (c == '"') out += '"';
+        out += c;
+    }
+    return out + "\"";
+}
+
+template <class Value>
+std::string told(const std::optional<Value>& value) {
+    return value ? fmt::format("{}", *value) : std::string();
+}
+
+}  // namespace
+
+std::string figure_text(double value) {
+    if (value >= 99.95) return with_commas(fmt::format("{:.0f}", value));
+    if (value == std::floor(value)) return fmt::format("{:.0f}", value);
+    return value >= 9.995 ? fmt::format("{:.1f}", value) : fmt::format("{:.2f}", value);
+}
+
+std::string whole_text(uint64_t number) {
+    return with_commas(std::to_string(number));
+}
+
+std::string span_text(Duration span) {
+    const auto nanos = static_cast<double>(span.nanos);
+    if (nanos < 999.5e3) return figure_text(nanos / 1e3) + " us";
+    if (nanos < 999.5e6) return figure_text(nanos / 1e6) + " ms";
+    return figure_text(nanos / 1e9) + " s";
+}
+
+std::string throughput_text(const ThroughputSession& session) {
+    std::string out;
+    const auto add = [&](const std::string& name, const std::string& text) {
+        const auto lines = wrapped(one_line(name) + ": " + one_line(text), kScreenColumns - 2);
+        for (std::size_t i = 0; i < lines.size(); ++i) out += (i > 0 ? "  " : "") + lines[i] + "\n";
+    };
+    for (const ThroughputGrid& grid : grids_of(session)) out += text_grid(grid) + "\n";
+    for (const std::string& warning : warnings_of(session)) add("warning", warning);
+    out += fmt::format("measured {}\n", one_line(session.started));
+    for (const auto& [name, text] : conditions_of(session)) add(name, text);
+    return out;
+}
+
+std::string throughput_markdown(const ThroughputSession& session) {
+    std::string out;
+    for (const ThroughputGrid& grid : grids_of(session)) out += markdown_grid(grid) + "\n";
+    for (const std::string& warning : warnings_of(session)) {
+        out += fmt::format("**Warning: {}.**\n\n", markdown_word(warning));
+    }
+    out += fmt::format("Measured {}.\n\n", markdown_word(session.started));
+    for (const auto& [name, text] : conditions_of(session)) {
+        out += fmt::format("- {}: {}\n", markdown_word(name), markdown_word(text));
+    }
+    return out;
+}
+
+std::string throughput_csv(const ThroughputSession& session) {
+    std::string out =
+        "table,system,servers,payload_bytes,concurrency,rate,repeat,acknowledged,refused,failed,"
+        "unsent,elapsed_ns,p50_ns,p99_ns,p999_ns,max_ns,syncs,commits,server_cpu_ns,client_cpu_ns,"
+        "memory_peak_bytes,others_percent,steal_percent,problem,messages\n";
+    for (const ThroughputSample& sample : session.samples) {
+        const ThroughputCell& cell = sample.cell;
+        std::optional<int64_t> server_cpu;
+        if (sample.server_cpu) server_cpu = sample.server_cpu->nanos;
+        out += fmt::format(
+            "{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\n",
+            csv_word(cell.table), csv_word(sample.system), cell.servers, cell.payload_bytes,
+            cell.concurrency, cell.rate, sample.repeat, sample.messages, sample.refused,
+            sample.failed, sample.unsent, sample.elapsed.nanos, sample.p50.nanos, sample.p99.nanos,
+            sample.p999.nanos, sample.max.nanos, told(sample.syncs), told(sample.commits),
+            told(server_cpu), sample.client_cpu.nanos, told(sample.memory_peak_bytes),
+            told(sample.others_percent), told(sample.steal_percent), csv_word(sample.problem),
+            cell.messages);
+    }
+    return out;
+}
+
+}  // namespace wavetank

@@ -1,0 +1,27 @@
+// Throughput sessions as tables: for a terminal, for a Markdown page, and as CSV for other
+// programs. Text and Markdown have one line per cell and system, with the median one of its
+// repeats. Values that are the same in a whole table are in its caption. CSV has every sample.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "reports/throughput/throughput.h"
+
+namespace wavetank {
+
+std::string throughput_text(const ThroughputSession& session);
+std::string throughput_markdown(const ThroughputSession& session);
+
+// RFC 4180, but with "\n" as line end. The first line has the names of the columns. A field is
+// empty if the system does not report the value. Times are in nanoseconds, and sizes in bytes.
+std::string throughput_csv(const ThroughputSession& session);
+
+// For example "1,234,567", "12.3" or "0.07". Numbers below 100 have three digits.
+std::string figure_text(double value);
+// For example "1,234,567".
+std::string whole_text(uint64_t number);
+// For example "85 us", "1.23 ms" or "12.3 s".
+std::string span_text(Duration span);
+
+}  // namespace wavetank

@@ -1,0 +1,52 @@
+// A complete benchmark run, for all commands that measure clusters. It records the conditions
+// (machine, disk and build), runs the plan, writes each sample to the result file, and prints its
+// progress.
+#pragma once
+
+#include <ostream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/result.h"
+#include "reports/session.h"
+#include "reports/throughput/throughput.h"
+#include "tools/throughput/plan.h"
+#include "tools/throughput/system.h"
+
+namespace wavetank::bench {
+
+struct SittingSetup {
+    Plan plan;
+    std::vector<SystemUnderLoad*> systems;  // at least one
+    BuildInfo build;
+    std::string directory;    // for the data of local servers; must exist
+    bool local = true;        // the servers run on this machine
+    std::string result_file;  // must not exist
+    std::ostream& progress;
+    bool progress_is_terminal = false;
+};
+
+// Returns all results. Returns an error if the run could not begin or continue. The result file
+// then has the samples that were measured before.
+Result<ThroughputSession> hold_sitting(const SittingSetup& setup);
+
+// Creates an empty folder "<parent>/wavetank-bench-XXXXXX". The destructor removes it with its
+// content.
+class ScratchFolder {
+ public:
+    static Result<ScratchFolder> make(const std::string& parent);
+    ScratchFolder(ScratchFolder&& other) noexcept : path_(std::exchange(other.path_, {})) {}
+    ScratchFolder& operator=(ScratchFolder&& other) noexcept {
+        std::swap(path_, other.path_);
+        return *this;
+    }
+    ~ScratchFolder();
+    const std::string& path() const { return path_; }
+
+ private:
+    explicit ScratchFolder(std::string path) : path_(std::move(path)) {}
+    std::string path_;
+};
+
+}  // namespace wavetank::bench

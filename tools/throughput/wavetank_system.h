@@ -1,0 +1,66 @@
+// Wavetank as a measured system: real servers with TCP and SQLite, loaded by tools/throughput/load.
+// The servers are either new processes on this machine for each measurement, or a cluster that
+// already runs, here or elsewhere, and is described by its file.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/config/deployment.h"
+#include "core/tls/credentials.h"
+#include "tools/throughput/load/load.h"
+#include "tools/throughput/server_processes.h"
+#include "tools/throughput/system.h"
+
+namespace wavetank::bench {
+
+class LocalWavetank : public SystemUnderLoad {
+ public:
+    struct Setup {
+        std::string program;    // the `wavetank` program, which has the command `serve`
+        std::string directory;  // for the servers' data and the cluster file; must exist
+        uint32_t page_bytes = Deployment().page_bytes;
+        bool log_files = true;  // see Deployment
+        // A folder with certificates of these servers, and of a client named "client" that may
+        // write. The certificates determine the cluster id. If empty, connections do not use TLS.
+        std::string tls;
+        std::vector<std::string> examples;  // see LoadTarget
+    };
+    explicit LocalWavetank(Setup setup) : setup_(std::move(setup)), processes_(setup_.directory) {}
+
+    std::string name() const override { return "wavetank"; }
+    std::string description() const override;
+    std::optional<Error> start(uint32_t servers) override;
+    Result<LoadOutcome> drive(const Load& load, const std::function<void()>& edge) override;
+    Usage usage() override;
+    void stop() override { processes_.stop(); }
+
+ private:
+    Setup setup_;
+    ServerProcesses processes_;
+    LoadTarget target_;
+};
+
+// A cluster that already runs. It is not started or stopped, and keeps its data between
+// measurements.
+class DeployedWavetank : public SystemUnderLoad {
+ public:
+    // `credentials` are those of a client that may write. Without them, connections do not use TLS.
+    DeployedWavetank(const Deployment& deployment, std::shared_ptr<Credentials> credentials,
+                     std::vector<std::string> examples);
+
+    std::string name() const override { return "wavetank"; }
+    std::string description() const override;
+    // Returns an error if the cluster has a different number of servers, or does not answer.
+    std::optional<Error> start(uint32_t servers) override;
+    Result<LoadOutcome> drive(const Load& load, const std::function<void()>& edge) override;
+    // Contains only what the servers report, because they may run on other machines.
+    Usage usage() override;
+    void stop() override {}
+
+ private:
+    LoadTarget target_;
+    std::size_t members_;  // without spare servers
+};
+
+}  // namespace wavetank::bench
