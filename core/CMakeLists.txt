@@ -1,5 +1,6 @@
 add_subdirectory(base)
 add_subdirectory(fiber)
+add_subdirectory(process)
 add_subdirectory(quorum)
 add_subdirectory(raft)
 add_subdirectory(application)

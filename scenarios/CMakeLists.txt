@@ -1,6 +1,8 @@
 add_subdirectory(generate)
 add_subdirectory(language)
+add_subdirectory(run)
 add_subdirectory(reduce)
+add_subdirectory(hunt)
 add_subdirectory(systems)
 
 # Without --seeds, each file runs with the seed that its first line names.

@@ -14,7 +14,7 @@
 #include "tools/throughput/sitting.h"
 #include "tools/throughput/wavetank_system.h"
 #include "tools/wavetank/base/build_info.h"
-#include "tools/wavetank/base/signal_guard.h"
+#include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank::bench {

@@ -5,7 +5,7 @@ add_subdirectory(load)
 
 wavetank_layer(NAME tools/wavetank
     SOURCES application_main.cc
-    DEPS core/application core/applications/key_value tools/wavetank/base tools/wavetank/cluster
+    DEPS core/application core/applications/key_value scenarios/run tools/wavetank/base tools/wavetank/cluster
          tools/wavetank/load tools/wavetank/simulate
     TEST_DEPS core/storage)
 

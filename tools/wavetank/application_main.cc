@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <string_view>
 
+#include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/simulation_engine.h"
 
 namespace wavetank {
 namespace {

@@ -2,9 +2,9 @@
 // servers, it is built in half the time.
 #include "core/application/application.h"
 #include "core/applications/key_value/kv.h"
+#include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/simulation_engine.h"
 
 int main(int count, char** words) {
     using namespace wavetank;

@@ -10,9 +10,9 @@
 #include <optional>
 
 #include "core/config/suggest.h"
+#include "core/process/installation.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/completion.h"
-#include "tools/wavetank/base/installation.h"
 
 namespace wavetank {
 namespace {

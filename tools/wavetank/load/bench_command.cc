@@ -14,7 +14,7 @@
 #include "tools/throughput/sitting.h"
 #include "tools/throughput/wavetank_system.h"
 #include "tools/wavetank/base/build_info.h"
-#include "tools/wavetank/base/signal_guard.h"
+#include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/cluster/deployed.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/commands.h"

@@ -5,10 +5,10 @@
 #include <memory>
 #include <set>
 
+#include "core/process/signal_guard.h"
 #include "reports/session.h"
 #include "tools/relay/control.h"
 #include "tools/wavetank/base/build_info.h"
-#include "tools/wavetank/base/signal_guard.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/server_networks.h"
 #include "tools/wavetank/load/torture.h"

@@ -9,15 +9,9 @@ endforeach()
 configure_file(system_templates.cc.in ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc @ONLY)
 
 wavetank_layer(NAME tools/wavetank/simulate
-    SOURCES bisect_command.cc check_command.cc check_history_command.cc contract_check.cc demands.cc
-            diff_command.cc explain.cc explain_command.cc hunt_command.cc hunt_results.cc
-            loaded_scenarios.cc merge_results.cc needed_faults.cc new_command.cc one_run.cc
-            progress_line.cc replay_command.cc run_command.cc run_request.cc run_session.cc shell.cc
-            shrink.cc shrink_command.cc trials.cc what_if.cc scenario_libraries.cc selection.cc
-            simulation_engine.cc system_option.cc ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc
-            worker_pool.cc worker_process.cc
-    DEPS core/application core/applications/key_value core/base core/storage reports reports/export
-         reports/page scenarios/generate scenarios/language scenarios/reduce sim
-         sim/check/linearizability sim/explain sim/histories sim/kernel sim/library sim/record
-         sim/workload tools/wavetank/base
+    SOURCES bisect_command.cc check_command.cc check_history_command.cc diff_command.cc explain_command.cc
+            hunt_command.cc new_command.cc progress_line.cc replay_command.cc run_command.cc run_request.cc
+            run_session.cc shell.cc shrink_command.cc system_option.cc ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc
+    DEPS core/base core/process reports reports/export reports/page scenarios/generate scenarios/hunt scenarios/reduce
+         scenarios/run sim/check/linearizability sim/histories sim/record tools/wavetank/base
     LIBS fmt::fmt)

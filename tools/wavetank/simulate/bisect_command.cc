@@ -9,11 +9,11 @@
 #include <span>
 
 #include "core/base/text.h"
+#include "core/process/signal_guard.h"
 #include "reports/causes.h"
 #include "reports/record_format.h"
-#include "tools/wavetank/base/signal_guard.h"
+#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/selection.h"
 #include "tools/wavetank/simulate/shell.h"
 #include "tools/wavetank/simulate/system_option.h"
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "scenarios/run/loaded_scenarios.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/loaded_scenarios.h"
 
 namespace wavetank {
 namespace {

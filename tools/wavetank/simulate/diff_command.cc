@@ -15,10 +15,10 @@
 #include "reports/page/page.h"
 #include "reports/reproduction.h"
 #include "reports/result.h"
+#include "scenarios/run/explain.h"
+#include "scenarios/run/one_run.h"
+#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/explain.h"
-#include "tools/wavetank/simulate/one_run.h"
-#include "tools/wavetank/simulate/selection.h"
 #include "tools/wavetank/simulate/shell.h"
 #include "tools/wavetank/simulate/system_option.h"
 

@@ -10,11 +10,11 @@
 #include "core/base/text.h"
 #include "reports/export/formats.h"
 #include "reports/result.h"
+#include "scenarios/reduce/what_if.h"
+#include "scenarios/run/explain.h"
+#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/explain.h"
-#include "tools/wavetank/simulate/selection.h"
 #include "tools/wavetank/simulate/system_option.h"
-#include "tools/wavetank/simulate/what_if.h"
 
 namespace wavetank {
 namespace {

@@ -15,11 +15,11 @@
 #include "reports/reproduction.h"
 #include "reports/result.h"
 #include "reports/summary.h"
+#include "scenarios/run/explain.h"
+#include "scenarios/run/one_run.h"
+#include "scenarios/run/selection.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/explain.h"
-#include "tools/wavetank/simulate/one_run.h"
-#include "tools/wavetank/simulate/selection.h"
 #include "tools/wavetank/simulate/system_option.h"
 
 namespace wavetank {

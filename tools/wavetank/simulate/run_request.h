@@ -9,8 +9,8 @@
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "reports/junit.h"
+#include "scenarios/run/selection.h"
 #include "tools/wavetank/base/subcommand.h"
-#include "tools/wavetank/simulate/selection.h"
 
 namespace wavetank {
 

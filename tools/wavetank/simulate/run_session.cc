@@ -19,10 +19,10 @@
 #include "reports/reproduction.h"
 #include "reports/result.h"
 #include "reports/summary.h"
+#include "scenarios/run/explain.h"
+#include "scenarios/run/merge_results.h"
+#include "scenarios/run/one_run.h"
 #include "tools/wavetank/base/build_info.h"
-#include "tools/wavetank/simulate/explain.h"
-#include "tools/wavetank/simulate/merge_results.h"
-#include "tools/wavetank/simulate/one_run.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/system_option.h"
 

@@ -10,13 +10,13 @@
 #include <vector>
 
 #include "reports/session.h"
+#include "scenarios/run/explain.h"
+#include "scenarios/run/one_run.h"
+#include "scenarios/run/selection.h"
+#include "scenarios/run/worker_pool.h"
 #include "tools/wavetank/base/subcommand.h"
-#include "tools/wavetank/simulate/explain.h"
-#include "tools/wavetank/simulate/one_run.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/run_request.h"
-#include "tools/wavetank/simulate/selection.h"
-#include "tools/wavetank/simulate/worker_pool.h"
 
 namespace wavetank {
 

@@ -9,9 +9,9 @@
 #include <thread>
 
 #include "core/base/text.h"
+#include "scenarios/reduce/shrink.h"
+#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/selection.h"
-#include "tools/wavetank/simulate/shrink.h"
 #include "tools/wavetank/simulate/system_option.h"
 
 namespace wavetank {

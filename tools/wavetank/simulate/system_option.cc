@@ -8,9 +8,9 @@
 
 #include "core/base/text.h"
 #include "reports/failure_folder.h"
-#include "sim/library/system_library.h"
-#include "tools/wavetank/simulate/simulation_engine.h"
-#include "tools/wavetank/simulate/worker_pool.h"
+#include "scenarios/run/simulation_engine.h"
+#include "scenarios/run/worker_pool.h"
+#include "sim/world/system_library.h"
 
 namespace wavetank {
 namespace {

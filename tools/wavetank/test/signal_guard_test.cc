@@ -1,5 +1,5 @@
 // What an interrupted program still does.
-#include "tools/wavetank/base/signal_guard.h"
+#include "tools/wavetank/base/end_by_signal.h"
 
 #include <gtest/gtest.h>
 

@@ -18,10 +18,10 @@
 #include "core/base/hash.h"
 #include "core/base/sometimes.h"
 #include "scenarios/language/files.h"
+#include "scenarios/run/engine.h"
+#include "scenarios/run/scenario_libraries.h"
 #include "tools/wavetank/application_main.h"
 #include "tools/wavetank/base/dispatch.h"
-#include "tools/wavetank/simulate/engine.h"
-#include "tools/wavetank/simulate/scenario_libraries.h"
 
 namespace wavetank {
 namespace {

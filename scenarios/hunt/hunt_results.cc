@@ -1,0 +1,165 @@
+// The connection keeps its lock, so two hunts cannot use the same folder.
+#include "scenarios/hunt/hunt_results.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "core/base/format_version.h"
+#include "core/base/text.h"
+#include "reports/causes.h"
+
+namespace wavetank {
+namespace {
+
+constexpr const char* kFile = "/hunt.db";
+
+constexpr const char* kLock = "PRAGMA locking_mode = EXCLUSIVE; BEGIN IMMEDIATE; COMMIT;";
+
+// SQLite's user_version. Release b4c874ca wrote the same tables, and left it at 0.
+constexpr uint64_t kHuntVersion = 1;
+
+constexpr const char* kSchema = R"(
+CREATE TABLE IF NOT EXISTS searched (first INTEGER PRIMARY KEY, runs INTEGER);
+CREATE TABLE IF NOT EXISTS failures (scenario TEXT, seed INTEGER, cause TEXT, oracle TEXT,
+                                     message TEXT, events INTEGER, PRIMARY KEY (scenario, seed));
+CREATE TABLE IF NOT EXISTS scenarios (cause TEXT PRIMARY KEY, name TEXT, seed INTEGER, text TEXT);
+)";
+
+// SQLite takes the columns without a function from the row with the minimum.
+constexpr const char* kCauses = R"(
+SELECT f.cause, oracle, scenario, f.seed, message, count(*), coalesce(s.name, ''), s.seed,
+       coalesce(s.text, ''), min(events)
+FROM failures f LEFT JOIN scenarios s ON s.cause = f.cause
+GROUP BY f.cause ORDER BY 6 DESC, f.cause
+)";
+
+}  // namespace
+
+Result<HuntResults> HuntResults::open(const std::string& folder) {
+    std::error_code failed;
+    std::filesystem::create_directories(folder, failed);
+    Result<SqliteDatabase> database =
+        SqliteDatabase::open({folder + kFile, ""}, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
+    if (!database.ok()) return database.error();
+    if (database.value().execute(kLock)) {
+        return Error{fmt::format("another hunt uses '{}', or it cannot be written", folder)};
+    }
+    const Result<int64_t> version = database.value().integer("PRAGMA user_version");
+    if (!version.ok()) return version.error();
+    const auto found = static_cast<uint64_t>(version.value());
+    if (auto error = refuse_newer(folder + kFile, {.found = found, .newest = kHuntVersion})) {
+        return *error;
+    }
+    if (found < kHuntVersion) {
+        const std::string create =
+            fmt::format("BEGIN; {} PRAGMA user_version = {}; COMMIT;", kSchema, kHuntVersion);
+        if (auto error = database.value().execute(create)) return *error;
+    }
+    Result<SqliteStatement> causes = database.value().prepare(kCauses);
+    if (!causes.ok()) return causes.error();
+    HuntResults results(folder, std::move(database.value()), std::move(causes.value()));
+    results.causes();
+    results.runs();
+    if (results.read_error_) return *results.read_error_;
+    return results;
+}
+
+template <class... Values>
+bool HuntResults::write(const char* sql, const Values&... values) {
+    Result<SqliteStatement> statement = database_.prepare(sql);
+    if (!statement.ok()) return false;
+    int parameter = 0;
+    (statement.value().bind(++parameter, values), ...);
+    return statement.value().run();
+}
+
+bool HuntResults::add_runs(uint64_t first, uint64_t runs) {
+    return write("INSERT INTO searched VALUES (?1, ?2) ON CONFLICT DO UPDATE SET runs = ?2",
+                 static_cast<int64_t>(first), static_cast<int64_t>(runs));
+}
+
+bool HuntResults::add_failure(const RunRecord& record, const Finding& finding) {
+    return write("INSERT OR REPLACE INTO failures VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+                 std::string_view(record.scenario), static_cast<int64_t>(record.seed),
+                 std::string_view(cause_key(record)), std::string_view(finding.oracle),
+                 std::string_view(finding.message), static_cast<int64_t>(record.events));
+}
+
+std::optional<Error> HuntResults::add_scenario(const KnownCause& known, const std::string& text,
+                                               uint64_t seed) {
+    std::string stem = known.oracle;
+    for (char& c : stem) c = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ? c : '_';
+    std::string name = stem + ".textproto";
+    for (int number = 2; std::filesystem::exists(folder_ + "/" + name); ++number) {
+        name = fmt::format("{}_{}.textproto", stem, number);
+    }
+    if (const auto problem = write_file(folder_ + "/" + name, text)) return Error{*problem};
+    if (write("INSERT OR REPLACE INTO scenarios VALUES (?1, ?2, ?3, ?4)",
+              std::string_view(known.cause), std::string_view(name), static_cast<int64_t>(seed),
+              std::string_view(text))) {
+        return std::nullopt;
+    }
+    return problem();
+}
+
+bool HuntResults::forget(std::string_view cause) {
+    return write("DELETE FROM scenarios WHERE cause = ?1", cause) &&
+           write("DELETE FROM failures WHERE cause = ?1", cause);
+}
+
+std::optional<Error> HuntResults::merge(const std::string& folder,
+                                        const std::set<std::string>& outdated) {
+    if (!std::filesystem::exists(folder + kFile)) {
+        return Error{fmt::format("'{}' does not exist: no hunt has been there", folder + kFile)};
+    }
+    {
+        Result<HuntResults> other = open(folder);
+        if (!other.ok()) return other.error();
+        for (const KnownCause& known : other.value().causes()) {
+            if (outdated.contains(known.cause) && !forget(known.cause)) return problem();
+        }
+        std::vector<std::string> have;
+        // Also those without a scenario: that of the other folder may be outdated.
+        for (const KnownCause& known : causes()) have.push_back(known.cause);
+        for (const KnownCause& known : other.value().causes()) {
+            const bool is_new = std::find(have.begin(), have.end(), known.cause) == have.end();
+            if (known.file.empty() || !is_new) continue;
+            if (const auto error = add_scenario(known, known.text, known.file_seed)) return error;
+        }
+        if (other.value().read_error()) return other.value().read_error();
+    }
+    if (!write("ATTACH ?1 AS other", std::string_view(folder + kFile))) return problem();
+    return database_.execute(
+        "INSERT OR IGNORE INTO searched SELECT * FROM other.searched;"
+        "INSERT OR IGNORE INTO failures SELECT * FROM other.failures; DETACH other;");
+}
+
+uint64_t HuntResults::runs() {
+    const Result<int64_t> runs = database_.integer("SELECT coalesce(sum(runs), 0) FROM searched");
+    if (!runs.ok()) read_error_ = runs.error();
+    return runs.ok() ? static_cast<uint64_t>(runs.value()) : 0;
+}
+
+std::vector<KnownCause> HuntResults::causes() {
+    std::vector<KnownCause> causes;
+    SqliteStatement::Step step;
+    while ((step = causes_.step()) == SqliteStatement::Step::Row) {
+        const SqliteStatement& row = causes_;
+        const std::string name(row.bytes(6));
+        causes.push_back({.cause = std::string(row.bytes(0)),
+                          .oracle = std::string(row.bytes(1)),
+                          .scenario = std::string(row.bytes(2)),
+                          .seed = static_cast<uint64_t>(row.integer(3)),
+                          .message = std::string(row.bytes(4)),
+                          .runs = static_cast<uint64_t>(row.integer(5)),
+                          .file = name.empty() ? "" : folder_ + "/" + name,
+                          .file_seed = static_cast<uint64_t>(row.integer(7)),
+                          .text = std::string(row.bytes(8))});
+    }
+    if (step == SqliteStatement::Step::Failed) read_error_ = database_.error("read");
+    return causes;
+}
+
+}  // namespace wavetank

@@ -1,0 +1,108 @@
+// Compares limits, and counts the servers that run when a step waits.
+#include "scenarios/reduce/demands.h"
+
+#include <algorithm>
+#include <variant>
+
+#include "reports/causes.h"
+#include "sim/client_limits.h"
+#include "sim/start.h"
+
+namespace wavetank {
+namespace {
+
+// How many servers an action selects at most, if `all` can be selected.
+std::size_t size_of(const Target& target, std::size_t all) {
+    switch (target.kind) {
+        case TargetKind::Servers:
+            return target.servers.size();
+        case TargetKind::Leader:
+            return 1;
+        case TargetKind::Followers:
+            return all - 1;
+        case TargetKind::Random:
+        case TargetKind::RandomFollowers:
+            return target.count;
+        case TargetKind::Minority:
+        case TargetKind::MinorityWithLeader:
+            return (all - 1) / 2;
+        case TargetKind::All:
+            return all;
+    }
+    return all;
+}
+
+// The servers that actions have stopped or cut off until another action ends that.
+class Missing {
+ public:
+    explicit Missing(std::size_t voters) : voters_(voters) {}
+
+    void add(const Action& action) {
+        if (const auto* crash = std::get_if<Crash>(&action)) {
+            if (!crash->restart_after) down_ += size_of(crash->target, voters_);
+        } else if (const auto* pause = std::get_if<Pause>(&action)) {
+            if (!pause->resume_after) paused_ += size_of(pause->target, voters_);
+        } else if (const auto* partition = std::get_if<Partition>(&action)) {
+            if (!partition->heal_after) cut_off_ += size_of(partition->target, voters_);
+        } else if (const auto* restart = std::get_if<Restart>(&action)) {
+            down_ -= std::min(down_, size_of(restart->target, voters_));
+        } else if (const auto* resume = std::get_if<Resume>(&action)) {
+            paused_ -= std::min(paused_, size_of(resume->target, voters_));
+        } else if (std::holds_alternative<HealNetwork>(action)) {
+            cut_off_ = 0;
+        }
+    }
+    bool leave_majority() const { return 2 * (down_ + paused_ + cut_off_) < voters_; }
+
+ private:
+    const std::size_t voters_;
+    std::size_t down_ = 0;
+    std::size_t paused_ = 0;
+    std::size_t cut_off_ = 0;
+};
+
+// False if a step may wait for something, or expect it, while no majority works.
+bool majority_works_at_questions(const Setup& setup) {
+    Missing missing(initial_members(setup).voters().size());
+    for (const Step& step : setup.timeline) {
+        const bool asks =
+            step.when || (step.action && std::holds_alternative<Expect>(*step.action));
+        if (asks && !missing.leave_majority()) return false;
+        if (step.action) missing.add(*step.action);
+    }
+    return true;
+}
+
+Duration shortest_wait(const Setup& setup) {
+    Duration shortest{INT64_MAX};
+    for (const Step& step : setup.timeline) {
+        if (step.when) shortest = std::min(shortest, step.within);
+    }
+    return shortest;
+}
+
+bool gives_as_much_time(const LivenessSetup& limits, const LivenessSetup& original) {
+    return limits.leader_within >= original.leader_within &&
+           limits.commit_within >= original.commit_within &&
+           limits.caught_up_within >= original.caught_up_within;
+}
+
+}  // namespace
+
+std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
+                                                       const RunRecord& failure) {
+    const Finding* finding = main_finding(failure);
+    const bool failed_liveness = finding != nullptr && finding->oracle == "liveness";
+    const bool can_win = leaders_can_win(original);
+    const bool majority_works = majority_works_at_questions(original);
+    return [=](const Setup& setup) {
+        if (setup.liveness.owed && !original.liveness.owed) return false;
+        if (setup.workload.clients > 0 && original.workload.clients == 0) return false;
+        if (failed_liveness && !gives_as_much_time(setup.liveness, original.liveness)) return false;
+        if (shortest_wait(setup) < shortest_wait(original)) return false;
+        if (can_win && !leaders_can_win(setup)) return false;
+        return !majority_works || majority_works_at_questions(setup);
+    };
+}
+
+}  // namespace wavetank

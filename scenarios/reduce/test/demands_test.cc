@@ -1,0 +1,57 @@
+// A smaller scenario may not demand more than the one that it was made from.
+#include "scenarios/reduce/demands.h"
+
+#include <gtest/gtest.h>
+
+#include "core/base/check.h"
+#include "scenarios/language/parse.h"
+
+namespace wavetank {
+namespace {
+
+Setup scenario(const std::string& text) {
+    const Result<Setup> setup = parse_scenario("story: \"s\" " + text, "f");
+    CHECK(setup.ok());
+    return setup.value();
+}
+
+// Whether `smaller` may replace `original`, which has failed this oracle.
+bool allowed(const std::string& original, const std::string& smaller,
+             const std::string& oracle = "timeline") {
+    const RunRecord failure{.verdict = Verdict::Fail,
+                            .findings = {{.oracle = oracle, .verdict = Verdict::Fail}}};
+    return demands_no_more_than(scenario(original), failure)(scenario(smaller));
+}
+
+TEST(Demands, WhatWasNotDemandedStaysSo) {
+    EXPECT_FALSE(allowed("liveness { owed: false }", ""));
+    EXPECT_TRUE(allowed("", "liveness { owed: false }"));
+    EXPECT_FALSE(allowed("clients { count: 0 }", ""));
+    EXPECT_TRUE(allowed("clients { count: 7 }", ""));
+}
+
+TEST(Demands, TimeLimitsDoNotBecomeShorter) {
+    EXPECT_FALSE(allowed("liveness { leader_within: \"50s\" }", "", "liveness"));
+    EXPECT_TRUE(allowed("liveness { leader_within: \"1s\" }", "", "liveness"));
+    const std::string wait = "step { when { leader_exists: true } within: ";
+    EXPECT_FALSE(allowed(wait + "\"4.7s\" }", wait + "\"4s\" }"));
+    EXPECT_TRUE(allowed(wait + "\"4.7s\" }", wait + "\"5s\" }"));
+}
+
+TEST(Demands, AMajorityWorksWhenAStepWaits) {
+    const std::string wait = "step { when { leader_exists: true } } ";
+    const std::string crash = "step { crash { target { leader: true } } } ";
+    const std::string restart = "step { restart { target { all: true } } } ";
+    EXPECT_TRUE(allowed("servers: 5 " + crash + wait, "servers: 3 " + crash + wait));
+    EXPECT_FALSE(allowed("servers: 5 " + crash + wait, "servers: 2 " + crash + wait));
+    EXPECT_TRUE(allowed("servers: 5 " + crash + wait, "servers: 2 " + crash + restart + wait));
+    EXPECT_TRUE(allowed("servers: 5 " + crash + wait, "servers: 2 " + wait + crash));
+    EXPECT_FALSE(allowed(crash + restart + crash + wait, crash + crash + wait));
+    EXPECT_TRUE(allowed("servers: 2 " + crash + wait, "servers: 1 " + crash + wait))
+        << "it was not possible before";
+    const std::string isolate = "step { partition { shape: ISOLATE target { leader: true } } } ";
+    EXPECT_FALSE(allowed("servers: 5 " + isolate + wait, "servers: 2 " + isolate + wait));
+}
+
+}  // namespace
+}  // namespace wavetank

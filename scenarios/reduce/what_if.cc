@@ -1,0 +1,185 @@
+// Chance is keyed, so what is left does not change when one fault is left out. Before single
+// settings are tried, everything that the failure does not need is left out. Otherwise one that
+// only moves the faults in time would seem to be needed.
+#include "scenarios/reduce/what_if.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "reports/causes.h"
+#include "scenarios/language/explain.h"
+#include "scenarios/language/schema.h"
+#include "scenarios/reduce/demands.h"
+#include "scenarios/reduce/edits.h"
+#include "scenarios/reduce/needed_faults.h"
+#include "scenarios/reduce/shrink.h"
+
+namespace wavetank {
+namespace {
+
+constexpr std::size_t kSeedsMax = 8;
+constexpr uint64_t kTriedAtOnce = 40;
+constexpr uint64_t kTriedMax = 400;
+
+// Seeds with which this scenario fails in the same way.
+std::vector<uint64_t> failing_seeds(const FailingScenario& scenario, Trials& trials) {
+    std::vector<uint64_t> seeds = {scenario.seed};
+    for (uint64_t next = 1; next <= kTriedMax && seeds.size() < kSeedsMax;) {
+        std::vector<Attempt> attempts;
+        for (const uint64_t end = next + kTriedAtOnce; next < end; ++next) {
+            if (next != scenario.seed) attempts.push_back({scenario.text, {next}});
+        }
+        for (const auto& fails : trials.try_all(attempts)) {
+            if (fails && seeds.size() < kSeedsMax) seeds.push_back(*fails);
+        }
+        if (trials.time_is_over()) break;
+    }
+    return seeds;
+}
+
+// The steps that make a run harder, in the order of the file.
+std::vector<Edit> faults_in(const google::protobuf::Message& file) {
+    std::vector<Edit> faults;
+    for (Edit& edit : omissions(file, 1)) {
+        const std::string text = text_of(file, edit);
+        const bool is_one = text.starts_with("step") && text.find(" step {") == std::string::npos;
+        // Without its expectations, a run judges nothing.
+        bool judges = false;
+        for (const char* word : {"expect {", "when {", "mark {"}) {
+            judges |= text.find(word) != std::string::npos;
+        }
+        if (is_one && !judges) faults.push_back(std::move(edit));
+    }
+    return faults;
+}
+
+// Single fields of the blocks that make a run harder.
+std::vector<Edit> settings_in(const google::protobuf::Message& file) {
+    std::vector<Edit> settings;
+    for (Edit& edit : omissions(file, 2)) {
+        const std::string text = text_of(file, edit);
+        for (const char* block : {"network {", "disk {", "options {", "nemesis {",
+                                  "client_network {", "sessions {", "clock {"}) {
+            if (text.starts_with(block) && !text.starts_with("clock { server:"))
+                settings.push_back(std::move(edit));
+        }
+    }
+    return settings;
+}
+
+// Leaves only the faults that are enough for the failure. The last ones before it are the most
+// suspicious: the story has them, too.
+void find_faults(const Program& program, const RunRecord& failure, Trials& trials, Duration budget,
+                 FailingScenario* scenario, Needs* needs) {
+    const Setup setup = program.engine->parse(scenario->text, "what if").value();
+    std::vector<Edit> faults = faults_in(*message_of(scenario->text));
+    const auto step_of = [](const Edit& fault) {
+        return static_cast<std::size_t>(std::max(fault.path.back(), 0));
+    };
+    const Duration end = main_finding(failure)->at - Instant();
+    std::stable_partition(faults.begin(), faults.end(), [&](const Edit& fault) {
+        return setup.timeline[step_of(fault)].at.value_or(Duration()) > end;
+    });
+    needs->faults_tried = faults.size();
+    if (faults.empty()) return;
+    const std::function<bool()> time_is_over = [&] {
+        return trials.time_is_over() || trials.time_left() < budget / 3;
+    };
+    const EnoughFaults enough = enough_faults(*scenario, faults, trials, time_is_over);
+    needs->faults_are_complete = enough.complete;
+    const auto words = [&](std::size_t fault) {
+        return explain_step(setup, step_of(faults[fault]));
+    };
+    for (const NeededFault& needed : enough.all) {
+        Needs::Fault& fault = needs->faults.emplace_back();
+        fault.text = words(needed.fault);
+        for (const std::size_t other : needed.instead) fault.instead.push_back(words(other));
+    }
+    scenario->text = enough.text;
+}
+
+void find_settings(const Program& program, const FailingScenario& scenario, Trials& trials,
+                   Needs* needs) {
+    const std::vector<uint64_t> seeds = failing_seeds(scenario, trials);
+    const auto file = message_of(scenario.text);
+    for (const Edit& edit : settings_in(*file)) {
+        if (trials.time_is_over()) return;
+        const auto rest = message_of(scenario.text);
+        make_edits({edit}, rest.get());
+        const std::string text_without = text_of_file(*rest);
+        if (!program.engine->parse(text_without, "what if").ok()) continue;
+        std::vector<Attempt> attempts;
+        for (const uint64_t each : seeds) attempts.push_back({text_without, {each}});
+        const auto fails = trials.try_all(attempts);
+        if (trials.time_is_over()) return;  // some runs may be missing
+        const auto vanished =
+            static_cast<std::size_t>(std::count(fails.begin(), fails.end(), std::nullopt));
+        if (2 * vanished <= seeds.size()) continue;
+        needs->settings.push_back({text_of(*file, edit), vanished, seeds.size()});
+    }
+}
+
+// Cuts the link for the moment in which the last message arrived. This is a fault like any other,
+// so a correct program must stand it. Nothing if no message came then.
+std::optional<Needs::LostMessage> without_last_message(Setup setup, const RunRecord& failure,
+                                                       Trials& trials) {
+    const Finding& finding = *main_finding(failure);
+    const auto last =
+        std::find_if(failure.story.begin(), failure.story.end(), [&](const Fact& fact) {
+            return fact.event == finding.event && fact.subject.servers.size() == 2;
+        });
+    const bool has_times = std::all_of(setup.timeline.begin(), setup.timeline.end(),
+                                       [](const Step& step) { return step.at && !step.when; });
+    if (last == failure.story.end() || !has_times || finding.at == Instant()) return std::nullopt;
+    Needs::LostMessage lost{.from = last->subject.servers[1], .to = last->subject.servers[0]};
+    const Duration before = finding.at - Instant() - nanoseconds(1);
+    const auto next = std::find_if(setup.timeline.begin(), setup.timeline.end(),
+                                   [&](const Step& step) { return *step.at > before; });
+    setup.timeline.insert(next, Step{.at = before,
+                                     .action = ChangeLinks{.change = LinkChange::Cut,
+                                                           .from = {.servers = {lost.from}},
+                                                           .to = {.servers = {lost.to}},
+                                                           .quality = {},
+                                                           .lasts = nanoseconds(2)}});
+    const RunRecord record = trials.record_of(setup, failure.seed);
+    if (trials.time_is_over()) return std::nullopt;
+    lost.fails_again = record.verdict == Verdict::Fail;
+    if (lost.fails_again) lost.event = main_finding(record)->event;
+    return lost;
+}
+
+}  // namespace
+
+Needs needs_of(const Program& program, const Setup& setup, const RunRecord& failure,
+               const TrialLimits& limits) {
+    if (failure.verdict != Verdict::Fail || main_finding(failure) == nullptr) return {};
+    Trials trials(program, limits);
+    trials.look_for(failure, demands_no_more_than(setup, failure));
+    Needs needs;
+    needs.without_message = without_last_message(setup, failure, trials);
+    FailingScenario scenario{program.engine->print(setup), failure.seed};
+    const auto steps = with_steps(program, trials, scenario);
+    if (steps) scenario = *steps;
+    find_faults(program, failure, trials, limits.budget, &scenario, &needs);
+    scenario = leave_out_needless(
+        scenario, [&](const std::vector<Attempt>& attempts) { return trials.try_all(attempts); },
+        [&] { return trials.time_is_over() || trials.time_left() < limits.budget / 6; });
+    const Setup rest = program.engine->parse(scenario.text, "what if").value();
+    needs.no_random_faults = setup.nemesis && !steps && !rest.nemesis;
+    find_settings(program, scenario, trials, &needs);
+    trials.clear_progress();
+    if (trials.signal() != 0) return {.signal = trials.signal()};
+    std::stable_sort(needs.settings.begin(), needs.settings.end(),
+                     [](const auto& a, const auto& b) { return a.vanished > b.vanished; });
+    // How slow the network is changes all times, so it often seems to matter.
+    const auto is_mere_latency = [](const Needs::Setting& setting) {
+        return setting.text.starts_with("network { latency");
+    };
+    if (!needs.faults.empty() ||
+        !std::all_of(needs.settings.begin(), needs.settings.end(), is_mere_latency)) {
+        std::erase_if(needs.settings, is_mere_latency);
+    }
+    return needs;
+}
+
+}  // namespace wavetank

@@ -1,0 +1,142 @@
+// Passes each call to scenarios/ or sim/.
+#include "scenarios/run/simulation_engine.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <variant>
+
+#include "scenarios/generate/swarm.h"
+#include "scenarios/language/explain.h"
+#include "scenarios/language/files.h"
+#include "scenarios/language/parse.h"
+#include "scenarios/language/print.h"
+#include "scenarios/run/scenario_libraries.h"
+#include "sim/story/story.h"
+#include "sim/systems.h"
+#include "sim/workload/generator.h"
+
+namespace wavetank {
+namespace {
+
+// True if the timeline expects at most so many of these.
+bool limits(const Setup& setup, Metric metric) {
+    return std::any_of(setup.timeline.begin(), setup.timeline.end(), [&](const Step& step) {
+        const auto* expected = step.action ? std::get_if<Expect>(&*step.action) : nullptr;
+        return expected != nullptr && expected->metric == metric && expected->max < UINT64_MAX;
+    });
+}
+
+// True if the examples make the application do something later by itself (Machine::due). Then the
+// log also has entries that no client has sent.
+bool acts_by_itself(Machine& machine, const std::vector<std::string>& examples) {
+    constexpr uint64_t kTried = 100;
+    constexpr Duration kSoon = seconds(60);  // longer than nearly all scenarios
+    const Chance chance(1);
+    TextGenerator generator({.commands = examples}, chance, 0);
+    for (uint64_t i = 1; i <= kTried; ++i) {
+        const Instant now = Instant{} + milliseconds(static_cast<int64_t>(i));
+        const std::string text = generator.next_command().body;
+        machine.pass(now);
+        generator.heard(machine.apply({text, LogIndex(i), now, SessionId(1)}));
+        if (machine.due() < now + kSoon) return true;
+    }
+    return false;
+}
+
+// What is wrong with a template of a command for the key-value store.
+std::optional<Error> kv_mistake(const std::string& command) {
+    const std::string with_weight = "1" + command.substr(command.find(' '));
+    const Chance chance(1);
+    TextGenerator generator({.commands = {with_weight}}, chance, 0);
+    const Result<KvCommand> parsed = kv_command_in(generator.next().body);
+    if (parsed.ok()) return std::nullopt;
+    return Error{fmt::format(
+        "clients.command \"{}\" is not for the key-value store ({}); if it is for another "
+        "application, run this file with the program of that application",
+        command, parsed.error().message)};
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> SimulationEngine::find(
+    const std::vector<std::string>& paths) const {
+    return find_scenarios(paths, scenario_libraries());
+}
+
+Result<Setup> SimulationEngine::parse(std::string_view text, const std::string& file) const {
+    const Result<Setup> setup = parse_scenario(text, file);
+    if (!setup.ok()) return setup;
+    if (!examples_.empty()) return with_application(setup.value());
+    for (const std::string& command : setup.value().workload.commands) {
+        if (const auto error = kv_mistake(command)) return Error{file + ": " + error->message};
+    }
+    return with_application(setup.value());
+}
+
+std::string SimulationEngine::need_of(const Setup& setup) const {
+    if (!system_.empty()) return needs_own_core(setup);
+    if (examples_.empty() || setup.workload.commands != examples_) return "";
+    if (setup.workload.value_bytes > 0 || limits(setup, Metric::Bytes)) {
+        return "the key-value store, because it depends on the sizes of the values";
+    }
+    const bool counts = limits(setup, Metric::Commit) || limits(setup, Metric::Messages);
+    if (!counts || !acts_by_itself(*machine_(), examples_)) return "";
+    return "an application that does nothing by itself, because it counts entries or messages";
+}
+
+std::string SimulationEngine::explain(const Setup& setup) const {
+    return wavetank::explain(setup);
+}
+
+std::string SimulationEngine::print(const Setup& setup) const {
+    return print_scenario(setup);
+}
+
+Setup SimulationEngine::draw(uint64_t seed) const {
+    Setup setup = draw_swarm(seed);
+    setup.system = system_;
+    if (!system_.empty()) without_own_parts(&setup);
+    return with_application(std::move(setup));
+}
+
+Setup SimulationEngine::with_application(Setup setup) const {
+    setup.machine = machine_;
+    setup.system = system_;
+    if (!system_.empty()) {
+        without_own_faults(&setup);
+        add_waiting_servers(&setup);
+    }
+    fit_clients_to_store(&setup);
+    setup.judged_by_log = !examples_.empty();
+    setup.workload.for_key_value = examples_.empty();
+    if (setup.workload.commands.empty()) setup.workload.commands = examples_;
+    return setup;
+}
+
+std::vector<MatrixRow> SimulationEngine::matrix(const Setup& scenario) const {
+    return matrix_of(scenario);
+}
+
+std::string SimulationEngine::table(const std::vector<MatrixRow>& rows) const {
+    return table_of(rows);
+}
+
+StoppedRun SimulationEngine::run(const Setup& setup, uint64_t seed, const RunOptions& options,
+                                 const StopAt& stop) const {
+    Simulation simulation(setup, seed, options);
+    simulation.run_until(stop.event);
+    StoppedRun out;
+    for (const ServerId server : stop.describe) out.states.push_back(simulation.describe(server));
+    out.next = simulation.server_of_next_event();
+    if (stop.keep_history) out.history = simulation.history().operations();
+    out.record = simulation.finish();
+    return out;
+}
+
+std::vector<Fact> SimulationEngine::story(const Setup& setup, uint64_t seed,
+                                          const Finding& finding) const {
+    return story_of(setup, seed, finding);
+}
+
+}  // namespace wavetank

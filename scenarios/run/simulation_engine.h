@@ -1,0 +1,37 @@
+// The real engine: scenarios/ parses scenarios, and sim/ runs them.
+#pragma once
+
+#include "core/applications/key_value/kv.h"
+#include "scenarios/run/engine.h"
+
+namespace wavetank {
+
+class SimulationEngine : public Engine {
+ public:
+    // The servers run this application. `system`: see Setup.
+    explicit SimulationEngine(MakeMachine machine = make_machine<KvMachine>,
+                              SystemSetup system = {})
+        : machine_(machine), system_(std::move(system)), examples_(machine()->examples()) {}
+    SystemSetup system() const override { return system_; }
+    Result<std::vector<std::string>> find(const std::vector<std::string>& paths) const override;
+    Result<Setup> parse(std::string_view text, const std::string& file) const override;
+    std::string need_of(const Setup& setup) const override;
+    std::string explain(const Setup& setup) const override;
+    std::string print(const Setup& setup) const override;
+    Setup draw(uint64_t seed) const override;
+    std::vector<MatrixRow> matrix(const Setup& scenario) const override;
+    std::string table(const std::vector<MatrixRow>& rows) const override;
+    StoppedRun run(const Setup& setup, uint64_t seed, const RunOptions& options,
+                   const StopAt& stop) const override;
+    std::vector<Fact> story(const Setup& setup, uint64_t seed,
+                            const Finding& finding) const override;
+
+ private:
+    Setup with_application(Setup setup) const;
+
+    const MakeMachine machine_;
+    const SystemSetup system_;
+    const std::vector<std::string> examples_;  // what clients send, unless a scenario says it
+};
+
+}  // namespace wavetank

@@ -1,0 +1,292 @@
+// Workers that succeed, abort, hang, are killed from outside, print text, or send invalid data.
+// Each crash affects one run, and no process is left behind.
+#include "scenarios/run/worker_pool.h"
+
+#include <dirent.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <map>
+#include <stdexcept>
+#include <utility>
+
+#include "core/base/check.h"
+
+namespace wavetank {
+namespace {
+
+using testing::HasSubstr;
+
+RunRecord passed(const RunTask& task) {
+    RunRecord record;
+    record.scenario = "file " + std::to_string(task.file);
+    record.seed = task.seed;
+    record.digest = task.seed * 3;
+    return record;
+}
+
+struct PoolRun {
+    int signal = 0;
+    std::map<uint64_t, TaskResult> results;  // by seed
+};
+
+// Runs seeds 1 to `count` of file 5.
+PoolRun run_seeds(uint64_t count, PoolOptions options,
+                  const std::function<RunRecord(const RunTask&)>& run) {
+    PoolRun out;
+    uint64_t next_seed = 1;
+    const Result<int> result = run_in_workers(
+        options, {.next = [&]() -> std::optional<RunTask> {
+                      if (next_seed > count) return std::nullopt;
+                      return RunTask{.file = 5, .seed = next_seed++};
+                  },
+                  .run = [&](const RunTask& task, const LiveReport&) { return run(task); },
+                  .done =
+                      [&](TaskResult task_result) {
+                          const uint64_t seed = task_result.task.seed;
+                          EXPECT_TRUE(out.results.emplace(seed, std::move(task_result)).second);
+                      }});
+    EXPECT_TRUE(result.ok());
+    if (result.ok()) out.signal = result.value();
+    // No child process is left, neither running nor as a zombie.
+    EXPECT_EQ(::waitpid(-1, nullptr, WNOHANG), -1);
+    EXPECT_EQ(errno, ECHILD);
+    return out;
+}
+
+std::size_t open_descriptors() {
+    DIR* directory = ::opendir("/proc/self/fd");
+    std::size_t count = 0;
+    while (::readdir(directory) != nullptr) ++count;
+    ::closedir(directory);
+    return count;
+}
+
+void expect_failure(const PoolRun& run, uint64_t seed, const std::string& oracle,
+                    const std::string& part) {
+    ASSERT_TRUE(run.results.contains(seed));
+    const RunRecord& record = run.results.at(seed).record;
+    EXPECT_EQ(record.seed, seed);
+    EXPECT_EQ(record.verdict, Verdict::Fail);
+    ASSERT_EQ(record.findings.size(), 1u);
+    EXPECT_EQ(record.findings[0].oracle, oracle);
+    EXPECT_THAT(record.findings[0].message, HasSubstr(part));
+}
+
+void expect_others_passed(const PoolRun& run, uint64_t count, std::size_t deaths) {
+    EXPECT_EQ(run.results.size(), count);
+    std::size_t failed = 0;
+    for (const auto& [seed, result] : run.results) {
+        if (result.record.verdict != Verdict::Pass)
+            ++failed;
+        else
+            EXPECT_EQ(result.record.digest, seed * 3);
+    }
+    EXPECT_EQ(failed, deaths);
+}
+
+TEST(WorkerPool, ManyRunsSucceedAndNothingIsLeftOpen) {
+    const std::size_t open_before = open_descriptors();
+    const PoolRun run = run_seeds(500, {.workers = 3}, passed);
+    expect_others_passed(run, 500, 0);
+    EXPECT_EQ(run.results.at(7).record.scenario, "file 5");
+    EXPECT_EQ(run.results.at(7).task, (RunTask{.file = 5, .seed = 7}));
+    EXPECT_EQ(open_descriptors(), open_before);
+}
+
+TEST(WorkerPool, NoRunsAtAll) {
+    EXPECT_TRUE(run_seeds(0, {.workers = 2}, passed).results.empty());
+}
+
+TEST(WorkerPool, EachRunCanHaveItsOwnProcess) {
+    static uint64_t earlier_runs = 0;
+    const auto count = [](const RunTask& task) {
+        RunRecord record = passed(task);
+        record.events = earlier_runs++;
+        return record;
+    };
+    const auto largest = [&](bool one_run_each) {
+        uint64_t events = 0;
+        const PoolOptions options{.workers = 2, .one_run_each = one_run_each};
+        const PoolRun run = run_seeds(20, options, count);
+        expect_others_passed(run, 20, 0);
+        for (const auto& [seed, result] : run.results) {
+            events = std::max(events, result.record.events);
+        }
+        return events;
+    };
+    EXPECT_GT(largest(false), 0U);
+    EXPECT_EQ(largest(true), 0U);
+}
+
+TEST(WorkerPool, AnAbortFailsOneSeedAndReportsItsOutput) {
+    const PoolRun run = run_seeds(20, {.workers = 2}, [](const RunTask& task) {
+        CHECK(task.seed != 4);
+        return passed(task);
+    });
+    expect_others_passed(run, 20, 1);
+    expect_failure(run, 4, "crash", "signal 6");
+    expect_failure(run, 4, "crash", "CHECK failed: task.seed != 4 at ");
+}
+
+TEST(WorkerPool, WhatWasFoundBeforeACrashIsKept) {
+    bool asked = false;
+    std::vector<Finding> findings;
+    const PoolHooks hooks{
+        .next = [&]() -> std::optional<RunTask> {
+            if (std::exchange(asked, true)) return std::nullopt;
+            return RunTask{.file = 5, .seed = 1};
+        },
+        .run = [](const RunTask&, const LiveReport& report) -> RunRecord {
+            *report.events = 17;
+            report.found(
+                {.oracle = "vote truth", .verdict = Verdict::Fail, .message = "two votes"});
+            std::abort();
+        },
+        .done = [&](TaskResult result) { findings = result.record.findings; }};
+    ASSERT_TRUE(run_in_workers({.workers = 1}, hooks).ok());
+    ASSERT_EQ(findings.size(), 2U);
+    EXPECT_EQ(findings[0].oracle, "vote truth");
+    EXPECT_EQ(findings[0].message, "two votes");
+    EXPECT_EQ(findings[1].oracle, "crash");
+    EXPECT_EQ(findings[1].event, 17U);
+}
+
+TEST(WorkerPool, ExceptionIsACrashOfThatSeed) {
+    const PoolRun run = run_seeds(6, {.workers = 2}, [](const RunTask& task) {
+        if (task.seed == 2) throw std::runtime_error("from the system under test");
+        return passed(task);
+    });
+    expect_others_passed(run, 6, 1);
+    expect_failure(run, 2, "crash", "from the system under test");
+}
+
+TEST(WorkerPool, ExitAndKillAreCrashes) {
+    const PoolRun run = run_seeds(20, {.workers = 2}, [](const RunTask& task) {
+        if (task.seed == 3) std::_Exit(7);
+        if (task.seed == 8) ::kill(::getpid(), SIGKILL);
+        return passed(task);
+    });
+    expect_others_passed(run, 20, 2);
+    expect_failure(run, 3, "crash", "exited with status 7");
+    expect_failure(run, 8, "crash", "signal 9");
+}
+
+TEST(WorkerPool, HangIsKilledAndReported) {
+    const auto start = std::chrono::steady_clock::now();
+    const PoolRun run =
+        run_seeds(10, {.workers = 2, .timeout = milliseconds(150)}, [](const RunTask& task) {
+            if (task.seed == 5) {
+                std::fprintf(stderr, "stuck in seed 5\n");
+                while (true) ::pause();
+            }
+            return passed(task);
+        });
+    expect_others_passed(run, 10, 1);
+    expect_failure(run, 5, "hang", "no result after 150ms");
+    expect_failure(run, 5, "hang", "stuck in seed 5");
+    EXPECT_LT(std::chrono::steady_clock::now() - start, std::chrono::seconds(5));
+}
+
+TEST(WorkerPool, EverySeedMayDie) {
+    const PoolRun run =
+        run_seeds(12, {.workers = 3}, [](const RunTask&) -> RunRecord { std::abort(); });
+    expect_others_passed(run, 12, 12);
+}
+
+TEST(WorkerPool, WhatIsPrintedIsKept) {
+    const PoolRun run = run_seeds(4, {.workers = 1}, [](const RunTask& task) {
+        if (task.seed == 2) std::printf("hello from %d\n", 2);
+        return passed(task);
+    });
+    EXPECT_EQ(run.results.at(1).output, "");
+    EXPECT_EQ(run.results.at(2).output, "hello from 2\n");
+    EXPECT_EQ(run.results.at(3).output, "");
+}
+
+TEST(WorkerPool, NonsenseInThePipesIsACrash) {
+    const PoolRun run = run_seeds(4, {.workers = 1}, [](const RunTask& task) {
+        // The system under test writes to all file descriptors that it can find.
+        for (int descriptor = 3; task.seed == 2 && descriptor < 64; ++descriptor) {
+            [[maybe_unused]] const ssize_t written = ::write(descriptor, "\xff\xff\xff\xff", 4);
+        }
+        return passed(task);
+    });
+    expect_others_passed(run, 4, 1);
+    expect_failure(run, 2, "crash", "cannot be read");
+}
+
+TEST(WorkerPool, LargeOutputAndResultsDoNotBlock) {
+    const PoolRun run = run_seeds(4, {.workers = 2}, [](const RunTask& task) {
+        for (int i = 0; i < 20'000; ++i) std::fprintf(stderr, "line %d of much output\n", i);
+        RunRecord record = passed(task);
+        record.sometimes_reached.assign(20'000, "a mark with a name of some length");
+        return record;
+    });
+    expect_others_passed(run, 4, 0);
+    EXPECT_EQ(run.results.at(1).record.sometimes_reached.size(), 20'000u);
+    EXPECT_THAT(run.results.at(1).output, HasSubstr("line 0 of"));
+    EXPECT_THAT(run.results.at(1).output, HasSubstr("line 19999 of"));
+    EXPECT_LT(run.results.at(1).output.size(), 20'000u);
+}
+
+TEST(WorkerPool, SignalStopsThePoolAndItsWorkers) {
+    const pid_t parent = ::getpid();
+    const PoolRun run = run_seeds(1000, {.workers = 2}, [parent](const RunTask& task) {
+        if (task.seed == 10) ::kill(parent, SIGINT);
+        while (task.seed >= 10) ::pause();
+        return passed(task);
+    });
+    EXPECT_EQ(run.signal, SIGINT);
+    EXPECT_GE(run.results.size(), 8u);
+    EXPECT_LT(run.results.size(), 12u);
+}
+
+// As if this process did the work itself; or, if it wants to know, only the work ends.
+TEST(WorkerPool, SignalsEndWorkInItsOwnProcess) {
+    const pid_t parent = ::getpid();
+    const auto interrupt = [](pid_t process) {
+        ::kill(process, SIGTERM);
+        while (true) ::pause();
+        return RunRecord{};
+    };
+    int signal = 0;
+    EXPECT_FALSE(in_own_process([&] { return interrupt(parent); }, std::nullopt, &signal));
+    EXPECT_EQ(signal, SIGTERM);
+    const auto work_only = [&] {
+        const pid_t self = ::getpid();
+        in_own_process([&] { return interrupt(self); });
+    };
+    EXPECT_EXIT(work_only(), testing::KilledBySignal(SIGTERM), "");
+}
+
+// The second run would never end, and there is no timeout for it.
+TEST(WorkerPool, RunsThatHaveNotEndedInTimeHaveNoResult) {
+    uint64_t next = 1;
+    std::vector<uint64_t> ended;
+    const PoolHooks hooks{
+        .next = [&]() -> std::optional<RunTask> {
+            return RunTask{0, next++};
+        },
+        .run =
+            [](const RunTask& task, const LiveReport&) {
+                while (task.seed == 2) ::pause();
+                return RunRecord{};
+            },
+        .done = [&](const TaskResult& result) { ended.push_back(result.task.seed); }};
+    const Result<int> signal =
+        run_in_workers({.workers = 1, .time_for_all = milliseconds(500)}, hooks);
+    ASSERT_TRUE(signal.ok());
+    EXPECT_EQ(signal.value(), 0);
+    EXPECT_EQ(ended, std::vector<uint64_t>{1});
+}
+
+}  // namespace
+}  // namespace wavetank
