@@ -1,5 +1,6 @@
 """Layers: includes go down only, and the DEPS of a folder's CMake target are the whole list."""
 
+import posixpath
 import re
 
 KEYWORDS = {"NAME", "SOURCES", "DEPS", "LIBS", "PROTOS", "TEST_DEPS"}
@@ -10,6 +11,16 @@ FREE = ("bench/", "tools/", "examples/", "scenarios/systems/")
 SERVER = "tools/wavetank/cluster"
 OF_SIMULATOR = ("sim", "scenarios/", "reports", "bench/", "core/system", "tools/throughput",
                 "tools/wavetank/simulate")
+
+# Nothing in a top folder, not even a test, may include these others. bench/ stands above tools/.
+ABOVE = {"core": ("sim/", "reports/", "scenarios/", "tools/", "bench/"),
+         "sim": ("tools/", "bench/"), "reports": ("tools/", "bench/"),
+         "scenarios": ("tools/", "bench/"), "tools": ("bench/",)}
+# The only exception: tests of the core compare their stores with this model of a disk.
+MODEL_FOR_TESTS = "sim/storage/memory_storage.h"
+# Where <wavetank/NAME.h> is in the sources; other headers keep their paths below wavetank/.
+INSTALLED = "tools/wavetank/include/wavetank/"
+INSTALLED_ELSEWHERE = {"system.h": "core/system/wavetank_system.h"}
 
 
 class Target:
@@ -136,6 +147,29 @@ def layers(repository):
                 yield target.finding(f"DEPS {dep}: no file outside test/ includes it")
 
 
+def included_paths(file):
+    """(line, path from the root) of every include, in quotation marks or in angle brackets."""
+    for number, line in enumerate(file.code_lines, 1):
+        match = re.match(r'\s*#\s*include\s*["<](wavetank/)?([^">]*)[">]', line)
+        if not match:
+            continue
+        name = match[2]
+        if match[1] and "/" not in name:
+            name = INSTALLED_ELSEWHERE.get(name, INSTALLED + name)
+        elif name.startswith("../"):
+            name = posixpath.normpath(posixpath.join(posixpath.dirname(file.path), name))
+        yield number, name
+
+
+def upward(repository):
+    """No include runs up from core/, or from tools/ to bench/: also in tests and programs."""
+    for file in repository.cpp:
+        top = file.path.partition("/")[0]
+        for line, path in included_paths(file):
+            if path.startswith(ABOVE.get(top, ())) and not (file.in_test and path == MODEL_FOR_TESTS):
+                yield file.finding(line, "upward", f"{path} stands above {top}/")
+
+
 def protobuf(repository):
     """A generated header is included only by .cc files of the folder that owns the .proto."""
     owners = {}
@@ -169,4 +203,4 @@ def one_definition(repository):
                                    f"{match[1]} is also defined in {other.path}")
 
 
-RULES = [layers, protobuf, one_definition]
+RULES = [layers, upward, protobuf, one_definition]

@@ -63,6 +63,10 @@ def banned_case(line):
                 {"sim/kernel/kernel.cc": GOOD_KERNEL + line + "\n"})
 
 
+def upward_case(path, include):
+    return Case("upward", f"{path}:2", {path: SOURCE + f"#include {include}\n"})
+
+
 def function_of(lines):
     return "int f(int a) {\n" + "    a = {};\n" * (lines - 2) + "}\n"
 
@@ -93,8 +97,7 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
          {"core/base/CMakeLists.txt": "wavetank_layer(NAME core/base DEPS core/wire)\n",
           "core/base/base.cc": SOURCE + '#include "core/wire/wire.h"\n'}),
     Case("layers", "core/wire/CMakeLists.txt:1",  # an upward dependency
-         {"core/wire/CMakeLists.txt": "wavetank_layer(NAME core/wire DEPS core/base sim/kernel)\n",
-          "core/wire/wire.h": HEADER + '#include "sim/kernel/kernel.h"\n'}),
+         {"core/wire/CMakeLists.txt": "wavetank_layer(NAME core/wire DEPS core/base sim/kernel)\n"}),
     Case("layers", "tools/wavetank/cluster/CMakeLists.txt:1",  # real servers need the simulator
          {"tools/wavetank/base/CMakeLists.txt":
           "wavetank_layer(NAME tools/wavetank/base DEPS sim/kernel)\n",
@@ -103,6 +106,14 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
           "wavetank_layer(NAME tools/wavetank/cluster DEPS tools/wavetank/base)\n",
           "tools/wavetank/cluster/serve.cc": SOURCE + '#include "tools/wavetank/base/base.h"\n'}),
     Case("layers", "core/fog/fog.h:1", {"core/fog/fog.h": HEADER}),
+    upward_case("core/base/test/base_test.cc", '"sim/kernel/kernel.h"'),
+    upward_case("core/base/test/base_test.cc", '"../../../tools/relay/relay.h"'),
+    upward_case("core/base/main.cc", "<wavetank/application.h>"),
+    upward_case("core/base/main.cc", "<wavetank/tools/wavetank/application_main.h>"),
+    upward_case("core/base/main.cc", "<sim/storage/memory_storage.h>"),  # it is no test
+    upward_case("sim/kernel/test/kernel_test.cc", '"tools/relay/relay.h"'),
+    upward_case("tools/program/main.cc", '"bench/cluster.h"'),  # a folder without a layer
+    upward_case("tools/program/test/main_test.cc", '"bench/cluster.h"'),
     Case("protobuf", "core/wire/wire.h:3", {"core/wire/wire.h": HEADER + '#include "wire.pb.h"\n'}),
     Case("protobuf", "core/base/base.cc:3",
          {"core/base/base.cc": SOURCE + '#include "core/base/base.h"\n#include "wire.pb.h"\n'}),
@@ -130,8 +141,10 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
 # These files reach the limits, but do not exceed them.
 GOOD_CASES = [
     {},
-    {"core/base/base.cc": SOURCE * 501},
-    {"tools/releases/0.2.0/main.cc": SOURCE + function_of(lines=71)},
+    {"core/base/base.cc": SOURCE * 500},
+    {"bench/main.cc": SOURCE + "#include <wavetank/application.h>\n",
+     "core/base/test/base_test.cc": SOURCE + "#include <wavetank/system.h>\n"},
+    {"tools/releases/0.2.0/main.cc": SOURCE * 501},
     {"core/base/base.cc": SOURCE + function_of(lines=70) * 3},
 ]
 

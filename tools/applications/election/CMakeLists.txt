@@ -1,5 +1,5 @@
 wavetank_layer(NAME tools/applications/election
-    DEPS core/applications/election
+    DEPS core/applications/election core/client
     TEST_DEPS tools/throughput reports sim/world tools/relay)
 
 wavetank_application(election)

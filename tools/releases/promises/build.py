@@ -108,7 +108,7 @@ def build_of(commit: str) -> Build:
     if not source.exists():
         run("git", "clone", "--quiet", "--no-checkout", ROOT, source)
     run("git", "checkout", "--quiet", full, cwd=source)
-    applications = [path.parent.name for path in source.glob("core/applications/*/main.cc")]
+    applications = [path.parent.name for path in source.glob("*/applications/*/main.cc")]
     server = ["wavetank_server"] if (source / "tools/wavetank/server_main.cc").exists() else []
     targets = " ".join(["wavetank", *server, *applications])
     steps = f"source tools/lib.sh; install_packages; build release {targets}"

@@ -65,7 +65,7 @@ def scenario_checks(build: Build, release: Release, work: Path) -> Iterator[Chec
     refuted = release.exceptions("scenarios_that_fail.txt")
     for folder in ("scenarios/library", "swarm"):
         yield folder, partial(run_scenarios, build.wavetank, top, folder, refuted)
-    for path in sorted(top.glob("core/applications/*/scenarios")):
+    for path in sorted(top.glob("*/applications/*/scenarios")):
         folder = str(path.relative_to(top))
         yield folder, partial(run_scenarios, build.application(path.parent.name), top, folder, {})
     # These are for other Rafts and for measurements. Many are meant to fail.
