@@ -1,11 +1,9 @@
-// The cause of a crash is the line that the process printed, without numbers. The cause of an unmet
-// expectation is the scenario. In all other cases it is the oracle with its sentence, without
-// numbers and other values: an oracle has a sentence for each way in which its rule can be broken.
+// A cause is an oracle with the site that reported, so it does not depend on any wording. A failed
+// step is a cause of its scenario only.
 #include "reports/causes.h"
 
 #include <algorithm>
 #include <map>
-#include <regex>
 #include <tuple>
 
 #include "reports/reproduction.h"
@@ -21,14 +19,6 @@ uint64_t run_length(const RunRecord& record) {
     return finding != nullptr && finding->event > 0 ? finding->event : UINT64_MAX;
 }
 
-// "server 2 (leader, term 5) has 3 entries: ..." and "server 1 (follower, term 4) has 7 entries"
-// give the same.
-std::string sentence_without_values(const std::string& message) {
-    static const std::regex kValues(R"((\([^)]*\)|\{[^}]*\}|"[^"]*"|[^ ]*[0-9][^ ]*) *)",
-                                    std::regex::optimize);
-    return std::regex_replace(message.substr(0, message.find_first_of(";:\n")), kValues, "");
-}
-
 }  // namespace
 
 const Finding* main_finding(const RunRecord& record) {
@@ -41,13 +31,8 @@ const Finding* main_finding(const RunRecord& record) {
 std::string cause_key(const RunRecord& record) {
     const Finding* finding = main_finding(record);
     if (finding == nullptr) return "";
-    if (finding->oracle == "timeline") return finding->oracle + record.scenario;
-    if (finding->oracle != kCrashOracle) {
-        return finding->oracle + ": " + sentence_without_values(finding->message);
-    }
-    std::string line = finding->message.substr(0, finding->message.find('\n'));
-    std::erase_if(line, [](char c) { return c >= '0' && c <= '9'; });
-    return finding->oracle + line;
+    const std::string key = finding->oracle + "@" + finding->site;
+    return finding->oracle == kTimelineOracle ? key + "@" + record.scenario : key;
 }
 
 std::vector<Cause> causes_of(const Session& session) {

@@ -28,7 +28,7 @@ std::string failure_folder(const std::string& out_directory, const RunName& run)
 std::string page_of_failure(const Session& session, const RunRecord& record) {
     if (session.failures.empty() || record.verdict == Verdict::Pass) return "";
     const Finding* finding = main_finding(record);
-    if (died(record) && (finding == nullptr || finding->event == 0)) return "";
+    if (!has_digest(record) && (finding == nullptr || finding->event == 0)) return "";
     return failure_folder(session.failures, {record.scenario, record.seed}) + "/" + kPageFile;
 }
 
@@ -45,6 +45,18 @@ Result<std::optional<RunName>> recorded_run(const std::string& scenario_file) {
                                  run.error().message)};
     }
     return std::optional(RunName{run.value().scenario, run.value().seed});
+}
+
+bool is_failure_of_library(const std::string& folder) {
+    const auto system = system_from_json(read_file(folder + "/" + kRecordFile).value_or(""));
+    if (!system.ok()) return false;
+    if (system.value()) return !system.value()->empty();
+    // Earlier releases have the option only in their commands.
+    const std::string commands = read_file(folder + "/" + kReproduceFile).value_or("");
+    for (const std::string_view line : lines_of(commands)) {
+        if (!line.starts_with('#') && line.find(" --system ") != std::string::npos) return true;
+    }
+    return false;
 }
 
 std::optional<std::string> make_folder(const std::string& path) {
@@ -67,8 +79,8 @@ std::optional<std::string> write_failure(const std::string& folder, const Sessio
         indented(problem_text(session, entry), "# "), kScenarioFile, kRecordFile);
     auto problem = make_folder(folder);
     if (!problem)
-        problem =
-            write_file(folder + "/" + kRecordFile, record_to_json(entry.record, session.build));
+        problem = write_file(folder + "/" + kRecordFile,
+                             record_to_json(entry.record, session.build, session.system));
     if (!problem) problem = write_file(folder + "/" + kScenarioFile, scenario_text);
     if (!problem) problem = write_file(folder + "/" + kReproduceFile, guide);
     return problem;

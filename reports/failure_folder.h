@@ -35,6 +35,9 @@ std::string page_of_failure(const Session& session, const RunRecord& record);
 // an error if the record in the same folder cannot be read.
 Result<std::optional<RunName>> recorded_run(const std::string& scenario_file);
 
+// True for the folder of a run that was made with --system.
+bool is_failure_of_library(const std::string& folder);
+
 // Creates the folder and its parents. Returns an error message, or nothing on success.
 std::optional<std::string> make_folder(const std::string& path);
 

@@ -84,6 +84,7 @@ void fill(format::Finding& out, const Finding& finding) {
     out.set_event(json_number(finding.event));
     for (const Fact& fact : finding.facts) fill(*out.add_facts(), fact);
     fill_subject(out, finding.subject);
+    out.set_site(printable(finding.site));
 }
 
 void fill(format::RunRecord& out, const RunRecord& record) {
@@ -143,6 +144,7 @@ Finding finding_from(const format::Finding& in) {
                     .event = in.event()};
     for (const format::Fact& fact : in.facts()) finding.facts.push_back(fact_from(fact));
     finding.subject = subject_from(in.subject());
+    finding.site = in.site();
     return finding;
 }
 
@@ -209,6 +211,7 @@ void fill(format::Session& out, const Session& session) {
         text.set_scenario(printable(scenario));
         text.set_digest(digest_text(digest));
     }
+    out.set_check_determinism(session.check_determinism);
     out.set_started(session.started);
     out.set_host(printable(session.host));
     out.set_wall_seconds(wall_seconds(session.wall));
@@ -278,16 +281,32 @@ Result<RunRecord> decode_record(std::string_view bytes) {
     return record_from(message);
 }
 
+std::string encode_finding(const Finding& finding) {
+    format::Finding message;
+    fill(message, finding);
+    return message.SerializeAsString();
+}
+
+Result<Finding> decode_finding(std::string_view bytes) {
+    format::Finding message;
+    if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
+        return Error{fmt::format("{} bytes are no finding", bytes.size())};
+    }
+    return finding_from(message);
+}
+
 std::string session_to_json(const Session& session) {
     format::Session message;
     fill(message, session);
     return to_json(message, true);
 }
 
-std::string record_to_json(const RunRecord& record, const BuildInfo& build) {
+std::string record_to_json(const RunRecord& record, const BuildInfo& build,
+                           std::string_view system) {
     format::RunRecord message;
     fill(message, record);
     fill(*message.mutable_build(), build);
+    message.set_system(printable(system));
     message.set_format_version(kFormatVersion);
     return to_json(message, true);
 }
@@ -305,6 +324,13 @@ Result<std::optional<BuildInfo>> build_from_json(std::string_view json) {
     return std::optional(build_from(message.build()));
 }
 
+Result<std::optional<std::string>> system_from_json(std::string_view json) {
+    format::RunRecord message;
+    if (auto error = parse_known_version(json, &message)) return *error;
+    if (!message.has_system()) return std::optional<std::string>();
+    return std::optional<std::string>(message.system());
+}
+
 Result<Session> session_from_json(std::string_view json) {
     format::Session message;
     if (auto error = parse_known_version(json, &message)) return *error;
@@ -314,6 +340,7 @@ Result<Session> session_from_json(std::string_view json) {
     Session session;
     session.wall = duration(message.wall_seconds());
     session.build = build_from(message.build());
+    session.check_determinism = message.check_determinism();
     session.tested = parse_digest(message.tested()).value_or(0);
     for (const format::ScenarioText& text : message.scenario_texts()) {
         session.scenario_texts[text.scenario()] = parse_digest(text.digest()).value_or(0);

@@ -17,16 +17,22 @@ namespace wavetank {
 // Text that is not valid UTF-8 is made printable.
 std::string encode_record(const RunRecord& record);
 Result<RunRecord> decode_record(std::string_view bytes);
+std::string encode_finding(const Finding& finding);
+Result<Finding> decode_finding(std::string_view bytes);
 
 // Indented, with fields in snake_case. Fields with the value zero are included. Ends with a
 // newline.
 std::string session_to_json(const Session& session);
-std::string record_to_json(const RunRecord& record, const BuildInfo& build);
+// `system`: as in Session.
+std::string record_to_json(const RunRecord& record, const BuildInfo& build,
+                           std::string_view system = "");
 // These ignore unknown fields, because a newer version of the program may have written them. They
 // refuse a newer format_version.
 Result<RunRecord> record_from_json(std::string_view json);
 // The build that made a record. Nothing if it names none, as those before release 0.2.0.
 Result<std::optional<BuildInfo>> build_from_json(std::string_view json);
+// The system that made a record. Nothing if it does not say, as those before release 0.2.0.
+Result<std::optional<std::string>> system_from_json(std::string_view json);
 // Only the runs, what they are results of, their real time, and the coverage probes that were
 // reached, each counted once.
 Result<Session> session_from_json(std::string_view json);

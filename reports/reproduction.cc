@@ -11,6 +11,7 @@ namespace wavetank {
 namespace {
 
 constexpr uint64_t kEventsBeforeFinding = 40;
+constexpr int64_t kMoreTime = 10;  // times as much, for a run that was too slow
 
 bool hung(const RunRecord& record) {
     return std::any_of(record.findings.begin(), record.findings.end(),
@@ -25,18 +26,24 @@ const Finding* first_with_event(const RunRecord& record) {
     return nullptr;
 }
 
-// The number of the first server that the finding names; empty if it names none.
-std::string server_in(const Finding& finding) {
-    std::string message = finding.message;
-    for (const Fact& fact : finding.facts) message += " " + fact.who;
-    static constexpr std::string_view kWord = "server ";
-    for (std::size_t at = 0; (at = message.find(kWord, at)) != std::string::npos;) {
-        at += kWord.size();
-        const std::size_t end =
-            std::min(message.find_first_not_of("0123456789", at), message.size());
-        if (end > at) return message.substr(at, end - at);
+// The first server that the finding is about; zero if there is none.
+ServerId server_in(const Finding& finding) {
+    if (!finding.subject.servers.empty()) return finding.subject.servers.front();
+    for (const Fact& fact : finding.facts) {
+        if (!fact.subject.servers.empty()) return fact.subject.servers.front();
     }
-    return "";
+    return {};
+}
+
+std::string timeout_option(Duration timeout) {
+    const int64_t second = seconds(1).nanos;
+    if (timeout.nanos % second != 0) return " --timeout " + to_string(timeout);
+    return fmt::format(" --timeout {}", timeout.nanos / second);
+}
+
+// The option, if the run needs more time than it gets without it; otherwise empty.
+std::string longer_timeout(const Session& session) {
+    return session.timeout > kRunTimeout ? timeout_option(session.timeout) : "";
 }
 
 // For example "x.textproto", "--swarm" or "x.textproto --matrix --row 3".
@@ -51,10 +58,9 @@ std::string command_line(const char* command, const Session& session, const RunE
                        selection_of(session, entry));
 }
 
-// Shows the stack of a process that dies or hangs. Without --debugger, a library is stopped before.
+// Shows the stack of a process that dies or hangs. Without --debugger, a worker makes the run.
 NextCommand stack_command(const Session& session, const RunEntry& entry) {
-    const std::string program =
-        command_line("replay", session, entry) + (session.system.empty() ? "" : " --debugger");
+    const std::string program = command_line("replay", session, entry) + " --debugger";
     if (hung(entry.record))
         return {"where it hangs (Ctrl-C, then bt)", "gdb -ex run --args " + program};
     return {"its stack", "gdb -batch -ex run -ex bt --args " + program};
@@ -77,20 +83,35 @@ bool died(const RunRecord& record) {
     return death_in(record) != nullptr;
 }
 
+const Finding* limit_in(const RunRecord& record) {
+    for (const Finding& finding : record.findings) {
+        if (finding.oracle != kLimitOracle) continue;
+        for (const char* site : {kTimeoutSite, kMemorySite, kStoppedSite}) {
+            if (finding.site == site) return &finding;
+        }
+    }
+    return nullptr;
+}
+
+bool has_digest(const RunRecord& record) {
+    return !died(record) && limit_in(record) == nullptr;
+}
+
 std::string reproduction_command(const Session& session, const RunEntry& entry) {
     std::string out = fmt::format("{} run {} --seed {}", shell_quoted(session.program),
                                   selection_of(session, entry), entry.record.seed);
     if (session.check_determinism) out += " --check-determinism";
-    if (hung(entry.record)) {
-        out += fmt::format(" --timeout {}", session.timeout.nanos / seconds(1).nanos);
+    const Finding* limit = limit_in(entry.record);
+    if (limit != nullptr && limit->site == kTimeoutSite) {
+        return out + timeout_option(session.timeout * kMoreTime);
     }
-    return out;
+    return out + (hung(entry.record) ? timeout_option(session.timeout) : longer_timeout(session));
 }
 
 std::vector<NextCommand> explaining_commands(const Session& session, const RunEntry& entry) {
     const std::string again = reproduction_command(session, entry);
     const NextCommand shrink{"the smallest scenario that fails like this",
-                             command_line("shrink", session, entry)};
+                             command_line("shrink", session, entry) + longer_timeout(session)};
     const Finding* finding = first_with_event(entry.record);
     if (died(entry.record) && finding == nullptr) {
         return {{"its last events", again + " --trace trace.ndjson; tail trace.ndjson"},
@@ -101,16 +122,19 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
     std::vector<NextCommand> out;
     if (died(entry.record)) out.push_back(stack_command(session, entry));
     const bool failed = entry.record.verdict == Verdict::Fail;
-    if (failed) out.push_back({kExplain, command_line("explain", session, entry)});
+    if (failed) {
+        out.push_back(
+            {kExplain, command_line("explain", session, entry) + longer_timeout(session)});
+    }
     out.push_back({"run it again", again});
     if (failed) out.push_back(shrink);
     const std::string replay = replay_command_line(session, entry);
     if (finding != nullptr) {
         const uint64_t event = finding->event;
         const uint64_t from = event > kEventsBeforeFinding ? event - kEventsBeforeFinding : 1;
-        const std::string server = server_in(*finding);
+        const uint32_t server = server_in(*finding).value();
         out.push_back({"what led to it", fmt::format("{} --narrate {}..{}", replay, from, event)});
-        if (!server.empty()) {
+        if (server != 0) {
             out.push_back({fmt::format("server {} then", server),
                            fmt::format("{} --until {} --server {}", replay, event, server)});
         }
@@ -125,8 +149,7 @@ std::string reproduction_guide(const Session& session, const RunEntry& entry) {
         if (next.command == again) continue;
         out += fmt::format("\n# {}:\n{}\n", next.purpose, next.command);
     }
-    // If the process died, there is no digest.
-    if (died(entry.record)) return out;
+    if (!has_digest(entry.record)) return out;
     return out + fmt::format("\n# Is it still the same to the last event?\n{} --digest {}\n",
                              replay_command_line(session, entry), digest_text(entry.record.digest));
 }

@@ -75,26 +75,37 @@ std::string commands_text(const std::vector<NextCommand>& commands) {
 std::string subject(const Session& session) {
     std::set<std::string_view> scenarios;
     std::set<uint64_t> seeds;
+    std::set<uint64_t> extra;
     for (const RunEntry& entry : session.runs) {
         scenarios.insert(entry.record.scenario);
-        seeds.insert(entry.record.seed);
+        (session.extra_seeds.contains(entry.record.seed) ? extra : seeds).insert(entry.record.seed);
     }
+    if (seeds.empty()) seeds.swap(extra);
     if (seeds.empty()) return "nothing ran";
     std::string out = scenarios.size() == 1 ? printable(*scenarios.begin())
                                             : fmt::format("{} scenarios", scenarios.size());
     const uint64_t first = *seeds.begin();
     const uint64_t last = *seeds.rbegin();
-    if (seeds.size() == 1) return out + fmt::format(", seed {}", first);
-    out += fmt::format(", {} seeds", seeds.size());
-    if (last - first == seeds.size() - 1) out += fmt::format(" ({}..{})", first, last);
-    return out;
+    out += seeds.size() == 1 ? fmt::format(", seed {}", first)
+                             : fmt::format(", {} seeds", seeds.size());
+    if (seeds.size() > 1 && last - first == seeds.size() - 1)
+        out += fmt::format(" ({}..{})", first, last);
+    if (extra.empty()) return out;
+    return out + fmt::format(" and {} from {}", extra.size(),
+                             scenarios.size() == 1 ? "its file" : "the files");
+}
+
+// For `--seeds 1000`.
+std::string only_seed_headline(const Session& session) {
+    return fmt::format("{0}: only {1}; for {2} seeds write --seeds 1..{2}", subject(session),
+                       counted(session.runs.size(), "run", "runs"), session.only_seed);
 }
 
 std::string headline(const Session& session, const std::vector<Cause>& causes) {
     std::string out = subject(session);
     if (session.planned == 1 && session.runs.size() == 1) {
         const RunEntry& run = session.runs[0];
-        if (died(run.record)) return out;
+        if (!has_digest(run.record)) return out;
         out += fmt::format(": {} simulated", rounded(run.record.ended - Instant()));
         if (run.wall == Duration()) return out;
         return out + fmt::format(" in {:.2f} s", as_seconds(run.wall));
@@ -230,11 +241,13 @@ std::string verdict_word(Verdict verdict, bool colour) {
 std::string result_text(const Session& session, const ResultStyle& style) {
     const std::vector<Cause> causes = causes_of(session);
     const Verdict verdict = verdict_of(session);
-    const std::string head = headline(session, causes);
+    const bool may_mislead = session.only_seed != 0;
+    const std::string head = may_mislead ? only_seed_headline(session) : headline(session, causes);
     // In the brief form, the headline is a single line, so that scripts can search it. "UNKNOWN" is
     // three characters longer than the indentation.
     std::string out = verdict_word(verdict, style.colour) + "  ";
-    out += style.brief ? head + "\n" : paragraph(head, kTextWidth - 3).substr(kIndent.size());
+    out += style.brief || may_mislead ? head + "\n"
+                                      : paragraph(head, kTextWidth - 3).substr(kIndent.size());
     const std::string missing = missing_runs(session);
     if (!missing.empty()) out += paragraph(missing);
     if (style.brief) return out + other_causes_text(session, causes);

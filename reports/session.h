@@ -16,6 +16,9 @@
 
 namespace wavetank {
 
+// The real time of one run, unless the user gives another.
+inline constexpr Duration kRunTimeout = seconds(120);
+
 struct RunEntry {
     std::string file;  // path of the scenario as the user gave it; empty for the swarm
     // The arguments that select this scenario, quoted for a shell. If empty, the file selects it.
@@ -40,6 +43,10 @@ struct Session {
     bool check_determinism = false;
     std::string failures;  // where each run that did not pass has a folder; empty: nowhere
     uint64_t planned = 0;
+    // The seeds outside of the range that were run because scenario files name them.
+    std::set<uint64_t> extra_seeds;
+    // The N of `--seeds N`. It is one seed, but a user may take it for a count. Zero: not given.
+    uint64_t only_seed = 0;
     bool interrupted = false;
     std::vector<RunEntry> runs;
     std::map<std::string, uint64_t> sometimes_reached;  // coverage probes, by number of runs

@@ -157,11 +157,11 @@ std::string problem_text(const Session& session, const RunEntry& entry) {
 
 std::string run_summary(const Session& session, const RunEntry& entry) {
     const RunRecord& record = entry.record;
-    std::string out = died(record) ? "" : figures(entry);
+    std::string out = !has_digest(record) ? "" : figures(entry);
     if (record.verdict != Verdict::Pass) out += problem_text(session, entry);
     for (const std::string& line : checks_in_words(record.checks)) out += line + "\n";
     out += fmt::format("verdict {}\n", name_of(record.verdict));
-    out += fmt::format("digest {}\n", died(record) ? "none" : digest_text(record.digest));
+    out += fmt::format("digest {}\n", has_digest(record) ? digest_text(record.digest) : "none");
     return out;
 }
 

@@ -5,7 +5,7 @@ add_subdirectory(reduce)
 add_subdirectory(hunt)
 add_subdirectory(systems)
 
-# Without --seeds, each file runs with the seed that its first line names.
+# Without --seeds, each file runs with the seeds that it names.
 add_test(NAME regressions COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library/regressions --jobs 1)
 
 # The swarm reaches each coverage probe in 1 % of its runs. Two probes are not meant for it: only

@@ -130,6 +130,8 @@ struct Setup {
     // For the author, a line each: what the file says, but is not done literally. Without effect on
     // a run.
     std::vector<std::string> notices;
+    // The seeds that are always run, for example because they once failed. Without effect on a run.
+    std::vector<uint64_t> seeds;
 };
 
 }  // namespace wavetank

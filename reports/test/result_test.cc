@@ -11,6 +11,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/record_format.h"
 #include "reports/test/session_builder.h"
 #include "sim/record/oracles.h"
 
@@ -40,9 +41,9 @@ Session failing_session() {
         if (seed == 90 || seed == 91) {
             entry.record.verdict = Verdict::Fail;
             entry.record.events = 0;
-            entry.record.findings = {
-                {.oracle = kCrashOracle,
-                 .message = seed == 90 ? "CHECK failed: a" : "CHECK failed: b"}};
+            entry.record.findings = {{.oracle = kCrashOracle,
+                                      .message = seed == 90 ? "CHECK failed: a" : "CHECK failed: b",
+                                      .site = seed == 90 ? "a" : "b"}};
         }
         add_run(session, std::move(entry));
     }
@@ -82,14 +83,21 @@ TEST(Result, ALongStoryLeavesRoomForTheMostUsefulCommand) {
 }
 
 TEST(Causes, OneOracleCanFindSeveral) {
-    const auto key = [](const std::string& message) {
+    const auto key = [](const std::string& message, const std::string& site) {
         RunRecord record{.verdict = Verdict::Fail};
         record.findings = {finding("answers", Verdict::Fail, message)};
-        return cause_key(record);
+        record.findings[0].site = site;
+        return cause_key(decode_record(encode_record(record)).value());
     };
-    const std::string ignored = key("server 2 (leader, term 5) ignores \"x\" for 500ms: 1 behind");
-    EXPECT_EQ(ignored, key("server 13 (follower, term 4) ignores \"y z\" for 1.5s: 2 4 behind"));
-    EXPECT_NE(ignored, key("server 2 (leader, term 5) refuses \"x\" for 500ms"));
+    EXPECT_EQ(key("server 2 ignores it", "one"), key("other words", "one"));
+    EXPECT_NE(key("server 2 ignores it", "one"), key("server 2 ignores it", "another"));
+}
+
+TEST(Result, TheServerToShowIsThatOfTheSubject) {
+    RunEntry entry = run_entry("storm", 3, Verdict::Fail);
+    entry.record.findings = {finding("answers", Verdict::Fail, "server 9 is not meant")};
+    entry.record.findings[0].subject.add(ServerId(2));
+    EXPECT_THAT(reproduction_guide({}, entry), testing::HasSubstr("--until 553 --server 2\n"));
 }
 
 TEST(Result, LongEvidenceIsCut) {

@@ -8,7 +8,6 @@
 
 #include "core/base/format_version.h"
 #include "core/base/text.h"
-#include "reports/causes.h"
 
 namespace wavetank {
 namespace {
@@ -80,11 +79,12 @@ bool HuntResults::add_runs(uint64_t first, uint64_t runs) {
                  static_cast<int64_t>(first), static_cast<int64_t>(runs));
 }
 
-bool HuntResults::add_failure(const RunRecord& record, const Finding& finding) {
+bool HuntResults::add_failure(std::string_view cause, const RunRecord& record,
+                              const Finding& finding) {
     return write("INSERT OR REPLACE INTO failures VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
-                 std::string_view(record.scenario), static_cast<int64_t>(record.seed),
-                 std::string_view(cause_key(record)), std::string_view(finding.oracle),
-                 std::string_view(finding.message), static_cast<int64_t>(record.events));
+                 std::string_view(record.scenario), static_cast<int64_t>(record.seed), cause,
+                 std::string_view(finding.oracle), std::string_view(finding.message),
+                 static_cast<int64_t>(record.events));
 }
 
 std::optional<Error> HuntResults::add_scenario(const KnownCause& known, const std::string& text,

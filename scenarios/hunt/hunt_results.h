@@ -33,7 +33,7 @@ class HuntResults {
 
     // `first` identifies the search.
     bool add_runs(uint64_t first, uint64_t runs);
-    bool add_failure(const RunRecord& record, const Finding& finding);
+    bool add_failure(std::string_view cause, const RunRecord& record, const Finding& finding);
     // Also writes the file.
     std::optional<Error> add_scenario(const KnownCause& known, const std::string& text,
                                       uint64_t seed);

@@ -76,6 +76,7 @@ Setup read_setup(const Block& file, std::string_view file_name) {
     read_servers(file, &setup);
     read_name(file, file_name, &setup);
     read_story(file, &setup);
+    file.read("seed", &setup.seeds);
     read_setup_fields(file, &setup);
     read_timeline(file, &setup);
     if (file.notes().mistakes.empty()) check_clients_of_messages(file, setup);

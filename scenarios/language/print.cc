@@ -10,6 +10,7 @@ std::string print_scenario(const Setup& setup) {
     TextTree tree;
     tree.add("name", setup.name);
     tree.add("story", setup.story);
+    for (const uint64_t seed : setup.seeds) tree.add("seed", seed);
     tree.add("servers", setup.servers);
     print_conditions(setup, &tree);
     for (const Step& step : setup.timeline) {

@@ -81,6 +81,36 @@ Duration shortest_wait(const Setup& setup) {
     return shortest;
 }
 
+std::vector<Expect> questions_of(const Setup& setup) {
+    std::vector<Expect> questions;
+    for (const Step& step : setup.timeline) {
+        if (step.when) questions.push_back(*step.when);
+        const auto* expected = step.action ? std::get_if<Expect>(&*step.action) : nullptr;
+        if (expected != nullptr) questions.push_back(*expected);
+    }
+    return questions;
+}
+
+// True if `question` holds whenever `original` does. An exact value must stay as it is.
+bool follows_from(const Expect& question, const Expect& original) {
+    if (question.metric != original.metric) return false;
+    const bool only_counts_more = original.since_mark && question.max == UINT64_MAX;
+    if (question.since_mark != original.since_mark && !only_counts_more) return false;
+    if (original.min == original.max)
+        return question.min == original.min && question.max == original.max;
+    return question.min <= original.min && question.max >= original.max;
+}
+
+bool asks_no_more_than(const Setup& setup, const std::vector<Expect>& originals) {
+    for (const Expect& question : questions_of(setup)) {
+        const auto implies = [&](const Expect& original) {
+            return follows_from(question, original);
+        };
+        if (std::none_of(originals.begin(), originals.end(), implies)) return false;
+    }
+    return true;
+}
+
 bool gives_as_much_time(const LivenessSetup& limits, const LivenessSetup& original) {
     return limits.leader_within >= original.leader_within &&
            limits.commit_within >= original.commit_within &&
@@ -95,7 +125,9 @@ std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
     const bool failed_liveness = finding != nullptr && finding->oracle == "liveness";
     const bool can_win = leaders_can_win(original);
     const bool majority_works = majority_works_at_questions(original);
+    const std::vector<Expect> questions = questions_of(original);
     return [=](const Setup& setup) {
+        if (!asks_no_more_than(setup, questions)) return false;
         if (setup.liveness.owed && !original.liveness.owed) return false;
         if (setup.workload.clients > 0 && original.workload.clients == 0) return false;
         if (failed_liveness && !gives_as_much_time(setup.liveness, original.liveness)) return false;

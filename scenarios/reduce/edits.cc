@@ -237,23 +237,23 @@ bool renumber(uint32_t server, Message* message) {
 
 }  // namespace
 
-std::vector<Edit> omissions(const Message& file, int depth) {
+std::vector<Edit> omissions(const google::protobuf::Message& file, int depth) {
     std::vector<Edit> edits;
     find_omissions(file, {}, depth, &edits);
     return edits;
 }
 
-std::vector<std::vector<Edit>> simpler_values(const Message& file) {
+std::vector<std::vector<Edit>> simpler_values(const google::protobuf::Message& file) {
     std::vector<std::vector<Edit>> places;
     find_simpler(file, {}, &places);
     return places;
 }
 
 // From the last place to the first, so that the indexes before stay right.
-void make_edits(std::vector<Edit> edits, Message* file) {
+void make_edits(std::vector<Edit> edits, google::protobuf::Message* file) {
     std::sort(edits.rbegin(), edits.rend());
     for (const Edit& edit : edits) {
-        Message* message = file;
+        google::protobuf::Message* message = file;
         for (std::size_t i = 0; message != nullptr; i += 2) {
             const auto* reflection = message->GetReflection();
             const auto* field = message->GetDescriptor()->FindFieldByNumber(edit.path[i]);
@@ -275,23 +275,34 @@ void make_edits(std::vector<Edit> edits, Message* file) {
 }
 
 // Not DebugString: since Protobuf 30, its text cannot be parsed.
-std::string text_of_file(const Message& file) {
+std::string text_of_file(const google::protobuf::Message& file) {
     std::string text;
     CHECK(google::protobuf::TextFormat::PrintToString(file, &text));
     return text;
 }
 
-std::string text_of(const Message& file, const Edit& omission) {
+std::string text_of(const google::protobuf::Message& file, const Edit& omission) {
     return text_at(file, omission.path, 0);
 }
 
-uint32_t servers_in(const Message& file) {
+std::vector<std::string> fields_on_path(const google::protobuf::Message& file, const Edit& edit) {
+    std::vector<std::string> names;
+    const google::protobuf::Descriptor* type = file.GetDescriptor();
+    for (std::size_t i = 0; i < edit.path.size(); i += 2) {
+        const FieldDescriptor* field = type->FindFieldByNumber(edit.path[i]);
+        names.emplace_back(field->name());
+        type = field->message_type();
+    }
+    return names;
+}
+
+uint32_t servers_in(const google::protobuf::Message& file) {
     const FieldDescriptor* servers = file.GetDescriptor()->FindFieldByName("servers");
     const bool given = file.GetReflection()->HasField(file, servers);
     return given ? file.GetReflection()->GetUInt32(file, servers) : 3;
 }
 
-void take_out_server(uint32_t server, Message* file) {
+void take_out_server(uint32_t server, google::protobuf::Message* file) {
     const uint32_t before = servers_in(*file);
     renumber(server, file);
     const FieldDescriptor* servers = file->GetDescriptor()->FindFieldByName("servers");

@@ -27,6 +27,8 @@ std::vector<Edit> omissions(const google::protobuf::Message& file, int depth);
 std::vector<std::vector<Edit>> simpler_values(const google::protobuf::Message& file);
 // The text of the whole file.
 std::string text_of_file(const google::protobuf::Message& file);
+// The names of the fields on the way to the place of the edit, such as "network" and "loss".
+std::vector<std::string> fields_on_path(const google::protobuf::Message& file, const Edit& edit);
 // What an omission leaves out, in one line, as it is written in the file.
 std::string text_of(const google::protobuf::Message& file, const Edit& omission);
 // Makes all these edits at once. Their paths refer to the file before the first edit.

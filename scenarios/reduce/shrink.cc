@@ -9,9 +9,7 @@
 #include "reports/causes.h"
 #include "reports/facts.h"
 #include "reports/reproduction.h"
-#include "scenarios/reduce/demands.h"
-#include "scenarios/run/loaded_scenarios.h"
-#include "scenarios/run/worker_pool.h"
+#include "scenarios/run/failed_step.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -38,11 +36,10 @@ std::optional<Sample> sample_of(Trials& trials, const std::string& text) {
     return trials.time_is_over() ? std::nullopt : std::optional(sample);
 }
 
-// The first line of the message. A crash has more of them, and a line number would be that of
-// another text.
-std::string in_one_line(const std::string& message) {
-    const std::size_t begin = message.starts_with("line ") ? message.find(": ") + 2 : 0;
-    return message.substr(begin, message.find('\n', begin) - begin);
+// The first line of the message. A crash has more of them.
+std::string in_one_line(const Setup& setup, const Finding& finding) {
+    const std::string message = message_without_label(setup, finding);
+    return printable(message.substr(0, message.find('\n')));
 }
 
 // Changes nothing in the failing run, but lets a correct program pass with all seeds.
@@ -53,7 +50,7 @@ void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup
         if (!step.action) continue;
         if (auto* restart = std::get_if<Restart>(&*step.action))
             restart->target.may_be_nobody = true;
-        if (finding.oracle == "timeline") continue;
+        if (finding.oracle == kTimelineOracle) continue;
         if (auto* swap = std::get_if<SwapDisk>(&*step.action)) swap->target.may_be_nobody = true;
         if (auto* change = std::get_if<ChangeMembership>(&*step.action))
             change->may_be_nobody = true;
@@ -70,40 +67,25 @@ void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup
     }
 }
 
-// The scenario as a file for people, with its failure and the story of it as a comment. `sample`:
-// nothing if there was no time for it.
-std::string file_of(const Program& program, const FailingScenario& smallest, const Finding& finding,
-                    const std::optional<Sample>& sample, const std::vector<Fact>& story) {
-    Setup setup = program.engine->parse(smallest.text, "shrunk").value();
-    setup.story = std::string(rule_of(finding.oracle));
-    allow_for_other_runs(finding, sample ? sample->fewest_answers : 0, &setup);
-    std::string comment = fmt::format("{}{}", kFailsWithSeed.substr(2), smallest.seed);
-    if (sample) {
-        comment += fmt::format(", and with {} of the seeds 1..100: {}", sample->failing.size(),
-                               in_one_line(finding.message));
-    }
+// The scenario as a file for people, with its failure and the story of it as a comment. `record` is
+// of a run of `setup`. `sample`: nothing if there was no time for it.
+std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
+                    const std::optional<Sample>& sample) {
+    const Finding& finding = *main_finding(record);
     std::string text;
-    for (const std::string& line : wrapped(comment, kScreenColumns - 2)) text += "# " + line + "\n";
-    for (const std::string& line : facts_table(story, kScreenColumns - 4))
+    if (sample) {
+        const std::string comment =
+            fmt::format("Fails with {} of the seeds 1..100: {}", sample->failing.size(),
+                        in_one_line(setup, finding));
+        for (const std::string& line : wrapped(comment, kScreenColumns - 2))
+            text += "# " + line + "\n";
+    }
+    for (const std::string& line : facts_table(record.story, kScreenColumns - 4))
         text += "#   " + line + "\n";
-    text += "# Keep the first line: `wavetank run` takes its seed if none is given.\n";
+    allow_for_other_runs(finding, sample ? sample->fewest_answers : 0, &setup);
     // Without the first line, the name is that of the file.
-    const std::string scenario = program.engine->print(setup);
+    const std::string scenario = engine.print(setup);
     return text + scenario.substr(scenario.find('\n') + 1);
-}
-
-// Empty if the run crashes, or if there is no time. The run is made again, because the record from
-// a worker does not name the commands and clients that its finding is about.
-std::vector<Fact> story_apart(const Program& program, Trials& trials, const Setup& setup,
-                              uint64_t seed) {
-    const auto told = trials.apart([&] {
-        const RunRecord record = program.engine->run(setup, seed, {}, {}).record;
-        const Finding* finding = main_finding(record);
-        return finding == nullptr
-                   ? RunRecord()
-                   : RunRecord{.story = program.engine->story(setup, seed, *finding)};
-    });
-    return told ? told->story : std::vector<Fact>();
 }
 
 // Most attempts pass, and would run to their end. A failure that comes much later than the original
@@ -114,9 +96,9 @@ uint64_t last_event_to_try(const RunRecord& failure) {
 }
 
 // In lines. Random faults are short to write, but a few steps tell the reader more.
-std::size_t size_of(const Program& program, const FailingScenario& scenario) {
-    const Setup setup = program.engine->parse(scenario.text, "shrink").value();
-    return lines_of(program.engine->print(setup)).size() + (setup.nemesis ? 12 : 0);
+std::size_t size_of(const Trials& trials, const FailingScenario& scenario) {
+    const Setup setup = trials.engine().parse(scenario.text, "shrink").value();
+    return lines_of(trials.engine().print(setup)).size() + (setup.nemesis ? 12 : 0);
 }
 
 // Turns random decisions into explicit ones. `rewrite` makes the run once more, with options that
@@ -124,23 +106,24 @@ std::size_t size_of(const Program& program, const FailingScenario& scenario) {
 // another seed.
 using MakeRun = std::function<void(const RunOptions&)>;
 std::optional<FailingScenario> rewritten(
-    const Program& program, Trials& trials, uint64_t seed, Setup setup,
+    Trials& trials, uint64_t seed, Setup setup,
     const std::function<void(const MakeRun&, Setup*)>& rewrite) {
     const RunRecord failure = trials.record_of(setup, seed);
     const Finding* death = death_in(failure);
-    if (death != nullptr && death->event == 0) return std::nullopt;
+    if ((death != nullptr && death->event == 0) || limit_in(failure) != nullptr)
+        return std::nullopt;
     const uint64_t last = death == nullptr ? UINT64_MAX : death->event;
     // A server that crashes its process may do so earlier this time.
-    const auto changed = trials.apart([&] {
+    const auto changed = trials.text_from_worker([&] {
         rewrite(
             [&](const RunOptions& options) {
-                program.engine->run(setup, seed, options, {.event = last});
+                trials.engine().run(setup, seed, options, {.event = last});
             },
             &setup);
-        return RunRecord{.scenario = program.engine->print(setup)};
+        return trials.engine().print(setup);
     });
     if (!changed) return std::nullopt;
-    Attempt attempt{changed->scenario, {seed}};
+    Attempt attempt{*changed, {seed}};
     for (uint64_t other = 1; other <= 40; ++other) attempt.seeds.push_back(other);
     const std::optional<uint64_t> failing = trials.try_all({attempt})[0];
     if (!failing) return std::nullopt;
@@ -149,15 +132,15 @@ std::optional<FailingScenario> rewritten(
 
 // The same scenario with the random faults of its links as faults of single messages, if it has
 // any, and if it still fails.
-std::optional<FailingScenario> with_message_faults(const Program& program, Trials& trials,
+std::optional<FailingScenario> with_message_faults(Trials& trials,
                                                    const FailingScenario& scenario) {
-    const Setup random = program.engine->parse(scenario.text, "shrink").value();
+    const Setup random = trials.engine().parse(scenario.text, "shrink").value();
     Setup calm = random;
     calm.network = without_random_faults(calm.network);
     calm.client_network = without_random_faults(calm.client_network);
     for (LinkSetup& link : calm.links) link.quality = without_random_faults(link.quality);
-    if (program.engine->print(calm) == program.engine->print(random)) return std::nullopt;
-    return rewritten(program, trials, scenario.seed, random, [&](const MakeRun& run, Setup* setup) {
+    if (trials.engine().print(calm) == trials.engine().print(random)) return std::nullopt;
+    return rewritten(trials, scenario.seed, random, [&](const MakeRun& run, Setup* setup) {
         calm.message_faults.clear();
         run({.message_faults = &calm.message_faults});
         *setup = calm;
@@ -166,11 +149,10 @@ std::optional<FailingScenario> with_message_faults(const Program& program, Trial
 
 }  // namespace
 
-std::optional<FailingScenario> with_steps(const Program& program, Trials& trials,
-                                          const FailingScenario& scenario) {
-    const Setup random = program.engine->parse(scenario.text, "shrink").value();
+std::optional<FailingScenario> with_steps(Trials& trials, const FailingScenario& scenario) {
+    const Setup random = trials.engine().parse(scenario.text, "shrink").value();
     if (!random.nemesis || !random.timeline.empty()) return std::nullopt;
-    return rewritten(program, trials, scenario.seed, random, [](const MakeRun& run, Setup* setup) {
+    return rewritten(trials, scenario.seed, random, [](const MakeRun& run, Setup* setup) {
         std::vector<Step> steps;
         run({.faults = &steps});
         setup->timeline = std::move(steps);
@@ -178,14 +160,14 @@ std::optional<FailingScenario> with_steps(const Program& program, Trials& trials
     });
 }
 
-SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t seed,
+SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
                         const TrialLimits& limits) {
-    Trials trials(program, limits);
-    const RunRecord failure = trials.record_of(setup, seed);
-    if (main_finding(failure) == nullptr || failure.verdict != Verdict::Fail) {
-        return {.signal = trials.signal()};
-    }
-    trials.look_for(failure, demands_no_more_than(setup, failure));
+    Setup setup = setup_of(runner.engine(), scenario, seed);
+    setup.seeds.clear();
+    const RunRecord failure = runner.run({runner.engine(), setup, seed}).record;
+    if (main_finding(failure) == nullptr || failure.verdict != Verdict::Fail)
+        return {.original = failure};
+    Trials trials(runner, setup, failure, limits);
     trials.compare_with_own_core(setup);
     const Trial trial = [&](const std::vector<Attempt>& attempts) {
         return trials.try_all(attempts, last_event_to_try(failure));
@@ -194,7 +176,7 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
     const auto time_is_over = [&] {
         return trials.time_is_over() || trials.time_left() <= limits.budget / 4;
     };
-    FailingScenario smallest{program.engine->print(setup), seed};
+    FailingScenario smallest{trials.engine().print(setup), seed};
     if (setup.nemesis) {
         smallest = with_few_servers(smallest, trial, [&] {
             return time_is_over() || trials.time_left() <= limits.budget * 3 / 4;
@@ -203,23 +185,22 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
     // Random faults take a few lines. As steps they may take hundreds, if the time is over early.
     const auto shrink_from = [&](const FailingScenario& start) {
         FailingScenario found = reduce(start, trial, time_is_over);
-        if (size_of(program, found) <= size_of(program, smallest)) smallest = std::move(found);
+        if (size_of(trials, found) <= size_of(trials, smallest)) smallest = std::move(found);
     };
-    shrink_from(with_steps(program, trials, smallest).value_or(smallest));
+    shrink_from(with_steps(trials, smallest).value_or(smallest));
     // With fewer faults, it may be possible now.
     if (!time_is_over()) {
-        if (const auto steps = with_steps(program, trials, smallest)) shrink_from(*steps);
+        if (const auto steps = with_steps(trials, smallest)) shrink_from(*steps);
     }
     std::optional<Sample> sample = sample_of(trials, smallest.text);
     // Single messages tell the reader most. But the file is also a test, which should fail with
     // many seeds.
-    const auto messages =
-        time_is_over() ? std::nullopt : with_message_faults(program, trials, smallest);
+    const auto messages = time_is_over() ? std::nullopt : with_message_faults(trials, smallest);
     if (messages && sample) {
         const Duration until = trials.time_left() - limits.budget / 10;
         const FailingScenario found =
             reduce(*messages, trial, [&] { return time_is_over() || trials.time_left() <= until; });
-        const Setup few = program.engine->parse(found.text, "shrink").value();
+        const Setup few = trials.engine().parse(found.text, "shrink").value();
         const bool is_short = few.message_faults.size() <= kMessageFaultsMax && !time_is_over();
         const auto other = is_short ? sample_of(trials, found.text) : std::nullopt;
         if (other && 2 * other->failing.size() >= sample->failing.size()) {
@@ -228,16 +209,17 @@ SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t see
         }
     }
     if (sample && !sample->failing.empty()) smallest.seed = sample->failing.front();
-    const Setup small = program.engine->parse(smallest.text, "shrunk").value();
-    const RunRecord again = trials.record_of(small, smallest.seed);
-    // Nothing after a signal, or if the time is over.
-    const Finding* finding = sample ? main_finding(again) : nullptr;
-    std::string text = finding != nullptr
-                           ? file_of(program, smallest, *finding, sample,
-                                     story_apart(program, trials, small, smallest.seed))
-                           : file_of(program, smallest, *main_finding(failure), std::nullopt, {});
+    Setup small = trials.engine().parse(smallest.text, "shrunk").value();
+    const RunRecord again = trials.record_of(small, smallest.seed, true);
+    // It has no finding after a signal, or if the time is over.
+    const bool is_told = sample && again.verdict == Verdict::Fail && main_finding(again) != nullptr;
+    const std::string_view rule = rule_of(main_finding(failure)->oracle);
+    small.story = scenario.name == kSwarmName && !rule.empty() ? std::string(rule) : setup.story;
+    small.seeds = {smallest.seed};
+    std::string text =
+        file_of(trials.engine(), small, is_told ? again : failure, is_told ? sample : std::nullopt);
     trials.clear_progress();
-    return {std::move(text), smallest.seed, trials.figures(), trials.signal()};
+    return {std::move(text), smallest.seed, trials.figures(), failure};
 }
 
 }  // namespace wavetank

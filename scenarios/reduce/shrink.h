@@ -6,6 +6,7 @@
 #include <string>
 
 #include "scenarios/reduce/trials.h"
+#include "scenarios/run/selection.h"
 
 namespace wavetank {
 
@@ -13,14 +14,15 @@ struct SmallestScenario {
     std::string text;  // of its file; empty if the run does not fail
     uint64_t seed = 0;
     std::string figures;  // "431 runs in 5.2 s"
-    int signal = 0;       // ended the search; the text is the smallest scenario found until then
+    RunRecord original;   // of the run itself
 };
-SmallestScenario shrink(const Program& program, const Setup& setup, uint64_t seed,
+// The result has the user's story; a scenario of the swarm gets the broken rule instead. If a
+// signal ends the search (Runner::signal), the text is the smallest scenario found until then.
+SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
                         const TrialLimits& limits);
 
 // The same scenario with its random faults as steps, if it has no steps of its own, and if it still
 // fails, perhaps with another seed.
-std::optional<FailingScenario> with_steps(const Program& program, Trials& trials,
-                                          const FailingScenario& scenario);
+std::optional<FailingScenario> with_steps(Trials& trials, const FailingScenario& scenario);
 
 }  // namespace wavetank

@@ -2,44 +2,32 @@
 #include "scenarios/reduce/trials.h"
 
 #include <fmt/format.h>
+#include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
 
-#include "reports/causes.h"
+#include "scenarios/reduce/demands.h"
 
 namespace wavetank {
 namespace {
 
-constexpr Duration kRunTimeout = seconds(120);  // as that of `run`
 // Our own core must pass an attempt with the seeds from 1 to this one.
 constexpr uint64_t kControlSeeds = 8;
 
-// A scenario can fail its expectations in many ways, so their words count, too.
-std::string cause_of(const RunRecord& record) {
-    const Finding* finding = main_finding(record);
-    if (finding == nullptr || finding->oracle != "timeline") return cause_key(record);
-    std::string words = finding->message.substr(0, finding->message.find(';'));
-    std::erase_if(words, [](char c) { return (c >= '0' && c <= '9') || c == '.'; });
-    return words;
-}
-
 }  // namespace
 
-RunRecord Trials::record_of(const Setup& setup, uint64_t seed, uint64_t last_event) {
-    RunRecord record;
-    waits_for_one_ = !search_started_;
-    make_runs({setup}, {{0, seed}}, last_event, search_started_ ? timeout() : kRunTimeout,
-              [&](const TaskResult& result) { record = result.record; });
-    waits_for_one_ = false;
-    clear_progress();
-    return record;
-}
+Trials::Trials(Runner& runner, const Setup& original, const RunRecord& failure, TrialLimits limits)
+    : runner_(runner),
+      limits_(std::move(limits)),
+      failure_(original, failure),
+      wanted_(demands_no_more_than(original, failure)),
+      events_max_(std::max<uint64_t>(100'000, failure.events * 4)) {}
 
-void Trials::look_for(const RunRecord& failure, Wanted wanted) {
-    search_started_ = Clock::now();
-    cause_ = cause_of(failure);
-    wanted_ = std::move(wanted);
-    events_max_ = std::max<uint64_t>(100'000, failure.events * 4);
+RunRecord Trials::record_of(const Setup& setup, uint64_t seed, bool with_story) {
+    RunRecord record;
+    make_runs({setup}, {{0, seed}}, {.tells_story = with_story},
+              [&](const RunOutcome& result) { record = result.record; });
+    return record;
 }
 
 void Trials::compare_with_own_core(const Setup& setup) {
@@ -54,8 +42,8 @@ bool Trials::own_core_passes(Setup setup) {
     uint64_t passed = 0;
     bool failed = false;
     make_runs(
-        {setup}, tasks, UINT64_MAX, timeout(),
-        [&](const TaskResult& result) {
+        {setup}, tasks, {},
+        [&](const RunOutcome& result) {
             if (result.record.verdict == Verdict::Fail) {
                 failed = true;
             } else {
@@ -77,16 +65,16 @@ std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>&
     std::vector<Setup> setups(attempts.size());
     std::vector<RunTask> tasks;
     for (uint32_t i = 0; i < attempts.size(); ++i) {
-        Result<Setup> setup = program_.engine->parse(attempts[i].text, "shrink");
-        if (!setup.ok() || (wanted_ && !wanted_(setup.value()))) continue;
+        Result<Setup> setup = engine().parse(attempts[i].text, "shrink");
+        if (!setup.ok() || !wanted_(setup.value())) continue;
         setups[i] = std::move(setup.value());
         setups[i].events_max = std::min(setups[i].events_max, events_max_);
         for (const uint64_t seed : attempts[i].seeds) tasks.push_back({i, seed});
     }
     make_runs(
-        setups, tasks, last_event, timeout(),
-        [&](const TaskResult& result) {
-            if (cause_of(result.record) != cause_) return;
+        setups, tasks, {.last_event = last_event},
+        [&](const RunOutcome& result) {
+            if (!failure_.matches(setups[result.task.file], result.record)) return;
             first[result.task.file] = std::min(first[result.task.file], place(result.task));
         },
         [&](const RunTask& task) { return place(task) < first[task.file]; });
@@ -102,72 +90,54 @@ std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>&
     return failed;
 }
 
-std::optional<RunRecord> Trials::apart(const std::function<RunRecord()>& work) {
-    if (signal_ != 0) return std::nullopt;  // it must not be forgotten
-    std::optional<RunRecord> record = in_own_process(work, time_left(), &signal_);
-    interrupted_ = signal_ != 0;
-    return record;
+std::optional<std::string> Trials::text_from_worker(const std::function<std::string()>& work) {
+    using Text = google::protobuf::BytesValue;
+    const auto make = [&] {
+        Text text;
+        text.set_value(work());
+        return text;
+    };
+    const Isolated<Text> made = runner_.isolated<Text>(make, time_left());
+    const auto* text = std::get_if<Text>(&made);
+    return text == nullptr ? std::nullopt : std::optional<std::string>(text->value());
 }
 
 void Trials::make_runs(const std::vector<Setup>& setups, const std::vector<RunTask>& tasks,
-                       uint64_t last_event, Duration timeout,
-                       const std::function<void(const TaskResult&)>& done,
+                       const OneRunOptions& options,
+                       const std::function<void(const RunOutcome&)>& done,
                        const std::function<bool(const RunTask&)>& wanted) {
     if (tasks.empty() || time_is_over()) return;
     std::size_t next = 0;
-    const auto workers = std::min<std::size_t>(limits_.jobs, tasks.size());
-    const Result<int> signal = run_in_workers(
-        {.workers = static_cast<uint32_t>(workers),
-         .timeout = timeout,
-         .time_for_all = search_started_ ? std::optional(time_left()) : std::nullopt,
-         .one_run_each = !program_.engine->system().empty()},
-        {.next = [&]() -> std::optional<RunTask> {
-             while (next < tasks.size() && !wanted(tasks[next])) ++next;
-             if (next == tasks.size()) return std::nullopt;
-             return tasks[next++];
-         },
-         .run =
-             [&](const RunTask& task, const LiveReport& report) {
-                 return program_.engine
-                     ->run(setups[task.file], task.seed,
-                           {.on_finding = report.found, .events = report.events},
-                           {.event = last_event})
-                     .record;
-             },
-         .done =
-             [&](const TaskResult& result) {
-                 ++runs_;
-                 fewest_answers_ = std::min(fewest_answers_, result.record.operations_ok);
-                 done(result);
-             },
-         .tick = [&] { show_progress(); }});
-    interrupted_ = !signal.ok() || signal.value() != 0;
-    if (signal.ok()) signal_ = signal.value();
+    const std::optional<Error> error =
+        runner_.run_all({.next = [&]() -> std::optional<RunTask> {
+                             while (next < tasks.size() && !wanted(tasks[next])) ++next;
+                             if (next == tasks.size()) return std::nullopt;
+                             return tasks[next++];
+                         },
+                         .job =
+                             [&](const RunTask& task) {
+                                 return RunJob{setups[task.file], options};
+                             },
+                         .done =
+                             [&](const RunOutcome& result) {
+                                 ++runs_;
+                                 fewest_answers_ =
+                                     std::min(fewest_answers_, result.record.operations_ok);
+                                 done(result);
+                             },
+                         .tick = [&] { limits_.show(figures()); },
+                         .timeout = timeout(),
+                         .time_for_all = time_left()});
+    cannot_run_ = error.has_value();
 }
 
 Duration Trials::time_left() const {
-    if (!search_started_) return limits_.budget;
-    return limits_.budget -
-           nanoseconds(std::chrono::nanoseconds(Clock::now() - *search_started_).count());
+    return limits_.budget - nanoseconds(std::chrono::nanoseconds(Clock::now() - started_).count());
 }
 
 std::string Trials::figures() const {
     const auto spent = std::chrono::duration<double>(Clock::now() - started_).count();
     return fmt::format("{} runs in {:.1f} s", runs_, spent);
-}
-
-void Trials::clear_progress() const {
-    if (program_.err_is_terminal) program_.err << "\r\x1b[K" << std::flush;
-}
-
-void Trials::show_progress() {
-    if (waits_for_one_ && Clock::now() - started_ > std::chrono::seconds(2)) {
-        waits_for_one_ = false;
-        clear_progress();
-        program_.err << fmt::format("the run has not ended yet; after {} it counts as a hang\n",
-                                    to_string(kRunTimeout));
-    }
-    if (program_.err_is_terminal) program_.err << "\r" << figures() << std::flush;
 }
 
 }  // namespace wavetank

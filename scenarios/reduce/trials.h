@@ -12,28 +12,27 @@
 #include <vector>
 
 #include "scenarios/reduce/reduce.h"
-#include "scenarios/run/engine.h"
-#include "scenarios/run/worker_pool.h"
-#include "tools/wavetank/base/subcommand.h"
+#include "scenarios/reduce/same_failure.h"
+#include "scenarios/run/runner.h"
 
 namespace wavetank {
 
 struct TrialLimits {
-    Duration budget = seconds(60);  // from look_for() on, in real time
-    uint32_t jobs = 1;
+    Duration budget = seconds(60);  // after the failing run, in real time
+    // Gets figures() from time to time, and an empty text at the end.
+    std::function<void(const std::string&)> show = [](const std::string&) {};
 };
 
 class Trials {
  public:
-    Trials(const Program& program, const TrialLimits& limits)
-        : program_(program), limits_(limits) {}
+    // Other runs are compared with this failure of `original`, until the time is over. Runs that
+    // have not ended then have no record. Only setups that demand no more are tried (demands.h).
+    // `runner` must outlive the trials.
+    Trials(Runner& runner, const Setup& original, const RunRecord& failure, TrialLimits limits);
 
-    // The record of the run, made up to this event; a crash is one, too.
-    RunRecord record_of(const Setup& setup, uint64_t seed, uint64_t last_event = UINT64_MAX);
-    // From now on, other runs are compared with this failure, until the time is over. Runs that
-    // have not ended then have no record. Only setups that are `wanted` are tried.
-    using Wanted = std::function<bool(const Setup&)>;
-    void look_for(const RunRecord& failure, Wanted wanted = {});
+    const Engine& engine() const { return runner_.engine(); }
+    // The record of the run; a crash is one, too. It has no finding if the time is over.
+    RunRecord record_of(const Setup& setup, uint64_t seed, bool with_story = false);
     // If the servers are those of a library, and our own core passes this scenario, our own core
     // shows from now on what a correct program can do: an attempt that is tried alone does not
     // count if our own core fails it.
@@ -43,41 +42,38 @@ class Trials {
     std::vector<std::optional<uint64_t>> try_all(const std::vector<Attempt>& attempts,
                                                  uint64_t last_event = UINT64_MAX);
 
-    // Does other work in a process of its own. Nothing if it crashed or did not finish in time.
-    std::optional<RunRecord> apart(const std::function<RunRecord()>& work);
+    // The text of a scenario that `work` makes in a process of its own. Nothing if it crashed or
+    // did not finish in time.
+    std::optional<std::string> text_from_worker(const std::function<std::string()>& work);
 
     // The fewest answers that clients got in a run since the last call.
     uint64_t take_fewest_answers() { return std::exchange(fewest_answers_, UINT64_MAX); }
-    int signal() const { return signal_; }  // that ended the runs; or zero
-    bool time_is_over() const { return interrupted_ || time_left() <= Duration{}; }
+    int signal() const { return runner_.signal(); }  // that ended the runs; or zero
+    bool time_is_over() const { return cannot_run_ || signal() != 0 || time_left() <= Duration{}; }
     Duration time_left() const;
     std::string figures() const;  // "431 runs in 5.2 s"
-    void clear_progress() const;
+    void clear_progress() const { limits_.show(""); }
 
  private:
     using Clock = std::chrono::steady_clock;
 
     void make_runs(
-        const std::vector<Setup>& setups, const std::vector<RunTask>& tasks, uint64_t last_event,
-        Duration timeout, const std::function<void(const TaskResult&)>& done,
+        const std::vector<Setup>& setups, const std::vector<RunTask>& tasks,
+        const OneRunOptions& options, const std::function<void(const RunOutcome&)>& done,
         const std::function<bool(const RunTask&)>& wanted = [](const RunTask&) { return true; });
     bool own_core_passes(Setup setup);  // with some seeds
     Duration timeout() const { return std::max(seconds(1), limits_.budget / 4); }  // of an attempt
-    void show_progress();
 
-    const Program& program_;
+    Runner& runner_;
     const TrialLimits limits_;
+    const SameFailure failure_;
+    const std::function<bool(const Setup&)> wanted_;
+    const uint64_t events_max_;
     const Clock::time_point started_ = Clock::now();
-    std::optional<Clock::time_point> search_started_;
     bool has_control_ = false;  // see compare_with_own_core()
-    std::string cause_;
-    Wanted wanted_;
-    uint64_t events_max_ = UINT64_MAX;
     uint64_t runs_ = 0;
     uint64_t fewest_answers_ = UINT64_MAX;
-    bool waits_for_one_ = false;  // and has not said so yet
-    bool interrupted_ = false;
-    int signal_ = 0;
+    bool cannot_run_ = false;  // no worker could be started
 };
 
 }  // namespace wavetank

@@ -4,12 +4,13 @@
 #include "scenarios/reduce/what_if.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
+#include <variant>
 
 #include "reports/causes.h"
 #include "scenarios/language/explain.h"
 #include "scenarios/language/schema.h"
-#include "scenarios/reduce/demands.h"
 #include "scenarios/reduce/edits.h"
 #include "scenarios/reduce/needed_faults.h"
 #include "scenarios/reduce/shrink.h"
@@ -37,45 +38,48 @@ std::vector<uint64_t> failing_seeds(const FailingScenario& scenario, Trials& tri
     return seeds;
 }
 
-// The steps that make a run harder, in the order of the file.
-std::vector<Edit> faults_in(const google::protobuf::Message& file) {
+// The place in the timeline of the step that this omission leaves out.
+std::size_t step_of(const Edit& fault) {
+    return static_cast<std::size_t>(std::max(fault.path.back(), 0));
+}
+
+// Without such steps, a run judges nothing.
+bool judges(const Step& step) {
+    return step.when || (step.action && (std::holds_alternative<Expect>(*step.action) ||
+                                         std::holds_alternative<Mark>(*step.action)));
+}
+
+// The steps that make a run harder, in the order of the file. `setup` is that of the file.
+std::vector<Edit> faults_in(const google::protobuf::Message& file, const Setup& setup) {
     std::vector<Edit> faults;
     for (Edit& edit : omissions(file, 1)) {
-        const std::string text = text_of(file, edit);
-        const bool is_one = text.starts_with("step") && text.find(" step {") == std::string::npos;
-        // Without its expectations, a run judges nothing.
-        bool judges = false;
-        for (const char* word : {"expect {", "when {", "mark {"}) {
-            judges |= text.find(word) != std::string::npos;
-        }
-        if (is_one && !judges) faults.push_back(std::move(edit));
+        if (fields_on_path(file, edit).front() != "step") continue;
+        const bool is_one = edit.path.back() != kWhole || setup.timeline.size() == 1;
+        if (is_one && !judges(setup.timeline.at(step_of(edit)))) faults.push_back(std::move(edit));
     }
     return faults;
 }
 
 // Single fields of the blocks that make a run harder.
 std::vector<Edit> settings_in(const google::protobuf::Message& file) {
+    static constexpr std::array<std::string_view, 7> kBlocks = {
+        "network", "disk", "options", "nemesis", "client_network", "sessions", "clock"};
     std::vector<Edit> settings;
     for (Edit& edit : omissions(file, 2)) {
-        const std::string text = text_of(file, edit);
-        for (const char* block : {"network {", "disk {", "options {", "nemesis {",
-                                  "client_network {", "sessions {", "clock {"}) {
-            if (text.starts_with(block) && !text.starts_with("clock { server:"))
-                settings.push_back(std::move(edit));
-        }
+        const std::vector<std::string> fields = fields_on_path(file, edit);
+        const bool is_harder =
+            std::find(kBlocks.begin(), kBlocks.end(), fields[0]) != kBlocks.end();
+        if (is_harder && fields[1] != "server") settings.push_back(std::move(edit));
     }
     return settings;
 }
 
 // Leaves only the faults that are enough for the failure. The last ones before it are the most
 // suspicious: the story has them, too.
-void find_faults(const Program& program, const RunRecord& failure, Trials& trials, Duration budget,
+void find_faults(const RunRecord& failure, Trials& trials, Duration budget,
                  FailingScenario* scenario, Needs* needs) {
-    const Setup setup = program.engine->parse(scenario->text, "what if").value();
-    std::vector<Edit> faults = faults_in(*message_of(scenario->text));
-    const auto step_of = [](const Edit& fault) {
-        return static_cast<std::size_t>(std::max(fault.path.back(), 0));
-    };
+    const Setup setup = trials.engine().parse(scenario->text, "what if").value();
+    std::vector<Edit> faults = faults_in(*message_of(scenario->text), setup);
     const Duration end = main_finding(failure)->at - Instant();
     std::stable_partition(faults.begin(), faults.end(), [&](const Edit& fault) {
         return setup.timeline[step_of(fault)].at.value_or(Duration()) > end;
@@ -98,8 +102,7 @@ void find_faults(const Program& program, const RunRecord& failure, Trials& trial
     scenario->text = enough.text;
 }
 
-void find_settings(const Program& program, const FailingScenario& scenario, Trials& trials,
-                   Needs* needs) {
+void find_settings(const FailingScenario& scenario, Trials& trials, Needs* needs) {
     const std::vector<uint64_t> seeds = failing_seeds(scenario, trials);
     const auto file = message_of(scenario.text);
     for (const Edit& edit : settings_in(*file)) {
@@ -107,7 +110,7 @@ void find_settings(const Program& program, const FailingScenario& scenario, Tria
         const auto rest = message_of(scenario.text);
         make_edits({edit}, rest.get());
         const std::string text_without = text_of_file(*rest);
-        if (!program.engine->parse(text_without, "what if").ok()) continue;
+        if (!trials.engine().parse(text_without, "what if").ok()) continue;
         std::vector<Attempt> attempts;
         for (const uint64_t each : seeds) attempts.push_back({text_without, {each}});
         const auto fails = trials.try_all(attempts);
@@ -115,7 +118,11 @@ void find_settings(const Program& program, const FailingScenario& scenario, Tria
         const auto vanished =
             static_cast<std::size_t>(std::count(fails.begin(), fails.end(), std::nullopt));
         if (2 * vanished <= seeds.size()) continue;
-        needs->settings.push_back({text_of(*file, edit), vanished, seeds.size()});
+        const std::vector<std::string> fields = fields_on_path(*file, edit);
+        needs->settings.push_back({.text = text_of(*file, edit),
+                                   .vanished = vanished,
+                                   .seeds = seeds.size(),
+                                   .is_latency = fields[0] == "network" && fields[1] == "latency"});
     }
 }
 
@@ -150,31 +157,28 @@ std::optional<Needs::LostMessage> without_last_message(Setup setup, const RunRec
 
 }  // namespace
 
-Needs needs_of(const Program& program, const Setup& setup, const RunRecord& failure,
+Needs needs_of(Runner& runner, const Setup& setup, const RunRecord& failure,
                const TrialLimits& limits) {
     if (failure.verdict != Verdict::Fail || main_finding(failure) == nullptr) return {};
-    Trials trials(program, limits);
-    trials.look_for(failure, demands_no_more_than(setup, failure));
+    Trials trials(runner, setup, failure, limits);
     Needs needs;
     needs.without_message = without_last_message(setup, failure, trials);
-    FailingScenario scenario{program.engine->print(setup), failure.seed};
-    const auto steps = with_steps(program, trials, scenario);
+    FailingScenario scenario{trials.engine().print(setup), failure.seed};
+    const auto steps = with_steps(trials, scenario);
     if (steps) scenario = *steps;
-    find_faults(program, failure, trials, limits.budget, &scenario, &needs);
+    find_faults(failure, trials, limits.budget, &scenario, &needs);
     scenario = leave_out_needless(
         scenario, [&](const std::vector<Attempt>& attempts) { return trials.try_all(attempts); },
         [&] { return trials.time_is_over() || trials.time_left() < limits.budget / 6; });
-    const Setup rest = program.engine->parse(scenario.text, "what if").value();
+    const Setup rest = trials.engine().parse(scenario.text, "what if").value();
     needs.no_random_faults = setup.nemesis && !steps && !rest.nemesis;
-    find_settings(program, scenario, trials, &needs);
+    find_settings(scenario, trials, &needs);
     trials.clear_progress();
-    if (trials.signal() != 0) return {.signal = trials.signal()};
+    if (trials.signal() != 0) return {};
     std::stable_sort(needs.settings.begin(), needs.settings.end(),
                      [](const auto& a, const auto& b) { return a.vanished > b.vanished; });
     // How slow the network is changes all times, so it often seems to matter.
-    const auto is_mere_latency = [](const Needs::Setting& setting) {
-        return setting.text.starts_with("network { latency");
-    };
+    const auto is_mere_latency = [](const Needs::Setting& setting) { return setting.is_latency; };
     if (!needs.faults.empty() ||
         !std::all_of(needs.settings.begin(), needs.settings.end(), is_mere_latency)) {
         std::erase_if(needs.settings, is_mere_latency);

@@ -30,6 +30,7 @@ struct Needs {
         std::string text;
         std::size_t vanished = 0;
         std::size_t seeds = 0;
+        bool is_latency = false;  // of the network
     };
     std::vector<Setting> settings;
 
@@ -42,12 +43,10 @@ struct Needs {
         uint64_t event = 0;  // in which it fails then; zero: not known
     };
     std::optional<LostMessage> without_message;
-
-    int signal = 0;  // ended the search; then nothing is known
 };
 // `failure`: the record of this run, with its story. What is not known when the time is over is
-// left out. Random faults are tried one by one, as steps.
-Needs needs_of(const Program& program, const Setup& setup, const RunRecord& failure,
+// left out. Random faults are tried one by one, as steps. After a signal nothing is known.
+Needs needs_of(Runner& runner, const Setup& setup, const RunRecord& failure,
                const TrialLimits& limits);
 
 }  // namespace wavetank

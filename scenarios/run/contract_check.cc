@@ -7,17 +7,19 @@
 #include <utility>
 
 #include "core/application/contract.h"
-#include "scenarios/run/worker_pool.h"
+#include "scenarios/run/isolated.h"
 #include "sim/kernel/chance.h"
+#include "sim/record/oracles.h"
 #include "sim/workload/generator.h"
+#include "worker.pb.h"
 
 namespace wavetank {
 namespace {
 
 constexpr uint64_t kCommands = 300;
 
-RunRecord run_contract(MakeMachine make, const std::vector<std::string>& examples,
-                       const LiveReport& report) {
+worker::ContractResult run_contract(MakeMachine make, const std::vector<std::string>& examples,
+                                    const LiveReport& report) {
     const WorkloadSetup setup{.commands = examples};
     const Chance chance(1);
     TextGenerator generator(setup, chance, 0);
@@ -28,38 +30,45 @@ RunRecord run_contract(MakeMachine make, const std::vector<std::string>& example
         return generator.next_command().body;
     };
     const auto before = [&](std::string_view command) {
-        report.found({.oracle = "contract", .message = std::string(command)});
+        worker::ContractCommand note;
+        note.set_command(std::string(command));
+        report.note(note.SerializeAsString());
+        ++report.progress->events;  // a command that does not end is a hang
     };
-    RunRecord record;
-    const std::string broken = broken_contract(make, {next, before});
-    if (!broken.empty()) record.findings.push_back({.oracle = "contract", .message = broken});
-    return record;
+    report.progress->stage = RunStage::Events;
+    worker::ContractResult result;
+    result.set_broken(broken_contract(make, {next, before}));
+    return result;
+}
+
+Finding broken_by(std::string message) {
+    return {
+        .oracle = std::string(kApplicationRule), .message = std::move(message), .site = "contract"};
 }
 
 }  // namespace
 
-std::string check_contract(MakeMachine make, const std::vector<std::string>& examples) {
+std::optional<Finding> check_contract(
+    MakeMachine make, const std::function<TaskResult(const PoolHooks&)>& one_worker) {
+    const std::vector<std::string> examples = make()->examples();
     for (const std::string& example : examples) {
         const Result<CommandTemplate> parsed = parse_command_template(example);
-        if (!parsed.ok()) return "examples(): " + parsed.error().message;
+        if (!parsed.ok()) return broken_by("examples(): " + parsed.error().message);
     }
-    std::string broken;
-    std::optional<RunTask> task = RunTask{};
-    const Result<int> signal = run_in_workers(
-        {}, {.next = [&] { return std::exchange(task, std::nullopt); },
-             .run = [&](const RunTask&,
-                        const LiveReport& report) { return run_contract(make, examples, report); },
-             .done =
-                 [&](const TaskResult& result) {
-                     const std::vector<Finding>& findings = result.record.findings;
-                     if (findings.empty()) return;
-                     broken = findings.back().message;
-                     if (findings.size() == 1) return;
-                     const std::string& command = findings[findings.size() - 2].message;
-                     broken = fmt::format("with the command '{}', {}", command, broken);
-                 }});
-    if (!signal.ok()) return signal.error().message;
-    return signal.value() == 0 ? broken : "interrupted";
+    const TaskResult ended = one_worker({.run = [&](const RunTask&, const LiveReport& report) {
+        return run_contract(make, examples, report).SerializeAsString();
+    }});
+    const auto result = message_in<worker::ContractResult>(ended.result);
+    if (const auto* checked = std::get_if<worker::ContractResult>(&result)) {
+        if (checked->broken().empty()) return std::nullopt;
+        return broken_by(checked->broken());
+    }
+    Finding finding = finding_of(std::get<ProcessEnd>(result));
+    worker::ContractCommand last;
+    if (!ended.notes.empty() && last.ParseFromString(ended.notes.back())) {
+        finding.message = fmt::format("with the command '{}', {}", last.command(), finding.message);
+    }
+    return finding;
 }
 
 }  // namespace wavetank

@@ -1,16 +1,19 @@
 // The contract test (core/application/contract.h) with the commands that an application's examples
-// give. It takes milliseconds, so `run` makes it before the first simulation.
+// give. It takes milliseconds, so commands make it before the first simulation.
 #pragma once
 
-#include <string>
-#include <vector>
+#include <functional>
+#include <optional>
 
 #include "core/application/machine.h"
+#include "scenarios/run/worker_pool.h"
+#include "sim/record/run_record.h"
 
 namespace wavetank {
 
-// What is wrong with the application, in words; empty if nothing is. The application runs in a
-// process of its own, so a crash is reported as well.
-std::string check_contract(MakeMachine make, const std::vector<std::string>& examples);
+// What is wrong with the application; nothing if nothing is. The verdict is Unknown if the check
+// could not finish. The application runs in `one_worker`, so a crash is reported as well.
+std::optional<Finding> check_contract(
+    MakeMachine make, const std::function<TaskResult(const PoolHooks&)>& one_worker);
 
 }  // namespace wavetank

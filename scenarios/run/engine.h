@@ -11,6 +11,7 @@
 #include "core/base/ids.h"
 #include "core/base/result.h"
 #include "scenarios/generate/matrix.h"
+#include "scenarios/run/run_progress.h"
 #include "sim/record/history.h"
 #include "sim/record/run_record.h"
 #include "sim/setup.h"
@@ -23,6 +24,8 @@ struct StopAt {
     uint64_t event = UINT64_MAX;     // the run stops after this event
     std::vector<ServerId> describe;  // the servers whose state to describe then
     bool keep_history = false;       // the clients' history
+    // If set, the run also stops when `progress->stop` is set, and tells when its checks begin.
+    RunProgress* progress = nullptr;
 };
 
 struct StoppedRun {
@@ -31,6 +34,7 @@ struct StoppedRun {
     std::vector<std::string>
         states;  // one for each server in StopAt::describe, with several lines each
     std::vector<Operation> history;  // if keep_history was set
+    bool out_of_time = false;        // StopAt::progress has stopped it
 };
 
 class Engine {

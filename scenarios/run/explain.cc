@@ -9,11 +9,11 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/record_format.h"
 #include "reports/reproduction.h"
-#include "scenarios/reduce/trials.h"
-#include "scenarios/run/worker_pool.h"
 #include "sim/story/recording.h"
 #include "sim/story/story.h"
+#include "worker.pb.h"
 
 namespace wavetank {
 namespace {
@@ -21,30 +21,63 @@ namespace {
 // The last events of a long run, and those of its story; a page then has about a megabyte.
 constexpr uint64_t kEventsKept = 50'000;
 
-}  // namespace
-
-std::optional<std::string> write_run_apart(const std::string& path, const Format& format,
-                                           const OneRun& run, const Session& session,
-                                           const RunEntry& entry, int* signal) {
-    if (run.setup.system.empty()) return write_run(path, format, run, session, entry);
-    const auto write = [&] {
-        RunRecord record;
-        const auto problem = write_run(path, format, run, session, entry);
-        if (problem) record.findings.push_back({.message = *problem});
-        return record;
-    };
-    const auto written = in_own_process(write, std::nullopt, signal);
-    if (!written) return fmt::format("cannot write '{}': the library has crashed again", path);
-    if (written->findings.empty()) return std::nullopt;
-    return written->findings[0].message;
+// The event of the main finding. If the process dies in that event, it is the one before.
+uint64_t last_event_to_show(const RunRecord& record) {
+    const Finding* finding = main_finding(record);
+    const uint64_t end = finding != nullptr && finding->event > 0 ? finding->event : record.events;
+    const Finding* death = death_in(record);
+    return death != nullptr && death->event > 0 ? std::min(end, death->event) : end;
 }
 
-std::optional<std::string> write_run(const std::string& path, const Format& format,
+// The record after a worker has changed it; the same record if that worker dies.
+RunRecord amended(Runner& runner, RunRecord record, const std::function<void(RunRecord*)>& change) {
+    const auto sent = runner.isolated<worker::RunResult>([&] {
+        change(&record);
+        worker::RunResult result;
+        result.set_record(encode_record(record));
+        return result;
+    });
+    const auto* result = std::get_if<worker::RunResult>(&sent);
+    if (result == nullptr) return record;
+    Result<RunRecord> changed = decode_record(result->record());
+    return changed.ok() ? std::move(changed.value()) : std::move(record);
+}
+
+void locate_death(const OneRun& run, Finding* death) {
+    const StoppedRun before =
+        run.engine.run(run.setup, run.seed, RunOptions(), {.event = death->event, .describe = {}});
+    death->at = before.record.ended;
+    if (!before.next) return;
+    const bool hangs = death->oracle == kHangOracle;
+    death->subject.add(before.next);
+    death->facts.push_back(
+        {.who = fmt::format("server {}", before.next.value()),
+         .what = hangs ? "was busy with the next event" : "crashes in the next event",
+         .event = death->event});
+}
+
+}  // namespace
+
+std::optional<std::string> write_run(Runner& runner, const std::string& path, const Format& format,
                                      const OneRun& run, const Session& session,
                                      const RunEntry& entry) {
+    const auto written = runner.isolated<worker::WrittenFile>([&] {
+        worker::WrittenFile file;
+        file.set_problem(write_run_here(path, format, run, session, entry).value_or(""));
+        return file;
+    });
+    if (const auto* end = std::get_if<ProcessEnd>(&written)) {
+        return fmt::format("cannot write '{}': {}", path, finding_of(*end).message);
+    }
+    const std::string& problem = std::get<worker::WrittenFile>(written).problem();
+    return problem.empty() ? std::nullopt : std::optional(problem);
+}
+
+std::optional<std::string> write_run_here(const std::string& path, const Format& format,
+                                          const OneRun& run, const Session& session,
+                                          const RunEntry& entry) {
     const Finding* finding = main_finding(entry.record);
-    const bool ends_early = finding != nullptr && finding->event > 0;
-    const uint64_t end = ends_early ? finding->event : entry.record.events;
+    const uint64_t end = last_event_to_show(entry.record);
     std::set<uint64_t> story;
     for (const Fact& fact : entry.record.story) story.insert(fact.event);
     Recorder recorder(end > kEventsKept ? end - kEventsKept : 1, std::move(story));
@@ -57,7 +90,7 @@ std::optional<std::string> write_run(const std::string& path, const Format& form
     if (format.shows_clients) {
         history = run.engine
                       .run(run.setup, run.seed, {},
-                           {.event = died(entry.record) ? end : UINT64_MAX,
+                           {.event = has_digest(entry.record) ? UINT64_MAX : end,
                             .describe = {},
                             .keep_history = true})
                       .history;
@@ -65,48 +98,36 @@ std::optional<std::string> write_run(const std::string& path, const Format& form
     return write_file(path, format.write({session, entry, recorder.take(), steps, history}));
 }
 
-std::variant<RunRecord, Interrupted> explained_run(const Program& program, const OneRun& run) {
-    Trials trials(program, {});
-    const RunRecord record = trials.record_of(run.setup, run.seed);
-    if (trials.signal() != 0) return Interrupted{trials.signal()};
-    if (died(record)) return with_place_of_death(run, record);
-    const auto make = [&] { return make_run(run, OneRunOptions()); };
-    const bool apart = !run.setup.system.empty();  // the library may crash in another way, too
-    return apart ? in_own_process(make).value_or(record) : make();
+MadeRun run_to_death(Runner& runner, const OneRun& run, const OneRunOptions& options,
+                     const RunDisplay& display) {
+    MadeRun made = runner.run(run, options, display);
+    made.record = with_place_of_death(runner, run, std::move(made.record));
+    const Finding* death = death_in(made.record);
+    const bool wants_more = options.keeps_event_digests || !options.describe.empty();
+    if (death == nullptr || death->event == 0 || !wants_more) return made;
+    MadeRun before = runner.run(run, {.last_event = death->event,
+                                      .keeps_event_digests = options.keeps_event_digests,
+                                      .describe = options.describe});
+    made.states = std::move(before.states);
+    made.event_digests = std::move(before.event_digests);
+    return made;
 }
 
-RunRecord with_place_of_death(const OneRun& run, RunRecord record) {
+RunRecord explained_run(Runner& runner, const OneRun& run) {
+    return run_to_death(runner, run, {.tells_story = true}).record;
+}
+
+RunRecord with_place_of_death(Runner& runner, const OneRun& run, RunRecord record) {
     const Finding* death = death_in(record);
-    if (death == nullptr || death->event == 0) return record;
+    if (death == nullptr || death->event == 0 || !death->facts.empty()) return record;
     const auto place = static_cast<std::size_t>(death - record.findings.data());
-    const auto locate = [&] {
-        Finding& finding = record.findings[place];
-        const StoppedRun before = run.engine.run(run.setup, run.seed, RunOptions(),
-                                                 {.event = finding.event, .describe = {}});
-        finding.at = before.record.ended;
-        if (before.next) {
-            const bool hangs = finding.oracle == kHangOracle;
-            finding.subject.add(before.next);
-            finding.facts.push_back(
-                {.who = fmt::format("server {}", before.next.value()),
-                 .what = hangs ? "was busy with the next event" : "crashes in the next event",
-                 .event = finding.event});
-        }
-        add_story(run, &record);
-        return record;
-    };
-    return in_own_process(locate).value_or(record);
-}
-
-std::variant<std::optional<RunRecord>, Interrupted> death_of(const Program& program,
-                                                             const OneRun& run,
-                                                             uint64_t last_event) {
-    if (run.setup.system.empty()) return std::nullopt;
-    Trials trials(program, {});
-    const RunRecord record = trials.record_of(run.setup, run.seed, last_event);
-    if (trials.signal() != 0) return Interrupted{trials.signal()};
-    if (!died(record)) return std::nullopt;
-    return with_place_of_death(run, record);
+    // The story of a finding in the deadly event would end its process, too.
+    const Finding* first = main_finding(record);
+    const bool has_story = first != nullptr && first->event <= death->event;
+    record = amended(runner, std::move(record),
+                     [&](RunRecord* changed) { locate_death(run, &changed->findings[place]); });
+    if (!has_story) return record;
+    return amended(runner, std::move(record), [&](RunRecord* changed) { add_story(run, changed); });
 }
 
 }  // namespace wavetank

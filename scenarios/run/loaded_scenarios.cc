@@ -4,9 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
+#include <charconv>
 #include <filesystem>
 #include <iostream>
 #include <map>
+#include <set>
 
 #include "core/base/text.h"
 #include "reports/failure_folder.h"
@@ -20,13 +23,91 @@ Result<std::string> file_content(const std::string& path) {
     return Error{fmt::format("cannot read '{}': no such file, or no permission", path)};
 }
 
-// `shrink` and `hunt` write the seed into the first line of their scenarios.
-std::optional<uint64_t> seed_in(std::string_view text) {
-    if (!text.starts_with(kFailsWithSeed)) return std::nullopt;
-    text.remove_prefix(kFailsWithSeed.size());
-    const Result<uint64_t> seed =
-        read_number("", std::string(text.substr(0, text.find_first_not_of("0123456789"))));
-    return seed.ok() ? std::optional(seed.value()) : std::nullopt;
+// What follows the '#' of a comment in this line; empty if it has none.
+std::string_view comment_in(std::string_view line) {
+    char quote = 0;
+    for (std::size_t i = 0; i < line.size(); ++i) {
+        const char c = line[i];
+        if (quote == 0 && c == '#') return line.substr(i + 1);
+        if (quote != 0 && c == '\\') {
+            ++i;
+        } else if (c == quote) {
+            quote = 0;
+        } else if (quote == 0 && (c == '"' || c == '\'')) {
+            quote = c;
+        }
+    }
+    return {};
+}
+
+// Releases without the field `seed` wrote "# Fails with seed 18". Editors may have changed its
+// place, its blanks, its letter case or the line ends.
+std::vector<uint64_t> seeds_in_comments(std::string text) {
+    constexpr std::string_view kMark = "failswithseed";
+    std::replace(text.begin(), text.end(), '\r', '\n');
+    std::erase(text, '\0');  // of UTF-16
+    std::vector<uint64_t> seeds;
+    for (const std::string_view line : lines_of(text)) {
+        const std::string_view comment = comment_in(line);
+        const std::size_t digits = std::min(comment.find_first_of("0123456789"), comment.size());
+        std::string letters;
+        for (const char c : comment.substr(0, digits)) {
+            const auto byte = static_cast<unsigned char>(c);
+            if (std::isalpha(byte) != 0) letters += static_cast<char>(std::tolower(byte));
+        }
+        uint64_t seed = 0;
+        const auto read =
+            std::from_chars(comment.data() + digits, comment.data() + comment.size(), seed);
+        if (letters == kMark && read.ec == std::errc()) seeds.push_back(seed);
+    }
+    return seeds;
+}
+
+std::vector<uint64_t> own_seeds(const Setup& setup, const std::string& text) {
+    std::vector<uint64_t> named = setup.seeds;
+    for (const uint64_t seed : seeds_in_comments(text)) named.push_back(seed);
+    std::vector<uint64_t> seeds;
+    std::set<uint64_t> seen;
+    for (const uint64_t seed : named) {
+        if (seen.insert(seed).second) seeds.push_back(seed);
+    }
+    return seeds;
+}
+
+// Adds the files below `folder` that are not in `seen`, which has canonical paths. Those of a
+// failure's folder belong to its scenario.
+void add_other_files(const std::filesystem::path& folder, std::set<std::filesystem::path>* seen,
+                     std::vector<std::string>* others) {
+    namespace fs = std::filesystem;
+    std::error_code failed;  // Engine::find has reported a folder that cannot be listed
+    if (fs::exists(folder / kRecordFile, failed) && fs::exists(folder / kScenarioFile, failed))
+        return;
+    for (fs::directory_iterator at(folder, failed), end; !failed && at != end;
+         at.increment(failed)) {
+        std::error_code broken_link;
+        const fs::path real = fs::canonical(at->path(), broken_link);
+        if (at->path().filename().string().starts_with('.')) continue;
+        if (!broken_link && !seen->insert(real).second) continue;
+        if (at->is_directory(broken_link)) {
+            add_other_files(at->path(), seen, others);
+        } else {
+            others->push_back(at->path().string());
+        }
+    }
+}
+
+std::vector<std::string> other_files_in(const std::vector<std::string>& paths,
+                                        const std::vector<LoadedScenario>& scenarios) {
+    std::error_code failed;
+    std::set<std::filesystem::path> seen;
+    std::vector<std::string> others;
+    for (const LoadedScenario& scenario : scenarios)
+        seen.insert(std::filesystem::canonical(scenario.file, failed));
+    for (const std::string& path : paths) {
+        if (std::filesystem::is_directory(path, failed)) add_other_files(path, &seen, &others);
+    }
+    std::sort(others.begin(), others.end());
+    return others;
 }
 
 // A folder may also hold other files in Protobuf's text format, unless they end in .textproto.
@@ -38,8 +119,8 @@ bool is_of_another_program(const std::string& file, std::string_view text,
 
 }  // namespace
 
-Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
-                                                   const std::vector<std::string>& paths) {
+Result<LoadedScenarios> load_scenarios(const Engine& engine,
+                                       const std::vector<std::string>& paths) {
     const Result<std::vector<std::string>> files = engine.find(paths);
     if (!files.ok()) return files.error();
     std::vector<LoadedScenario> scenarios;
@@ -61,12 +142,12 @@ Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
         if (!failed.ok()) return failed.error();
         LoadedScenario& scenario = scenarios.emplace_back();
         scenario.file = file;
-        scenario.seed = seed_in(text.value());
+        scenario.seeds = own_seeds(setup.value(), text.value());
         scenario.text = std::move(text.value());
         scenario.setup = std::move(setup.value());
         if (failed.value()) {
             scenario.setup.name = failed.value()->scenario;
-            scenario.seed = failed.value()->seed;
+            scenario.recorded_seed = failed.value()->seed;
         }
         ++uses_of_name[scenario.setup.name];
     }
@@ -76,7 +157,8 @@ Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
         for (const std::string& notice : scenario.setup.notices) std::cerr << notice << "\n";
         if (uses_of_name[scenario.setup.name] > 1) scenario.setup.name += "@" + scenario.file;
     }
-    return scenarios;
+    std::vector<std::string> others = other_files_in(paths, scenarios);
+    return LoadedScenarios{std::move(scenarios), std::move(others)};
 }
 
 }  // namespace wavetank

@@ -10,24 +10,24 @@
 #include "core/base/result.h"
 #include "scenarios/run/engine.h"
 #include "sim/setup.h"
-#include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {
-
-// The first line of a scenario that was made from a failure. The seed follows.
-inline constexpr std::string_view kFailsWithSeed = "# Fails with seed ";
 
 struct LoadedScenario {
     std::string file;  // as given on the command line, or found in a folder given there
     std::string text;
     Setup setup;
-    // The seed that failed, if the file says so, or is in a folder written by `run --out`.
-    std::optional<uint64_t> seed;
+    std::vector<uint64_t> seeds;  // those that the file names, each once
+    std::optional<uint64_t>
+        recorded_seed;  // that failed, if the file is in a folder of `run --out`
+};
+struct LoadedScenarios {
+    std::vector<LoadedScenario> scenarios;
+    std::vector<std::string> other_files;  // in the same folders, sorted; no hidden ones
 };
 // Loads all scenarios at these paths. The error lists the mistakes of all files. If several
 // scenarios have the same name, the file's path is added, so that reports can tell them apart.
 // Writes the notices about the files to standard error.
-Result<std::vector<LoadedScenario>> load_scenarios(const Engine& engine,
-                                                   const std::vector<std::string>& paths);
+Result<LoadedScenarios> load_scenarios(const Engine& engine, const std::vector<std::string>& paths);
 
 }  // namespace wavetank

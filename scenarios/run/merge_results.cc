@@ -20,6 +20,8 @@ std::string what_differs(const Session& part, const Session& wanted) {
         return "another build: " + printable(to_string(part.build));
     }
     if (part.tested != wanted.tested) return "another application, or another library as --system";
+    if (wanted.check_determinism && !part.check_determinism)
+        return "runs without --check-determinism";
     for (const auto& [scenario, digest] : wanted.scenario_texts) {
         const auto found = part.scenario_texts.find(printable(scenario));
         if (found == part.scenario_texts.end() || found->second == digest) continue;

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <iostream>
 #include <memory>
 
 #include "core/base/sometimes.h"
@@ -20,9 +19,57 @@
 namespace wavetank {
 namespace {
 
-RunRecord run_to_end(const OneRun& run, const RunOptions& options) {
+// Passes the narration on with the number of its event.
+class NumberedNarrator : public TraceSink {
+ public:
+    NumberedNarrator(EventRange range, NarrationSink sink, std::size_t width)
+        : narrator_(
+              range,
+              [this, sink = std::move(sink)](const std::string& text) { sink(event_, text); },
+              width) {}
+    void on_event(const TraceEvent& event) override {
+        event_ = event.number;
+        narrator_.on_event(event);
+    }
+
+ private:
+    uint64_t event_ = 0;
+    Narrator narrator_;
+};
+
+// The run up to `stop`, as the parent of a worker can watch it.
+StoppedRun run_watched(const OneRun& run, RunOptions options, const StopAt& stop) {
     reset_sometimes();
-    return run.engine.run(run.setup, run.seed, options, {}).record;
+    if (stop.progress == nullptr) return run.engine.run(run.setup, run.seed, options, stop);
+    options.events = &stop.progress->events;
+    stop.progress->stage = RunStage::Events;
+    StoppedRun stopped = run.engine.run(run.setup, run.seed, options, stop);
+    stop.progress->stage = RunStage::Reports;
+    return stopped;
+}
+
+// `partial`: the record of the run that was stopped. Another machine stops it elsewhere, so there
+// is no digest.
+void add_time_out(const Setup& setup, const RunRecord& partial, std::string_view which,
+                  RunRecord* record) {
+    std::string message = fmt::format(
+        "the real time was over while events still advanced: {} reached {} (event {}), and its "
+        "duration is {}; give a larger --timeout",
+        which, rounded(partial.ended - Instant()), partial.events, to_string(setup.duration));
+    record->findings.insert(record->findings.begin(), Finding{.oracle = kLimitOracle,
+                                                              .verdict = Verdict::Unknown,
+                                                              .message = std::move(message),
+                                                              .site = kTimeoutSite});
+    record->verdict = Verdict::Unknown;
+    record->digest = 0;
+}
+
+std::string event_in_words(const OneRun& run, uint64_t event) {
+    std::string words;
+    Narrator narrator({.first = event, .last = event},
+                      [&](const std::string& line) { words += line; });
+    run.engine.run(run.setup, run.seed, {.trace = &narrator}, {.event = event, .describe = {}});
+    return words_of_event(event, std::move(words));
 }
 
 Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord& second,
@@ -49,57 +96,80 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
 }
 
 // Repeats the run and compares it with the first one.
-void compare_with_second(const OneRun& run, RunRecord& record,
+void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& record,
                          const std::vector<uint64_t>& digests) {
     std::vector<uint64_t> again;
-    const RunRecord second = run_to_end(run, {.trace = nullptr, .event_digests = &again});
+    const StoppedRun second = run_watched(run, {.event_digests = &again}, stop);
+    if (second.out_of_time) {
+        if (record.verdict == Verdict::Fail) return;
+        return add_time_out(run.setup, second.record, "the repetition of the run", &record);
+    }
     const std::optional<uint64_t> event = first_different_event(digests, again);
-    if (!event && encode_record(record) == encode_record(second)) return;
-    record.findings.insert(record.findings.begin(), not_the_same(run, record, second, event));
+    if (!event && encode_record(record) == encode_record(second.record)) return;
+    record.findings.insert(record.findings.begin(),
+                           not_the_same(run, record, second.record, event));
     record.verdict = Verdict::Fail;
 }
 
-void warn(const std::optional<std::string>& problem) {
-    if (problem) std::cerr << *problem << "\n";
+// For a run that has come to its end, and has not passed.
+void explain_and_write(const OneRun& run, const OneRunOptions& options, MadeRun* made) {
+    const auto keep = [made](std::optional<std::string> problem) {
+        if (problem) made->problems.push_back(*std::move(problem));
+    };
+    if (!options.event_digests_file.empty()) {
+        std::error_code
+            error;  // if the folder cannot be created, writing the file reports an error
+        std::filesystem::create_directories(
+            std::filesystem::path(options.event_digests_file).parent_path(), error);
+        keep(write_event_digests(options.event_digests_file,
+                                 {.seed = run.seed, .digests = made->event_digests}));
+    }
+    if (options.tells_story) add_story(run, &made->record);
+    if (options.write_page) keep(options.write_page(run, made->record));
 }
 
 }  // namespace
 
-RunRecord make_run(const OneRun& run, const OneRunOptions& options) {
+MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListener& listener,
+                 bool twice) {
+    MadeRun made;
     std::unique_ptr<TraceFile> trace;
-    std::string trace_problem;
     if (!options.trace_file.empty()) {
         Result<std::unique_ptr<TraceFile>> file = TraceFile::create(options.trace_file);
         if (file.ok())
             trace = std::move(file.value());
         else
-            trace_problem = file.error().message;
+            made.problems.push_back(file.error().message);
     }
-    const bool keeps_digests = !options.event_digests_file.empty() || options.check_determinism;
-    std::vector<uint64_t> digests;
-    RunRecord record = run_to_end(run, {.trace = trace.get(),
-                                        .event_digests = keeps_digests ? &digests : nullptr,
-                                        .on_finding = options.report.found,
-                                        .events = options.report.events});
+    NumberedNarrator narrator(options.narrate.value_or(EventRange()), listener.narrated,
+                              options.narration_width);
+    const bool keeps_digests =
+        options.keeps_event_digests || !options.event_digests_file.empty() || twice;
+    const StopAt stop{
+        .event = options.last_event, .describe = options.describe, .progress = listener.progress};
+    StoppedRun first =
+        run_watched(run,
+                    {.trace = options.narrate ? static_cast<TraceSink*>(&narrator) : trace.get(),
+                     .event_digests = keeps_digests ? &made.event_digests : nullptr,
+                     .on_finding = listener.found},
+                    stop);
+    made.record = std::move(first.record);
+    made.states = std::move(first.states);
     if (trace != nullptr && !trace->ok()) {
-        trace_problem =
-            fmt::format("cannot write '{}': the trace is not complete", options.trace_file);
+        made.problems.push_back(
+            fmt::format("cannot write '{}': the trace is not complete", options.trace_file));
     }
-    if (options.check_determinism) compare_with_second(run, record, digests);
-    add_story(run, &record);
-    if (record.verdict != Verdict::Pass && !options.event_digests_file.empty()) {
-        std::error_code
-            error;  // if the folder cannot be created, writing the file reports an error
-        std::filesystem::create_directories(
-            std::filesystem::path(options.event_digests_file).parent_path(), error);
-        warn(write_event_digests(options.event_digests_file,
-                                 {.seed = run.seed, .digests = std::move(digests)}));
+    if (first.out_of_time) {
+        add_time_out(run.setup, made.record, "the run", &made.record);
+    } else if (twice) {
+        compare_with_second(run, stop, made.record, made.event_digests);
     }
-    if (!trace_problem.empty()) {
-        record.findings.push_back(
-            {.oracle = kTraceNotWritten, .verdict = Verdict::Pass, .message = trace_problem});
+    if (made.record.verdict != Verdict::Pass && has_digest(made.record)) {
+        if (listener.judged) listener.judged(made.record);
+        explain_and_write(run, options, &made);
     }
-    return record;
+    if (!options.keeps_event_digests) made.event_digests.clear();
+    return made;
 }
 
 void add_story(const OneRun& run, RunRecord* record) {
@@ -108,14 +178,10 @@ void add_story(const OneRun& run, RunRecord* record) {
     record->story = run.engine.story(run.setup, run.seed, *finding);
 }
 
-std::string event_in_words(const OneRun& run, uint64_t event) {
-    std::string words;
-    Narrator narrator({.first = event, .last = event},
-                      [&](const std::string& line) { words += line; });
-    run.engine.run(run.setup, run.seed, {.trace = &narrator}, {.event = event, .describe = {}});
-    if (words.empty()) return fmt::format("event {} does not exist or has no words", event);
-    words.pop_back();  // the last newline
-    return words;
+std::string words_of_event(uint64_t event, std::string narration) {
+    if (narration.empty()) return fmt::format("event {} does not exist or has no words", event);
+    narration.pop_back();
+    return narration;
 }
 
 }  // namespace wavetank

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
-#include "core/base/result.h"
+#include "reports/narration.h"
 #include "scenarios/run/engine.h"
-#include "scenarios/run/worker_process.h"
 
 namespace wavetank {
 
@@ -17,25 +19,48 @@ struct OneRun {
     uint64_t seed = 0;
 };
 
+// What the caller wants of a run besides its record.
 struct OneRunOptions {
-    std::string trace_file;          // empty: no trace
-    std::string event_digests_file;  // written if the run does not pass; empty: never
-    bool check_determinism = false;  // run twice
-    LiveReport report;               // of the first run only
+    uint64_t last_event = UINT64_MAX;
+    bool tells_story = false;             // of a failure
+    std::string trace_file = {};          // empty: no trace
+    std::string event_digests_file = {};  // written if the run does not pass; empty: never
+    bool keeps_event_digests = false;
+    std::vector<ServerId> describe = {};     // the servers whose states are wanted at the end
+    std::optional<EventRange> narrate = {};  // instead of a trace file
+    std::size_t narration_width = 0;         // see Narrator
+    // Called for a run that does not pass, in the process that has made it. Returns an error
+    // message, or nothing on success.
+    std::function<std::optional<std::string>(const OneRun&, const RunRecord&)> write_page = {};
 };
 
-// If the trace cannot be written, the record has a finding of this name that passes: a worker has
-// no other way to tell its parent.
-inline constexpr const char* kTraceNotWritten = "trace not written";
+struct MadeRun {
+    RunRecord record;
+    std::vector<std::string> problems = {};  // with files; the record is still valid
+    std::vector<std::string> states = {};
+    std::vector<uint64_t> event_digests = {};
+};
 
-// If another report cannot be written, this prints an error to standard error. The run is still
-// valid.
-RunRecord make_run(const OneRun& run, const OneRunOptions& options);
+// Gets the text of an event, with a newline at its end.
+using NarrationSink = std::function<void(uint64_t event, const std::string& text)>;
+
+// What a run tells at once, because it may end its process. Each may be empty.
+struct RunListener {
+    std::function<void(const Finding&)> found = {};
+    std::function<void(const RunRecord&)> judged = {};  // only story and files are missing
+    NarrationSink narrated = {};
+    RunProgress* progress = nullptr;
+};
+
+// Makes the run in this process, which it may end; commands use a Runner. `twice`: the run is
+// repeated, and fails if it differs.
+MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListener& listener,
+                 bool twice);
 
 // Tells how the failure of this run came about.
 void add_story(const OneRun& run, RunRecord* record);
 
-// Describes the events with this number, one on each line; "no such event" if the run ends earlier.
-std::string event_in_words(const OneRun& run, uint64_t event);
+// The narration of one event, without its last newline, or the words that it has none.
+std::string words_of_event(uint64_t event, std::string narration);
 
 }  // namespace wavetank

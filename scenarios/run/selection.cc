@@ -7,21 +7,21 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/base/hash.h"
 #include "core/base/text.h"
 #include "reports/session.h"
 #include "scenarios/run/scenario_libraries.h"
-#include "tools/wavetank/simulate/system_option.h"
 
 namespace wavetank {
 namespace {
 
 Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& selection,
-                                      const std::vector<LoadedScenario>& files) {
+                                      const std::vector<LoadedScenario>& files,
+                                      SelectedScenarios out) {
     if (selection.row && files.size() != 1) {
         return Error{fmt::format("--row is for one scenario, but there are {}; name one file",
                                  files.size())};
     }
-    SelectedScenarios out;
     for (const LoadedScenario& file : files) {
         std::vector<MatrixRow> rows = engine.matrix(file.setup);
         if (selection.row && *selection.row > rows.size()) {
@@ -38,7 +38,8 @@ Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& sel
                  .words = fmt::format("{} --matrix --row {}", shell_quoted(file.file), row.number),
                  .text = std::nullopt,
                  .setup = std::move(row.setup),
-                 .seed = file.seed});
+                 .seeds = file.seeds,
+                 .recorded_seed = file.recorded_seed});
         }
     }
     return out;
@@ -77,6 +78,17 @@ std::optional<Error> leave_out(const Engine& engine, std::vector<LoadedScenario>
     return std::nullopt;
 }
 
+void tell_other_files(const std::vector<std::string>& files, SelectedScenarios* out) {
+    if (files.empty()) return;
+    for (const std::string& file : files)
+        out->head += fmt::format("left out: {} is no scenario file\n", printable(file));
+    const std::string words =
+        fmt::format("{} left out, {}{}; scenario files end in .textproto",
+                    counted(files.size(), "other file is", "other files are"),
+                    files.size() == 1 ? "" : "such as ", printable(files.front()));
+    for (const std::string& line : wrapped(words, kScreenColumns)) out->left_out += line + "\n";
+}
+
 }  // namespace
 
 std::string words_of(const Selection& selection) {
@@ -90,53 +102,32 @@ std::string words_of(const Selection& selection) {
     return out;
 }
 
-Result<Selection> read_selection(const Arguments& given, std::vector<std::string> paths) {
-    Selection selection;
-    selection.paths = std::move(paths);
-    selection.swarm = given.has("swarm");
-    selection.matrix = given.has("matrix");
-    if (auto error = exclusive(given, "swarm", "matrix")) return *error;
-    if (selection.swarm && !selection.paths.empty()) {
-        return Error{
-            fmt::format("--swarm draws its scenarios from the seeds; leave '{}' out, or "
-                        "--swarm",
-                        selection.paths.front())};
-    }
-    if (!selection.swarm && selection.paths.empty()) {
-        return Error{"which scenario? Give a file or a folder, or --swarm"};
-    }
-    if (!given.has("row")) return selection;
-    if (!selection.matrix) return Error{"--row needs --matrix, whose row it is"};
-    const auto row = read_number("--row", given.text("row"), {.min = 1, .max = UINT32_MAX});
-    if (!row.ok()) return row.error();
-    selection.row = static_cast<uint32_t>(row.value());
-    return selection;
-}
-
 Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& selection) {
     SelectedScenarios out;
     if (selection.swarm) {
         out.head = "scenarios drawn by the swarm\n";
-        out.scenarios.push_back({.name = "swarm",
+        out.scenarios.push_back({.name = kSwarmName,
                                  .file = "",
                                  .words = "--swarm",
                                  .text = std::nullopt,
-                                 .setup = std::nullopt,
-                                 .seed = std::nullopt});
+                                 .setup = std::nullopt});
         return out;
     }
-    Result<std::vector<LoadedScenario>> files = load_scenarios(engine, selection.paths);
-    if (!files.ok()) return files.error();
-    if (const auto error = leave_out(engine, &files.value(), &out)) return *error;
-    if (selection.matrix) return load_matrix(engine, selection, files.value());
-    for (LoadedScenario& file : files.value()) {
+    Result<LoadedScenarios> loaded = load_scenarios(engine, selection.paths);
+    if (!loaded.ok()) return loaded.error();
+    std::vector<LoadedScenario>& files = loaded.value().scenarios;
+    if (const auto error = leave_out(engine, &files, &out)) return *error;
+    tell_other_files(loaded.value().other_files, &out);
+    if (selection.matrix) return load_matrix(engine, selection, files, std::move(out));
+    for (LoadedScenario& file : files) {
         const std::string name = file.setup.name;
         out.scenarios.push_back({.name = name,
                                  .file = file.file,
                                  .words = shell_quoted(file.file),
                                  .text = std::move(file.text),
                                  .setup = std::move(file.setup),
-                                 .seed = file.seed});
+                                 .seeds = file.seeds,
+                                 .recorded_seed = file.recorded_seed});
     }
     if (out.scenarios.size() == 1) {
         out.head += fmt::format("scenario {} ({})\n", out.scenarios[0].name, out.scenarios[0].file);
@@ -148,51 +139,8 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
     return out;
 }
 
-Result<ChosenRun> read_chosen_run(const Arguments& given) {
-    ChosenRun run;
-    const bool swarm = given.has("swarm");
-    const std::size_t words = given.words.size();
-    if (!swarm && words == 1 && read_number("", given.words[0]).ok() &&
-        !std::filesystem::exists(given.words[0])) {
-        return Error{fmt::format(
-            "seed {0} of which scenario? Write '{0} SCENARIO' or '{0} --swarm'", given.words[0])};
-    }
-    if (!swarm && words == 0) {
-        return Error{"which run? Write SEED SCENARIO, or a folder that 'run --out' wrote"};
-    }
-    if (swarm ? words != 1 : words > 2) {
-        return Error{fmt::format(
-            "give a seed{}; there are {} words",
-            swarm ? "" : " and a scenario file, or a folder that 'run --out' wrote", words)};
-    }
-    const bool has_seed = swarm || words == 2;
-    if (has_seed) {
-        const Result<uint64_t> seed = read_number("the seed", given.words[0]);
-        if (!seed.ok()) return seed.error();
-        run.seed = seed.value();
-    }
-    Result<Selection> selection =
-        read_selection(given, {given.words.begin() + (has_seed ? 1 : 0), given.words.end()});
-    if (!selection.ok()) return selection.error();
-    run.selection = std::move(selection.value());
-    return run;
-}
-
-Result<Selected> the_scenario(const SelectedScenarios& selected, ChosenRun* run) {
-    if (selected.scenarios.size() != 1) {
-        return Error{fmt::format("there are {} scenarios to choose from; name one file{}",
-                                 selected.scenarios.size(),
-                                 run->selection.matrix ? " and one --row" : "")};
-    }
-    const Selected& scenario = selected.scenarios[0];
-    if (!run->seed && !scenario.seed) {
-        return Error{
-            fmt::format("which seed? '{}' is in no folder that 'run --out' wrote; give the "
-                        "seed before it",
-                        scenario.file)};
-    }
-    if (!run->seed) run->seed = scenario.seed;
-    return scenario;
+std::vector<uint64_t> default_seeds(const Selected& selected) {
+    return selected.recorded_seed ? std::vector{*selected.recorded_seed} : selected.seeds;
 }
 
 std::string short_words_of(const Engine& engine, const Selected& selected) {
@@ -208,16 +156,13 @@ std::string short_words_of(const Engine& engine, const Selected& selected) {
     return shell_quoted(name) + selected.words.substr(path.size());
 }
 
-Session session_of(const Program& program, const Selected& scenario, const Setup& setup,
+Session session_of(const Runner& runner, const Selected& scenario, const Setup& setup,
                    const RunRecord& record) {
-    Session session;
-    session.program = program.name;
-    session.system = words_of(program.engine->system());
+    Session session = runner.new_session();
     session.story = setup.story;
-    session.timeout = seconds(120);
     session.planned = 1;
     RunEntry entry{.file = scenario.file,
-                   .selection = short_words_of(*program.engine, scenario),
+                   .selection = short_words_of(runner.engine(), scenario),
                    .record = record,
                    .wall = {}};
     entry.record.scenario = scenario.name;
@@ -232,6 +177,21 @@ Setup setup_of(const Engine& engine, const Selected& selected, uint64_t seed) {
 
 std::string text_of(const Engine& engine, const Selected& selected, uint64_t seed) {
     return selected.text ? *selected.text : engine.print(setup_of(engine, selected, seed));
+}
+
+std::string text_for_other_builds(const Engine& engine, const Selected& selected, uint64_t seed) {
+    Setup setup = setup_of(engine, selected, seed);
+    if (setup.seeds.empty()) return text_of(engine, selected, seed);
+    setup.seeds.clear();
+    return engine.print(setup);
+}
+
+void stamp(const Runner& runner, const std::vector<Selected>& scenarios, Session* session) {
+    session->tested = runner.digest_of_tested();
+    for (const Selected& scenario : scenarios) {
+        if (!scenario.setup) continue;  // the build alone decides what the swarm draws
+        session->scenario_texts[scenario.name] = hash_bytes(text_of(runner.engine(), scenario, 0));
+    }
 }
 
 }  // namespace wavetank

@@ -11,6 +11,7 @@
 #include "scenarios/language/files.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/print.h"
+#include "scenarios/run/failed_step.h"
 #include "scenarios/run/scenario_libraries.h"
 #include "sim/story/story.h"
 #include "sim/systems.h"
@@ -55,6 +56,15 @@ std::optional<Error> kv_mistake(const std::string& command) {
         "clients.command \"{}\" is not for the key-value store ({}); if it is for another "
         "application, run this file with the program of that application",
         command, parsed.error().message)};
+}
+
+// False if the time is over before the run is, and before its event `last`.
+bool run_in_time(Simulation& simulation, uint64_t last, const RunProgress& progress) {
+    const bool is_whole = last == UINT64_MAX;  // then this loop need not ask for the number
+    while ((is_whole || simulation.events() < last) && simulation.step()) {
+        if (progress.stop.load(std::memory_order_relaxed)) return false;
+    }
+    return true;
 }
 
 }  // namespace
@@ -125,12 +135,22 @@ std::string SimulationEngine::table(const std::vector<MatrixRow>& rows) const {
 StoppedRun SimulationEngine::run(const Setup& setup, uint64_t seed, const RunOptions& options,
                                  const StopAt& stop) const {
     Simulation simulation(setup, seed, options);
-    simulation.run_until(stop.event);
     StoppedRun out;
+    if (stop.progress == nullptr) {
+        simulation.run_until(stop.event);
+    } else {
+        out.out_of_time = !run_in_time(simulation, stop.event, *stop.progress);
+        stop.progress->events_made = simulation.events();
+        stop.progress->stage = out.out_of_time ? RunStage::Reports : RunStage::Checks;
+    }
     for (const ServerId server : stop.describe) out.states.push_back(simulation.describe(server));
     out.next = simulation.server_of_next_event();
     if (stop.keep_history) out.history = simulation.history().operations();
     out.record = simulation.finish();
+    for (Finding& finding : out.record.findings) {
+        const std::vector<std::size_t> steps = failed_steps(setup, finding);
+        if (!steps.empty()) finding.site = fmt::format("step {}", steps.front() + 1);
+    }
     return out;
 }
 

@@ -2,28 +2,34 @@
 // busy.
 #include "scenarios/run/worker_pool.h"
 
-#include <fmt/format.h>
 #include <poll.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <memory>
 #include <utility>
 #include <vector>
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "core/base/text.h"
 #include "core/process/signal_guard.h"
-#include "reports/record_format.h"
-#include "reports/reproduction.h"
+#include "scenarios/run/event_watch.h"
 
 namespace wavetank {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+
+// Between two looks at the progress of a worker.
+constexpr Duration kLookGap = milliseconds(50);
+// After its timeout, a worker has at most this many times the time of a hang to stop or to finish
+// its reports.
+constexpr int64_t kOvertimeFactor = 10;
+constexpr Duration kLastOutputTime = seconds(10);
 
 Duration since(Clock::time_point start) {
     return nanoseconds(std::chrono::nanoseconds(Clock::now() - start).count());
@@ -34,7 +40,9 @@ enum class PipeState : uint8_t { Open, Ended };
 // Reads the available data without waiting.
 PipeState read_available(int descriptor, std::string& out) {
     char buffer[65536];
-    while (true) {
+    // A worker that writes without end must not keep the parent here.
+    constexpr int kReadsMax = 256;
+    for (int reads = 0; reads < kReadsMax; ++reads) {
         const ssize_t got = ::read(descriptor, buffer, sizeof(buffer));
         if (got > 0) {
             out.append(buffer, static_cast<std::size_t>(got));
@@ -44,6 +52,7 @@ PipeState read_available(int descriptor, std::string& out) {
             return errno == EAGAIN ? PipeState::Open : PipeState::Ended;
         }
     }
+    return PipeState::Open;
 }
 
 struct Worker {
@@ -51,45 +60,34 @@ struct Worker {
     std::optional<RunTask> task;  // nothing: idle
     Clock::time_point started;    // when the task was started
     std::string received;         // an incomplete result
-    std::vector<Finding> found;   // findings so far
+    std::vector<std::string> notes;
     CapturedOutput output;
+    Clock::time_point looked;  // the last look at its progress
+    uint64_t events = 0;       // what was seen then
+    EventWatch watch;
 };
 
-// The most useful line of the captured output: that of an assertion, a sanitizer or an exception;
-// otherwise the last line.
-std::string_view most_useful_line(std::string_view output) {
-    std::string_view last;
-    for (const std::string_view line : lines_of(output)) {
-        for (const char* mark : {"CHECK failed", "ERROR: ", "runtime error: ", "what(): "}) {
-            if (line.find(mark) != std::string_view::npos) return line;
-        }
-        if (!line.empty()) last = line;
-    }
-    return last;
+using EndKind = ProcessEnd::Kind;
+
+// Nothing in a run sends these signals: they are limits of the machine, or a person's decision.
+bool was_killed_from_outside(int status) {
+    if (!WIFSIGNALED(status)) return false;
+    const int signal = WTERMSIG(status);
+    return signal == SIGKILL || signal == SIGXCPU || signal == SIGHUP;
 }
 
-// Findings made before the crash come first, because they are closer to the cause.
-RunRecord record_of_failure(const Worker& worker, const char* oracle, const std::string& message,
-                            uint64_t last_event) {
-    const std::string output = worker.output.text();
-    RunRecord record;
-    record.seed = worker.task->seed;
-    record.verdict = Verdict::Fail;
-    record.findings = worker.found;
-    Finding finding{
-        .oracle = oracle, .verdict = Verdict::Fail, .message = message, .event = last_event};
-    if (!output.empty()) {
-        const std::string_view line = most_useful_line(output);
-        finding.message = fmt::format("{}\n{}", line, message);
-        const bool is_all = output.size() <= line.size() + 1;
-        if (!is_all) finding.message += "; its output:\n" + output;
+void look_at(Worker& worker) {
+    const Duration gap = since(worker.looked);
+    if (gap < kLookGap) return;
+    worker.looked = Clock::now();
+    const RunProgress& progress = *worker.process.progress;
+    const uint64_t before = std::exchange(worker.events, progress.events);
+    if (progress.stage == RunStage::Events && worker.events == before) {
+        worker.watch.stayed(activity_of(worker.process.process), gap);
+    } else {
+        worker.watch.advanced();
     }
-    record.findings.push_back(std::move(finding));
-    return record;
 }
-
-// Why a worker is ended.
-enum class EndReason : uint8_t { Exited, InvalidResult, TimedOut };
 
 class Pool {
  public:
@@ -124,8 +122,9 @@ class Pool {
     void collect();
     bool take_result(Worker& worker);
     void read_output(Worker& worker);
-    void reap(Worker& worker, EndReason reason);
-    void finish(Worker& worker, RunRecord record);
+    std::optional<EndKind> check_time(Worker& worker) const;
+    void reap(Worker& worker, EndKind kind);
+    void finish(Worker& worker, Isolated<std::string> result);
     void maybe_tick();
     Duration until_next_deadline() const;
 
@@ -178,8 +177,10 @@ void Pool::assign(Worker& worker, const RunTask& task) {
     worker.task = task;
     worker.started = Clock::now();
     worker.output.clear();
-    worker.found.clear();
-    *worker.process.events = 0;
+    worker.notes.clear();
+    worker.looked = worker.started;
+    worker.watch.advanced();
+    std::construct_at(worker.process.progress);
     // If the worker died while idle, collect() notices it, because its pipes have ended.
     if (!send_task(worker.process, task)) ::kill(worker.process.process, SIGKILL);
 }
@@ -190,7 +191,8 @@ Duration Pool::until_next_deadline() const {
         shortest = std::min(shortest, *options_.time_for_all - since(started_));
     }
     for (const Worker& worker : workers_) {
-        if (worker.task) shortest = std::min(shortest, options_.timeout - since(worker.started));
+        if (!worker.task) continue;
+        shortest = std::min(shortest, std::max(options_.timeout - since(worker.started), kLookGap));
     }
     return std::max(shortest, nanoseconds(0));
 }
@@ -213,13 +215,13 @@ void Pool::collect() {
         Worker& worker = workers_[i];
         read_output(worker);
         const PipeState results = read_available(worker.process.result_pipe, worker.received);
-        std::optional<EndReason> reason;
-        if (results == PipeState::Ended) reason = EndReason::Exited;
+        std::optional<EndKind> reason;
+        if (results == PipeState::Ended) reason = EndKind::Crashed;
         const bool was_busy = worker.task.has_value();
-        if (!take_result(worker)) reason = EndReason::InvalidResult;
+        if (!take_result(worker)) reason = EndKind::InvalidResult;
         const bool used = options_.one_run_each && was_busy && !worker.task;
-        if (used) reason = EndReason::Exited;
-        if (worker.task && since(worker.started) >= options_.timeout) reason = EndReason::TimedOut;
+        if (used) reason = EndKind::Abandoned;
+        if (worker.task && !reason) reason = check_time(worker);
         if (!reason) {
             ++i;
             continue;
@@ -227,6 +229,22 @@ void Pool::collect() {
         reap(worker, *reason);
         workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
     }
+}
+
+// Nothing if the worker may go on.
+std::optional<EndKind> Pool::check_time(Worker& worker) const {
+    look_at(worker);
+    const Duration overtime = since(worker.started) - options_.timeout;
+    if (overtime < Duration()) return std::nullopt;
+    const Duration stuck = std::max(options_.timeout / 2, options_.stuck_min);
+    if (worker.watch.in_event() >= stuck) return EndKind::Stuck;
+    if (options_.waits_for_slow_runs) return std::nullopt;
+    RunProgress& progress = *worker.process.progress;
+    progress.stop = true;
+    const RunStage stage = progress.stage;
+    const bool gets_more = stage == RunStage::Events || stage == RunStage::Reports;
+    if (gets_more && overtime / kOvertimeFactor < stuck) return std::nullopt;
+    return EndKind::TimedOut;
 }
 
 // Reads the worker's output. A pipe that has ended is closed, because poll(2) would report it for
@@ -237,75 +255,73 @@ void Pool::read_output(Worker& worker) {
         ::close(std::exchange(worker.process.output_pipe, -1));
     }
     worker.output.append(output);
+    if (hooks_.printed && !output.empty()) hooks_.printed(output);
 }
 
-// Takes one complete result from the received bytes, if there is one. Returns false if the data is
+// Takes the complete notes and the result from the received bytes. Returns false if the data is
 // invalid, for example because the system under test has written to the pipe: then the worker must
 // be ended.
 bool Pool::take_result(Worker& worker) {
-    if (worker.received.size() < kResultHeaderBytes) return true;
-    const uint32_t length = Decoder(worker.received).u32();
-    const bool is_finding = (length & kFindingBit) != 0;
-    const uint32_t size = length & ~kFindingBit;
-    if (size > kResultBytesMax || !worker.task) return false;
-    if (worker.received.size() < kResultHeaderBytes + size) return true;
-    const std::string_view bytes =
-        std::string_view(worker.received).substr(kResultHeaderBytes, size);
-    Result<RunRecord> record = decode_record(bytes);
-    if (!record.ok()) return false;
-    worker.received.erase(0, kResultHeaderBytes + size);
-    if (is_finding) {
-        const auto& found = record.value().findings;
-        worker.found.insert(worker.found.end(), found.begin(), found.end());
-        return take_result(worker);
+    std::string_view rest = worker.received;
+    while (rest.size() >= kResultHeaderBytes) {
+        const uint32_t length = Decoder(rest).u32();
+        const uint32_t size = length & ~kNoteBit;
+        if (size > kResultBytesMax || !worker.task) return false;
+        if (rest.size() < kResultHeaderBytes + size) break;
+        const std::string_view bytes = rest.substr(kResultHeaderBytes, size);
+        rest.remove_prefix(kResultHeaderBytes + size);
+        if ((length & kNoteBit) == 0) {
+            read_output(worker);  // the worker may have printed something before it sent the result
+            finish(worker, std::string(bytes));
+        } else if (!hooks_.note || !hooks_.note(bytes)) {
+            worker.notes.emplace_back(bytes);
+        }
     }
-    read_output(worker);  // the worker may have printed something before it sent the result
-    finish(worker, std::move(record.value()));
+    worker.received.erase(0, worker.received.size() - rest.size());
     return true;
 }
 
-// Ends a worker that is dead, too slow or sends invalid data. Its current run, if any, has failed.
-void Pool::reap(Worker& worker, EndReason reason) {
+// Ends a worker that is dead, too slow or sends invalid data, and with it its task, if it has one.
+void Pool::reap(Worker& worker, EndKind kind) {
+    const RunProgress& progress = *worker.process.progress;
+    const RunStage stage = progress.stage;
+    ProcessEnd end{.kind = kind,
+                   .stage = stage,
+                   .events = stage == RunStage::Checks ? progress.events_made : progress.events,
+                   .computed = worker.watch.computes(),
+                   .timeout = options_.timeout};
+    const bool out_of_memory = progress.out_of_memory;
     // The captured output is complete when the other end of the pipe is closed. Only a process
     // started by the system under test could keep it open without writing; do not wait for that.
     pollfd last{.fd = worker.process.output_pipe, .events = POLLIN, .revents = 0};
     const auto end_by = [&](int signal, int silence_max) {
         ::kill(worker.process.process, signal);
-        while (worker.process.output_pipe >= 0 && ::poll(&last, 1, silence_max) > 0) {
+        // A process that survives the signal may print without end.
+        const Clock::time_point sent = Clock::now();
+        while (worker.process.output_pipe >= 0 && since(sent) < kLastOutputTime &&
+               ::poll(&last, 1, silence_max) > 0) {
             read_output(worker);
         }
     };
     // A library in Go then shows what its goroutines wait for.
-    if (reason == EndReason::TimedOut) end_by(SIGQUIT, 1000);
+    if (kind == EndKind::Stuck) end_by(SIGQUIT, 1000);
     end_by(SIGKILL, 100);
-    const uint64_t last_event = *worker.process.events;
-    const int status = end_worker(worker.process);
+    end.status = end_worker(worker.process);
     if (!worker.task) return;
-    std::string message;
-    switch (reason) {
-        case EndReason::Exited:
-            message = fmt::format("the worker process ended before its result: {}",
-                                  describe_wait_status(status));
-            break;
-        case EndReason::InvalidResult:
-            message = "the worker process sent a result that cannot be read, and was killed";
-            break;
-        case EndReason::TimedOut:
-            message = fmt::format("no result after {} of real time; the worker process was killed",
-                                  to_string(options_.timeout));
-            break;
-    }
-    const char* oracle = reason == EndReason::TimedOut ? kHangOracle : kCrashOracle;
-    finish(worker, record_of_failure(worker, oracle, message, last_event));
+    end.output = worker.output.text();
+    if (kind == EndKind::Crashed && was_killed_from_outside(end.status)) end.kind = EndKind::Killed;
+    if (kind == EndKind::Crashed && out_of_memory) end.kind = EndKind::OutOfMemory;
+    finish(worker, std::move(end));
 }
 
-void Pool::finish(Worker& worker, RunRecord record) {
-    TaskResult result{.task = *worker.task,
-                      .record = std::move(record),
-                      .wall = since(worker.started),
-                      .output = worker.output.text()};
+void Pool::finish(Worker& worker, Isolated<std::string> result) {
+    TaskResult ended{.task = *worker.task,
+                     .result = std::move(result),
+                     .notes = std::move(worker.notes),
+                     .wall = since(worker.started),
+                     .output = worker.output.text()};
     worker.task.reset();
-    hooks_.done(std::move(result));
+    hooks_.done(std::move(ended));
 }
 
 void Pool::maybe_tick() {
@@ -320,32 +336,16 @@ Result<int> run_in_workers(const PoolOptions& options, const PoolHooks& hooks) {
     return Pool(options, hooks).run();
 }
 
-std::optional<RunRecord> in_own_process(const std::function<RunRecord()>& work,
-                                        std::optional<Duration> time, int* signal) {
-    constexpr const char* kFinished = "finished";
+TaskResult run_in_one_worker(const PoolOptions& options, PoolHooks hooks) {
     std::optional<RunTask> task = RunTask{};
-    std::optional<RunRecord> result;
-    const auto run = [&](const RunTask&, const LiveReport&) {
-        RunRecord record = work();
-        record.findings.push_back({.oracle = kFinished, .verdict = Verdict::Pass});
-        return record;
-    };
-    const auto done = [&](TaskResult ended) {
-        std::vector<Finding>& findings = ended.record.findings;
-        if (findings.empty() || findings.back().oracle != kFinished) return;
-        findings.pop_back();
-        result = std::move(ended.record);
-    };
-    const auto next = [&] { return std::exchange(task, std::nullopt); };
-    const Result<int> ended =
-        run_in_workers({.time_for_all = time}, {.next = next, .run = run, .done = done});
-    if (!ended.ok()) return std::nullopt;
-    if (signal != nullptr) {
-        *signal = ended.value();
-    } else if (ended.value() != 0) {
-        std::raise(ended.value());
-    }
-    return result;
+    std::optional<TaskResult> result;
+    hooks.next = [&] { return std::exchange(task, std::nullopt); };
+    hooks.done = [&](TaskResult ended) { result = std::move(ended); };
+    const Result<int> signal = run_in_workers(options, hooks);
+    if (result && signal.ok() && signal.value() == 0) return *std::move(result);
+    return {.result = ProcessEnd{.kind = EndKind::Abandoned,
+                                 .signal = signal.ok() ? signal.value() : 0,
+                                 .output = signal.ok() ? "" : signal.error().message}};
 }
 
 }  // namespace wavetank

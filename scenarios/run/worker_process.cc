@@ -15,11 +15,11 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <new>
 #include <utility>
 
 #include "core/base/bytes.h"
 #include "core/base/text.h"
-#include "reports/record_format.h"
 
 namespace wavetank {
 namespace {
@@ -86,17 +86,30 @@ struct WorkerPipes {
     Pipe output;
 };
 
+bool write_frame(int descriptor, std::string_view bytes, uint32_t flags) {
+    CHECK(bytes.size() <= kResultBytesMax);
+    Encoder header;
+    header.u32(static_cast<uint32_t>(bytes.size()) | flags);
+    return write_all(descriptor, std::string(header.view()).append(bytes));
+}
+
+// A handler of `new` has no argument, so it needs a global.
+RunProgress* progress_of_worker = nullptr;
+
+[[noreturn]] void note_lack_of_memory() {
+    progress_of_worker->out_of_memory = true;
+    throw std::bad_alloc();
+}
+
 // The worker's main loop. An exception must not unwind into the parent's frames, of which this
 // process has a copy. With noexcept it leads to an abort, which prints its message.
-[[noreturn]] void live(const WorkerRun& run, const WorkerPipes& pipes, uint64_t* events) noexcept {
-    const auto found = [&](const Finding& finding) {
-        RunRecord so_far;
-        so_far.findings.push_back(finding);
-        const std::string record = encode_record(so_far);
-        Encoder header;
-        header.u32(static_cast<uint32_t>(record.size()) | kFindingBit);
-        // If this fails, the result still contains the findings.
-        if (write_all(pipes.result.write, header.view())) write_all(pipes.result.write, record);
+[[noreturn]] void live(const WorkerRun& run, const WorkerPipes& pipes,
+                       RunProgress* progress) noexcept {
+    progress_of_worker = progress;
+    std::set_new_handler(note_lack_of_memory);
+    // If a note cannot be sent, the result cannot either.
+    const auto note = [&](std::string_view bytes) {
+        write_frame(pipes.result.write, bytes, kNoteBit);
     };
     char bytes[kTaskBytes];
     while (read_all(pipes.task.read, bytes, sizeof(bytes))) {
@@ -104,13 +117,10 @@ struct WorkerPipes {
         RunTask task;
         task.file = decoder.u32();
         task.seed = decoder.u64();
-        const std::string record = encode_record(run(task, {found, events}));
+        const std::string result = run(task, {note, progress});
         std::fflush(stdout);
         std::fflush(stderr);
-        CHECK(record.size() <= kResultBytesMax);
-        Encoder message;
-        message.bytes(record);
-        if (!write_all(pipes.result.write, message.view())) break;
+        if (!write_frame(pipes.result.write, result, 0)) break;
     }
     ::_exit(EXIT_SUCCESS);
 }
@@ -155,21 +165,21 @@ Result<WorkerProcess> start_worker(const WorkerRun& run, const std::vector<int>&
         close_all(pipes);
         return Error{fmt::format("cannot start a worker: pipe: {}", std::strerror(error))};
     }
-    void* shared = ::mmap(nullptr, sizeof(uint64_t), PROT_READ | PROT_WRITE,
+    void* shared = ::mmap(nullptr, sizeof(RunProgress), PROT_READ | PROT_WRITE,
                           MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED) {
         const int error = errno;
         close_all(pipes);
         return Error{fmt::format("cannot start a worker: mmap: {}", std::strerror(error))};
     }
-    auto* events = static_cast<uint64_t*>(shared);
+    auto* progress = new (shared) RunProgress();
     std::fflush(nullptr);  // otherwise the worker could write the buffered output as well
     const pid_t parent = ::getpid();
     const pid_t process = ::fork();
     if (process < 0) {
         const int error = errno;
         close_all(pipes);
-        ::munmap(events, sizeof(uint64_t));
+        ::munmap(progress, sizeof(RunProgress));
         return Error{fmt::format("cannot start a worker: fork: {}", std::strerror(error))};
     }
     if (process == 0) {
@@ -179,13 +189,13 @@ Result<WorkerProcess> start_worker(const WorkerRun& run, const std::vector<int>&
         close_pipe(pipes.result.read);
         close_pipe(pipes.output.read);
         close_pipe(pipes.output.write);
-        live(run, pipes, events);
+        live(run, pipes, progress);
     }
     WorkerProcess worker{.process = process,
                          .task_pipe = std::exchange(pipes.task.write, -1),
                          .result_pipe = std::exchange(pipes.result.read, -1),
                          .output_pipe = std::exchange(pipes.output.read, -1),
-                         .events = events};
+                         .progress = progress};
     close_all(pipes);
     do_not_block(worker.result_pipe);
     do_not_block(worker.output_pipe);
@@ -207,7 +217,7 @@ int end_worker(WorkerProcess& worker) {
     while (::waitpid(worker.process, &status, 0) < 0 && errno == EINTR) {
     }
     worker.process = -1;
-    ::munmap(std::exchange(worker.events, nullptr), sizeof(uint64_t));
+    ::munmap(std::exchange(worker.progress, nullptr), sizeof(RunProgress));
     close_pipe(worker.task_pipe);
     close_pipe(worker.result_pipe);
     close_pipe(worker.output_pipe);

@@ -5,10 +5,9 @@
 //
 // Format of the data in the pipes; numbers are little-endian:
 //   task    u32 file, u64 seed
-//   result  u32 length, then `length` bytes: a RunRecord of reports/run_record.proto. Each
-//   violation
-//           is sent earlier in a record of its own, with kFindingBit set in the length, because the
-//           worker may crash before it has a result.
+//   result  u32 length, then `length` bytes: a Protobuf message that the caller chooses
+//   note    the same, with kNoteBit set in the length. Notes come before the result, and tell what
+//           must be known even if the worker dies.
 #pragma once
 
 #include <sys/types.h>
@@ -20,7 +19,7 @@
 #include <vector>
 
 #include "core/base/result.h"
-#include "sim/record/run_record.h"
+#include "scenarios/run/run_progress.h"
 
 namespace wavetank {
 
@@ -31,12 +30,13 @@ struct RunTask {
     friend bool operator==(const RunTask&, const RunTask&) = default;
 };
 
-// What a run in a worker tells its parent at once, because it may end the worker (RunOptions).
+// What a worker tells its parent at once, because the task may end the worker.
 struct LiveReport {
-    std::function<void(const Finding&)> found;
-    uint64_t* events = nullptr;
+    std::function<void(std::string_view)> note;
+    RunProgress* progress = nullptr;
 };
-using WorkerRun = std::function<RunRecord(const RunTask&, const LiveReport&)>;
+// Returns the bytes of the result.
+using WorkerRun = std::function<std::string(const RunTask&, const LiveReport&)>;
 
 // The beginning and the end of what a process has printed, for its exit report: sanitizers print
 // the important part first, assertions print it last.
@@ -56,10 +56,10 @@ class CapturedOutput {
 // The parent's view of one worker. Owns the pipes. `end_worker` ends the process.
 struct WorkerProcess {
     pid_t process = -1;
-    int task_pipe = -1;          // written by the parent
-    int result_pipe = -1;        // read by the parent, non-blocking
-    int output_pipe = -1;        // read by the parent, non-blocking
-    uint64_t* events = nullptr;  // LiveReport::events; shared with the worker
+    int task_pipe = -1;               // written by the parent
+    int result_pipe = -1;             // read by the parent, non-blocking
+    int output_pipe = -1;             // read by the parent, non-blocking
+    RunProgress* progress = nullptr;  // shared with the worker
 };
 
 // Forks a worker that makes runs with `run` until its task pipe is closed. `foreign` are the pipes
@@ -78,7 +78,7 @@ std::string describe_wait_status(int status);
 
 // The header before a result.
 inline constexpr std::size_t kResultHeaderBytes = 4;
-inline constexpr std::size_t kResultBytesMax = 64 << 20;
-inline constexpr uint32_t kFindingBit = uint32_t{1} << 31;
+inline constexpr std::size_t kResultBytesMax = 1 << 30;
+inline constexpr uint32_t kNoteBit = uint32_t{1} << 31;
 
 }  // namespace wavetank

@@ -58,7 +58,9 @@ struct Finding {
     uint64_t event = 0;            // number of the event in the run, for `replay --until`
     std::vector<Fact> facts = {};  // the evidence, if states contradict each other
     Subject subject = {};
-    std::string site = {};  // the place that has reported it, whatever its words; empty: unknown
+    // A key of the place in the oracle that reported, which does not depend on the wording of the
+    // message. Empty if there is none.
+    std::string site = {};
 };
 
 // Steps that found no server, or fewer than they name, and allow that (may_be_nobody).

@@ -38,6 +38,14 @@ TEST(Demands, TimeLimitsDoNotBecomeShorter) {
     EXPECT_TRUE(allowed(wait + "\"4.7s\" }", wait + "\"5s\" }"));
 }
 
+TEST(Demands, ExpectationsDoNotBecomeStricter) {
+    const auto expect = [](const std::string& what) { return "step { expect { " + what + " } }"; };
+    EXPECT_FALSE(allowed(expect("voters: 9"), expect("voters: 1")));
+    EXPECT_FALSE(allowed(expect("metric: TERM max: 8"), expect("metric: TERM max: 1")));
+    EXPECT_TRUE(allowed(expect("operations_ok: 20"), expect("operations_ok: 5")));
+    EXPECT_FALSE(allowed(expect("operations_ok: 18"), expect("operations_ok: 20")));
+}
+
 TEST(Demands, AMajorityWorksWhenAStepWaits) {
     const std::string wait = "step { when { leader_exists: true } } ";
     const std::string crash = "step { crash { target { leader: true } } } ";

@@ -6,6 +6,8 @@
 
 #include "core/application/application.h"
 #include "core/base/check.h"
+#include "scenarios/run/runner.h"
+#include "scenarios/run/simulation_engine.h"
 
 namespace wavetank {
 namespace {
@@ -32,7 +34,11 @@ struct Jobs : Application {
 
 template <class T>
 std::string check() {
-    return check_contract(make_machine<T>, T().examples());
+    const SimulationEngine engine(make_machine<T>);
+    const auto broken = Runner(engine, {.machine = make_machine<T>}).check_application();
+    if (!broken) return "";
+    EXPECT_EQ(broken->verdict, Verdict::Fail);
+    return broken->message;
 }
 
 TEST(ContractCheck, AGoodApplicationPasses) {

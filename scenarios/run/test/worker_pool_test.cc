@@ -9,15 +9,20 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <map>
+#include <new>
 #include <stdexcept>
 #include <utility>
 
+#include <google/protobuf/wrappers.pb.h>
+
 #include "core/base/check.h"
+#include "reports/record_format.h"
+#include "reports/reproduction.h"
+#include "scenarios/run/isolated.h"
 
 namespace wavetank {
 namespace {
@@ -32,9 +37,36 @@ RunRecord passed(const RunTask& task) {
     return record;
 }
 
+struct RunOfPool {
+    RunTask task;
+    RunRecord record;
+    std::string output;
+};
+
+RunOfPool run_of(const TaskResult& result) {
+    RunOfPool run{.task = result.task, .output = result.output};
+    if (const auto* bytes = std::get_if<std::string>(&result.result)) {
+        run.record = decode_record(*bytes).value();
+        return run;
+    }
+    run.record.findings = {finding_of(std::get<ProcessEnd>(result.result))};
+    run.record.verdict = run.record.findings[0].verdict;
+    return run;
+}
+
+// The finding of work that never returns.
+Finding end_of(const PoolOptions& options, const std::function<void(RunProgress&)>& work) {
+    const auto run = [&](const RunTask&, const LiveReport& report) {
+        work(*report.progress);
+        return std::string();
+    };
+    return finding_of(std::get<ProcessEnd>(run_in_one_worker(options, {.run = run}).result));
+}
+constexpr PoolOptions kImpatient{.timeout = milliseconds(100), .stuck_min = milliseconds(200)};
+
 struct PoolRun {
     int signal = 0;
-    std::map<uint64_t, TaskResult> results;  // by seed
+    std::map<uint64_t, RunOfPool> results;  // by seed
 };
 
 // Runs seeds 1 to `count` of file 5.
@@ -47,11 +79,15 @@ PoolRun run_seeds(uint64_t count, PoolOptions options,
                       if (next_seed > count) return std::nullopt;
                       return RunTask{.file = 5, .seed = next_seed++};
                   },
-                  .run = [&](const RunTask& task, const LiveReport&) { return run(task); },
+                  .run =
+                      [&](const RunTask& task, const LiveReport& report) {
+                          report.progress->stage = RunStage::Events;
+                          return encode_record(run(task));
+                      },
                   .done =
-                      [&](TaskResult task_result) {
+                      [&](const TaskResult& task_result) {
                           const uint64_t seed = task_result.task.seed;
-                          EXPECT_TRUE(out.results.emplace(seed, std::move(task_result)).second);
+                          EXPECT_TRUE(out.results.emplace(seed, run_of(task_result)).second);
                       }});
     EXPECT_TRUE(result.ok());
     if (result.ok()) out.signal = result.value();
@@ -73,7 +109,6 @@ void expect_failure(const PoolRun& run, uint64_t seed, const std::string& oracle
                     const std::string& part) {
     ASSERT_TRUE(run.results.contains(seed));
     const RunRecord& record = run.results.at(seed).record;
-    EXPECT_EQ(record.seed, seed);
     EXPECT_EQ(record.verdict, Verdict::Fail);
     ASSERT_EQ(record.findings.size(), 1u);
     EXPECT_EQ(record.findings[0].oracle, oracle);
@@ -136,27 +171,37 @@ TEST(WorkerPool, AnAbortFailsOneSeedAndReportsItsOutput) {
     expect_failure(run, 4, "crash", "CHECK failed: task.seed != 4 at ");
 }
 
-TEST(WorkerPool, WhatWasFoundBeforeACrashIsKept) {
-    bool asked = false;
-    std::vector<Finding> findings;
-    const PoolHooks hooks{
-        .next = [&]() -> std::optional<RunTask> {
-            if (std::exchange(asked, true)) return std::nullopt;
-            return RunTask{.file = 5, .seed = 1};
-        },
-        .run = [](const RunTask&, const LiveReport& report) -> RunRecord {
-            *report.events = 17;
-            report.found(
-                {.oracle = "vote truth", .verdict = Verdict::Fail, .message = "two votes"});
-            std::abort();
-        },
-        .done = [&](TaskResult result) { findings = result.record.findings; }};
-    ASSERT_TRUE(run_in_workers({.workers = 1}, hooks).ok());
-    ASSERT_EQ(findings.size(), 2U);
-    EXPECT_EQ(findings[0].oracle, "vote truth");
-    EXPECT_EQ(findings[0].message, "two votes");
-    EXPECT_EQ(findings[1].oracle, "crash");
-    EXPECT_EQ(findings[1].event, 17U);
+TEST(WorkerPool, WhatWasToldBeforeACrashIsKept) {
+    const TaskResult ended =
+        run_in_one_worker({}, {.run = [](const RunTask&, const LiveReport& report) -> std::string {
+                              report.progress->stage = RunStage::Events;
+                              report.progress->events = 17;
+                              report.note("two votes");
+                              std::abort();
+                          }});
+    EXPECT_THAT(ended.notes, testing::ElementsAre("two votes"));
+    const Finding finding = finding_of(std::get<ProcessEnd>(ended.result));
+    EXPECT_EQ(finding.oracle, "crash");
+    EXPECT_EQ(finding.event, 17U);
+}
+
+TEST(WorkerPool, TheSiteOfACrashIsItsAssertionOrItsSignal) {
+    const auto site = [](const char* printed, int signal) {
+        return end_of({},
+                      [&](RunProgress&) {
+                          std::fputs(printed, stderr);
+                          std::signal(signal, SIG_DFL);
+                          std::raise(signal);
+                      })
+            .site;
+    };
+    const std::string check = site("CHECK failed: a < b at core/log.cc:12\n", SIGABRT);
+    EXPECT_EQ(check, site("hello\nCHECK failed: a < b at core/log.cc:140\n", SIGABRT));
+    EXPECT_NE(check, site("CHECK failed: a < b at core/vote.cc:12\n", SIGABRT));
+    EXPECT_EQ(site("panic: bad 0xc00ab\nmain.go\n", SIGABRT),
+              site("panic: bad 0xc1f\nlog.go\n", SIGABRT));
+    EXPECT_EQ(site("elected\n", SIGSEGV), site("stepped down\n", SIGSEGV));
+    EXPECT_NE(site("", SIGSEGV), site("", SIGFPE));
 }
 
 TEST(WorkerPool, ExceptionIsACrashOfThatSeed) {
@@ -168,7 +213,7 @@ TEST(WorkerPool, ExceptionIsACrashOfThatSeed) {
     expect_failure(run, 2, "crash", "from the system under test");
 }
 
-TEST(WorkerPool, ExitAndKillAreCrashes) {
+TEST(WorkerPool, ExitIsACrashButAKillIsNot) {
     const PoolRun run = run_seeds(20, {.workers = 2}, [](const RunTask& task) {
         if (task.seed == 3) std::_Exit(7);
         if (task.seed == 8) ::kill(::getpid(), SIGKILL);
@@ -176,23 +221,63 @@ TEST(WorkerPool, ExitAndKillAreCrashes) {
     });
     expect_others_passed(run, 20, 2);
     expect_failure(run, 3, "crash", "exited with status 7");
-    expect_failure(run, 8, "crash", "signal 9");
+    EXPECT_EQ(run.results.at(8).record.verdict, Verdict::Unknown);
+    EXPECT_THAT(run.results.at(8).record.findings[0].message, HasSubstr("signal 9"));
 }
 
 TEST(WorkerPool, HangIsKilledAndReported) {
-    const auto start = std::chrono::steady_clock::now();
     const PoolRun run =
-        run_seeds(10, {.workers = 2, .timeout = milliseconds(150)}, [](const RunTask& task) {
-            if (task.seed == 5) {
-                std::fprintf(stderr, "stuck in seed 5\n");
-                while (true) ::pause();
-            }
-            return passed(task);
-        });
+        run_seeds(10, {.workers = 2, .timeout = milliseconds(150), .stuck_min = seconds(1)},
+                  [](const RunTask& task) {
+                      if (task.seed == 5) {
+                          std::fprintf(stderr, "stuck in seed 5\n");
+                          while (true) ::pause();
+                      }
+                      return passed(task);
+                  });
     expect_others_passed(run, 10, 1);
     expect_failure(run, 5, "hang", "no result after 150ms");
     expect_failure(run, 5, "hang", "stuck in seed 5");
-    EXPECT_LT(std::chrono::steady_clock::now() - start, std::chrono::seconds(5));
+}
+
+TEST(WorkerPool, AnEventThatComputesWithoutEndIsAHang) {
+    PoolOptions options = kImpatient;
+    options.waits_for_slow_runs = true;  // however busy the machine is
+    const Finding finding = end_of(options, [](RunProgress& progress) {
+        progress.events = 4;
+        progress.stage = RunStage::Events;
+        while (progress.stage == RunStage::Events) {
+        }
+    });
+    EXPECT_EQ(finding.oracle, kHangOracle);
+    EXPECT_EQ(finding.event, 4U);
+}
+
+// A stopped process stands for one that gets no CPU.
+TEST(WorkerPool, TimeWithoutACpuMakesNoHang) {
+    const Finding finding = end_of(kImpatient, [](RunProgress& progress) {
+        progress.stage = RunStage::Events;
+        std::raise(SIGSTOP);
+    });
+    EXPECT_EQ(finding.verdict, Verdict::Unknown);
+    EXPECT_EQ(finding.site, kTimeoutSite);
+}
+
+TEST(WorkerPool, SlowChecksAreNoHang) {
+    const Finding finding = end_of({.timeout = seconds(1)}, [](RunProgress& progress) {
+        progress.events_made = 90;
+        progress.stage = RunStage::Checks;
+        while (true) ::pause();
+    });
+    EXPECT_EQ(finding.verdict, Verdict::Unknown);
+    EXPECT_THAT(finding.message, HasSubstr("90 events"));
+}
+
+TEST(WorkerPool, LackOfMemoryIsNoCrash) {
+    // As `new` does when it gets no memory. Sanitizers would end the process before that.
+    const Finding finding = end_of({}, [](RunProgress&) { std::get_new_handler()(); });
+    EXPECT_EQ(finding.verdict, Verdict::Unknown);
+    EXPECT_EQ(finding.site, kMemorySite);
 }
 
 TEST(WorkerPool, EverySeedMayDie) {
@@ -249,22 +334,21 @@ TEST(WorkerPool, SignalStopsThePoolAndItsWorkers) {
     EXPECT_LT(run.results.size(), 12u);
 }
 
-// As if this process did the work itself; or, if it wants to know, only the work ends.
-TEST(WorkerPool, SignalsEndWorkInItsOwnProcess) {
-    const pid_t parent = ::getpid();
-    const auto interrupt = [](pid_t process) {
-        ::kill(process, SIGTERM);
+TEST(WorkerPool, IsolatedWorkReturnsAMessageOrHowItEnded) {
+    using Number = google::protobuf::UInt64Value;
+    const auto seven = run_isolated<Number>({}, [] {
+        Number number;
+        number.set_value(7);
+        return number;
+    });
+    EXPECT_EQ(std::get<Number>(seven).value(), 7U);
+    const auto crashed = run_isolated<Number>({}, []() -> Number { std::abort(); });
+    EXPECT_EQ(std::get<ProcessEnd>(crashed).kind, ProcessEnd::Kind::Crashed);
+    const auto interrupted = run_isolated<Number>({}, []() -> Number {
+        ::kill(::getppid(), SIGTERM);
         while (true) ::pause();
-        return RunRecord{};
-    };
-    int signal = 0;
-    EXPECT_FALSE(in_own_process([&] { return interrupt(parent); }, std::nullopt, &signal));
-    EXPECT_EQ(signal, SIGTERM);
-    const auto work_only = [&] {
-        const pid_t self = ::getpid();
-        in_own_process([&] { return interrupt(self); });
-    };
-    EXPECT_EXIT(work_only(), testing::KilledBySignal(SIGTERM), "");
+    });
+    EXPECT_EQ(std::get<ProcessEnd>(interrupted).signal, SIGTERM);
 }
 
 // The second run would never end, and there is no timeout for it.
@@ -278,7 +362,7 @@ TEST(WorkerPool, RunsThatHaveNotEndedInTimeHaveNoResult) {
         .run =
             [](const RunTask& task, const LiveReport&) {
                 while (task.seed == 2) ::pause();
-                return RunRecord{};
+                return std::string();
             },
         .done = [&](const TaskResult& result) { ended.push_back(result.task.seed); }};
     const Result<int> signal =

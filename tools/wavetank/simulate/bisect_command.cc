@@ -12,10 +12,10 @@
 #include "core/process/signal_guard.h"
 #include "reports/causes.h"
 #include "reports/record_format.h"
-#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/runner_options.h"
+#include "tools/wavetank/simulate/selection_options.h"
 #include "tools/wavetank/simulate/shell.h"
-#include "tools/wavetank/simulate/system_option.h"
 
 namespace wavetank {
 namespace {
@@ -207,7 +207,8 @@ Result<std::string> run_command_of(const Program& program, const Arguments& give
     const Result<Selected> scenario = the_scenario(selected.value(), &run.value());
     if (!scenario.ok()) return scenario.error();
     const uint64_t seed = *run.value().seed;
-    if (const auto problem = write_file(file, text_of(*program.engine, scenario.value(), seed))) {
+    if (const auto problem =
+            write_file(file, text_for_other_builds(*program.engine, scenario.value(), seed))) {
         return Error{*problem};
     }
     const auto path = [](const std::string& inside) { return shell_quoted("./" + inside); };

@@ -53,7 +53,7 @@ Result<int> run_check(const Program& program, const Arguments& arguments) {
         return kExitUsage;
     }
     bool first = true;
-    for (const LoadedScenario& scenario : scenarios.value()) {
+    for (const LoadedScenario& scenario : scenarios.value().scenarios) {
         if (!first) program.out << "\n";
         first = false;
         program.out << scenario.file << "\n"

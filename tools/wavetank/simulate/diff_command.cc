@@ -17,10 +17,10 @@
 #include "reports/result.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
-#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/runner_options.h"
+#include "tools/wavetank/simulate/selection_options.h"
 #include "tools/wavetank/simulate/shell.h"
-#include "tools/wavetank/simulate/system_option.h"
 
 namespace wavetank {
 namespace {
@@ -39,8 +39,9 @@ program draws.
 example:
   wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --to diff.html
 
-exit code: 0 the runs are the same, 1 they differ, 64 wrong usage or file, 74
-the older program could not make the run, or the page could not be written
+exit code: 0 the runs are the same, 1 they differ, 2 the run did not end, 64
+wrong usage or file, 74 the older program could not make the run, or the page
+could not be written
 )";
 
 // What a shell command prints. Nothing if it cannot run, or is used in a wrong way; other codes
@@ -63,10 +64,10 @@ struct Told {
     std::vector<uint64_t> digests;
     // By event, as `replay --narrate` prints them.
     std::map<uint64_t, std::vector<std::string>> lines;
-    std::string result;  // "PASS  leader_crash, seed 7: 3.49 s simulated"
+    Verdict verdict = Verdict::Pass;
 };
 
-// The number of the event that this line tells; zero for other output.
+// The first column of a line of the older program (reports/narration.h); zero for other output.
 uint64_t event_of(const std::string& line) {
     std::istringstream words(line);
     uint64_t event = 0;
@@ -75,24 +76,24 @@ uint64_t event_of(const std::string& line) {
     return words >> event >> second >> point && point == '.' ? event : 0;
 }
 
-// The digests and the result; without the lines.
+// The digests and the verdict; without the lines.
 Result<Told> old_run(const std::string& replay) {
     const TemporaryFolder folder;
     const std::string file = folder.path_of("digests");
-    const auto output = output_of(replay + " --write-event-digests " + shell_quoted(file));
+    const int code = run_in_shell(replay + " --write-event-digests " + shell_quoted(file)).code;
     Result<EventDigests> digests = read_event_digests(file);
-    if (!output || !digests.ok()) return Error{"this command did not make the run:\n  " + replay};
-    Told told{.digests = std::move(digests.value().digests), .lines = {}, .result = {}};
-    for (const std::string_view line : lines_of(*output)) {
-        const bool is_result =
-            line.starts_with("PASS ") || line.starts_with("FAIL ") || line.starts_with("UNKNOWN ");
-        if (is_result && told.result.empty()) told.result = line;
+    for (const Verdict verdict : {Verdict::Pass, Verdict::Fail, Verdict::Unknown}) {
+        if (code != exit_code(verdict) || !digests.ok()) continue;
+        return Told{.digests = std::move(digests.value().digests), .verdict = verdict};
     }
-    return told;
+    return Error{"this command did not make the run:\n  " + replay};
 }
 
-void add_line(const std::string& line, Told* told) {
-    if (const uint64_t event = event_of(line)) told->lines[event].push_back(line);
+// For example "PASS  leader_crash, seed 7: 5512 events".
+std::string result_line(const Told& told, const RunRecord& run) {
+    return fmt::format("{}  {}, seed {}: {}", verdict_word(told.verdict, false),
+                       printable(run.scenario), run.seed,
+                       counted(told.digests.size(), "event", "events"));
 }
 
 std::vector<std::string> lines_at(const Told& told, uint64_t event) {
@@ -144,8 +145,9 @@ uint64_t print_difference(const Program& program, const Told& old, const Told& n
 }
 
 // Writes both pages into one, each open at this event.
-std::optional<std::string> write_pages(const std::string& path, const std::string& old_explain,
-                                       const OneRun& run, const Session& session, uint64_t event) {
+std::optional<std::string> write_pages(Runner& runner, const std::string& path,
+                                       const std::string& old_explain, const OneRun& run,
+                                       const Session& session, uint64_t event) {
     const TemporaryFolder folder;
     const std::string old = folder.path_of("old.html");
     const std::string now = folder.path_of("new.html");
@@ -153,7 +155,7 @@ std::optional<std::string> write_pages(const std::string& path, const std::strin
         read_file(old).value_or("").empty()) {
         return "this command did not make the page:\n  " + old_explain;
     }
-    if (auto problem = write_run_apart(now, formats()[0], run, session, session.runs[0])) {
+    if (auto problem = write_run(runner, now, formats()[0], run, session, session.runs[0])) {
         return problem;
     }
     return write_file(
@@ -167,8 +169,8 @@ struct Older {
 };
 
 // Makes the run, and compares it with that of the older program.
-int compare(const Program& program, const Selected& scenario, const OneRun& run, const Older& older,
-            const std::string& page) {
+int compare(const Program& program, Runner& runner, const Selected& scenario, const OneRun& run,
+            const Older& older, const std::string& page) {
     const std::string words =
         fmt::format("{} {} {}", run.seed, older.scenario, words_of(program.engine->system()));
     const std::string replay = fmt::format("{} replay {}", older.program, words);
@@ -177,19 +179,13 @@ int compare(const Program& program, const Selected& scenario, const OneRun& run,
         program.err << old.error().message << "\n";
         return kExitNotWritten;
     }
-    const auto explained = explained_run(program, run);
-    if (const auto* interrupted = std::get_if<Interrupted>(&explained)) {
-        return kExitSignal + interrupted->signal;
-    }
-    const RunRecord& record = std::get<RunRecord>(explained);
-    const uint64_t last = died(record) ? death_in(record)->event : UINT64_MAX;
-    const Session session = session_of(program, scenario, run.setup, record);
-    Told now;
-    now.result = lines_of(result_text(session, {.brief = true})).at(0);
-    if (last > 0) {
-        run.engine.run(run.setup, run.seed, {.event_digests = &now.digests}, {.event = last});
-    }
-    if (died(record)) program.out << result_text(session, {}) << "\n";
+    MadeRun made = run_to_death(runner, run, {.tells_story = true, .keeps_event_digests = true});
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
+    const RunRecord& record = made.record;
+    const Session session = session_of(runner, scenario, run.setup, record);
+    Told now{.digests = std::move(made.event_digests), .verdict = record.verdict};
+    if (!has_digest(record)) program.out << result_text(session, {}) << "\n";
+    if (limit_in(record) != nullptr) return kExitUnknown;
     const auto different = first_different_event(old.value().digests, now.digests);
     if (!different) {
         program.out << fmt::format("the same run: {}{}\n",
@@ -201,19 +197,26 @@ int compare(const Program& program, const Selected& scenario, const OneRun& run,
     const std::string narrated =
         output_of(fmt::format("{} --narrate {}..{}", replay, range.first, range.last)).value_or("");
     for (const std::string_view line : lines_of(narrated)) {
-        add_line(std::string(line), &old.value());
+        if (const uint64_t event = event_of(std::string(line)))
+            old.value().lines[event].emplace_back(line);
     }
-    Narrator narrator(
-        range, [&](const std::string& line) { add_line(line.substr(0, line.size() - 1), &now); });
-    if (last > 0) {
-        run.engine.run(run.setup, run.seed, {.trace = &narrator},
-                       {.event = std::min(last, range.last)});
-    }
+    const auto keep = [&](uint64_t event, const std::string& text) {
+        for (const std::string_view line : lines_of(text)) {
+            if (event != 0) now.lines[event].emplace_back(line);
+        }
+    };
+    const uint64_t last = died(record) ? death_in(record)->event : UINT64_MAX;
+    if (last > 0)
+        runner.run(run, {.last_event = std::min(last, range.last), .narrate = range},
+                   {.narrated = keep});
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
     const uint64_t event = print_difference(program, old.value(), now, *different);
-    program.out << fmt::format("\nold: {}\nnew: {}\n", old.value().result, now.result);
+    program.out << fmt::format("\nold: {}\nnew: {}\n",
+                               result_line(old.value(), session.runs[0].record),
+                               result_line(now, session.runs[0].record));
     if (page.empty()) return kExitFailed;
-    const auto problem =
-        write_pages(page, fmt::format("{} explain {}", older.program, words), run, session, event);
+    const auto problem = write_pages(
+        runner, page, fmt::format("{} explain {}", older.program, words), run, session, event);
     if (problem) {
         program.err << *problem << "\n";
         return kExitNotWritten;
@@ -222,7 +225,7 @@ int compare(const Program& program, const Selected& scenario, const OneRun& run,
     return kExitFailed;
 }
 
-Result<int> run_diff(const Program& program, const Arguments& arguments) {
+Result<int> run_diff(const Program& program, const Arguments& arguments, Runner& runner) {
     if (arguments.words.empty()) return Error{"which program? Give its path, then the seed"};
     Arguments rest = arguments;
     rest.words.erase(rest.words.begin());
@@ -238,28 +241,30 @@ Result<int> run_diff(const Program& program, const Arguments& arguments) {
     const uint64_t seed = *run.value().seed;
     const Setup setup = setup_of(*program.engine, scenario.value(), seed);
     Older older{.program = shell_quoted(arguments.words[0]), .scenario = scenario.value().words};
-    // The older program may draw another scenario from this seed.
+    // The older program may draw another scenario from this seed, or not know the field `seed`.
     const TemporaryFolder folder;
     const std::string drawn = folder.path_of("swarm.textproto");
-    if (run.value().selection.swarm) {
-        if (auto problem = write_file(drawn, program.engine->print(setup))) {
+    if (run.value().selection.swarm || !setup.seeds.empty()) {
+        if (auto problem =
+                write_file(drawn, text_for_other_builds(*program.engine, scenario.value(), seed))) {
             program.err << *problem << "\n";
             return kExitNotWritten;
         }
         older.scenario = shell_quoted(drawn);
     }
-    return compare(program, scenario.value(), {*program.engine, setup, seed}, older,
+    return compare(program, runner, scenario.value(), {*program.engine, setup, seed}, older,
                    arguments.text("to"));
 }
 
 }  // namespace
 
-const Subcommand kDiffCommand{
-    .name = "diff",
-    .summary = "show the first event at which two builds differ",
-    .options = "system= upgrade= swarm matrix row= to=",
-    .run = [](const Program& program,
-              const Arguments& arguments) { return run_with_system(program, arguments, run_diff); },
-    .help = kDiffHelp};
+const Subcommand kDiffCommand{.name = "diff",
+                              .summary = "show the first event at which two builds differ",
+                              .options = "system= upgrade= swarm matrix row= to=",
+                              .run =
+                                  [](const Program& program, const Arguments& arguments) {
+                                      return show_with_runner(program, arguments, run_diff);
+                                  },
+                              .help = kDiffHelp};
 
 }  // namespace wavetank

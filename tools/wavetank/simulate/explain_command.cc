@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <regex>
 #include <span>
-#include <thread>
 
 #include "core/base/text.h"
 #include "reports/export/formats.h"
+#include "reports/reproduction.h"
 #include "reports/result.h"
 #include "scenarios/reduce/what_if.h"
 #include "scenarios/run/explain.h"
-#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/system_option.h"
+#include "tools/wavetank/simulate/runner_options.h"
+#include "tools/wavetank/simulate/selection_options.h"
 
 namespace wavetank {
 namespace {
@@ -31,13 +31,14 @@ the last message.
 
   --as FORMAT   write it for another tool: perfetto, shiviz, jepsen or mermaid
   --to FILE     the file to write; default: failure.html, or as --help=all says
+  --timeout T   real time of one run, as for 'run'
 
 examples:
   wavetank explain 267 --swarm
   wavetank explain 7 leader_crash --as perfetto --to leader_crash.json
 
-exit code: 0 the file was written, 64 wrong usage or file, 74 the file could not
-be written
+exit code: 0 the file was written, 1 the application breaks its contract, 2 the
+run did not end, 64 wrong usage or file, 74 the file could not be written
 )";
 
 constexpr Duration kWhatIfTime = seconds(20);
@@ -131,7 +132,7 @@ Result<const Format*> chosen_format(const Arguments& arguments) {
     return format;
 }
 
-Result<int> run_explain(const Program& program, const Arguments& arguments) {
+Result<int> run_explain(const Program& program, const Arguments& arguments, Runner& runner) {
     const Result<const Format*> as = chosen_format(arguments);
     if (!as.ok()) return as.error();
     const Format& format = *as.value();
@@ -153,15 +154,19 @@ Result<int> run_explain(const Program& program, const Arguments& arguments) {
         return Error{fmt::format("--as {} needs a scenario with oracles", format.name)};
     }
     const OneRun run{.engine = *program.engine, .setup = setup, .seed = seed};
-    const auto explained = explained_run(program, run);
-    if (const auto* interrupted = std::get_if<Interrupted>(&explained)) {
-        return kExitSignal + interrupted->signal;
+    const RunRecord record = explained_run(runner, run);
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
+    const Session session = session_of(runner, scenario.value(), setup, record);
+    if (record.verdict == Verdict::Unknown && !has_digest(record)) {
+        program.out << result_text(session, {.colour = program.out_has_colour});
+        return kExitUnknown;
     }
-    const Session session =
-        session_of(program, scenario.value(), setup, std::get<RunRecord>(explained));
 
     const std::string file = arguments.has("to") ? arguments.text("to") : format.file;
-    if (const auto problem = write_run_apart(file, format, run, session, session.runs[0])) {
+    if (const auto problem = write_run(runner, file, format, run, session, session.runs[0])) {
+        if (runner.signal() != 0) return kExitSignal + runner.signal();
+        program.out << result_text(session,
+                                   {.colour = program.out_has_colour, .is_explained = true});
         program.err << *problem << "\n";
         return kExitNotWritten;
     }
@@ -171,10 +176,9 @@ Result<int> run_explain(const Program& program, const Arguments& arguments) {
                        {.colour = program.out_has_colour, .brief = !is_page, .is_explained = true})
                 << fmt::format("{} {}\n", file, format.use);
     if (!is_page) return kExitPassed;
-    const uint32_t jobs = std::max(1U, std::thread::hardware_concurrency());
     const Needs needs =
-        needs_of(program, setup, session.runs[0].record, {.budget = kWhatIfTime, .jobs = jobs});
-    if (needs.signal != 0) return kExitSignal + needs.signal;
+        needs_of(runner, setup, session.runs[0].record, shown_trials(program, kWhatIfTime));
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
     print_needs(program, needs);
     return kExitPassed;
 }
@@ -183,10 +187,10 @@ Result<int> run_explain(const Program& program, const Arguments& arguments) {
 
 const Subcommand kExplainCommand{.name = "explain",
                                  .summary = "make a page that shows a run in a browser",
-                                 .options = "system= upgrade= swarm matrix row= as= to=",
+                                 .options = "system= upgrade= swarm matrix row= as= to= timeout=",
                                  .run =
                                      [](const Program& program, const Arguments& arguments) {
-                                         return run_with_system(program, arguments, run_explain);
+                                         return run_with_runner(program, arguments, run_explain);
                                      },
                                  .help = kExplainHelp,
                                  .more_help = help_of_formats};

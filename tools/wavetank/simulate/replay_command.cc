@@ -1,6 +1,6 @@
-// `wavetank replay`: repeats one run in this process, so that a debugger can be used. If a library
-// ends its process in this run, another process has found that out first. The command compares the
-// run with a recorded one, describes its events, or stops to show the state of servers.
+// `wavetank replay`: repeats one run. The command compares the run with a recorded one, describes
+// its events, or stops to show the state of servers. A worker makes the run; for a debugger, this
+// process does.
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -17,10 +17,10 @@
 #include "reports/summary.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
-#include "scenarios/run/selection.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/system_option.h"
+#include "tools/wavetank/simulate/runner_options.h"
+#include "tools/wavetank/simulate/selection_options.h"
 
 namespace wavetank {
 namespace {
@@ -58,9 +58,11 @@ more options:
   --details                     print all findings, and the lines "verdict ..."
                                 and "digest ..." at the end, for scripts
   --quiet                       print the result in one line
-  --debugger                    with --system: do not stop before a crash
+  --debugger                    make the run in this process, and do not stop
+                                before a crash; the default under a debugger
+  --timeout T                   as for 'run'; default: only a hang is stopped
 
-The run is made in this process, so a debugger can be used.
+What the system under test prints goes to standard error.
 
 exit code: if the run is compared, 0 the same, 1 different; otherwise 0 passed,
 1 failed, 2 unknown; 64 wrong usage or file, 74 a file could not be written
@@ -96,6 +98,15 @@ std::optional<Error> read_place(const Arguments& given, ReplayRequest& request) 
     return std::nullopt;
 }
 
+// Commands that earlier releases wrote start gdb without --debugger.
+bool is_traced() {
+    std::ifstream status("/proc/self/status");
+    for (std::string word; status >> word;) {
+        if (word == "TracerPid:") return status >> word && word != "0";
+    }
+    return false;
+}
+
 Result<ReplayRequest> read_request(const Arguments& given) {
     ReplayRequest request;
     Result<ChosenRun> run = read_chosen_run(given);
@@ -103,7 +114,7 @@ Result<ReplayRequest> read_request(const Arguments& given) {
     request.run = std::move(run.value());
     request.details = given.has("details");
     request.quiet = given.has("quiet");
-    request.debugger = given.has("debugger");
+    request.debugger = given.has("debugger") || is_traced();
     if (auto error = exclusive(given, "details", "quiet")) return *error;
     request.record_path = given.text("record");
     request.compare_file = given.text("compare-event-digests");
@@ -157,7 +168,11 @@ Result<Expectation> read_expectation(const ReplayRequest& request) {
             return Error{fmt::format("'{}' is the record of seed {}, not {}", path,
                                      record.value().seed, *request.run.seed)};
         }
-        if (!expected.digest) expected.digest = record.value().digest;
+        if (limit_in(record.value()) == nullptr) {
+            if (!expected.digest) expected.digest = record.value().digest;
+        } else if (request.compares) {
+            return Error{fmt::format("the run of '{}' did not end, so it has no digest", path)};
+        }
         note_build(json.str(), expected);
         const std::string beside = folder + kEventDigestsFile;
         if (is_folder && events_file.empty() && std::filesystem::exists(beside))
@@ -178,8 +193,26 @@ Result<Expectation> read_expectation(const ReplayRequest& request) {
     return expected;
 }
 
+// The run, with the server's states and the event digests up to its last event, also if it dies.
+MadeRun replayed(const Program& program, Runner& runner, const OneRun& run,
+                 const OneRunOptions& options, bool here) {
+    const auto narrated = [&](uint64_t, const std::string& text) {
+        program.out << text << std::flush;
+    };
+    if (here) return make_run(run, options, {.narrated = narrated}, false);
+    const auto printed = [&](std::string_view text) { program.err << text << std::flush; };
+    return run_to_death(runner, run, options, {.narrated = narrated, .printed = printed});
+}
+
+std::string told_event(Runner& runner, const OneRun& run, uint64_t event) {
+    std::string narration;
+    runner.run(run, {.last_event = event, .narrate = EventRange{.first = event, .last = event}},
+               {.narrated = [&](uint64_t, const std::string& text) { narration += text; }});
+    return words_of_event(event, std::move(narration));
+}
+
 // Prints whether the run was as expected, and where it first differed. True if it was as expected.
-bool compare(const Program& program, const OneRun& run, const Expectation& expected,
+bool compare(const Program& program, Runner& runner, const OneRun& run, const Expectation& expected,
              const Session& session, const std::vector<uint64_t>& events) {
     const RunRecord& record = session.runs[0].record;
     std::optional<uint64_t> different;
@@ -211,19 +244,22 @@ bool compare(const Program& program, const OneRun& run, const Expectation& expec
         program.out << fmt::format(
             "the first event that differs is {}; here it is\n{}\n"
             "the program of the recorded run shows its own event with\n  {} --narrate {}..{}\n",
-            *different, event_in_words(run, *different),
+            *different, told_event(runner, run, *different),
             replay_command_line(other, session.runs[0]), *different, *different);
     } else {
-        program.out << "which event differs first tells --compare-event-digests, given the event "
-                       "digests of the other run\n";
+        program.out
+            << "to find the first event that differs, give the event digests of the other run "
+               "to --compare-event-digests\n";
     }
     return false;
 }
 
-void print_states(const Program& program, const ReplayRequest& request, const StoppedRun& stopped) {
-    for (std::size_t i = 0; i < stopped.states.size(); ++i) {
+void print_states(const Program& program, const ReplayRequest& request, const MadeRun& made) {
+    const Finding* death = death_in(made.record);
+    for (std::size_t i = 0; i < made.states.size(); ++i) {
         program.out << fmt::format("server {} after event {}:\n{}", request.servers[i].value(),
-                                   stopped.record.events, stopped.states[i]);
+                                   death != nullptr ? death->event : made.record.events,
+                                   made.states[i]);
     }
 }
 
@@ -240,7 +276,7 @@ int tell_stop(const Program& program, const ReplayRequest& request, const RunRec
     return kExitUnknown;
 }
 
-Result<int> replay(const Program& program, const ReplayRequest& request,
+Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& request,
                    const SelectedScenarios& selected, const Expectation& expected) {
     const Selected& scenario = selected.scenarios[0];
     const Setup setup = setup_of(*program.engine, scenario, *request.run.seed);
@@ -249,30 +285,20 @@ Result<int> replay(const Program& program, const ReplayRequest& request,
                                    to_string(build_info()))
                     << std::flush;
     }
-    std::vector<uint64_t> events;
-    Narrator narrator(
-        request.narrate.value_or(EventRange{}),
-        [&](const std::string& line) { program.out << line << std::flush; }, program.out_width);
-    const bool keeps_digests = expected.event_digests || !request.write_file.empty();
-    const RunOptions run_options{.trace = request.narrate ? &narrator : nullptr,
-                                 .event_digests = keeps_digests ? &events : nullptr};
+    const OneRunOptions options{
+        .last_event = request.until,
+        .tells_story = true,
+        .keeps_event_digests = expected.event_digests || !request.write_file.empty(),
+        .describe = request.servers,
+        .narrate = request.narrate,
+        .narration_width = program.out_width};
     const OneRun run{.engine = *program.engine, .setup = setup, .seed = *request.run.seed};
-    std::variant<std::optional<RunRecord>, Interrupted> ends;
-    if (!request.debugger) ends = death_of(program, run, request.until);
-    if (const auto* interrupted = std::get_if<Interrupted>(&ends)) {
-        return kExitSignal + interrupted->signal;
-    }
-    const auto& death = std::get<std::optional<RunRecord>>(ends);
-    const uint64_t last = death ? death_in(*death)->event : request.until;
-    StoppedRun stopped;
-    if (last > 0) {
-        stopped = program.engine->run(setup, *request.run.seed, run_options,
-                                      {.event = last, .describe = request.servers});
-    }
-    print_states(program, request, stopped);
-    if (!death) add_story(run, &stopped.record);
-    const RunRecord& record = stopped.record;
-    if (request.narrate && request.narrate->first > record.events) {
+    const MadeRun made = replayed(program, runner, run, options, request.debugger);
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
+    print_states(program, request, made);
+    const RunRecord& record = made.record;
+    const std::vector<uint64_t>& events = made.event_digests;
+    if (has_digest(record) && request.narrate && request.narrate->first > record.events) {
         program.out << fmt::format("nothing to narrate: the run has {} events\n", record.events);
     }
     if (!request.write_file.empty()) {
@@ -280,20 +306,18 @@ Result<int> replay(const Program& program, const ReplayRequest& request,
             write_event_digests(request.write_file, {.seed = *request.run.seed, .digests = events});
         if (problem) return not_written(program, *problem);
     }
-    if (death) {
-        program.out << result_text(session_of(program, scenario, setup, *death),
+    const Session session = session_of(runner, scenario, setup, record);
+    if (!has_digest(record)) {
+        program.out << result_text(session,
                                    {.colour = program.out_has_colour, .brief = request.quiet});
-        return kExitFailed;
+        return exit_code(record.verdict);
     }
-    if (record.events >= request.until) {
-        return tell_stop(program, request, record);
-    }
-    const Session session = session_of(program, scenario, setup, record);
+    if (record.events >= request.until) return tell_stop(program, request, record);
     if (request.details && record.verdict != Verdict::Pass) {
         program.out << problem_text(session, session.runs[0]);
     }
     const bool compares = expected.digest || expected.event_digests;
-    const bool same = !compares || compare(program, run, expected, session, events);
+    const bool same = !compares || compare(program, runner, run, expected, session, events);
     if (request.details) {
         program.out << fmt::format("verdict {}\ndigest {}\n", name_of(record.verdict),
                                    digest_text(record.digest));
@@ -310,12 +334,12 @@ Result<int> replay(const Program& program, const ReplayRequest& request,
 
 // Without a seed on the command line, the run is compared with the record of its folder.
 void compare_with_folder(const Selected& scenario, ReplayRequest& request) {
-    if (request.compares) return;
+    if (request.compares || !scenario.recorded_seed) return;
     request.record_path = std::filesystem::path(scenario.file).parent_path().string();
     if (request.record_path.empty()) request.record_path = ".";
 }
 
-Result<int> run_replay(const Program& program, const Arguments& arguments) {
+Result<int> run_replay(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<ReplayRequest> request = read_request(arguments);
     if (!request.ok()) return request.error();
     const auto selected = load_selection(*program.engine, request.value().run.selection);
@@ -336,7 +360,7 @@ Result<int> run_replay(const Program& program, const Arguments& arguments) {
     }
     const Result<Expectation> expected = read_expectation(request.value());
     if (!expected.ok()) return expected.error();
-    return replay(program, request.value(), selected.value(), expected.value());
+    return replay(program, runner, request.value(), selected.value(), expected.value());
 }
 
 }  // namespace
@@ -346,10 +370,10 @@ const Subcommand kReplayCommand{.name = "replay",
                                 .options =
                                     "system= upgrade= swarm matrix row= digest= record= "
                                     "compare-event-digests= write-event-digests= "
-                                    "narrate= until= server=+ details quiet debugger",
+                                    "narrate= until= server=+ details quiet debugger timeout=",
                                 .run =
                                     [](const Program& program, const Arguments& arguments) {
-                                        return run_with_system(program, arguments, run_replay);
+                                        return show_with_runner(program, arguments, run_replay);
                                     },
                                 .help = kReplayHelp,
                                 .more_help = [] { return std::string(kMoreReplayHelp); }};

@@ -5,12 +5,10 @@
 
 #include "core/base/text.h"
 #include "reports/failure_folder.h"
-#include "reports/result.h"
-#include "scenarios/run/contract_check.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/run_request.h"
 #include "tools/wavetank/simulate/run_session.h"
-#include "tools/wavetank/simulate/system_option.h"
+#include "tools/wavetank/simulate/runner_options.h"
 
 namespace wavetank {
 namespace {
@@ -48,22 +46,6 @@ Result<int> print_scenario(const Program& program, const RunRequest& request,
     return kExitPassed;
 }
 
-// An application that breaks its contract would fail in many ways. True if it does; then it is
-// reported.
-bool breaks_contract(const Program& program) {
-    if (program.examples.empty()) return false;
-    const std::string broken = printable(check_contract(program.machine, program.examples));
-    if (broken.empty()) return false;
-    program.out << verdict_word(Verdict::Fail, program.out_has_colour)
-                << "  the application breaks the rules for replication; nothing was simulated\n";
-    for (const std::string_view line : lines_of(broken)) {
-        for (const std::string& part : wrapped(line, kScreenColumns - 6)) {
-            program.out << "      " << part << "\n";
-        }
-    }
-    return true;
-}
-
 constexpr const char* kRunHelp = R"(usage: wavetank run SCENARIO... [OPTIONS]
        wavetank run --swarm [OPTIONS]
 
@@ -71,8 +53,8 @@ Runs scenarios with many seeds and checks every run. SCENARIO is the name of a
 scenario or folder of the library (leader_crash, elections), or a path. --swarm
 makes a random scenario from each seed.
 
-  --seed N           only this seed; the default is 1
-  --seeds A..B       all seeds from A to B; --seeds fresh: 1000 new seeds
+  --seed N           only this seed; default: those that the file names, or 1
+  --seeds A..B       A to B, and those of the file; fresh: 1000 new seeds
   --for TIME         start new runs for this time, such as 30s, 10m or 8h
   --stop-on-failure  start no more runs after the first failure
   --details          print all figures and findings
@@ -85,7 +67,7 @@ examples:
   wavetank run --swarm --for 10m --seeds fresh
 )";
 
-Result<int> run(const Program& program, const Arguments& arguments) {
+Result<int> run(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<RunRequest> request = read_run_request(arguments);
     if (!request.ok()) return request.error();
     const SeedRange& seeds = request.value().seeds;
@@ -93,13 +75,12 @@ Result<int> run(const Program& program, const Arguments& arguments) {
         return Error{fmt::format("--seeds {}..{} are too many; at most {} at once", seeds.first,
                                  seeds.last, kRunsMax)};
     }
-    if (breaks_contract(program)) return kExitFailed;
     auto selected = load_selection(*program.engine, request.value().selection);
     if (!selected.ok()) {
         program.err << selected.error().message << "\n";
         return kExitUsage;
     }
-    const uint64_t runs = (seeds.last - seeds.first + 1) * selected.value().scenarios.size();
+    const uint64_t runs = RunPlan(selected.value().scenarios, chosen_seeds(request.value())).size();
     if (request.value().print_scenario) {
         return print_scenario(program, request.value(), selected.value());
     }
@@ -113,7 +94,8 @@ Result<int> run(const Program& program, const Arguments& arguments) {
         program.err << *problem << "\n";
         return kExitUsage;
     }
-    return RunSession(program, std::move(request.value()), std::move(selected.value())).run();
+    return RunSession(program, runner, std::move(request.value()), std::move(selected.value()))
+        .run();
 }
 
 }  // namespace
@@ -127,7 +109,7 @@ const Subcommand kRunCommand{
         "stop-on-failure "
         "check-determinism coverage details quiet out= junit= junit-flavor= json= trace= digests=",
     .run = [](const Program& program,
-              const Arguments& arguments) { return run_with_system(program, arguments, run); },
+              const Arguments& arguments) { return run_with_runner(program, arguments, run); },
     .help = kRunHelp,
     .more_help = more_run_help};
 

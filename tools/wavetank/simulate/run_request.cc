@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <thread>
 
 #include "core/base/text.h"
 #include "scenarios/generate/matrix.h"
@@ -13,7 +12,6 @@
 namespace wavetank {
 namespace {
 
-constexpr uint64_t kJobsMax = 1024;
 constexpr uint64_t kFreshSeeds = 1000;
 constexpr std::size_t kFactorWidth = 55;
 
@@ -49,6 +47,7 @@ std::optional<Error> take_shard(const std::string& text, SeedRange* seeds) {
 // Returns nothing if there is no error.
 std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request) {
     request.has_seeds = arguments.has("seed") || arguments.has("seeds");
+    request.only_one = arguments.has("seed");
     request.fresh = arguments.text("seeds") == "fresh";
     if (auto error = exclusive(arguments, "seed", "seeds")) return error;
     if (arguments.has("seed")) {
@@ -76,14 +75,6 @@ std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request)
     if (!is_range) request.seeds.last = request.seeds.first + kRunsMax - 1;
     request.has_seeds = true;
     return std::nullopt;
-}
-
-// Returns nothing if there is no error.
-std::optional<Error> read_limits(const Arguments& arguments, RunRequest& request) {
-    request.jobs = std::max(1u, std::thread::hardware_concurrency());
-    if (auto error = read_option(arguments, "jobs", &request.jobs, {.min = 1, .max = kJobsMax}))
-        return error;
-    return read_option(arguments, "timeout", &request.timeout);
 }
 
 std::optional<Error> read_reports(const Arguments& arguments, RunRequest& request) {
@@ -121,7 +112,8 @@ more options:
   --check-determinism   make each run twice. If they differ, this is a failure;
                         the first event that differs is printed
   --jobs N              number of worker processes; default: number of cores
-  --timeout SECONDS     real time after which a run counts as hung; default 120
+  --timeout SECONDS     real time of one run; default 120. A run that is stuck
+                        in one event then fails; a slow one is unknown
   --shard I/N           only part I of N equal parts of the seeds
   --merge DIR           run nothing; read the results of all parts, which --json
                         wrote to DIR/*.json. If runs are missing, the verdict is
@@ -173,7 +165,6 @@ Result<RunRequest> read_run_request(const Arguments& given) {
     request.print_scenario = given.has("print-scenario");
     if (const auto error = read_seeds(given, request)) return *error;
     request.stop_on_failure = given.has("stop-on-failure");
-    request.check_determinism = given.has("check-determinism");
     request.coverage = given.has("coverage");
     request.details = given.has("details");
     request.quiet = given.has("quiet");
@@ -182,9 +173,16 @@ Result<RunRequest> read_run_request(const Arguments& given) {
         if (auto error = exclusive(given, "merge", other)) return *error;
     }
     if (auto error = exclusive(given, "details", "quiet")) return *error;
-    if (const auto error = read_limits(given, request)) return *error;
     if (const auto error = read_reports(given, request)) return *error;
     return request;
+}
+
+ChosenSeeds chosen_seeds(const RunRequest& request) {
+    using Kind = ChosenSeeds::Kind;
+    const Kind given = request.only_one ? Kind::Only : Kind::Range;
+    return {.kind = request.has_seeds ? given : Kind::Default,
+            .first = request.seeds.first,
+            .last = request.seeds.last};
 }
 
 }  // namespace wavetank

@@ -9,8 +9,9 @@
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "reports/junit.h"
-#include "scenarios/run/selection.h"
+#include "scenarios/run/run_plan.h"
 #include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/simulate/selection_options.h"
 
 namespace wavetank {
 
@@ -20,14 +21,12 @@ inline constexpr uint64_t kRunsMax = 1'000'000'000;
 struct RunRequest {
     Selection selection;
     SeedRange seeds;
-    bool has_seeds = false;     // seeds were given; otherwise recorded failures use their own
+    bool has_seeds = false;     // seeds were given; otherwise scenarios use their own
+    bool only_one = false;      // --seed: the seeds that files name are not run
     bool fresh = false;         // the seeds were derived from the time
     bool one_of_seeds = false;  // --seeds has one number, which a user may take for a count
     bool print_scenario = false;
-    uint32_t jobs = 1;
-    Duration timeout = seconds(120);
     bool stop_on_failure = false;
-    bool check_determinism = false;
     bool coverage = false;
     bool details = false;
     bool quiet = false;
@@ -47,6 +46,7 @@ struct RunRequest {
 };
 
 Result<RunRequest> read_run_request(const Arguments& given);
+ChosenSeeds chosen_seeds(const RunRequest& request);
 
 // The options that are not on the first screen of the help, with the factors of the matrix.
 std::string more_run_help();

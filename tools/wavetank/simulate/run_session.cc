@@ -7,10 +7,8 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
-#include <iostream>
 #include <set>
 
-#include "core/base/hash.h"
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
@@ -22,15 +20,11 @@
 #include "scenarios/run/explain.h"
 #include "scenarios/run/merge_results.h"
 #include "scenarios/run/one_run.h"
-#include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/simulate/progress_line.h"
-#include "tools/wavetank/simulate/system_option.h"
+#include "tools/wavetank/simulate/runner_options.h"
 
 namespace wavetank {
 namespace {
-
-// With --system, one of so many seeds is run twice.
-constexpr uint64_t kCheckedSeeds = 16;
 
 std::string utc_now() {
     const std::time_t now = std::time(nullptr);
@@ -51,53 +45,51 @@ std::vector<std::string> all_marks() {
     return {names.begin(), names.end()};
 }
 
-// An application is known by its examples, a library by its bytes.
-uint64_t digest_of_tested(const Program& program) {
-    Digest digest;
-    for (const std::string& example : program.examples) digest.add_bytes(example);
-    const SystemSetup system = program.engine->system();
-    for (const std::string& library : {system.library, system.upgrade}) {
-        digest.add_bytes(library.empty() ? "" : read_file(library).value_or(library));
-    }
-    return digest.value();
+std::optional<std::string> make_folder_of(const std::string& file) {
+    return make_folder(std::filesystem::path(file).parent_path().string());
 }
 
 }  // namespace
 
-RunSession::RunSession(const Program& program, RunRequest request, SelectedScenarios selected)
+RunSession::RunSession(const Program& program, Runner& runner, RunRequest request,
+                       SelectedScenarios selected)
     : program_(program),
+      runner_(runner),
       request_(std::move(request)),
       head_(std::move(selected.head)),
       scenarios_(std::move(selected.scenarios)),
-      progress_(program.err, program.err_is_terminal, seeds() * scenarios_.size(), request_.budget),
+      plan_(scenarios_, chosen_seeds(request_)),
+      session_(runner.new_session()),
+      progress_(program.err, program.err_is_terminal, plan_.size(), request_.budget),
       next_drawn_(request_.seeds.first) {
-    session_.program = program.name;
     session_.selection = words_of(request_.selection);
+    if (!session_.system.empty()) session_.selection += " " + session_.system;
     notes_ = selected.left_out;
-    if (request_.one_of_seeds) {
+    if (request_.one_of_seeds) session_.only_seed = request_.seeds.first;
+    if (request_.one_of_seeds && request_.details) {
         notes_ += fmt::format("--seeds {0} is one seed; for {0} seeds write --seeds 1..{0}\n",
                               request_.seeds.first);
     }
-    if (!program.engine->system().empty()) {
-        session_.system = words_of(program.engine->system());
-        session_.selection += " " + session_.system;
-    }
     if (scenarios_.size() == 1 && scenarios_[0].setup) session_.story = scenarios_[0].setup->story;
-    session_.build = build_info();
-    if (!request_.json_file.empty() || !request_.merged_directory.empty()) {
-        session_.tested = digest_of_tested(program);
-        for (const Selected& scenario : scenarios_) {
-            if (!scenario.setup) continue;  // the build alone decides what the swarm draws
-            session_.scenario_texts[scenario.name] =
-                hash_bytes(text_of(*program.engine, scenario, 0));
-        }
-    }
+    if (!request_.json_file.empty() || !request_.merged_directory.empty())
+        stamp(runner, scenarios_, &session_);
     session_.started = utc_now();
     session_.host = host_name();
-    session_.timeout = request_.timeout;
-    session_.check_determinism = request_.check_determinism;
     session_.failures = request_.out_directory;
-    session_.planned = seeds() * scenarios_.size();
+    session_.planned = plan_.size();
+}
+
+std::string RunSession::seeds_line() const {
+    const SeedRange& seeds = request_.seeds;
+    if (is_single()) return fmt::format("seed {}", RunPlan(plan_).next(false)->seed);
+    std::string line = seeds.first == seeds.last
+                           ? fmt::format("seed {}", seeds.first)
+                           : fmt::format("seeds {}..{}", seeds.first, seeds.last);
+    if (!plan_.extra_seeds().empty()) return line + ", and those that the files name";
+    const auto has_own = [](const Selected& each) { return !default_seeds(each).empty(); };
+    if (request_.has_seeds || std::none_of(scenarios_.begin(), scenarios_.end(), has_own))
+        return line;
+    return line + ", or the one that failed";
 }
 
 // Prints scenario, seed and build first, so that even a truncated log says how to reproduce the
@@ -105,15 +97,7 @@ RunSession::RunSession(const Program& program, RunRequest request, SelectedScena
 void RunSession::print_head() {
     if (request_.fresh) progress_.line(fmt::format("seeds from {} on", request_.seeds.first));
     if (!request_.details) return;
-    program_.out << head_;
-    if (is_single()) {
-        program_.out << fmt::format("seed {}\n", seed_of(scenarios_[0], 0));
-    } else if (seeds() == 1) {
-        program_.out << fmt::format("seed {}{}\n", request_.seeds.first,
-                                    has_recorded() ? ", or the one that failed" : "");
-    } else {
-        program_.out << fmt::format("seeds {}..{}\n", request_.seeds.first, request_.seeds.last);
-    }
+    program_.out << head_ << seeds_line() << "\n";
     program_.out << fmt::format("build {}\n", to_string(session_.build)) << std::flush;
 }
 
@@ -122,39 +106,21 @@ bool RunSession::time_is_up() const {
                                   std::chrono::nanoseconds(request_.budget->nanos);
 }
 
-// For each seed, runs all scenarios before the next seed starts. So a search that is stopped early
-// has covered every scenario. A time budget ends between two seeds, so that the same range can be
-// run again.
-std::optional<RunTask> RunSession::next_task() {
-    const bool stopped = request_.stop_on_failure && counts_.failed > 0;
-    if (handed_out_ == session_.planned || stopped) return std::nullopt;
-    const bool between_seeds = handed_out_ > 0 && handed_out_ % scenarios_.size() == 0;
-    if (between_seeds && time_is_up()) return std::nullopt;
-    const uint64_t number = handed_out_++;
-    const auto file = static_cast<uint32_t>(number % scenarios_.size());
-    return RunTask{.file = file, .seed = seed_of(scenarios_[file], number / scenarios_.size())};
-}
-
-RunRecord RunSession::make_in_worker(const RunTask& task, const LiveReport& report) const {
+// Called in a worker.
+RunJob RunSession::job_of(const RunTask& task) const {
     const Selected& scenario = scenarios_[task.file];
-    const Setup setup = setup_of(*program_.engine, scenario, task.seed);
-    // The code of a library may depend on things that are not simulated.
-    const bool is_sample = !program_.engine->system().empty() && task.seed % kCheckedSeeds == 0;
-    OneRunOptions options{.trace_file = request_.trace_file,
-                          .event_digests_file = "",
-                          .check_determinism = request_.check_determinism || is_sample,
-                          .report = report};
-    const OneRun run{.engine = *program_.engine, .setup = setup, .seed = task.seed};
-    if (request_.out_directory.empty()) return make_run(run, options);
+    RunJob job{.setup = setup_of(runner_.engine(), scenario, task.seed),
+               .options = {.tells_story = true, .trace_file = request_.trace_file}};
+    if (request_.out_directory.empty()) return job;
     const std::string folder =
         failure_folder(request_.out_directory, {.scenario = scenario.name, .seed = task.seed});
-    options.event_digests_file = folder + "/" + kEventDigestsFile;
-    RunEntry entry{.file = "", .selection = shell_quoted(folder), .record = make_run(run, options)};
-    if (entry.record.verdict != Verdict::Pass) {
+    job.options.event_digests_file = folder + "/" + kEventDigestsFile;
+    job.options.write_page = [this, &scenario, folder](const OneRun& run, const RunRecord& record) {
+        RunEntry entry{.file = "", .selection = shell_quoted(folder), .record = record};
         entry.record.scenario = scenario.name;
-        write_page(run, entry, false);
-    }
-    return entry.record;
+        return write_run_here(folder + "/" + kPageFile, formats()[0], run, session_, entry);
+    };
+    return job;
 }
 
 // Finding a scenario by its name walks through the library, so the result is kept.
@@ -164,7 +130,7 @@ const std::string& RunSession::command_words(uint32_t file) {
     return words;
 }
 
-void RunSession::take(TaskResult result) {
+void RunSession::take(RunOutcome result) {
     const Selected& scenario = scenarios_[result.task.file];
     RunEntry entry{.file = scenario.file,
                    .selection = result.record.verdict == Verdict::Pass && !is_single()
@@ -175,11 +141,7 @@ void RunSession::take(TaskResult result) {
     // The record of a crashed worker has no scenario name, and the engine may use another name than
     // we do.
     entry.record.scenario = scenario.name;
-    std::erase_if(entry.record.findings, [this](const Finding& finding) {
-        if (finding.oracle != kTraceNotWritten) return false;
-        trace_problem_ = finding.message;
-        return true;
-    });
+    if (!file_problem_ && !result.problems.empty()) file_problem_ = result.problems.front();
     add(counts_, entry.record.verdict);
     const bool is_told = died(entry.record);  // the finding contains the captured output
     if (!result.output.empty() && !is_told) {
@@ -251,7 +213,8 @@ std::optional<std::string> RunSession::write_failures() {
         const std::vector<Cause> causes = causes_of(session_);
         const std::string page =
             causes.empty() ? "" : page_of_failure(session_, causes[0].runs[0]->record);
-        if (!page.empty()) notes_ += fmt::format("{} shows it in a browser\n", page);
+        if (!page.empty() && std::filesystem::exists(page))
+            notes_ += fmt::format("{} shows it in a browser\n", page);
         notes_ +=
             fmt::format("{} has a folder for each run that did not pass\n", request_.out_directory);
     }
@@ -260,8 +223,8 @@ std::optional<std::string> RunSession::write_failures() {
 
 // A run that ended its process could not tell what led to that, and other machines have written no
 // pages here. Only done for the runs that are shown: the first one of each cause, and all that get
-// a folder. Returns the signal that ended this, or zero.
-int RunSession::explain_the_rest() {
+// a folder.
+void RunSession::explain_the_rest() {
     std::set<std::pair<std::string, uint64_t>> shown;
     for (const Cause& cause : causes_of(session_)) {
         const std::size_t count = request_.out_directory.empty() ? 1 : cause.runs.size();
@@ -273,48 +236,26 @@ int RunSession::explain_the_rest() {
         RunRecord& record = entry.record;
         if (!shown.contains({record.scenario, record.seed})) continue;
         const std::string page = page_of_failure(session_, record);
-        const Finding* finding = main_finding(record);
-        if (finding == nullptr) continue;
-        const bool hangs = finding->oracle == kHangOracle;
-        const bool is_located =
-            (finding->oracle != kCrashOracle && !hangs) || !finding->facts.empty();
-        if (is_located && (page.empty() || std::filesystem::exists(page))) continue;
+        const bool needs_page = !page.empty() && (died(record) || !std::filesystem::exists(page));
+        if (!needs_page && !died(record)) continue;
         const auto scenario =
             std::find_if(scenarios_.begin(), scenarios_.end(),
                          [&](const Selected& each) { return each.name == record.scenario; });
-        const Setup setup = setup_of(*program_.engine, *scenario, record.seed);
-        const OneRun run{.engine = *program_.engine, .setup = setup, .seed = record.seed};
-        if (hangs) {  // to make the run again would take too long
-            record = with_place_of_death(run, std::move(record));
-            write_page(run, entry, true);
-            continue;
-        }
-        auto explained = explained_run(program_, run);
-        if (const auto* interrupted = std::get_if<Interrupted>(&explained)) {
-            return interrupted->signal;
-        }
-        RunRecord& again = std::get<RunRecord>(explained);
-        if (cause_key(again) != cause_key(record)) continue;  // it was killed from outside
-        again.scenario = record.scenario;
-        record = std::move(again);
-        write_page(run, entry, true);
+        const Setup setup = setup_of(runner_.engine(), *scenario, record.seed);
+        const OneRun run{.engine = runner_.engine(), .setup = setup, .seed = record.seed};
+        record = with_place_of_death(runner_, run, std::move(record));
+        if (runner_.signal() != 0) return;
+        if (!needs_page) continue;
+        std::optional<std::string> problem = make_folder_of(page);
+        if (!problem) problem = write_run(runner_, page, formats()[0], run, session_, entry);
+        if (!file_problem_) file_problem_ = problem;
     }
-    return 0;
-}
-
-void RunSession::write_page(const OneRun& run, const RunEntry& entry, bool apart) const {
-    const std::string page = page_of_failure(session_, entry.record);
-    if (page.empty()) return;
-    auto problem = make_folder(std::filesystem::path(page).parent_path().string());
-    if (!problem && apart) problem = write_run_apart(page, formats()[0], run, session_, entry);
-    if (!problem && !apart) problem = write_run(page, formats()[0], run, session_, entry);
-    if (problem) std::cerr << *problem << "\n";
 }
 
 // Tries to write all reports, even if one of them fails. Returns the last error, if any.
 std::optional<std::string> RunSession::write_reports() {
     std::optional<std::string> problem = write_failures();
-    if (!problem) problem = trace_problem_;
+    if (!problem) problem = file_problem_;
     const auto write = [&](const std::string& path, const auto& content) {
         if (path.empty()) return;
         if (auto failed = write_file(path, content())) problem = failed;
@@ -345,25 +286,23 @@ void RunSession::print_result() {
                  << std::flush;
 }
 
-// Returns the signal that ended the runs, or zero.
-Result<int> RunSession::make_runs() {
-    const uint64_t workers = std::min<uint64_t>(request_.jobs, session_.planned);
-    Result<int> signal = run_in_workers(
-        {.workers = static_cast<uint32_t>(workers),
-         .timeout = request_.timeout,
-         .one_run_each = !program_.engine->system().empty()},
-        {.next = [this] { return next_task(); },
-         .run = [this](const RunTask& task,
-                       const LiveReport& report) { return make_in_worker(task, report); },
-         .done = [this](TaskResult result) { take(std::move(result)); },
-         .tick = [this] { show_progress(); }});
+std::optional<Error> RunSession::make_runs() {
+    std::optional<Error> error =
+        runner_.run_all({.next = [this]() -> std::optional<RunTask> {
+                             if (request_.stop_on_failure && counts_.failed > 0)
+                                 return std::nullopt;
+                             return plan_.next(time_is_up());
+                         },
+                         .job = [this](const RunTask& task) { return job_of(task); },
+                         .done = [this](RunOutcome result) { take(std::move(result)); },
+                         .tick = [this] { show_progress(); }});
     session_.wall =
         nanoseconds(std::chrono::nanoseconds(std::chrono::steady_clock::now() - started_).count());
-    return signal;
+    return error;
 }
 
-// Takes the results of other machines. Returns zero, like make_runs() without a signal.
-Result<int> RunSession::merge_runs() {
+// Takes the results of other machines.
+std::optional<Error> RunSession::merge_runs() {
     Result<Session> merged = merge_results(request_.merged_directory, session_);
     if (!merged.ok()) return merged.error();
     for (RunEntry& run : merged.value().runs) {
@@ -372,42 +311,40 @@ Result<int> RunSession::merge_runs() {
             std::find_if(scenarios_.begin(), scenarios_.end(), [&](const Selected& each) {
                 return each.name == run.record.scenario && each.file == run.file;
             });
-        if (scenario == scenarios_.end() || seed < request_.seeds.first ||
-            seed > request_.seeds.last) {
+        const RunTask task{.file = static_cast<uint32_t>(scenario - scenarios_.begin()),
+                           .seed = seed};
+        if (scenario == scenarios_.end() || !plan_.contains(task)) {
             return Error{fmt::format("'{}' has results of another command: {}, seed {}",
                                      request_.merged_directory, run.record.scenario, seed)};
         }
-        take({.task = {.file = static_cast<uint32_t>(scenario - scenarios_.begin()), .seed = seed},
-              .record = std::move(run.record),
-              .wall = run.wall,
-              .output = ""});
+        take({{.record = std::move(run.record)}, task, run.wall, ""});
     }
     session_.sometimes_reached.merge(merged.value().sometimes_reached);
     session_.wall = merged.value().wall;
-    return 0;
+    return std::nullopt;
 }
 
 int RunSession::run() {
     print_head();
     const bool merges = !request_.merged_directory.empty();
-    const Result<int> signal = merges ? merge_runs() : make_runs();
+    const std::optional<Error> error = merges ? merge_runs() : make_runs();
     progress_.clear();
     // After an interruption, some seeds are missing.
     while (!drawn_.empty()) print_next_drawn();
-    if (!signal.ok()) {
-        program_.err << signal.error().message << "\n";
+    if (error) {
+        program_.err << error->message << "\n";
         return kExitUsage;
     }
     session_.interrupted =
-        (merges || signal.value() != 0) && session_.runs.size() < session_.planned;
-    if (request_.budget) session_.planned = handed_out_;
+        (merges || runner_.signal() != 0) && session_.runs.size() < session_.planned;
+    if (request_.budget) session_.planned = plan_.handed_out();
+    session_.extra_seeds = plan_.extra_seeds();
     complete(session_, all_marks());
-    const int ended = session_.interrupted ? 0 : explain_the_rest();
+    if (!session_.interrupted) explain_the_rest();
     const std::optional<std::string> problem = write_reports();
     print_result();
     if (problem) program_.err << *problem << "\n";
-    if (session_.interrupted && !merges) return kExitSignal + signal.value();
-    if (ended != 0) return kExitSignal + ended;
+    if (runner_.signal() != 0) return kExitSignal + runner_.signal();
     const int code = exit_code(verdict_of(session_));
     return code == kExitPassed && problem ? kExitNotWritten : code;
 }

@@ -6,13 +6,13 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <thread>
 
 #include "core/base/text.h"
+#include "reports/causes.h"
 #include "scenarios/reduce/shrink.h"
-#include "scenarios/run/selection.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/system_option.h"
+#include "tools/wavetank/simulate/runner_options.h"
+#include "tools/wavetank/simulate/selection_options.h"
 
 namespace wavetank {
 namespace {
@@ -27,20 +27,21 @@ their times. FAILURE_FOLDER is a folder that 'run --out' wrote.
 
   --to FILE     write the scenario to this file instead of the screen
   --for TIME    search so long at most, after the run itself; default: 1m
-  --jobs N      use so many processes; default: the number of cores
+  --jobs N      use N processes; default: the number of cores
+  --timeout T   real time of one run, as for 'run'
 
 examples:
   wavetank shrink 267 --swarm
   wavetank shrink out/leader_crash-seed-7 --to lost_write.textproto
 
-exit code: 0 the scenario was found, 1 the run does not fail, 64 wrong usage or
-file, 74 the file could not be written
+exit code: 0 the scenario was found, 1 the run does not fail, or the application
+breaks its contract, 64 wrong usage or file, 74 the file could not be written
 )";
 
 struct ShrinkRequest {
     ChosenRun run;
     std::string file;
-    TrialLimits limits;
+    Duration budget = TrialLimits().budget;
 };
 
 Result<ShrinkRequest> read_shrink_request(const Arguments& given) {
@@ -49,11 +50,7 @@ Result<ShrinkRequest> read_shrink_request(const Arguments& given) {
     if (!run.ok()) return run.error();
     request.run = std::move(run.value());
     request.file = given.text("to");
-    request.limits.jobs = std::max(1U, std::thread::hardware_concurrency());
-    if (auto error = read_option(given, "for", &request.limits.budget)) return *error;
-    if (auto error = read_option(given, "jobs", &request.limits.jobs, {.min = 1, .max = 1000})) {
-        return *error;
-    }
+    if (auto error = read_option(given, "for", &request.budget)) return *error;
     return request;
 }
 
@@ -75,7 +72,7 @@ std::string command_for(const Program& program, const std::string& file, uint64_
     return command;
 }
 
-Result<int> run_shrink(const Program& program, const Arguments& arguments) {
+Result<int> run_shrink(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<ShrinkRequest> request = read_shrink_request(arguments);
     if (!request.ok()) return request.error();
     const std::string& file = request.value().file;
@@ -93,17 +90,22 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments) {
     const uint64_t seed = *request.value().run.seed;
     const Setup setup = setup_of(*program.engine, scenario.value(), seed);
 
-    const SmallestScenario smallest = shrink(program, setup, seed, request.value().limits);
-    const int code = smallest.signal != 0 ? kExitSignal + smallest.signal : kExitPassed;
+    const SmallestScenario smallest =
+        shrink(runner, scenario.value(), seed, shown_trials(program, request.value().budget));
+    const int code = runner.signal() != 0 ? kExitSignal + runner.signal() : kExitPassed;
     if (smallest.text.empty()) {
         if (code != kExitPassed) return code;
-        program.err << fmt::format("seed {} does not fail\n", seed);
+        const Finding* unknown = main_finding(smallest.original);
+        program.err << fmt::format(
+            "seed {} does not fail{}\n", seed,
+            unknown == nullptr ? "" : "; its verdict is unknown: " + printable(unknown->message));
         return kExitFailed;
     }
+    const std::vector<std::string_view> lines = lines_of(smallest.text);
+    const auto is_content = [](std::string_view line) { return !line.starts_with('#'); };
     program.err << fmt::format(
         "from {} to {} lines, {}\n", lines_of(program.engine->print(setup)).size(),
-        lines_of(smallest.text.substr(smallest.text.find("\nstory:") + 1)).size(),
-        smallest.figures);
+        std::count_if(lines.begin(), lines.end(), is_content), smallest.figures);
     if (file.empty()) {
         program.out << smallest.text << std::flush;
         return code;
@@ -119,13 +121,14 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments) {
 
 }  // namespace
 
-const Subcommand kShrinkCommand{.name = "shrink",
-                                .summary = "find the smallest scenario that fails in the same way",
-                                .options = "system= upgrade= swarm matrix row= to= for= jobs=",
-                                .run =
-                                    [](const Program& program, const Arguments& arguments) {
-                                        return run_with_system(program, arguments, run_shrink);
-                                    },
-                                .help = kShrinkHelp};
+const Subcommand kShrinkCommand{
+    .name = "shrink",
+    .summary = "find the smallest scenario that fails in the same way",
+    .options = "system= upgrade= swarm matrix row= to= for= jobs= timeout=",
+    .run =
+        [](const Program& program, const Arguments& arguments) {
+            return run_with_runner(program, arguments, run_shrink);
+        },
+    .help = kShrinkHelp};
 
 }  // namespace wavetank

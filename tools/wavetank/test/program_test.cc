@@ -416,9 +416,14 @@ TEST_F(ProgramTest, MatrixRunsEveryRowAndTellsTheTable) {
 }
 
 TEST_F(ProgramTest, FilesDoNotDependOnTheNumberOfWorkers) {
-    ASSERT_EQ(wavetank("run . --seeds 10..60 --jobs 1 --digests one.txt").code, 0);
+    ASSERT_EQ(
+        wavetank("run good.textproto bad.textproto --seeds 10..60 --jobs 1 --digests one.txt").code,
+        0);
     const std::string digest_of_one = read("stdout").substr(read("stdout").rfind("digest"));
-    ASSERT_EQ(wavetank("run . --seeds 10..60 --jobs 4 --digests four.txt").code, 0);
+    ASSERT_EQ(
+        wavetank("run good.textproto bad.textproto --seeds 10..60 --jobs 4 --digests four.txt")
+            .code,
+        0);
     EXPECT_EQ(read("one.txt"), read("four.txt"));
     EXPECT_THAT(read("one.txt"), StartsWith("bad 10 "));
     EXPECT_THAT(read("stdout"), EndsWith(digest_of_one));
@@ -504,8 +509,10 @@ TEST(ProgressLine, TellsRateAndTimeToGo) {
 TEST_F(ProgramTest, APassSaysIfLessWasDoneThanTheUserMayThink) {
     const Ended one = wavetank("run good.textproto --seeds 1000");
     EXPECT_EQ(one.code, 0);
-    EXPECT_THAT(one.out, HasSubstr("is one seed; for 1000 seeds write --seeds 1..1000"));
-    EXPECT_THAT(wavetank("run good.textproto --seeds 5..5").out, Not(HasSubstr("is one seed")));
+    EXPECT_THAT(
+        one.out,
+        StartsWith("PASS  good, seed 1000: only 1 run; for 1000 seeds write --seeds 1..1000\n"));
+    EXPECT_THAT(wavetank("run good.textproto --seeds 5..5").out, Not(HasSubstr("only")));
 
     const Ended stopped = wavetank("replay 3 bad.textproto --digest 1 --until 5");
     EXPECT_EQ(stopped.code, 2);

@@ -1,7 +1,8 @@
 // `wavetank` with a stub engine. A scenario file has a word for each seed that must not pass, such
 // as
-//   fail 3 / unknown 4 / abort 5 / hang 6 / waver 7
-// one on each line ("waver": the run differs when repeated). With "mistake" anywhere, the file is
+//   fail 3 / unknown 4 / abort 5 / hang 6 / waver 7 / fatal 8
+// one on each line ("waver": the run differs when repeated; "fatal": an oracle finds something, and
+// the process aborts in the same event). With "mistake" anywhere, the file is
 // not a valid scenario. A run has ten events. The swarm uses the same words for every seed. A
 // matrix has two rows; in the second one, seed 9 fails.
 #include <unistd.h>
@@ -90,6 +91,11 @@ class StubEngine : public Engine {
         while (record.events < std::min(kEvents, stop.event)) {
             const uint64_t number = ++record.events;
             CHECK(word != "abort" || number < 5);
+            if (word == "fatal" && number == 5) {
+                const Finding found{.oracle = "answers", .message = "no answer", .event = number};
+                if (options.on_finding) options.on_finding(found);
+                std::abort();
+            }
             const uint64_t value = word == "waver" && number == 6 ? runs : number;
             digest.add(value);
             if (options.event_digests != nullptr) options.event_digests->push_back(digest.value());
@@ -137,6 +143,20 @@ class StubEngine : public Engine {
     }
 };
 
+// With STUB_FORGETFUL in the environment, this is the application. It breaks its contract.
+struct Forgetful final : Application {
+    uint64_t count = 0;
+
+    std::string apply(const Command&) override { return std::to_string(++count); }
+    void state(Archive&) override {}
+    std::vector<std::string> examples() const override { return {"1 count"}; }
+};
+
+MakeMachine machine_of_stub() {
+    if (std::getenv("STUB_FORGETFUL") != nullptr) return make_machine<Forgetful>;
+    return make_machine<KvMachine>;
+}
+
 }  // namespace
 }  // namespace wavetank
 
@@ -147,7 +167,7 @@ int main(int count, char** words) {
                                     .out = std::cout,
                                     .err = std::cerr,
                                     .out_has_colour = wavetank::wants_colour(STDOUT_FILENO),
-                                    .machine = wavetank::make_machine<wavetank::KvMachine>,
+                                    .machine = wavetank::machine_of_stub(),
                                     .commands = wavetank::all_commands()};
     return wavetank::run_program(program, {words + 1, words + count});
 }

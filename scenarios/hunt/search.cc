@@ -1,0 +1,146 @@
+// Failures are stored at once, and the number of runs several times a second.
+#include "scenarios/hunt/search.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <random>
+
+#include "core/base/text.h"
+#include "reports/causes.h"
+#include "reports/reproduction.h"
+#include "scenarios/reduce/shrink.h"
+#include "scenarios/run/explain.h"
+
+namespace wavetank {
+namespace {
+
+std::optional<Error> write_page_of(Runner& runner, const KnownCause& known) {
+    const Result<Setup> parsed = runner.engine().parse(known.text, known.file);
+    if (!parsed.ok()) return std::nullopt;  // another program has written it, and may have a page
+    const Setup& setup = parsed.value();
+    const OneRun run{.engine = runner.engine(), .setup = setup, .seed = known.file_seed};
+    const RunRecord record = explained_run(runner, run);
+    if (record.verdict == Verdict::Unknown && !has_digest(record)) return std::nullopt;
+    const Selected scenario{
+        .name = setup.name, .file = known.file, .words = shell_quoted(known.file), .setup = setup};
+    const Session session = session_of(runner, scenario, setup, record);
+    const auto problem =
+        write_run(runner, page_of_cause(known.file), formats()[0], run, session, session.runs[0]);
+    // A run that crashes again leaves no page. The search goes on.
+    if (!problem || died(record) || runner.signal() != 0) return std::nullopt;
+    return Error{*problem};
+}
+
+}  // namespace
+
+std::string page_of_cause(const std::string& file) {
+    return std::filesystem::path(file).replace_extension("html");
+}
+
+std::optional<Error> write_pages_of_causes(Runner& runner, HuntResults& results) {
+    for (const KnownCause& known : results.causes()) {
+        if (known.file.empty() || std::filesystem::exists(page_of_cause(known.file))) continue;
+        if (auto error = write_page_of(runner, known)) return error;
+    }
+    return std::nullopt;
+}
+
+Hunt::Hunt(Runner& runner, HuntResults& results, std::vector<Selected> scenarios,
+           HuntOptions options)
+    : runner_(runner),
+      results_(results),
+      scenarios_(std::move(scenarios)),
+      options_(std::move(options)),
+      first_(uint64_t{std::random_device()()} << (options_.guided ? 24 : 30)),
+      earlier_(try_earlier_causes(runner, results)) {
+    for (const KnownCause& known : results.causes()) {
+        if (!earlier_.passing.contains(known.cause)) causes_.insert(known.cause);
+    }
+    known_ = causes_.size();
+    for (uint32_t file = 0; file < scenarios_.size(); ++file) {
+        for (const uint64_t seed : default_seeds(scenarios_[file])) named_.push_back({file, seed});
+    }
+}
+
+std::optional<Error> Hunt::run(const HuntDisplay& display) {
+    while (true) {
+        if (auto error = search(display)) return error;
+        if (runner_.signal() != 0) return std::nullopt;
+        if (auto error = explain()) return error;
+        if (runner_.signal() != 0 || is_over()) return std::nullopt;
+    }
+}
+
+bool Hunt::is_over() const {
+    const bool time_is_up =
+        Clock::now() - started_ > std::chrono::nanoseconds(options_.budget.nanos);
+    return (time_is_up && named_.empty()) || causes_.size() - known_ >= options_.causes;
+}
+
+RunTask Hunt::next_task() {
+    if (!named_.empty()) {
+        const RunTask task = named_.back();
+        named_.pop_back();
+        return task;
+    }
+    varies_ = options_.guided && !varies_;
+    if (const auto seed = varies_ ? variations_.next() : std::nullopt) return {0, *seed};
+    const uint64_t number = next_++;
+    return {static_cast<uint32_t>(number % scenarios_.size()), first_ + number / scenarios_.size()};
+}
+
+// Until a new cause is found.
+std::optional<Error> Hunt::search(const HuntDisplay& display) {
+    const std::size_t before = causes_.size();
+    std::optional<Error> error = runner_.run_all(
+        {.next = [&]() -> std::optional<RunTask> {
+             if (is_over() || lost_ || causes_.size() > before) return std::nullopt;
+             return next_task();
+         },
+         .job =
+             [&](const RunTask& task) {
+                 return RunJob{setup_of(runner_.engine(), scenarios_[task.file], task.seed)};
+             },
+         .done = [&](RunOutcome outcome) { take(std::move(outcome), display); },
+         .tick =
+             [&] {
+                 display.progress(counts_);
+                 lost_ |= !results_.add_runs(first_, runs());
+             }});
+    lost_ |= !results_.add_runs(first_, runs());
+    display.clear();
+    if (lost_) return results_.problem();
+    return error;
+}
+
+// Writes a small scenario for each cause that has none.
+std::optional<Error> Hunt::explain() {
+    for (const KnownCause& known : results_.causes()) {
+        const auto scenario =
+            std::find_if(scenarios_.begin(), scenarios_.end(),
+                         [&](const Selected& each) { return each.name == known.scenario; });
+        if (!known.file.empty() || scenario == scenarios_.end()) continue;
+        const SmallestScenario smallest =
+            shrink(runner_, *scenario, known.seed, options_.shrinking);
+        if (runner_.signal() != 0) return std::nullopt;  // the next hunt tries it again
+        if (smallest.text.empty()) continue;             // another build of the program found it
+        if (auto error = results_.add_scenario(known, smallest.text, smallest.seed)) return error;
+    }
+    return write_pages_of_causes(runner_, results_);
+}
+
+void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
+    RunRecord& record = outcome.record;
+    record.scenario = scenarios_[outcome.task.file].name;
+    if (novelty_.add(record) && options_.guided) variations_.add(outcome.task.seed);
+    add(counts_, record.verdict);
+    if (record.verdict == Verdict::Unknown && !first_unknown_) first_unknown_ = record;
+    const Finding* finding = main_finding(record);
+    if (finding == nullptr || record.verdict != Verdict::Fail) return;
+    const std::string cause = earlier_.stored_key(record);
+    if (earlier_.passing.erase(cause) > 0) lost_ |= !results_.forget(cause);
+    lost_ |= !results_.add_failure(cause, record, *finding);
+    if (causes_.insert(cause).second) display.new_cause(*finding);
+}
+
+}  // namespace wavetank

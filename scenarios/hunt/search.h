@@ -1,0 +1,88 @@
+// A hunt: runs new seeds for a given time, and keeps each failure. For each new cause it writes a
+// small scenario and a page. Another hunt in the same folder continues.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "reports/session.h"
+#include "scenarios/hunt/earlier_causes.h"
+#include "scenarios/hunt/hunt_results.h"
+#include "scenarios/hunt/novelty.h"
+#include "scenarios/hunt/variations.h"
+#include "scenarios/reduce/trials.h"
+#include "scenarios/run/runner.h"
+#include "scenarios/run/selection.h"
+
+namespace wavetank {
+
+struct HuntOptions {
+    Duration budget = seconds(600);
+    uint64_t causes = 5;  // new ones, after which it stops
+    bool guided = false;  // requires the swarm
+    TrialLimits shrinking = {};
+};
+
+// What a hunt shows while it searches.
+struct HuntDisplay {
+    std::function<void(const VerdictCounts&)> progress;
+    std::function<void(const Finding&)> new_cause;
+    std::function<void()> clear;
+};
+
+class Hunt {
+ public:
+    // Runs the small scenarios of earlier causes. `runner` and `results` must outlive the hunt.
+    Hunt(Runner& runner, HuntResults& results, std::vector<Selected> scenarios,
+         HuntOptions options);
+
+    // Explains each new cause before the search continues, so that nothing is missing if it is
+    // ended from outside. A signal ends it (Runner::signal). An error if results would be lost.
+    std::optional<Error> run(const HuntDisplay& display);
+
+    const Novelty& novelty() const { return novelty_; }
+    const std::set<std::string>& passing() const { return earlier_.passing; }
+    const VerdictCounts& counts() const { return counts_; }
+    // The first run with the verdict Unknown.
+    const std::optional<RunRecord>& first_unknown() const { return first_unknown_; }
+
+ private:
+    using Clock = std::chrono::steady_clock;
+
+    bool is_over() const;
+    RunTask next_task();
+    std::optional<Error> search(const HuntDisplay& display);
+    std::optional<Error> explain();
+    void take(RunOutcome outcome, const HuntDisplay& display);
+    uint64_t runs() const { return counts_.passed + counts_.failed + counts_.unknown; }
+
+    Runner& runner_;
+    HuntResults& results_;
+    const std::vector<Selected> scenarios_;
+    const HuntOptions options_;
+    const uint64_t first_;  // other machines search elsewhere; guided: below kVariedSeeds
+    EarlierCauses earlier_;
+    const Clock::time_point started_ = Clock::now();
+    std::vector<RunTask> named_;  // the seeds that files name, until they are run
+    VerdictCounts counts_;
+    std::optional<RunRecord> first_unknown_;
+    std::set<std::string> causes_;
+    std::size_t known_ = 0;  // causes of earlier hunts
+    Novelty novelty_;
+    Variations variations_;
+    bool varies_ = false;  // the last task was meant to be a variation
+    uint64_t next_ = 0;
+    bool lost_ = false;  // a result could not be written
+};
+
+// The page that belongs to the small scenario in this file.
+std::string page_of_cause(const std::string& file);
+// Writes that page for each cause that has none yet.
+std::optional<Error> write_pages_of_causes(Runner& runner, HuntResults& results);
+
+}  // namespace wavetank

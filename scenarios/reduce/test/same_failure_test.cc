@@ -1,0 +1,47 @@
+// Which failures of a changed scenario count as the original one.
+#include "scenarios/reduce/same_failure.h"
+
+#include <gtest/gtest.h>
+
+#include "scenarios/language/parse.h"
+#include "sim/simulation.h"
+
+namespace wavetank {
+namespace {
+
+// Both must fail.
+bool fail_alike(const std::string& original, const std::string& changed) {
+    const Setup first = parse_scenario("story: \"s\"\n\n" + original, "f").value();
+    const Setup second = parse_scenario("story: \"s\" " + changed, "f").value();
+    const RunRecord failure = run_simulation(first, 1);
+    const RunRecord other = run_simulation(second, 1);
+    CHECK(failure.verdict == Verdict::Fail && other.verdict == Verdict::Fail);
+    return SameFailure(first, failure).matches(second, other);
+}
+
+TEST(SameFailure, AnExactExpectationKeepsBothValues) {
+    const std::string nine = R"(step { at: "2s" expect { voters: 9 } })";
+    EXPECT_TRUE(fail_alike(nine, R"(step { at: "3s" expect { voters: 9 } })"));
+    EXPECT_FALSE(fail_alike(nine, R"(step { at: "2s" expect { voters: 5 } })"));
+    EXPECT_FALSE(fail_alike(nine, "servers: 1 " + nine));
+}
+
+TEST(SameFailure, TooFewIsNotNone) {
+    const std::string many = R"(step { at: "2s" expect { operations_ok: 9000 } })";
+    EXPECT_TRUE(fail_alike(many, R"(step { at: "1s" expect { operations_ok: 5000 } })"));
+    EXPECT_FALSE(fail_alike(many, "step { expect { operations_ok: 9000 } }"));
+}
+
+TEST(SameFailure, AnOracleKeepsItsSiteAndItsVerdict) {
+    const auto record = [](Verdict verdict, const char* site) {
+        return RunRecord{.verdict = verdict,
+                         .findings = {{.oracle = "answers", .verdict = verdict, .site = site}}};
+    };
+    const SameFailure failure({}, record(Verdict::Fail, "one"));
+    EXPECT_TRUE(failure.matches({}, record(Verdict::Fail, "one")));
+    EXPECT_FALSE(failure.matches({}, record(Verdict::Fail, "another")));
+    EXPECT_FALSE(failure.matches({}, record(Verdict::Unknown, "one")));
+}
+
+}  // namespace
+}  // namespace wavetank

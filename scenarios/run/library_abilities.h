@@ -1,0 +1,21 @@
+// What the shared libraries of --system and --upgrade can do (core/system/wavetank_system.h).
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/base/result.h"
+#include "sim/system_setup.h"
+
+namespace wavetank {
+
+struct LibraryPaths {
+    std::string library;
+    std::optional<std::string> upgrade;
+};
+
+// Loads each library in another process. Both must have an ability, so that a scenario can use it
+// during the whole run. The error begins with the option whose library cannot be used.
+Result<SystemSetup> load_system(const LibraryPaths& paths);
+
+}  // namespace wavetank

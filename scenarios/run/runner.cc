@@ -1,0 +1,217 @@
+// The messages between the runner and its workers are in worker.proto.
+#include "scenarios/run/runner.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "reports/record_format.h"
+#include "scenarios/run/contract_check.h"
+#include "worker.pb.h"
+
+namespace wavetank {
+namespace {
+
+// The code of a library may depend on things that are not simulated. So one of this many seeds is
+// run twice.
+constexpr uint64_t kSampledSeeds = 16;
+// A page or a story takes the time of at most this many runs.
+constexpr int64_t kRunsOfOtherWork = 5;
+constexpr std::chrono::seconds kLongRun(2);
+
+RunListener listener_of(const LiveReport& report) {
+    const auto send = [&report](const worker::RunNote& note) {
+        report.note(note.SerializeAsString());
+    };
+    return {.found =
+                [send](const Finding& finding) {
+                    worker::RunNote note;
+                    note.set_finding(encode_finding(finding));
+                    send(note);
+                },
+            .judged =
+                [send](const RunRecord& record) {
+                    worker::RunNote note;
+                    note.set_record(encode_record(record));
+                    send(note);
+                },
+            .narrated =
+                [send](uint64_t event, const std::string& text) {
+                    worker::RunNote note;
+                    note.mutable_narration()->set_event(event);
+                    note.mutable_narration()->set_text(text);
+                    send(note);
+                },
+            .progress = report.progress};
+}
+
+Isolated<MadeRun> made_run_in(const Isolated<std::string>& bytes) {
+    const Isolated<worker::RunResult> sent = message_in<worker::RunResult>(bytes);
+    if (const auto* end = std::get_if<ProcessEnd>(&sent)) return *end;
+    const auto& result = std::get<worker::RunResult>(sent);
+    Result<RunRecord> record = decode_record(result.record());
+    if (!record.ok()) return ProcessEnd{.kind = ProcessEnd::Kind::InvalidResult};
+    return MadeRun{.record = std::move(record.value()),
+                   .problems = {result.problems().begin(), result.problems().end()},
+                   .states = {result.states().begin(), result.states().end()},
+                   .event_digests = {result.event_digests().begin(), result.event_digests().end()}};
+}
+
+// What is known of a run whose worker has ended. Findings that were made before come first, because
+// they are closer to the cause.
+MadeRun rest_of_run(const ProcessEnd& end, const std::vector<std::string>& notes) {
+    MadeRun made;
+    Finding last = finding_of(end);
+    for (const std::string& bytes : notes) {
+        worker::RunNote note;
+        if (!note.ParseFromString(bytes)) continue;
+        if (note.note_case() == worker::RunNote::kFinding) {
+            Result<Finding> found = decode_finding(note.finding());
+            if (found.ok()) made.record.findings.push_back(std::move(found.value()));
+        } else if (Result<RunRecord> judged = decode_record(note.record()); judged.ok()) {
+            std::string problem = fmt::format("the story or the page of seed {} is missing: {}",
+                                              judged.value().seed, last.message);
+            return {.record = std::move(judged.value()), .problems = {std::move(problem)}};
+        }
+    }
+    made.record.verdict = made.record.findings.empty() ? last.verdict : Verdict::Fail;
+    made.record.findings.push_back(std::move(last));
+    return made;
+}
+
+}  // namespace
+
+bool Runner::has_application() const {
+    return options_.machine != nullptr && !options_.machine()->examples().empty();
+}
+
+std::optional<Finding> Runner::check_application() {
+    if (!has_application()) return std::nullopt;
+    return check_contract(options_.machine, [this](const PoolHooks& hooks) {
+        return in_one_worker(pool_options(), hooks);
+    });
+}
+
+PoolOptions Runner::pool_options() const {
+    return {.workers = options_.jobs,
+            .timeout = options_.timeout,
+            .waits_for_slow_runs = options_.waits_for_slow_runs,
+            .one_run_each = !engine_.system().empty()};  // a library has globals
+}
+
+PoolOptions Runner::options_of_other_work(std::optional<Duration> time) const {
+    return {.timeout = options_.timeout * kRunsOfOtherWork, .time_for_all = time};
+}
+
+TaskResult Runner::in_one_worker(const PoolOptions& options, const PoolHooks& hooks) {
+    if (signal_ != 0)
+        return {.result = ProcessEnd{.kind = ProcessEnd::Kind::Abandoned, .signal = signal_}};
+    TaskResult ended = run_in_one_worker(options, hooks);
+    if (const auto* end = std::get_if<ProcessEnd>(&ended.result)) signal_ = end->signal;
+    return ended;
+}
+
+std::string Runner::make_in_worker(const OneRun& run, const OneRunOptions& options,
+                                   const LiveReport& report) const {
+    const bool is_sample = !run.setup.system.empty() && run.seed % kSampledSeeds == 0;
+    const MadeRun made =
+        make_run(run, options, listener_of(report), options_.check_determinism || is_sample);
+    worker::RunResult result;
+    result.set_record(encode_record(made.record));
+    for (const std::string& problem : made.problems) result.add_problems(problem);
+    for (const std::string& state : made.states) result.add_states(state);
+    result.mutable_event_digests()->Add(made.event_digests.begin(), made.event_digests.end());
+    return result.SerializeAsString();
+}
+
+RunOutcome Runner::outcome_of(TaskResult result) const {
+    Isolated<MadeRun> made = made_run_in(result.result);
+    if (auto* end = std::get_if<ProcessEnd>(&made)) {
+        // Before its first event, the simulator builds the world. That takes long if it is large.
+        const bool builds_world = end->events == 0 && end->computed && engine_.system().empty();
+        if (end->kind == ProcessEnd::Kind::Stuck && builds_world)
+            end->kind = ProcessEnd::Kind::TimedOut;
+        made = rest_of_run(*end, result.notes);
+    }
+    RunOutcome outcome{std::get<MadeRun>(std::move(made)), result.task, result.wall,
+                       std::move(result.output)};
+    outcome.record.seed = result.task.seed;
+    return outcome;
+}
+
+std::optional<Error> Runner::run_all(const RunBatch& batch) {
+    if (signal_ != 0) return std::nullopt;
+    PoolOptions options = pool_options();
+    options.timeout = std::min(options.timeout, batch.timeout.value_or(options.timeout));
+    options.time_for_all = batch.time_for_all;
+    const auto run = [&](const RunTask& task, const LiveReport& report) {
+        const RunJob job = batch.job(task);
+        return make_in_worker({engine_, job.setup, task.seed}, job.options, report);
+    };
+    const auto done = [&](TaskResult result) { batch.done(outcome_of(std::move(result))); };
+    const Result<int> signal =
+        run_in_workers(options, {.next = batch.next, .run = run, .done = done, .tick = batch.tick});
+    if (!signal.ok()) return signal.error();
+    signal_ = signal.value();
+    return std::nullopt;
+}
+
+RunOutcome Runner::run(const OneRun& run, const OneRunOptions& options, const RunDisplay& display) {
+    const auto started = std::chrono::steady_clock::now();
+    bool told = !options_.on_long_run;
+    const auto tick = [&] {
+        if (told || std::chrono::steady_clock::now() - started < kLongRun) return;
+        told = true;
+        options_.on_long_run();
+    };
+    const auto narrate = [&](std::string_view bytes) {
+        worker::RunNote note;
+        if (!note.ParseFromString(std::string(bytes)) || !note.has_narration()) return false;
+        if (display.narrated) display.narrated(note.narration().event(), note.narration().text());
+        return true;
+    };
+    const auto make = [&](const RunTask&, const LiveReport& report) {
+        return make_in_worker(run, options, report);
+    };
+    TaskResult result = in_one_worker(
+        pool_options(), {.run = make, .tick = tick, .note = narrate, .printed = display.printed});
+    result.task.seed = run.seed;
+    return outcome_of(std::move(result));
+}
+
+Session Runner::new_session() const {
+    Session session;
+    session.program = options_.program;
+    session.system = words_of(engine_.system());
+    session.build = options_.build;
+    session.timeout = options_.timeout;
+    session.check_determinism = options_.check_determinism;
+    return session;
+}
+
+// The build names the commit of Wavetank, and not that of an application or a library. So these are
+// known by their bytes.
+uint64_t Runner::digest_of_tested() const {
+    Digest digest;
+    if (has_application()) {
+        for (const std::string& example : options_.machine()->examples()) digest.add_bytes(example);
+        digest.add_bytes(read_file("/proc/self/exe").value_or(""));
+    }
+    const SystemSetup system = engine_.system();
+    for (const std::string& library : {system.library, system.upgrade}) {
+        digest.add_bytes(library.empty() ? "" : read_file(library).value_or(library));
+    }
+    return digest.value();
+}
+
+std::string words_of(const SystemSetup& system) {
+    if (system.empty()) return "";
+    const std::string upgrade =
+        system.upgrade.empty() ? "" : " --upgrade " + shell_quoted(system.upgrade);
+    return "--system " + shell_quoted(system.library) + upgrade;
+}
+
+}  // namespace wavetank

@@ -1,0 +1,146 @@
+// A command that does not have one of these options gets its default.
+#include "tools/wavetank/simulate/runner_options.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <thread>
+
+#include "core/base/text.h"
+#include "reports/failure_folder.h"
+#include "reports/result.h"
+#include "scenarios/run/library_abilities.h"
+#include "scenarios/run/simulation_engine.h"
+#include "tools/wavetank/base/build_info.h"
+
+namespace wavetank {
+namespace {
+
+constexpr uint64_t kJobsMax = 1024;
+
+enum class RunnerUse : uint8_t { Judges, Shows };
+
+Result<RunnerOptions> read_runner_options(const Program& program, const Arguments& arguments,
+                                          RunnerUse use) {
+    RunnerOptions options{
+        .program = program.name,
+        .build = build_info(),
+        .machine = program.machine,
+        .jobs = std::max(1U, std::thread::hardware_concurrency()),
+        .waits_for_slow_runs = use == RunnerUse::Shows && !arguments.has("timeout"),
+        .check_determinism = arguments.has("check-determinism")};
+    if (auto error = read_option(arguments, "jobs", &options.jobs, {.min = 1, .max = kJobsMax}))
+        return *error;
+    if (auto error = read_option(arguments, "timeout", &options.timeout)) return *error;
+    if (use == RunnerUse::Shows) return options;
+    options.on_long_run = [&program, timeout = options.timeout] {
+        program.err << fmt::format(
+            "the run has not ended yet; it is stopped after {} (--timeout)\n", to_string(timeout));
+    };
+    return options;
+}
+
+// Nothing for our own core.
+Result<std::optional<SystemSetup>> read_system(const Program& program, const Arguments& arguments) {
+    if (!arguments.has("system")) {
+        if (arguments.has("upgrade")) return Error{"--upgrade needs --system"};
+        if (auto error = missing_system(arguments)) return *error;
+        return std::optional<SystemSetup>();
+    }
+    if (!program.examples.empty())
+        return Error{"--system is only for the key-value store of `wavetank`"};
+    LibraryPaths paths{.library = arguments.text("system")};
+    if (arguments.has("upgrade")) paths.upgrade = arguments.text("upgrade");
+    const Result<SystemSetup> system = load_system(paths);
+    if (!system.ok()) return system.error();
+    return std::optional(system.value());
+}
+
+// Returns the exit code.
+int print_broken_contract(const Program& program, const Finding& broken) {
+    program.out << verdict_word(broken.verdict, program.out_has_colour)
+                << (broken.verdict == Verdict::Fail
+                        ? "  the application breaks the rules for replication"
+                        : "  the check of the application did not finish")
+                << "; nothing was simulated\n";
+    const std::string message = printable(broken.message);
+    for (const std::string_view line : lines_of(message)) {
+        for (const std::string& part : wrapped(line, kScreenColumns - 6)) {
+            program.out << "      " << part << "\n";
+        }
+    }
+    return exit_code(broken.verdict);
+}
+
+Result<int> with_runner(const Program& program, const Arguments& arguments, CommandFunction command,
+                        RunnerUse use) {
+    const Result<RunnerOptions> options = read_runner_options(program, arguments, use);
+    if (!options.ok()) return options.error();
+    const Result<std::optional<SystemSetup>> system = read_system(program, arguments);
+    if (!system.ok()) return system.error();
+    std::optional<SimulationEngine> engine;
+    Program with_system = program;
+    if (system.value()) with_system.engine = &engine.emplace(program.machine, *system.value());
+    Runner runner(*with_system.engine, options.value());
+    const std::optional<Finding> broken =
+        use == RunnerUse::Judges ? runner.check_application() : std::nullopt;
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
+    if (broken) return print_broken_contract(program, *broken);
+    return command(with_system, arguments, runner);
+}
+
+}  // namespace
+
+std::optional<Error> missing_system(const Arguments& arguments) {
+    for (const std::string& word : arguments.words) {
+        if (arguments.has("system") || !is_failure_of_library(word)) continue;
+        return Error{fmt::format("'{}' is a run with --system; give that option again ({}/{})",
+                                 word, word, kReproduceFile)};
+    }
+    return std::nullopt;
+}
+
+Result<int> run_with_runner(const Program& program, const Arguments& arguments,
+                            CommandFunction command) {
+    return with_runner(program, arguments, command, RunnerUse::Judges);
+}
+
+Result<int> show_with_runner(const Program& program, const Arguments& arguments,
+                             CommandFunction command) {
+    return with_runner(program, arguments, command, RunnerUse::Shows);
+}
+
+TrialLimits shown_trials(const Program& program, Duration budget) {
+    const auto show = [&program](const std::string& figures) {
+        if (program.err_is_terminal) program.err << "\r\x1b[K" << figures << std::flush;
+    };
+    return {.budget = budget, .show = show};
+}
+
+std::string system_note(const SystemSetup& system) {
+    const char* outside = system.is_store
+                              ? "linearizability, progress after the faults, crashes"
+                              : "linearizability, acknowledged writes, equal state machines, one "
+                                "leader per term, progress after the faults, crashes";
+    const char* inside = "";
+    if (system.shows_log) {
+        inside = "; and inside: terms, votes, logs, commits";
+    } else if (!system.is_store) {
+        inside =
+            "; and inside: terms and votes, if wavetank_look shows them. If the library exports "
+            "wavetank_entry, its logs and commits are checked, too";
+    }
+    std::string out = fmt::format("servers of {}\n", printable(system.library));
+    const auto add = [&out](const std::string& text) {
+        for (const std::string& line : wrapped(text, kScreenColumns)) out += line + "\n";
+    };
+    add(fmt::format("checked from outside: {}{}", outside, inside));
+    if (!system.takes_orders) {
+        add("not tested, because the library does not export wavetank_order: membership changes, "
+            "disks that are lost for good, leadership transfers");
+    }
+    return out;
+}
+
+}  // namespace wavetank

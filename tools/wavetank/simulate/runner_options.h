@@ -1,0 +1,34 @@
+// The options that all commands with runs have in common, and the Runner that they make: --jobs,
+// --timeout, --check-determinism, and --system and --upgrade for the servers of a shared library
+// (core/system/wavetank_system.h).
+#pragma once
+
+#include <string>
+
+#include "scenarios/reduce/trials.h"
+#include "scenarios/run/runner.h"
+#include "tools/wavetank/base/subcommand.h"
+
+namespace wavetank {
+
+// Runs a command with its runner. With --system, all scenarios get servers of that library. If the
+// application breaks its contract, this prints the verdict instead.
+using CommandFunction = Result<int> (*)(const Program& program, const Arguments& arguments,
+                                        Runner& runner);
+Result<int> run_with_runner(const Program& program, const Arguments& arguments,
+                            CommandFunction command);
+// The same for commands that only show a run, also one of an application that breaks its contract.
+// Without --timeout they wait for as long as its events advance.
+Result<int> show_with_runner(const Program& program, const Arguments& arguments,
+                             CommandFunction command);
+
+// The limits of a search whose progress is shown on the terminal.
+TrialLimits shown_trials(const Program& program, Duration budget = TrialLimits().budget);
+
+// An error if the arguments name a failure of a library, but not that library.
+std::optional<Error> missing_system(const Arguments& arguments);
+
+// What is checked in such runs, for people.
+std::string system_note(const SystemSetup& system);
+
+}  // namespace wavetank
