@@ -73,7 +73,7 @@ def fields_of(message: Type, path: str, types: dict[str, Type],
 
 def schema_facts(source: Path) -> dict[str, str]:
     """By their paths, so messages may be renamed and moved."""
-    files = {path.name: path for folder in ("core", "scenarios", "bench")
+    files = {path.name: path for folder in ("core", "scenarios", "bench", "tools")
              for path in (source / folder).rglob("*.proto")}
     facts: dict[str, str] = {}
     for kind, (file, root) in ROOTS.items():
