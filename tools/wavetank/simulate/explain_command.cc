@@ -3,7 +3,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <regex>
 #include <span>
 
 #include "core/base/text.h"
@@ -46,8 +45,16 @@ constexpr std::size_t kNeedsMax = 8;
 
 // Times in a run have nanoseconds, which nobody needs here.
 std::string without_small_digits(const std::string& text) {
-    static const std::regex kLong(R"((\d+\.\d\d)\d+)", std::regex::optimize);
-    return std::regex_replace(text, kLong, "$1");
+    constexpr int kDecimals = 2;
+    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+    std::string out;
+    int decimals = -1;  // of the present number so far; -1: not after its point
+    for (const char c : text) {
+        if (!is_digit(c)) decimals = c == '.' && !out.empty() && is_digit(out.back()) ? 0 : -1;
+        if (is_digit(c) && decimals >= 0 && ++decimals > kDecimals) continue;
+        out += c;
+    }
+    return out;
 }
 
 void print_item(const Program& program, const std::string& text) {

@@ -179,8 +179,9 @@ TEST_F(SearchTest, ExplainNamesTheOnlyFault) {
     write("short.textproto",
           "story: \"There is no time for an election.\" duration: \"1s\"\n"
           "liveness { leader_within: \"1ms\" }\n"
-          "step { at: \"1s\" crash { target { all: true } } }");
-    EXPECT_THAT(search("explain 1 short.textproto").out, HasSubstr("- At 1s: crash all servers"));
+          "step { at: \"1.234567s\" crash { target { all: true } } }");
+    EXPECT_THAT(search("explain 1 short.textproto").out,
+                HasSubstr("- At 1.23s: crash all servers"));
 }
 
 TEST_F(SearchTest, HuntTellsWhatIsWrong) {
