@@ -62,6 +62,8 @@ TEST(Print, RandomFaultsComeBackAsSteps) {
 // Every field of the schema with a value that is not its default, in canonical form.
 constexpr const char* kEverything = R"(name: "a \"quoted\" name"
 story: "All that can be said."
+seed: 18
+seed: 18446744073709551615
 servers: 7
 members { voters: [1, 2, 3, 4, 5] learners: [6, 7] }
 options {
