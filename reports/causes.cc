@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "reports/reproduction.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -53,10 +54,12 @@ std::vector<Cause> causes_of(const Session& session) {
         });
         causes.push_back(std::move(cause));
     }
-    std::stable_sort(causes.begin(), causes.end(), [](const Cause& a, const Cause& b) {
-        return std::tuple(a.verdict, run_length(a.runs[0]->record)) <
-               std::tuple(b.verdict, run_length(b.runs[0]->record));
-    });
+    // The worst kind first.
+    const auto rank = [](const Cause& cause) {
+        return std::tuple(cause.verdict, kind_of(cause.oracle), run_length(cause.runs[0]->record));
+    };
+    std::stable_sort(causes.begin(), causes.end(),
+                     [&](const Cause& a, const Cause& b) { return rank(a) < rank(b); });
     return causes;
 }
 

@@ -1,9 +1,34 @@
 // The names have commas, so semicolons are between them.
 #include "reports/checks.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
+#include "sim/record/oracles.h"
+
 namespace wavetank {
+namespace {
+
+struct CountedCheck {
+    Check check;
+    std::size_t runs = 0;
+};
+
+// Each check with each of its reasons, in the order of their first occurrence.
+std::vector<CountedCheck> counted_checks(std::span<const RunEntry> runs) {
+    std::vector<CountedCheck> all;
+    for (const RunEntry& run : runs) {
+        for (const Check& check : run.record.checks) {
+            const auto same = [&](const CountedCheck& known) { return known.check == check; };
+            const auto found = std::find_if(all.begin(), all.end(), same);
+            ++(found != all.end() ? *found : all.emplace_back(CountedCheck{check})).runs;
+        }
+    }
+    return all;
+}
+
+}  // namespace
 
 std::vector<std::string> checks_in_words(const std::vector<Check>& checks) {
     std::vector<std::string> reasons{""};
@@ -24,6 +49,32 @@ std::vector<std::string> checks_in_words(const std::vector<Check>& checks) {
                         names);
     }
     return lines;
+}
+
+std::vector<std::string> checks_in_words(std::span<const RunEntry> runs) {
+    std::vector<Check> checks;
+    for (auto& [check, count] : counted_checks(runs)) {
+        if (count < runs.size()) check.what += fmt::format(" ({} of {} runs)", count, runs.size());
+        checks.push_back(check);
+    }
+    return checks_in_words(checks);
+}
+
+std::vector<std::string> checks_never_made(std::span<const RunEntry> runs) {
+    const std::vector<CountedCheck> all = counted_checks(runs);
+    std::vector<Check> missing;
+    for (const CountedCheck& each : all) {
+        const Check made{each.check.what, ""};
+        const auto is_made = [&](const CountedCheck& other) { return other.check == made; };
+        if (std::none_of(all.begin(), all.end(), is_made)) missing.push_back(each.check);
+    }
+    return checks_in_words(missing);
+}
+
+std::string words_of_rule(std::string_view oracle, Verdict verdict) {
+    const std::string_view rule = rule_of(oracle);
+    if (verdict != Verdict::Fail || rule.empty()) return std::string(rule);
+    return fmt::format("{}: {}", name_of(kind_of(oracle)), rule);
 }
 
 }  // namespace wavetank

@@ -1,9 +1,12 @@
 // What was checked in a run, and what was not, in words.
 #pragma once
 
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "reports/session.h"
 #include "sim/record/run_record.h"
 
 namespace wavetank {
@@ -11,5 +14,13 @@ namespace wavetank {
 // One line for all that was checked, and one for each reason why something was not:
 // "not checked, because the run ended with the first failure: equal states at the end".
 std::vector<std::string> checks_in_words(const std::vector<Check>& checks);
+
+// The same for many runs. A check that only some have made is listed with their number.
+std::vector<std::string> checks_in_words(std::span<const RunEntry> runs);
+// Only the lines of the checks that none of the runs has made.
+std::vector<std::string> checks_never_made(std::span<const RunEntry> runs);
+
+// "safety: At most one server wins an election in a term." Only a failure has a kind.
+std::string words_of_rule(std::string_view oracle, Verdict verdict);
 
 }  // namespace wavetank

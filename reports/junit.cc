@@ -9,6 +9,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/checks.h"
 #include "reports/facts.h"
 #include "reports/failure_folder.h"
 #include "reports/reproduction.h"
@@ -39,6 +40,9 @@ std::string findings_text(const Session& session, const RunEntry& entry) {
         out +=
             fmt::format("{} ({}) at {} s, event {}:\n{}", finding.oracle, name_of(finding.verdict),
                         to_string(finding.at), finding.event, indented(finding.message, "  "));
+        if (finding.verdict == Verdict::Fail) {
+            out += fmt::format("  {}\n", words_of_rule(finding.oracle, finding.verdict));
+        }
         for (const std::string& line : facts_table(finding.facts)) {
             out += fmt::format("  {}\n", line);
         }

@@ -12,6 +12,7 @@
 #include "core/base/text.h"
 #include "reports/reproduction.h"
 #include "run_record.pb.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -79,6 +80,8 @@ void fill(format::Fact& out, const Fact& fact) {
 void fill(format::Finding& out, const Finding& finding) {
     out.set_oracle(printable(finding.oracle));
     out.set_verdict(name_of(finding.verdict));
+    if (finding.verdict == Verdict::Fail)
+        out.set_kind(std::string(name_of(kind_of(finding.oracle))));
     out.set_message(printable(finding.message));
     out.set_at_nanos(finding.at.nanos);
     out.set_event(json_number(finding.event));
@@ -211,6 +214,7 @@ void fill(format::Session& out, const Session& session) {
         text.set_scenario(printable(scenario));
         text.set_digest(digest_text(digest));
     }
+    out.set_without_conformance(session.without_conformance);
     out.set_check_determinism(session.check_determinism);
     out.set_started(session.started);
     out.set_host(printable(session.host));
@@ -340,6 +344,7 @@ Result<Session> session_from_json(std::string_view json) {
     Session session;
     session.wall = duration(message.wall_seconds());
     session.build = build_from(message.build());
+    session.without_conformance = message.without_conformance();
     session.check_determinism = message.check_determinism();
     session.tested = parse_digest(message.tested()).value_or(0);
     for (const format::ScenarioText& text : message.scenario_texts()) {

@@ -49,7 +49,8 @@ std::string longer_timeout(const Session& session) {
 // For example "x.textproto", "--swarm" or "x.textproto --matrix --row 3".
 std::string selection_of(const Session& session, const RunEntry& entry) {
     const std::string system = session.system.empty() ? "" : " " + session.system;
-    return (entry.selection.empty() ? shell_quoted(entry.file) : entry.selection) + system;
+    return (entry.selection.empty() ? shell_quoted(entry.file) : entry.selection) + system +
+           (session.without_conformance ? " --no-conformance" : "");
 }
 
 // "wavetank COMMAND 7 x.textproto"

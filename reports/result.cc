@@ -9,6 +9,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/checks.h"
 #include "reports/facts.h"
 #include "reports/reproduction.h"
 #include "sim/record/oracles.h"
@@ -160,6 +161,7 @@ std::string passed_text(const Session& session) {
     const bool single = session.runs.size() == 1;
     std::string out = paragraph(printable(session.story));
     out += single ? facts_of_run(session.runs[0].record) : facts_of_many(session);
+    for (const std::string& line : checks_never_made(session.runs)) out += paragraph(line);
     out += fmt::format("{}digest {}\n", kIndent,
                        digest_text(single ? session.runs[0].record.digest : digest_of(session)));
     if (single) {
@@ -169,9 +171,10 @@ std::string passed_text(const Session& session) {
     }
     if (session.selection.empty()) return out;
     return out + "\n" +
-           commands_text(
-               {{"new seeds", fmt::format("{} run {} --seeds fresh", shell_quoted(session.program),
-                                          session.selection)}});
+           commands_text({{"new seeds",
+                           fmt::format("{} run {}{} --seeds fresh", shell_quoted(session.program),
+                                       session.selection,
+                                       session.without_conformance ? " --no-conformance" : "")}});
 }
 
 // For example "29 runs; the shortest is storm, seed 30".
@@ -186,7 +189,10 @@ std::string runs_of(const Cause& cause) {
 // `left_out`: the number of events at the beginning of the story that are not shown.
 std::string first_cause_text(const Session& session, const Cause& cause, std::size_t left_out) {
     const RunEntry& run = *cause.runs[0];
-    std::string out = paragraph(rule_of(cause.oracle));
+    std::string out = paragraph(words_of_rule(cause.oracle, cause.verdict));
+    if (cause.verdict == Verdict::Fail && kind_of(cause.oracle) == RuleKind::Conformance) {
+        out += paragraph("Another correct Raft may differ here; try it with --no-conformance.");
+    }
     if (session.runs.size() > 1) out += paragraph(runs_of(cause));
     if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding);
     const std::vector<Fact> story(run.record.story.begin() + static_cast<std::ptrdiff_t>(left_out),
@@ -218,8 +224,11 @@ std::string with_commands(const std::string& before, std::vector<NextCommand> co
 std::string other_causes_text(const Session& session, std::span<const Cause> causes) {
     std::string out;
     for (const Cause& cause : causes.first(std::min(causes.size(), kOtherCausesMax))) {
-        out += fmt::format("{}{}: {}\n{}  {}\n", kIndent, cause.oracle, runs_of(cause), kIndent,
-                           reproduction_command(session, *cause.runs[0]));
+        const std::string kind = cause.verdict == Verdict::Fail
+                                     ? fmt::format(" ({})", name_of(kind_of(cause.oracle)))
+                                     : "";
+        out += fmt::format("{}{}: {}{}\n{}  {}\n", kIndent, cause.oracle, runs_of(cause), kind,
+                           kIndent, reproduction_command(session, *cause.runs[0]));
     }
     if (causes.size() <= kOtherCausesMax) return out;
     return out + fmt::format("{}{} (--details lists all runs)\n", kIndent,

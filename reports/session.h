@@ -41,6 +41,7 @@ struct Session {
     Duration wall;
     Duration timeout;  // of one run, in real time
     bool check_determinism = false;
+    bool without_conformance = false;
     std::string failures;  // where each run that did not pass has a folder; empty: nowhere
     uint64_t planned = 0;
     // The seeds outside of the range that were run because scenario files name them.

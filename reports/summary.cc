@@ -28,6 +28,9 @@ std::string finding_text(const Finding& finding) {
     std::string out = fmt::format("  {}{}: {}\n", finding.oracle, where,
                                   lines.empty() ? std::string_view("no message") : lines.front());
     for (std::size_t i = 1; i < lines.size(); ++i) out += fmt::format("    {}\n", lines[i]);
+    if (finding.verdict == Verdict::Fail) {
+        out += fmt::format("    {}\n", words_of_rule(finding.oracle, finding.verdict));
+    }
     for (const std::string& line : facts_table(finding.facts)) {
         out += fmt::format("    {}\n", line);
     }
@@ -171,6 +174,7 @@ std::string session_summary(const Session& session) {
     for (const RunEntry& entry : session.runs) {
         if (entry.record.verdict != Verdict::Pass) out += problem_text(session, entry);
     }
+    for (const std::string& line : checks_in_words(std::span(session.runs))) out += line + "\n";
     out += totals(session, counts);
     out += fmt::format("verdict {}\n", name_of(verdict_of(session)));
     out += fmt::format("digest {}\n", digest_text(digest_of(session)));

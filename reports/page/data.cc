@@ -197,7 +197,7 @@ json finding_json(const Recording& recording, const Finding& finding) {
     return {{"oracle", finding.oracle},
             {"headline", sentence(finding.message)},
             {"message", printable(finding.message)},
-            {"rule", rule_of(finding.oracle)},
+            {"rule", words_of_rule(finding.oracle, finding.verdict)},
             {"facts", facts},
             {"server", dispute.server.value()},
             {"index", dispute.index.value()},

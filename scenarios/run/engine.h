@@ -42,6 +42,8 @@ class Engine {
     virtual ~Engine() = default;
     // The servers of a shared library that take part; empty: our own core.
     virtual SystemSetup system() const { return {}; }
+    // False if no run checks the rules of conformance, whatever its scenario says.
+    virtual bool conformance() const { return true; }
     // All scenario files at these paths; those of a folder are sorted.
     virtual Result<std::vector<std::string>> find(const std::vector<std::string>& paths) const = 0;
     // The error lists all mistakes in the text.

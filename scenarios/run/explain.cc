@@ -11,8 +11,8 @@
 #include "reports/causes.h"
 #include "reports/record_format.h"
 #include "reports/reproduction.h"
-#include "sim/story/recording.h"
-#include "sim/story/story.h"
+#include "sim/explain/recording.h"
+#include "sim/explain/story.h"
 #include "worker.pb.h"
 
 namespace wavetank {

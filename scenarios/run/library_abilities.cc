@@ -6,7 +6,7 @@
 #include <csignal>
 
 #include "scenarios/run/isolated.h"
-#include "sim/world/system_library.h"
+#include "sim/library/system_library.h"
 #include "worker.pb.h"
 
 namespace wavetank {

@@ -20,6 +20,10 @@ std::string what_differs(const Session& part, const Session& wanted) {
         return "another build: " + printable(to_string(part.build));
     }
     if (part.tested != wanted.tested) return "another application, or another library as --system";
+    if (part.without_conformance != wanted.without_conformance) {
+        return part.without_conformance ? "runs with --no-conformance"
+                                        : "runs without --no-conformance";
+    }
     if (wanted.check_determinism && !part.check_determinism)
         return "runs without --check-determinism";
     for (const auto& [scenario, digest] : wanted.scenario_texts) {

@@ -188,6 +188,7 @@ Session Runner::new_session() const {
     session.system = words_of(engine_.system());
     session.build = options_.build;
     session.timeout = options_.timeout;
+    session.without_conformance = !engine_.conformance();
     session.check_determinism = options_.check_determinism;
     return session;
 }

@@ -13,7 +13,7 @@
 #include "scenarios/language/print.h"
 #include "scenarios/run/failed_step.h"
 #include "scenarios/run/scenario_libraries.h"
-#include "sim/story/story.h"
+#include "sim/explain/story.h"
 #include "sim/systems.h"
 #include "sim/workload/generator.h"
 
@@ -112,6 +112,7 @@ Setup SimulationEngine::draw(uint64_t seed) const {
 
 Setup SimulationEngine::with_application(Setup setup) const {
     setup.machine = machine_;
+    setup.conformance &= conformance_;
     setup.system = system_;
     if (!system_.empty()) {
         without_own_faults(&setup);

@@ -10,9 +10,13 @@ class SimulationEngine : public Engine {
  public:
     // The servers run this application. `system`: see Setup.
     explicit SimulationEngine(MakeMachine machine = make_machine<KvMachine>,
-                              SystemSetup system = {})
-        : machine_(machine), system_(std::move(system)), examples_(machine()->examples()) {}
+                              SystemSetup system = {}, bool conformance = true)
+        : machine_(machine),
+          system_(std::move(system)),
+          conformance_(conformance),
+          examples_(machine()->examples()) {}
     SystemSetup system() const override { return system_; }
+    bool conformance() const override { return conformance_; }
     Result<std::vector<std::string>> find(const std::vector<std::string>& paths) const override;
     Result<Setup> parse(std::string_view text, const std::string& file) const override;
     std::string need_of(const Setup& setup) const override;
@@ -31,6 +35,7 @@ class SimulationEngine : public Engine {
 
     const MakeMachine machine_;
     const SystemSetup system_;
+    const bool conformance_;
     const std::vector<std::string> examples_;  // what clients send, unless a scenario says it
 };
 

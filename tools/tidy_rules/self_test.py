@@ -141,10 +141,10 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
 # These files reach the limits, but do not exceed them.
 GOOD_CASES = [
     {},
-    {"core/base/base.cc": SOURCE * 500},
+    {"core/base/base.cc": SOURCE * 501},
     {"bench/main.cc": SOURCE + "#include <wavetank/application.h>\n",
      "core/base/test/base_test.cc": SOURCE + "#include <wavetank/system.h>\n"},
-    {"tools/releases/0.2.0/main.cc": SOURCE * 501},
+    {"tools/releases/0.2.0/main.cc": SOURCE + function_of(lines=71)},
     {"core/base/base.cc": SOURCE + function_of(lines=70) * 3},
 ]
 

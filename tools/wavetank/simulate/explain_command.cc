@@ -31,6 +31,7 @@ the last message.
   --as FORMAT   write it for another tool: perfetto, shiviz, jepsen or mermaid
   --to FILE     the file to write; default: failure.html, or as --help=all says
   --timeout T   real time of one run, as for 'run'
+  --no-conformance   as for 'run'
 
 examples:
   wavetank explain 267 --swarm
@@ -192,14 +193,15 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
 
 }  // namespace
 
-const Subcommand kExplainCommand{.name = "explain",
-                                 .summary = "make a page that shows a run in a browser",
-                                 .options = "system= upgrade= swarm matrix row= as= to= timeout=",
-                                 .run =
-                                     [](const Program& program, const Arguments& arguments) {
-                                         return run_with_runner(program, arguments, run_explain);
-                                     },
-                                 .help = kExplainHelp,
-                                 .more_help = help_of_formats};
+const Subcommand kExplainCommand{
+    .name = "explain",
+    .summary = "make a page that shows a run in a browser",
+    .options = "system= upgrade= no-conformance swarm matrix row= as= to= timeout=",
+    .run =
+        [](const Program& program, const Arguments& arguments) {
+            return run_with_runner(program, arguments, run_explain);
+        },
+    .help = kExplainHelp,
+    .more_help = help_of_formats};
 
 }  // namespace wavetank

@@ -8,6 +8,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/checks.h"
 #include "reports/result.h"
 #include "scenarios/hunt/search.h"
 #include "sim/record/oracles.h"
@@ -31,6 +32,7 @@ each cause there is a small scenario that fails like it, and a page for it.
   --guided      every second run varies one that has reached something new
   --jobs N      use N processes; default: the number of cores
   --timeout T   real time of one run, as for 'run'
+  --no-conformance   as for 'run'
   --system LIBRARY, --upgrade LIBRARY
                 as for 'run'. Use a folder of its own (--dir)
 
@@ -97,7 +99,7 @@ void print_cause(const Program& program, const KnownCause& known, bool only_one)
         }
     };
     program.out << "\n";
-    print(std::string(rule_of(known.oracle)));
+    print(words_of_rule(known.oracle, Verdict::Fail));
     print(first_line(known.message));
     print(fmt::format("{}: {}, the shortest with seed {}", known.oracle,
                       counted(known.runs, "run", "runs"), known.seed));
@@ -212,7 +214,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
 const Subcommand kHuntCommand{
     .name = "hunt",
     .summary = "search for bugs for a time, and keep what is found",
-    .options = "system= upgrade= for= causes= dir= merge=+ jobs= timeout= guided",
+    .options = "system= upgrade= no-conformance for= causes= dir= merge=+ jobs= timeout= guided",
     .run = [](const Program& program,
               const Arguments& arguments) { return run_with_runner(program, arguments, run_hunt); },
     .help = kHuntHelp};

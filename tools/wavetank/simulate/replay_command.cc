@@ -48,6 +48,7 @@ examples:
 constexpr const char* kMoreReplayHelp = R"(
 more options:
   --system LIBRARY              as for 'run'
+  --no-conformance              as for 'run'
   --matrix --row N              the scenario with the options of this row of
                                 'run --matrix'
   --record PATH                 compare with a folder that 'run --out' wrote, or
@@ -365,17 +366,18 @@ Result<int> run_replay(const Program& program, const Arguments& arguments, Runne
 
 }  // namespace
 
-const Subcommand kReplayCommand{.name = "replay",
-                                .summary = "repeat one run, and show what happened in it",
-                                .options =
-                                    "system= upgrade= swarm matrix row= digest= record= "
-                                    "compare-event-digests= write-event-digests= "
-                                    "narrate= until= server=+ details quiet debugger timeout=",
-                                .run =
-                                    [](const Program& program, const Arguments& arguments) {
-                                        return show_with_runner(program, arguments, run_replay);
-                                    },
-                                .help = kReplayHelp,
-                                .more_help = [] { return std::string(kMoreReplayHelp); }};
+const Subcommand kReplayCommand{
+    .name = "replay",
+    .summary = "repeat one run, and show what happened in it",
+    .options =
+        "system= upgrade= no-conformance swarm matrix row= digest= record= "
+        "compare-event-digests= write-event-digests= "
+        "narrate= until= server=+ details quiet debugger timeout=",
+    .run =
+        [](const Program& program, const Arguments& arguments) {
+            return show_with_runner(program, arguments, run_replay);
+        },
+    .help = kReplayHelp,
+    .more_help = [] { return std::string(kMoreReplayHelp); }};
 
 }  // namespace wavetank

@@ -104,7 +104,8 @@ const Subcommand kRunCommand{
     .name = "run",
     .summary = "run scenarios with many seeds, and check every run",
     .options =
-        "system= upgrade= swarm matrix row= print-scenario seed= seeds= shard= merge= jobs= "
+        "system= upgrade= no-conformance swarm matrix row= print-scenario seed= seeds= shard= "
+        "merge= jobs= "
         "timeout= for= "
         "stop-on-failure "
         "check-determinism coverage details quiet out= junit= junit-flavor= json= trace= digests=",

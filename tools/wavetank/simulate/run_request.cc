@@ -107,6 +107,8 @@ more options:
                         docs/own-raft.md
   --upgrade LIBRARY     with --system: what each server runs after its first
                         restart, to test a rolling upgrade
+  --no-conformance      check only safety and liveness, not the policy of our
+                        core; to try a variant of Raft (docs/checks.md)
   --row N               only this row of the matrix
   --print-scenario      print the chosen scenario as a file, and run nothing
   --check-determinism   make each run twice. If they differ, this is a failure;

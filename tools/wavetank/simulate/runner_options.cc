@@ -81,7 +81,12 @@ Result<int> with_runner(const Program& program, const Arguments& arguments, Comm
     if (!system.ok()) return system.error();
     std::optional<SimulationEngine> engine;
     Program with_system = program;
-    if (system.value()) with_system.engine = &engine.emplace(program.machine, *system.value());
+    const bool conformance = !arguments.has("no-conformance");
+    if (system.value() || !conformance) {
+        with_system.engine =
+            &engine.emplace(program.machine != nullptr ? program.machine : make_machine<KvMachine>,
+                            system.value().value_or(SystemSetup()), conformance);
+    }
     Runner runner(*with_system.engine, options.value());
     const std::optional<Finding> broken =
         use == RunnerUse::Judges ? runner.check_application() : std::nullopt;

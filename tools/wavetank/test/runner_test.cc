@@ -114,6 +114,21 @@ TEST_F(RunnerTest, OtherFilesOfAFolderAreCounted) {
     }
 }
 
+TEST_F(RunnerTest, TheResultNamesTheKindOfTheRuleAndWhatWasNotChecked) {
+    write("late.textproto", R"(story: "x" duration: "1s" liveness { commit_within: "1ns" })");
+    const Ended late = real("run late.textproto --json late.json");
+    EXPECT_THAT(late.out, HasSubstr("liveness: After the faults have ended"));
+    EXPECT_THAT(read("late.json"), testing::ContainsRegex(R"("kind": ?"liveness")"));
+
+    const Ended off = real("run --swarm --seeds 1..3 --no-conformance --json parts/1.json");
+    EXPECT_EQ(off.code, 0);
+    EXPECT_THAT(off.out, HasSubstr("not checked, because conformance is turned off"));
+    EXPECT_THAT(real("run --swarm --seeds 1..3 --merge parts").err,
+                HasSubstr("with --no-conformance"));
+    EXPECT_THAT(real("run late.textproto --no-conformance").out,
+                HasSubstr("late.textproto --no-conformance"));
+}
+
 TEST_F(RunnerTest, PartsThatCheckedLessOrSomethingElseAreNotMerged) {
     write("good.textproto", "");
     ASSERT_EQ(stub("run good.textproto --json parts/1.json").code, 0);
