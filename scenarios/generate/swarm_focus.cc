@@ -73,6 +73,11 @@ void draw_lagging_disk(Draws& draws, Setup* setup) {
     const bool fits = setup->servers >= 3 && setup->disk.storage == StorageKind::Memory;
     if (!fits || !draws.happens("lag", 20)) return;
     set_short_timeouts(setup);
+    // With fewer voters, the others are no majority without the leader and the server that lags.
+    if (setup->servers <= 6 && draws.happens("lag.five_voters", 70)) {
+        setup->servers = 5;
+        setup->members.reset();
+    }
     setup->disk.on_crash = CrashRule::Torn;
     constexpr uint32_t kInFlight[] = {1, 2, 3, 4, 8, 16};
     setup->options.writes_in_flight_max = draws.one_of("lag.writes_in_flight_max", kInFlight);
@@ -86,10 +91,10 @@ void draw_lagging_disk(Draws& draws, Setup* setup) {
     nemesis.swap_disk = draws.happens("lag.swap_disk", 15) ? 2 : 0;
     nemesis.voters_min = 3;
     nemesis.interval = uniform({}, milliseconds(100));
-    nemesis.duration = uniform(milliseconds(50), milliseconds(350));
+    nemesis.duration = uniform(milliseconds(100), milliseconds(350));
     nemesis.slow_write = uniform({}, draws.scaled_time("lag.write", {milliseconds(50), {2, 16}}));
     nemesis.active_max = 2;
-    if (draws.happens("lag.crash_at_writes", 50)) nemesis.crash_at_writes = 4;
+    if (draws.happens("lag.crash_at_writes", 60)) nemesis.crash_at_writes = 2;
     setup->nemesis = nemesis;
     // Several entries in each term.
     WorkloadSetup& workload = setup->workload;

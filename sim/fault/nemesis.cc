@@ -285,6 +285,12 @@ std::function<void()> Nemesis::begin_pause(uint32_t target) {
 }
 
 std::function<void()> Nemesis::begin_partition() {
+    // The server that lags gets entries which the next leader may remove.
+    const auto leader = current_leader(world_);
+    if (lags_ && leader && leader != lags_ && below(detail(), 4) != 0) {
+        return faults_.start_partition(
+            {PartitionShape::Split, target_of({*leader, *lags_}), false});
+    }
     const auto shape = static_cast<PartitionShape>(below(detail(), 8));
     static constexpr std::array<TargetKind, 4> kTargets = {TargetKind::Random, TargetKind::Leader,
                                                            TargetKind::Minority,
@@ -436,11 +442,11 @@ void Nemesis::begin_lag(uint32_t target) {
     const std::function<void()> mend =
         begin_failing_disk(target, {.kind = DiskChangeKind::Slow, .write = setup_.slow_write});
     if (!mend) return;
-    lags_ = true;
+    lags_ = target;
     Duration lasts;
     for (int64_t i = 0; i < kLagDurations; ++i) lasts = lasts + duration_.sample(detail());
     agenda_.at(world_.now() + lasts, [this, target, mend] {
-        lags_ = false;
+        lags_.reset();
         if (stopped_) return;
         // With the writes that are still in flight.
         if ((detail() & 1) != 0) {

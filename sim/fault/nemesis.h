@@ -84,7 +84,7 @@ class Nemesis {
     std::vector<Duration> clock_ahead_;  // by server: because of the last step of its clock
     uint64_t strike_ordinal_ = 0;
     uint64_t detail_ordinal_ = 0;
-    bool lags_ = false;                   // a disk
+    std::optional<uint32_t> lags_;        // the server whose disk does
     std::array<uint64_t, 256> writes_{};  // the number of writes of each rare kind so far
 };
 

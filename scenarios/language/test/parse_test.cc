@@ -557,7 +557,7 @@ TEST(Parse, Nemesis) {
         corrupt: "50%" voters_min: 2 fail_disk: 24 fill_disk: 25 slow_disk: 26
         rot_disk: 27 misplace_write: 28 roll_back_disk: 29 clone_disk: 30 lose_disk: 31
         slow_write { constant: "4ms" } isolate_leaders: 32 crash_at_writes: 33
-        follow_up: "25%" swap_disk: 34 lose_log: 35 })")
+        follow_up: "25%" swap_disk: 34 lose_log: 35 lag_disk: 36 })")
                              .nemesis.value();
     const NemesisSetup usual;
     EXPECT_EQ(nemesis.interval, Latency{.base = seconds(1)});
@@ -601,6 +601,7 @@ TEST(Parse, Nemesis) {
     EXPECT_EQ(nemesis.crash_at_writes, 33u);
     EXPECT_EQ(nemesis.swap_disk, 34u);
     EXPECT_EQ(nemesis.lose_log, 35u);
+    EXPECT_EQ(nemesis.lag_disk, 36u);
     EXPECT_EQ(nemesis.follow_up, Ratio::of(1, 4));
     EXPECT_EQ(nemesis.slow_write, Latency{.base = milliseconds(4)});
     EXPECT_EQ(nemesis.corrupt, Ratio::of(1, 2));

@@ -131,6 +131,7 @@ server_disk {
         storage: LOG_FILES
     }
 }
+processor { turn { constant: "1ms" } input: "3us" bytes_per_second: 9 }
 clock { server: 1 offset: "-1ms" }
 clock { server: 2 drift_ppm: -3 }
 clock { server: 4 error_bound: "0s" }
@@ -277,6 +278,7 @@ nemesis {
     isolate_leaders: 22
     swap_disk: 23
     lose_log: 24
+    lag_disk: 25
     crash_at_writes: 5
     follow_up: "40%"
     slow { loss: "1%" }
@@ -296,6 +298,7 @@ linearizability { expansions_max: 1 bytes_max: 2 }
 beyond_limit: true
 events_max: 3
 oracles: false
+conformance: false
 matrix { leave_out: ["loss", "reads"] }
 )";
 

@@ -42,8 +42,10 @@ bool AnswerOracle::hears_leader(const ServerStep& step, ServerId candidate) cons
 }
 
 bool AnswerOracle::stands_by_leader(const ServerStep& step, ServerId candidate) const {
-    const bool on_time =
-        step.before.role != Role::Leader || step.server.memory.local_time < deadlines_[step.server];
+    // A lost vote makes that check due at once, which shows only at the end of the turn.
+    const bool may_be_due = step.before.in_turn && leaders_.knows_lost_vote(step.server);
+    const bool on_time = step.before.role != Role::Leader ||
+                         (step.server.memory.local_time < deadlines_[step.server] && !may_be_due);
     return on_time && hears_leader(step, candidate);
 }
 

@@ -59,6 +59,8 @@ class LeaderOracle {
     LogIndex match_of(const ServerShadow& leader, ServerId id) const {
         return peer(leaders_[leader], id).match;
     }
+    // True if a peer has said in this term that it has no vote.
+    bool knows_lost_vote(const ServerShadow& leader) const { return leaders_[leader].lacks_votes; }
     // True if a leadership transfer was in progress before the step.
     bool transfers(const ServerStep& step) const {
         const Leader& leader = leaders_[step.server];

@@ -206,8 +206,8 @@ TEST(StateMachineSafety, OnlyWhatIsOnTheOwnDisk) {
     story.apply(3, 1, 77);
     story.expect_clean();
     story.apply(3, 2, 78);
-    story.expect("state machine safety", "server 3 applies entry 2 of term 1");
-    story.expect("state machine safety", "before it is on its own disk");
+    story.expect("applying", "server 3 applies entry 2 of term 1");
+    story.expect("applying", "before it is on its own disk");
 }
 
 TEST(StateMachineSafety, WhatTheLogHolds) {

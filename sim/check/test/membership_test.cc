@@ -143,7 +143,7 @@ TEST(ConfigurationSafety, OtherVotersNeedAJointConfiguration) {
     story.expect("configuration safety", "the old and the new ones could have a majority each");
     Change second;
     second.change(1, voters({1, 2, 3, 4}));  // safe, but not a step of this protocol
-    second.expect("configuration safety",
+    second.expect("membership steps",
                   "appends {1,2,3,4} at index 2 after {1,2,3}; a change of voters needs a joint");
 }
 
@@ -184,7 +184,7 @@ TEST(ConfigurationSafety, WhoGetsAVoteHasJoined) {
     story.sync(4);
     story.expect_clean();
     story.change(1, joint({1, 2, 3, 4}, {1, 2, 3}));
-    story.expect("configuration safety",
+    story.expect("membership steps",
                  "gives server 4 a vote in {1,2,3,4}&&{1,2,3}, but that server has not joined");
 }
 

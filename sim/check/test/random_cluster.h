@@ -284,7 +284,7 @@ class RandomCluster {
     void write_slice(Server& s) {
         const SliceWanted wanted = *s.output.slice_wanted;
         if (wanted.offset == 0) s.saved = std::to_string(s.machine) + std::string(50, '.');
-        const std::string part = s.saved.substr(wanted.offset, 25);
+        const std::string part = s.saved.substr(wanted.offset, options_.snapshot_piece_bytes);
         SnapshotSlice slice{wanted.index, wanted.offset, Payload::copy_of(part)};
         slice.last = wanted.offset + part.size() == s.saved.size();
         if (slice.last) slice.digest = hash_bytes(s.saved);

@@ -192,7 +192,7 @@ TEST(RequiredActions, RefusalsHaveReasons) {
         }
         return false;
     };
-    expect_found(refuse_proposal, "refusals", "refuses proposal");
+    expect_found(refuse_proposal, "refusals", "with \"busy\" without a reason");
     const auto refuse_read = [](Observation& now, Output& said) {
         if (said.reads.empty() || !is_leader(now) || !said.reads[0].ok) return false;
         said.reads[0].ok = false;
@@ -224,6 +224,78 @@ std::string found_without_faults(uint32_t servers, const Liar::Lie& lie) {
     for (int i = 0; i < 100 && liar.findings.empty(); ++i) cluster.run(100);
     cluster.run(2000);
     return all_words(liar.findings);
+}
+
+// Changes the first AppendEntries for which `change` returns true.
+template <class Change>
+Liar::Lie with_append(Change change) {
+    return [change](Observation&, Output& said) {
+        for (std::size_t i = 0; i < said.sends.size(); ++i) {
+            auto* append = std::get_if<AppendEntries>(&said.sends[i].message);
+            if (append != nullptr && change(said.sends, i, *append)) return true;
+        }
+        return false;
+    };
+}
+
+TEST(RequiredActions, ALeaderUsesItsWindowAndItsMessages) {
+    using Sends = std::vector<Send>;
+    const auto holds_back = [](Sends& sends, std::size_t i, const AppendEntries& append) {
+        if (append.entries.empty() || !append.acknowledged) return false;
+        sends.erase(sends.begin() + static_cast<std::ptrdiff_t>(i));
+        return true;
+    };
+    expect_found(with_append(holds_back), "replication flow", "are unanswered");
+    const auto sends_one = [](Sends&, std::size_t, AppendEntries& append) {
+        if (append.entries.size() < 2) return false;
+        append.entries =
+            EntryRange::of(append.entries.first_index(), std::vector<Entry>{append.entries[0]});
+        return true;
+    };
+    expect_found(with_append(sends_one), "replication flow", "would fit");
+    const auto goes_back = [](Sends&, std::size_t, AppendEntries& append) {
+        if (append.prev_log_index < LogIndex(5)) return false;
+        append.prev_log_index = append.prev_log_index.previous();
+        return true;
+    };
+    expect_found(with_append(goes_back), "replication flow", "by the answers");
+}
+
+TEST(RequiredActions, BroadcastsNeedAReason) {
+    const auto repeats = [](std::vector<Send>& sends, std::size_t i, const AppendEntries& append) {
+        if (!append.entries.empty()) return false;
+        sends.insert(sends.begin() + static_cast<std::ptrdiff_t>(i), Send(sends[i]));
+        return true;
+    };
+    expect_found(with_append(repeats), "broadcasts", "without entries or news");
+    const auto begins_round = [](std::vector<Send>&, std::size_t, AppendEntries& append) {
+        return ++append.round > 0;
+    };
+    expect_found(with_append(begins_round), "broadcasts", "no read has come");
+}
+
+TEST(RequiredActions, AServerAppliesAllThatItCan) {
+    const auto applies_less = [](Observation& now, Output& said) {
+        if (said.apply_upto < said.apply_from) return false;
+        now.last_applied = said.apply_upto = said.apply_upto.previous();
+        return true;
+    };
+    expect_found(applies_less, "applying", "only up to");
+}
+
+TEST(RequiredActions, AnExceptionNeedsItsReason) {
+    const auto calls_it_damaged = [](Observation& now, Output& said) {
+        if (!std::holds_alternative<Recv>(*now.input)) return false;
+        said.add(Refused{std::get<Recv>(*now.input).from, RefuseReason::Corrupt});
+        return true;
+    };
+    expect_found(calls_it_damaged, "refusals", "which is intact");
+    const auto claims_two_voters = [](Observation&, Output& said) {
+        auto* asked = said.sends.empty() ? nullptr : std::get_if<PreVote>(&said.sends[0].message);
+        if (asked != nullptr) asked->two_voters = true;
+        return asked != nullptr;
+    };
+    expect_found(claims_two_voters, "answers", "one of two voters");
 }
 
 TEST(RequiredActions, PreVotesAreEarned) {
@@ -323,7 +395,7 @@ TEST(RequiredActions, LeadersCommitAndReplicate) {
         now.input = &input;
         return false;
     };
-    expect_found(no_votes, "commit rule", "a majority of servers that have a vote");
+    expect_found(no_votes, "lost votes", "a majority of servers that have a vote");
 
     Liar liar(cluster_with(3, 3), nullptr);
     liar.hides_entries = true;

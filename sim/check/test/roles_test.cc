@@ -271,7 +271,7 @@ TEST(LeaderStickiness, NoPreVoteEither) {
     story.take(1, 3, 2, 2);
     story.send(2, 3, PreVote{Term(2), LogIndex(2), Term(1)});
     story.send(3, 2, PreVoteReply{Term(1), Term(2), true});
-    story.expect("message truth", "a pre-vote for term 2, although it has heard its leader");
+    story.expect("leader stickiness", "a pre-vote for term 2, although it has heard its leader");
 }
 
 TEST(LaterTerm, AnAnswerBringsIt) {  // known bug P02

@@ -135,7 +135,7 @@ TEST(MessageTruth, APreVoteIsEarned) {
     begin(story);
     story.pass(seconds(1));
     story.send(2, 3, PreVoteReply{Term(1), Term(2), true});
-    story.expect("message truth", "a pre-vote for term 2, although it has never asked for one");
+    story.expect("leader stickiness", "a pre-vote for term 2, although it has never asked for one");
 
     Story second(3);
     second.elect(1, 1, {2});
@@ -144,10 +144,10 @@ TEST(MessageTruth, APreVoteIsEarned) {
     second.adopt(3, 1);
     second.send(3, 2, PreVote{Term(2), LogIndex(0), Term(0)});
     second.send(2, 3, PreVoteReply{Term(1), Term(2), true});
-    second.expect("message truth", "although its own log is more up to date");
+    second.expect("leader stickiness", "although its own log is more up to date");
     second.adopt(2, 2);
     second.send(2, 3, PreVoteReply{Term(2), Term(2), true});
-    second.expect("message truth", "although that is no later term");
+    second.expect("leader stickiness", "although that is no later term");
 }
 
 TEST(MessageTruth, OnlyALeaderAsksForACampaignThatDeposes) {  // known bug T08
@@ -166,7 +166,7 @@ TEST(MessageTruth, WhoIsAskedToCampaignHasEverything) {  // known bug T01
     story.append(1, Story::entry(1, "a"));
     story.take(1, 2, 2, 2);
     story.send(1, 2, TimeoutNow{Term(1)});
-    story.expect("message truth",
+    story.expect("leader's work",
                  "asks server 2 to campaign, whose disk has a log up to entry 1 of term 1; the "
                  "leader has a log up to entry 2 of term 1");
     Story second(4, Story::members(3));
@@ -174,7 +174,7 @@ TEST(MessageTruth, WhoIsAskedToCampaignHasEverything) {  // known bug T01
     second.take(1, 4, 1, 1);
     second.sync(4);
     second.send(1, 4, TimeoutNow{Term(1)});
-    second.expect("message truth", "asks server 4 to campaign, which must not lead in {1,2,3}");
+    second.expect("leader's work", "asks server 4 to campaign, which must not lead in {1,2,3}");
     second.send(2, 3, TimeoutNow{Term(1)});
     second.expect("message truth", "sends TimeoutNow of term 1 to server 3, but server 1");
 }

@@ -24,6 +24,7 @@ class SmallWorld final : public ClientPort {
         Options options = {};
         bool encoded_links = false;
         ServerId never_leads;  // its priority is zero
+        std::optional<ProcessorQuality> processor = {};
     };
     explicit SmallWorld(const Setup& setup, Observer* observer = nullptr,
                         TraceSink* trace = nullptr)
@@ -49,6 +50,7 @@ class SmallWorld final : public ClientPort {
             node.options.id = ServerId(i + 1);
             if (node.options.id == setup.never_leads) node.options.priority = 0;
             node.disk = setup.disk;
+            node.processor = setup.processor;
             if (i == 0) node.clock = setup.clock_of_1;
             if (i < members.size()) node.initial.configuration = Configuration::of_voters(members);
         }
