@@ -51,6 +51,8 @@ class LogWalker {
     LogContent content_;
     uint64_t unfinished_ = 0;   // a batch without its transaction
     std::vector<Stray> later_;  // intact headers that may be newer than the end of the log
+    std::string truncated_;     // the last file that is shorter than its first batch says
+    Error truncation_;
 };
 
 std::optional<BatchHeader> LogWalker::header_in(std::string_view bytes) {
@@ -156,8 +158,9 @@ void LogWalker::apply(std::string_view records, const LogContent::File& file) {
         const std::optional<LogRecord> record = next_record(records);
         if (!record) return damaged("a batch of the log's files has a record of unknown form");
         if (file.size < record->file_bytes) {
-            return damaged(fmt::format("{} was truncated: it has {} bytes, and had {}", file.name,
-                                       file.size, record->file_bytes));
+            truncated_ = file.name;
+            truncation_ = Error{fmt::format("{} was truncated: it has {} bytes, and had {}",
+                                            file.name, file.size, record->file_bytes)};
         }
         if (record->count > 0) {
             apply_run(*record);
@@ -242,6 +245,10 @@ void LogWalker::finish() {
                         "after {} up to {}",
                         base.value(), content_.before.value(), last().value()));
     }
+    // A new file can begin with the blocks of a deleted one after a power cut, and then looks like
+    // an old, truncated file. So an older file counts as truncated only if something is missing.
+    const bool is_newest = !content_.files.empty() && content_.files.back().name == truncated_;
+    if (is_newest || (content_.damage && !truncated_.empty())) content_.damage = truncation_;
     if (content_.damage) return;
     const auto compacted = static_cast<std::ptrdiff_t>(base.value() - content_.before.value());
     content_.entries.erase(content_.entries.begin(), content_.entries.begin() + compacted);

@@ -212,8 +212,10 @@ bool Audit::read_header(bool& valid) {
 }
 
 // The header fits into one sector and is synced before the first frame is written. So it is either
-// complete, or it was never written, and then the file contains nothing else.
+// complete, or it was never written, and then the file contains nothing else. But the file may have
+// grown for it, with garbage in its place.
 std::optional<Error> Audit::without_header() {
+    if (file_.size() == kHeaderBytes) return std::nullopt;
     std::vector<unsigned char> begin(
         static_cast<std::size_t>(std::min<int64_t>(file_.size(), kSectorBytes)));
     if (!file_.read(0, begin)) return unreadable();
@@ -303,7 +305,7 @@ Result<bool> nothing_there(const SqliteDatabase::Place& place) {
     VfsFile log;
     VfsFile database;
     if (auto error = open_both(place, names, database, log)) return *std::move(error);
-    return log.size() == 0 && database.size() == 0;
+    return log.size() <= kHeaderBytes && database.size() == 0;
 }
 
 Result<WalExtent> audit_wal(const SqliteDatabase::Place& place) {
@@ -311,7 +313,8 @@ Result<WalExtent> audit_wal(const SqliteDatabase::Place& place) {
     VfsFile log;
     VfsFile database;
     if (auto error = open_both(place, names, database, log)) return *std::move(error);
-    if (log.size() > 0 && database.size() == 0) {
+    // A header alone is left if SQLite takes back the creation of the database after a crash.
+    if (log.size() > kHeaderBytes && database.size() == 0) {
         return Error{"it is empty or not there, but its -wal file is: the database was lost"};
     }
     Audit audit(log);

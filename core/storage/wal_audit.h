@@ -47,7 +47,7 @@ struct WalExtent {
 // after each crash: otherwise the remains of two transactions could follow each other.
 Result<WalExtent> audit_wal(const SqliteDatabase::Place& database);
 
-// True if neither a database nor a -wal file exists, or both are empty. Creates nothing.
+// True if there is neither a page of a database nor a frame in a -wal file. Creates nothing.
 Result<bool> nothing_there(const SqliteDatabase::Place& database);
 
 // Cuts off what follows the first `bytes` of the -wal file, writes these again, and syncs them. If
