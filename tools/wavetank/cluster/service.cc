@@ -3,8 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
-
 #include "core/server/version_1_state.h"
 #include "core/storage/log_file_storage.h"
 #include "core/tcp/filling_directory.h"
@@ -67,11 +65,7 @@ Result<OpenedStore> open_store(const ServeRequest& request, const Deployment& de
             request.id.value());
     }
     if (request.create || request.join) {
-        std::error_code failure;
-        std::filesystem::create_directories(request.data, failure);
-        if (failure) {
-            return Error{fmt::format("cannot create {}: {}", request.data, failure.message())};
-        }
+        if (auto error = create_durable_folders(request.data)) return *std::move(error);
     }
     if (deployment.log_files) setup.log_bytes = LogFileStorage::kCheckpointBytes;
     const LogFileStorage::Setup storage{

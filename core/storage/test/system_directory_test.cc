@@ -1,0 +1,59 @@
+// Which folders are synced when new ones are made.
+#include "core/storage/system_directory.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "core/storage/test/test_directory.h"
+
+namespace {
+
+thread_local std::vector<std::filesystem::path>* synced_paths = nullptr;
+
+}  // namespace
+
+// Replaces the function of the C library in this test program, because a sync leaves no trace.
+extern "C" int fsync(int fd) {
+    if (synced_paths != nullptr) {
+        synced_paths->push_back(std::filesystem::canonical("/proc/self/fd/" + std::to_string(fd)));
+    }
+    return static_cast<int>(::syscall(SYS_fsync, fd));
+}
+
+namespace wavetank {
+namespace {
+
+std::vector<std::filesystem::path> synced_for(const std::string& folder) {
+    std::vector<std::filesystem::path> paths;
+    synced_paths = &paths;
+    EXPECT_FALSE(create_durable_folders(folder));
+    synced_paths = nullptr;
+    EXPECT_TRUE(std::filesystem::is_directory(folder));
+    return paths;
+}
+
+TEST(DurableFolders, TheParentOfEachNewOneIsSynced) {
+    const TestDirectory directory;
+    const std::filesystem::path top = std::filesystem::canonical(directory.path());
+    EXPECT_THAT(synced_for(directory.file("new/1/")), testing::ElementsAre(top, top / "new"));
+    EXPECT_THAT(synced_for(directory.file("new/1/../2")), testing::ElementsAre(top / "new"));
+    EXPECT_THAT(synced_for(directory.file("new/2")), testing::IsEmpty());
+}
+
+TEST(DurableFolders, AFileInTheWayIsAnError) {
+    const TestDirectory directory;
+    directory.write("file", "");
+    for (const char* name : {"file", "file/1"}) {
+        EXPECT_THAT(create_durable_folders(directory.file(name)).value_or(Error{}).message,
+                    testing::StartsWith("cannot create " + directory.file(name)));
+    }
+}
+
+}  // namespace
+}  // namespace wavetank
