@@ -63,8 +63,12 @@ void encoded(Setup* setup) {
 
 template <StorageKind kind>
 void storage(Setup* setup) {
-    setup->disk.storage = kind;
-    for (DiskSetup& disk : setup->disks) disk.quality.storage = kind;
+    const auto set = [](DiskQuality& quality) {
+        quality.storage = kind;
+        if (kind == StorageKind::Memory) quality.powersafe_overwrite = true;  // it has no sectors
+    };
+    set(setup->disk);
+    for (DiskSetup& disk : setup->disks) set(disk.quality);
 }
 
 void equal_priorities(Setup* setup) {
@@ -94,7 +98,8 @@ constexpr MatrixValue kSnapshots[] = {
 constexpr MatrixValue kWrites[] = {{"4", writes<4>}, {"1", writes<1>}};
 constexpr MatrixValue kEncoded[] = {{"no", encoded<false>}, {"yes", encoded<true>}};
 constexpr MatrixValue kStorage[] = {{"memory", storage<StorageKind::Memory>},
-                                    {"sqlite", storage<StorageKind::Sqlite>}};
+                                    {"sqlite", storage<StorageKind::Sqlite>},
+                                    {"log_files", storage<StorageKind::LogFiles>, true}};
 constexpr MatrixValue kPriorities[] = {{"equal", equal_priorities},
                                        {"different", different_priorities}};
 constexpr MatrixValue kLoss[] = {{"0%", loss<0>}, {"10%", loss<10>}};
@@ -106,10 +111,34 @@ constexpr MatrixFactor kFactors[] = {
     {"snapshots", "never, or after so many entries", kSnapshots, false},
     {"writes", "disk writes in flight", kWrites},
     {"encoded", "whether all messages are encoded and decoded", kEncoded},
-    {"storage", "a model of a disk, or SQLite on a simulated one", kStorage},
+    {"storage", "a model of a disk, SQLite, or log files with SQLite", kStorage},
     {"priorities", "all servers the same, or different ones", kPriorities},
     {"loss", "of messages between servers", kLoss, false},
 };
+
+// An appended value needs as many rows as the largest other factor has values.
+std::vector<CoveringRow> rows_for(const std::vector<const MatrixFactor*>& factors) {
+    std::vector<uint32_t> counts;
+    for (const MatrixFactor* factor : factors) {
+        counts.push_back(static_cast<uint32_t>(
+            std::ranges::count(factor->values, false, &MatrixValue::appended)));
+    }
+    std::vector<CoveringRow> rows = covering_array(counts);
+    for (std::size_t f = 0; f < factors.size(); ++f) {
+        for (; counts[f] < factors[f]->values.size(); ++counts[f]) {
+            uint32_t needed = 1;
+            for (std::size_t g = 0; g < counts.size(); ++g) {
+                if (g != f) needed = std::max(needed, counts[g]);
+            }
+            for (uint32_t i = 0; i < needed; ++i) {
+                CoveringRow& row = rows.emplace_back();
+                for (const uint32_t count : counts) row.push_back(i % count);
+                row[f] = counts[f];
+            }
+        }
+    }
+    return rows;
+}
 
 }  // namespace
 
@@ -120,15 +149,13 @@ std::span<const MatrixFactor> matrix_factors() {
 std::vector<MatrixRow> matrix_of(const Setup& scenario) {
     const std::vector<std::string>& left_out = scenario.matrix_leave_out;
     std::vector<const MatrixFactor*> varied;
-    std::vector<uint32_t> counts;
     for (const MatrixFactor& factor : kFactors) {
         if (std::find(left_out.begin(), left_out.end(), factor.name) != left_out.end()) continue;
         if (factor.of_own_core && !scenario.system.empty()) continue;
         varied.push_back(&factor);
-        counts.push_back(static_cast<uint32_t>(factor.values.size()));
     }
     std::vector<MatrixRow> rows;
-    for (const CoveringRow& values : covering_array(counts)) {
+    for (const CoveringRow& values : rows_for(varied)) {
         MatrixRow& row = rows.emplace_back();
         row.number = static_cast<uint32_t>(rows.size());
         row.setup = scenario;

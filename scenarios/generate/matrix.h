@@ -17,6 +17,9 @@ namespace wavetank {
 struct MatrixValue {
     const char* name;  // "lease"
     void (*apply)(Setup* setup);
+    // It has rows of its own after all others, so that their numbers mean the same in each release.
+    // Such values come last in their factor.
+    bool appended = false;
 };
 struct MatrixFactor {
     const char* name;   // "reads"

@@ -14,6 +14,9 @@ constexpr LatencyKind kLatencyKinds[] = {
     LatencyKind::LogNormal, LatencyKind::Bimodal, LatencyKind::Table,
 };
 constexpr uint64_t kPercentWithSqlite = 4;
+// Files cost time for each server, so small clusters get them more often.
+constexpr uint32_t kSmallCluster = 4;
+constexpr uint64_t kPercentOfSmallWithLogFiles = 21;
 constexpr uint64_t kPercentWithTurns = 60;
 constexpr CrashRule kCrashRules[] = {CrashRule::LoseAll, CrashRule::InOrder, CrashRule::Torn};
 
@@ -85,6 +88,9 @@ void draw_disks(Draws& draws, Setup* setup) {
     if (draws.happens("disk.sqlite", kPercentWithSqlite)) {
         const bool log_files = draws.happens("disk.log_files", 50);
         setup->disk.storage = log_files ? StorageKind::LogFiles : StorageKind::Sqlite;
+    } else if (setup->servers <= kSmallCluster &&
+               draws.happens("disk.log_files.small", kPercentOfSmallWithLogFiles)) {
+        setup->disk.storage = StorageKind::LogFiles;
     }
     if (!draws.happens("server_disk", 20)) return;
     const auto server =

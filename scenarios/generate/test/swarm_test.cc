@@ -184,10 +184,10 @@ TEST(Swarm, FewSeedsHaveSqliteAndOnlyTheirDisksAreDamaged) {
             << seed;
         EXPECT_FALSE(setup.beyond_limit) << seed;
     }
-    EXPECT_GT(sqlite, kSeeds / 30);
-    EXPECT_LT(sqlite, kSeeds / 8);
-    EXPECT_GT(log_files, sqlite / 4);
-    EXPECT_LT(log_files, sqlite * 3 / 4);
+    EXPECT_GE(log_files, kSeeds / 10) << "real servers have them by default";
+    EXPECT_LT(log_files, kSeeds / 7);
+    EXPECT_GT(sqlite - log_files, kSeeds / 100);
+    EXPECT_LT(sqlite - log_files, kSeeds / 30);
     for (const auto& [name, count] : with) EXPECT_GT(count, sqlite / 8) << name;
 }
 
