@@ -46,6 +46,15 @@ void Judge::on_disk_restored(Instant saved) {
     servers_ = std::make_unique<RestoredDiskOracle>(findings_);
 }
 
+void Judge::on_storage_defect(ServerId server, const StorageDefect& defect) {
+    std::vector<Fact> facts;
+    if (!defect.written.empty()) facts.push_back(fact(server, "has written: {}", defect.written));
+    if (!defect.found.empty()) facts.push_back(fact(server, "finds: {}", defect.found));
+    findings_.report(defect.kind == StorageDefect::Kind::Data ? kRecovery : kBounds,
+                     phrase("the storage of server {} {}", server, defect.what), std::move(facts),
+                     subject_of(server));
+}
+
 void Judge::on_crash(ServerId server) {
     if (replies_) replies_->watches().on_crash(server);
     servers_->on_crash(server);

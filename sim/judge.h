@@ -44,6 +44,7 @@ class Judge final : public Observer, public ClientObserver {
 
     // Observer
     void on_disk_restored(Instant saved) override;
+    void on_storage_defect(ServerId server, const StorageDefect& defect) override;
     void on_crash(ServerId server) override;
     void on_apply(ServerId server, const AppliedEntry& application) override;
     void on_request(ServerId server, const ClientRequest& request) override;

@@ -265,6 +265,14 @@ void check_somebody_leads(const Block& file, const Setup& setup) {
                 "priority above 0");
 }
 
+void check_disk(const Block& block, const DiskQuality& disk) {
+    if (disk.powersafe_overwrite) return;
+    if (disk.storage != StorageKind::Memory && disk.on_crash == CrashRule::Torn) return;
+    block.error(
+        "powersafe_overwrite",
+        "powersafe_overwrite: false needs on_crash: TORN, and storage: SQLITE or LOG_FILES");
+}
+
 void check_end(const Block& file, const Setup& setup) {
     if (setup.beyond_limit && setup.liveness.owed && file.has("liveness") &&
         file.child("liveness").has("owed")) {
@@ -286,6 +294,11 @@ void read_setup_fields(const Block& file, Setup* setup) {
     const std::size_t mistakes = file.notes().mistakes.size();
     const FieldReader<Setup> f(file, setup);
     list_cluster(f);
+    if (file.has("disk")) check_disk(file.child("disk"), setup->disk);
+    const std::vector<Block> disks = file.children("server_disk");
+    for (std::size_t i = 0; i < disks.size() && mistakes == file.notes().mistakes.size(); ++i) {
+        check_disk(disks[i].child("quality"), setup->disks.at(i).quality);
+    }
     read_witnesses(file, "members", &setup->witnesses);
     read_clocks(file, &setup->clocks);
     if (file.notes().mistakes.empty()) check_somebody_leads(file, *setup);

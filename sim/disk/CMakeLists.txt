@@ -1,6 +1,6 @@
 wavetank_layer(NAME sim/disk
-    SOURCES memory_disk.cc node_disk.cc production_disk.cc sim_directory.cc sim_disk.cc sim_locks.cc
-            sim_vfs.cc sqlite_host.cc sqlite_leftovers.cc sqlite_places.cc
+    SOURCES memory_disk.cc node_disk.cc production_disk.cc recovered_difference.cc sim_directory.cc
+            sim_disk.cc sim_locks.cc sim_vfs.cc sqlite_host.cc sqlite_leftovers.cc sqlite_places.cc
     DEPS core/base core/raft core/storage sim/kernel sim/storage
     LIBS fmt::fmt SQLite::SQLite3
     TEST_DEPS core/server)

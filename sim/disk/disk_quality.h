@@ -29,8 +29,9 @@ struct DiskQuality {
     uint64_t bytes_per_second = 0;  // in addition to the time `write`; 0: unlimited
     CrashRule on_crash = CrashRule::Torn;
     StorageKind storage = StorageKind::Memory;
+    bool powersafe_overwrite = true;  // false: see DiskHazards::destroyed_sectors; needs files
     friend bool operator==(const DiskQuality&, const DiskQuality&) = default;
 };
-WAVETANK_FIELDS(DiskQuality, write, bytes_per_second, on_crash, storage);
+WAVETANK_FIELDS(DiskQuality, write, bytes_per_second, on_crash, storage, powersafe_overwrite);
 
 }  // namespace wavetank

@@ -34,7 +34,7 @@ std::optional<Error> NodeDisk::change(const Change& change) {
         state_ = DiskState::Lost;
     } else if (change.what.kind == DiskChangeKind::Save) {
         saved_ = contents_;
-        saved_.crash({});
+        saved_.crash({.whole = left_by_failed_commit()});
     } else if (change.what.kind == DiskChangeKind::Restore) {
         contents_ = saved_;
         state_ = DiskState::Sound;

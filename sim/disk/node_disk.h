@@ -12,6 +12,7 @@
 #include "sim/disk/disk_quality.h"
 #include "sim/kernel/chance.h"
 #include "sim/storage/memory_storage.h"
+#include "sim/storage/storage_defect.h"
 
 namespace wavetank {
 
@@ -22,7 +23,8 @@ class NodeDisk {
         const DiskQuality& quality;
         const Chance& chance;  // outlives the disk
         const Recovered& initial;
-        const Payload& snapshot;  // content of the initial snapshot, if there is one
+        const Payload& snapshot;   // content of the initial snapshot, if there is one
+        StorageDefectSink report;  // also called while the disk is created
     };
     // With the storage that `setup.quality` names.
     static std::unique_ptr<NodeDisk> create(const Setup& setup);
@@ -75,6 +77,8 @@ class NodeDisk {
     explicit NodeDisk(const Setup& setup);
     // Requires that no fault has made the disk unusable for good.
     virtual std::optional<Recovered> open() = 0;
+    // The number of queued writes that a copy of the disk holds, because a failed commit left them.
+    virtual std::size_t left_by_failed_commit() { return 0; }
     uint64_t draw(ChanceKind kind, uint64_t ordinal) const {
         return chance_.draw(kind, server_.value() - 1, ordinal);
     }

@@ -26,6 +26,9 @@ class ProductionDisk final : public NodeDisk {
 
  private:
     std::optional<Recovered> open() override;
+    std::size_t left_by_failed_commit() override { return host_.left_by_failed_commit(contents_); }
+    // Adds to `crash` which calls of the storage it interrupts.
+    void draw_interruption(uint64_t bits, SqliteHost::Crash& crash) const;
 
     SqliteHost host_;
 };

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <span>
+
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "sim/disk/sim_file.h"
@@ -36,6 +38,13 @@ void carry_out(std::string& content, const SimDisk::File::Change& change, uint64
     }
 }
 
+void fill_with_noise(std::span<char> bytes, uint64_t chance) {
+    for (std::size_t i = 0; i < bytes.size(); ++i) {
+        if (i % 8 == 0) chance = mix(chance, i);
+        bytes[i] = static_cast<char>(chance >> (i % 8 * 8));
+    }
+}
+
 }  // namespace
 
 uint64_t SimDisk::draw(Decision decision) {
@@ -50,7 +59,7 @@ bool SimDisk::alive() {
 }
 
 SimDisk::FileRef SimDisk::open(const std::string& name, bool create) {
-    if (!alive()) return nullptr;
+    if (!alive_to_read()) return nullptr;
     const auto there = names_.find(name);
     if (there != names_.end()) return there->second;
     if (!create) return nullptr;
@@ -71,13 +80,16 @@ std::vector<std::string> SimDisk::names() const {
 SimDisk::Status SimDisk::sync_directory() {
     if (!alive() || errors_.sync) return Status::Failed;
     ++syncs_;
+    for (const auto& [name, file] : durable_names_) {
+        if (hazards_.garbage && !names_.contains(name)) freed_ = file->durable;
+    }
     durable_names_ = names_;
     return Status::Ok;
 }
 
 SimDisk::Status SimDisk::read(const File& file, const Range& range, char* out, std::size_t& got) {
     got = 0;
-    if (!alive() || errors_.read) return Status::Failed;
+    if (!alive_to_read() || errors_.read) return Status::Failed;
     if (range.offset >= file.seen.size()) return Status::Ok;
     got = file.seen.copy(out, range.size, range.offset);
     return Status::Ok;
@@ -95,13 +107,29 @@ uint64_t SimDisk::bytes_used() const {
 }
 
 SimDisk::Status SimDisk::write(File& file, uint64_t offset, std::string_view bytes) {
-    if (!alive() || errors_.write) return Status::Failed;
-    if (!has_room(file, offset + bytes.size())) return Status::Full;
+    if (dead()) return Status::Failed;
+    const bool fails = !alive() || errors_.write;
+    if (fails || !has_room(file, offset + bytes.size())) {
+        if (hazards_.short_writes) write_short(file, offset, bytes);
+        return fails ? Status::Failed : Status::Full;
+    }
     bytes_written_ += bytes.size();
     File::put(file.seen, offset, bytes);
     file.changes.push_back({offset, std::string(bytes), false, misplace_});
     misplace_.reset();
     return Status::Ok;
+}
+
+void SimDisk::write_short(File& file, uint64_t offset, std::string_view bytes) {
+    const uint64_t sectors = (offset % kSectorBytes + bytes.size() - 1) / kSectorBytes + 1;
+    const uint64_t written = below(draw(Decision::Short), sectors + 1);
+    uint64_t end =
+        std::min((offset / kSectorBytes + written) * kSectorBytes, offset + bytes.size());
+    while (end > offset && !has_room(file, end)) end = (end - 1) / kSectorBytes * kSectorBytes;
+    if (end <= offset) return;
+    const std::string_view part = bytes.substr(0, end - offset);
+    File::put(file.seen, offset, part);
+    file.changes.push_back({offset, std::string(part), false, std::nullopt});
 }
 
 SimDisk::Status SimDisk::truncate(File& file, uint64_t size) {
@@ -131,10 +159,41 @@ uint64_t SimDisk::size(const File& file) const {
     return file.seen.size();
 }
 
+void SimDisk::grow_with_garbage(File& file, uint64_t size) {
+    const std::size_t from = file.durable.size();
+    if (size <= from) return;
+    const uint64_t bits = draw(Decision::Garbage);
+    const uint64_t kind = below(bits, 4);
+    if (kind < 2) return;
+    if (kind == 2 && from < freed_.size()) file.durable.append(freed_, from, size - from);
+    const std::size_t stale = file.durable.size();
+    file.durable.resize(size);
+    fill_with_noise(std::span(file.durable).subspan(stale), bits);
+}
+
+// The power fails while the disk writes one of the unsynced sectors, or between two of them.
+SimDisk::Sector SimDisk::sector_to_destroy(const std::map<std::string, FileRef>& files) {
+    std::vector<Sector> written;
+    for (const auto& [name, file] : files) {
+        for (const File::Change& change : file->changes) {
+            if (change.cut) continue;
+            for (uint64_t at = change.offset - change.offset % kPhysicalSectorBytes;
+                 at < change.offset + change.bytes.size(); at += kPhysicalSectorBytes) {
+                written.push_back({file.get(), at});
+            }
+        }
+    }
+    const uint64_t chosen = below(draw(Decision::Destroy), written.size() + 1);
+    return chosen < written.size() ? written[chosen] : Sector();
+}
+
 // Each change is drawn separately, because a disk may write them in any order, and some only
 // partly.
 void SimDisk::write_some(File& file) {
     for (File::Change& change : file.changes) {
+        if (hazards_.garbage && !change.cut) {
+            grow_with_garbage(file, change.offset + change.bytes.size());
+        }
         const uint64_t fate = below(draw(Decision::Write), 3);
         if (fate == 0) continue;
         if (fate == 1 || change.cut) {
@@ -167,8 +226,14 @@ void SimDisk::crash() {
         const FileRef& file = changed ? after : was;
         if (file) left[name] = file;
     }
+    const Sector destroyed = hazards_.destroyed_sectors ? sector_to_destroy(left) : Sector();
     for (const auto& [name, file] : left) {
         write_some(*file);
+        if (file.get() == destroyed.file && destroyed.offset < file->durable.size()) {
+            const std::span<char> rest = std::span(file->durable).subspan(destroyed.offset);
+            fill_with_noise(rest.first(std::min<std::size_t>(rest.size(), kPhysicalSectorBytes)),
+                            draw(Decision::Destroy));
+        }
         file->seen = file->durable;
     }
     names_ = left;
@@ -227,6 +292,12 @@ std::optional<std::string> SimDisk::rot(const std::string& only) {
 SimDisk::Image SimDisk::image() const {
     Image image;
     for (const auto& [name, file] : durable_names_) image.files[name] = file->durable;
+    return image;
+}
+
+SimDisk::Image SimDisk::cached_image() const {
+    Image image;
+    for (const auto& [name, file] : names_) image.files[name] = file->seen;
     return image;
 }
 

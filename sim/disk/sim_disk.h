@@ -18,11 +18,24 @@
 
 namespace wavetank {
 
+// What a disk does in addition. Libraries under test are promised a disk without any of this.
+struct DiskHazards {
+    // A write that fails, or during which the process ends, may have written its first sectors.
+    bool short_writes = false;
+    // The new size of a file may become durable without the data. The file then ends with random
+    // bytes, or with those of a deleted file, as on ext4 with data=writeback.
+    bool garbage = false;
+    // A power cut may destroy one physical sector that was being written, with all older bytes in
+    // it. Such a disk lacks what SQLite calls powersafe overwrite.
+    bool destroyed_sectors = false;
+};
+
 class SimDisk {
  public:
     static constexpr uint64_t kSectorBytes = 512;
+    static constexpr uint64_t kPhysicalSectorBytes = 4096;
 
-    explicit SimDisk(uint64_t seed) : seed_(seed) {}
+    explicit SimDisk(uint64_t seed, DiskHazards hazards = {}) : seed_(seed), hazards_(hazards) {}
     SimDisk(const SimDisk&) = delete;
     SimDisk& operator=(const SimDisk&) = delete;
 
@@ -53,7 +66,11 @@ class SimDisk {
     // The host crashes: every call fails from now on, or after that number of calls, until crash()
     // decides what is left.
     void die() { calls_left_ = 0; }
-    void die_after(uint64_t calls) { calls_left_ = calls; }
+    enum class Counted : uint8_t { AllCalls, Changes };  // Changes: not `open` and `read`
+    void die_after(uint64_t calls, Counted counted = Counted::AllCalls) {
+        calls_left_ = calls;
+        counted_ = counted;
+    }
     bool dead() const { return calls_left_ == 0; }
     // Requires that no file is open.
     void crash();
@@ -104,6 +121,8 @@ class SimDisk {
         std::map<std::string, std::string> files;
     };
     Image image() const;
+    // What a process reads, durable or not.
+    Image cached_image() const;
     void replace(const Image& image);
 
     // The number of syncs and of written bytes since the beginning.
@@ -111,21 +130,42 @@ class SimDisk {
     uint64_t bytes_written() const { return bytes_written_; }
 
  private:
-    enum class Decision : uint64_t { Write = 1, Sector, Name, Rot, Misplace };
+    enum class Decision : uint64_t {
+        Write = 1,
+        Sector,
+        Name,
+        Rot,
+        Misplace,
+        Short,
+        Garbage,
+        Destroy
+    };
     uint64_t draw(Decision decision);
     // Counts a call. Returns false if the host has crashed.
     bool alive();
+    bool alive_to_read() { return counted_ == Counted::Changes ? !dead() : alive(); }
     // Changes these bits of a durable byte.
     static void flip(File& file, uint64_t place, uint8_t bits);
     // Makes a random part of the unsynced changes durable, and forgets the rest.
     void write_some(File& file);
     bool has_room(const File& file, uint64_t size_needed) const;
+    // See DiskHazards.
+    void write_short(File& file, uint64_t offset, std::string_view bytes);
+    void grow_with_garbage(File& file, uint64_t size);
+    struct Sector {
+        File* file = nullptr;  // null: none
+        uint64_t offset = 0;
+    };
+    Sector sector_to_destroy(const std::map<std::string, FileRef>& files);
 
     uint64_t seed_;
+    DiskHazards hazards_;
+    std::string freed_;  // the content of the file that was deleted last
     uint64_t draws_ = 0;
     std::map<std::string, FileRef> names_;
     std::map<std::string, FileRef> durable_names_;
     uint64_t calls_left_ = UINT64_MAX;
+    Counted counted_ = Counted::AllCalls;
     Errors errors_;
     std::optional<uint64_t> bytes_max_;
     std::optional<Misplaced> misplace_;

@@ -33,7 +33,7 @@ struct OpenFile {
     SimDisk::FileRef file;
     std::shared_ptr<SimLocks> locks;
     SimLocks::Holder holder;
-    bool name_unsynced;  // a new journal: its first sync also syncs the directory
+    bool name_unsynced;  // a journal that may be new: its first sync also syncs the directory
 };
 
 OpenFile& opened(sqlite3_file* file) {
@@ -189,15 +189,15 @@ struct SimVfsCalls {
         base->pMethods = nullptr;
         if (name == nullptr) return SQLITE_CANTOPEN;  // temporary files are kept in memory
         SimVfs::Registered& self = registered(vfs);
-        const bool is_new = !self.disk->exists(name);
-        SimDisk::FileRef file = self.disk->open(name, (flags & SQLITE_OPEN_CREATE) != 0);
+        const bool creates = (flags & SQLITE_OPEN_CREATE) != 0;
+        SimDisk::FileRef file = self.disk->open(name, creates);
         if (!file) return SQLITE_CANTOPEN;
         std::weak_ptr<SimLocks>& known = self.locks[file.get()];
         std::shared_ptr<SimLocks> locks = known.lock();
         if (!locks) known = locks = std::make_shared<SimLocks>();
         const bool journal = (flags & (SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_WAL)) != 0;
         new (base) OpenFile{{&kMethods},      self.disk, std::move(file),
-                            std::move(locks), {},        is_new && journal};
+                            std::move(locks), {},        creates && journal};
         if (out != nullptr) *out = flags;
         return SQLITE_OK;
     }

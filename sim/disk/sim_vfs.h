@@ -2,7 +2,7 @@
 // in a SimDisk, so SQLite and the storage above it run unchanged. When the host crashes, every call
 // of the disk fails. SQLite then returns errors in its normal way, and frees its memory.
 //
-// Locks and shared memory exist between the connections of this VFS. The first sync of a new
+// Locks and shared memory exist between the connections of this VFS. The first sync of an opened
 // -journal or -wal file also syncs its directory, as SQLite's VFS for Unix does. Without that, a
 // deleted journal could return after a crash and roll the database back.
 #pragma once

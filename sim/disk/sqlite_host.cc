@@ -8,9 +8,11 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/sometimes.h"
 #include "core/storage/log_file_storage.h"
 #include "core/storage/sqlite_storage.h"
 #include "core/storage/wal_audit.h"
+#include "sim/disk/recovered_difference.h"
 #include "sim/disk/sim_directory.h"
 #include "sim/disk/sqlite_leftovers.h"
 #include "sim/disk/sqlite_places.h"
@@ -23,27 +25,15 @@ constexpr uint64_t kCluster = 1;
 constexpr uint32_t kLogBytes = 256 << 10;  // small, so that SQLite's log often starts again
 constexpr uint64_t kComparedEvery = 64;
 
-bool same(const Recovered& a, const Recovered& b) {
-    return a.configuration == b.configuration && a.hard_state == b.hard_state &&
-           a.entries == b.entries && a.base == b.base && a.snapshot == b.snapshot &&
-           a.partial == b.partial;
-}
+using Counted = SimDisk::Counted;
 
-// True if an entry differs from the written one with the same index and term (paper 5.3: there is
-// only one). A disk may be older than before, but no entry on it may have changed unnoticed.
-bool holds_changed_entry(const Recovered& found, const Recovered& written) {
-    for (std::size_t i = 0; i < found.entries.size(); ++i) {
-        const uint64_t index = found.base.index.value() + i + 1;
-        if (index <= written.base.index.value()) continue;
-        const uint64_t place = index - written.base.index.value() - 1;
-        if (place >= written.entries.size()) break;
-        const Entry& was = written.entries[place];
-        const Entry& now = found.entries[i];
-        if (now.term != was.term) continue;
-        // Compares digests, which are computed from the data that was read.
-        if (now.kind != was.kind || now.payload.digest() != was.payload.digest()) return true;
-    }
-    return false;
+// `writes`, if the storage has found the state after this number of queued writes; otherwise zero.
+std::size_t survivors(const Result<Recovered>& found, const MemoryStorage& shadow,
+                      std::size_t writes) {
+    if (writes == 0 || !found.ok()) return 0;
+    MemoryStorage with = shadow;
+    with.crash({.whole = writes});
+    return same(found.value(), with.recover().value()) ? writes : 0;
 }
 
 template <class Storage>
@@ -56,7 +46,9 @@ Result<std::unique_ptr<Store>> as_store(Result<std::unique_ptr<Storage>> opened)
 
 SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Payload& snapshot)
     : setup_(setup),
-      disk_(setup.seed),
+      disk_(
+          setup.seed,
+          {.short_writes = true, .garbage = true, .destroyed_sectors = !setup.powersafe_overwrite}),
       vfs_(disk_, fmt::format("wavetank_sim_{}", fmt::ptr(&disk_))) {
     CHECK(!initial.partial);
     SimVfs::seed_sqlite(setup.seed);
@@ -77,8 +69,11 @@ SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Paylo
             EntryRange::of(initial.base.index.plus(i + 2 - chunk.size()), chunk));
         chunk.clear();
     }
-    submit(write);
-    CHECK(sync_one());
+    if (storage_) {
+        submit(write);
+        (void)sync_one();  // reports its failure
+        queue_.clear();
+    }
     saved_ = disk_.image();
 }
 
@@ -100,14 +95,24 @@ SqliteHost::Opened SqliteHost::open_at(const Place& place,
          .file_bytes = uint64_t{4 << 10} << (setup_.seed % 4)}));
 }
 
+void SqliteHost::report(const StorageDefect& defect) {
+    if (!std::exchange(reported_, true)) setup_.report(defect);
+}
+
+void SqliteHost::blame(const char* what, const Error& error) {
+    if (damaged_ || calls_failed_) return;
+    report({.what = fmt::format("cannot {} on a disk without faults: {}", what, error.message)});
+}
+
 // Opens an empty disk without faults.
 void SqliteHost::open_new(const Configuration& configuration) {
-    Opened opened = open_at({disk_, vfs_.name()}, configuration);
-    CHECK(opened.ok());
-    storage_ = std::move(opened.value());
-    CHECK(storage_->recover().ok());
     commit_failed_ = false;
     calls_failed_ = disk_.failing();
+    Opened opened = open_at({disk_, vfs_.name()}, configuration);
+    if (!opened.ok()) return blame("be created", opened.error());
+    const Result<Recovered> found = opened.value()->recover();
+    if (!found.ok()) return blame("be created", found.error());
+    storage_ = std::move(opened.value());
 }
 
 // Opens the storage as a server does when it starts.
@@ -118,38 +123,60 @@ Result<Recovered> SqliteHost::reopen() {
     Result<Recovered> found = opened.value()->recover();
     if (!found.ok()) return found;
     storage_ = std::move(opened.value());
-    unsealed_ = false;
+    unsealed_ = cached_ = false;
     commit_failed_ = false;
     calls_failed_ = disk_.failing();
-    if (is_sound()) {
-        // Remains of an interrupted transaction must be removed before the next one begins.
-        const Result<WalExtent> log = audit_wal({kDatabaseFile, vfs_.name()});
-        CHECK(log.ok());
-        CHECK(log.value().committed == log.value().bytes);
-    }
+    if (is_sound()) check_end_of_log();
     return found;
 }
 
-// What the storage would find if no call failed. Uses a copy of the durable data.
-Result<Recovered> SqliteHost::look() {
-    SimDisk copy(setup_.seed);
-    copy.replace(disk_.image());
-    const SimVfs vfs(copy, vfs_.name() + "_copy");
-    const Opened opened = open_at({copy, vfs.name()}, {});
+// Remains of an interrupted transaction must be removed before the next one begins.
+void SqliteHost::check_end_of_log() {
+    const Result<WalExtent> log = audit_wal({kDatabaseFile, vfs_.name()});
+    if (!log.ok()) return blame("read what its start has left", log.error());
+    if (log.value().committed == log.value().bytes) return;
+    report({.what = fmt::format("leaves {} bytes of an interrupted transaction in SQLite's log",
+                                log.value().bytes - log.value().committed)});
+}
+
+Result<Recovered> SqliteHost::find_at(const Place& place) const {
+    const Opened opened = open_at(place, {});
     if (!opened.ok()) return opened.error();
     return opened.value()->recover();
 }
 
-DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage& shadow) const {
-    DiskState state = DiskState::Refused;
-    if (found.ok()) {
-        const Recovered written = shadow.recover().value();
-        state = same(found.value(), written) ? DiskState::Sound : DiskState::Outdated;
-        CHECK(state == DiskState::Sound || !holds_changed_entry(found.value(), written));
+// What the storage would find if no call failed. Uses a copy of the files.
+Result<Recovered> SqliteHost::look() {
+    SimDisk copy(setup_.seed);
+    copy.replace(files());
+    const SimVfs vfs(copy, vfs_.name() + "_copy");
+    return find_at({copy, vfs.name()});
+}
+
+DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage& shadow) {
+    if (!found.ok() && damaged_) return DiskState::Refused;
+    const Recovered written = shadow.recover().value();
+    if (!found.ok()) {
+        report({.what = "refuses a disk that no fault has damaged: " + found.error().message,
+                .written = words_of_state(written)});
+        return DiskState::Refused;
     }
-    if (!damaged_) CHECK(state == DiskState::Sound);
-    if (!may_be_older_) CHECK(state != DiskState::Outdated);
-    return state;
+    const FoundAndWritten states{.found = found.value(), .written = written};
+    const std::string parts = differing_parts(states);
+    if (parts.empty()) return DiskState::Sound;
+    const std::optional<LogIndex> changed = changed_entry(states);
+    if (changed || !may_be_older_) {
+        report({.what = changed ? fmt::format("returns entry {} with other content than it has "
+                                              "written",
+                                              changed->value())
+                                : fmt::format("{}; the difference is in: {}",
+                                              damaged_ ? "does not notice that its disk is damaged"
+                                                       : "does not find what it has made durable",
+                                              parts),
+                .written = words_of_state(written),
+                .found = words_of_state(found.value())});
+    }
+    return DiskState::Outdated;
 }
 
 SqliteHost::Found SqliteHost::recover(const MemoryStorage& shadow) {
@@ -162,8 +189,9 @@ SqliteHost::Found SqliteHost::recover(const MemoryStorage& shadow) {
 bool SqliteHost::sync(std::size_t count) {
     CHECK(count > 0 && count <= queue_.size());
     const std::span<Write> writes(queue_.data(), count);
-    if (!storage_->commit(writes).ok()) {
-        CHECK(damaged_ || calls_failed_);
+    if (const Result<WriteId> done = storage_->commit(writes); !done.ok()) {
+        blame("commit", done.error());
+        if (!commit_failed_) failed_writes_ = count;
         commit_failed_ = true;
         return false;
     }
@@ -179,11 +207,36 @@ bool SqliteHost::sync(std::size_t count) {
     return true;
 }
 
+std::size_t SqliteHost::left_by_failed_commit(const MemoryStorage& shadow) {
+    return failed_writes_ == 0 ? 0 : survivors(look(), shadow, failed_writes_);
+}
+
+std::optional<EntryRange> SqliteHost::read_entries(LogIndex first, uint32_t count) {
+    std::optional<EntryRange> entries = storage_->read_entries(first, count);
+    if (!entries) check_read();
+    return entries;
+}
+
+std::optional<Payload> SqliteHost::read_snapshot(LogIndex index, Payload::Part part) {
+    std::optional<Payload> bytes = storage_->read_snapshot(index, part);
+    if (!bytes) check_read();
+    return bytes;
+}
+
+void SqliteHost::check_read() {
+    if (const std::optional<Error> damage = storage_->damage()) blame("read", *damage);
+}
+
 // When SQLite's log is long, it is copied to the database and starts again. This can happen some
 // writes late, and each write adds every page that it changes.
-void SqliteHost::check_log() const {
+void SqliteHost::check_log() {
     const uint64_t longest = 2 * (kLogBytes + 2 * largest_write_);
-    if (is_sound()) CHECK(disk_.durable_bytes(kWalFile) <= longest);
+    const uint64_t bytes = disk_.durable_bytes(kWalFile);
+    if (!is_sound() || bytes <= longest) return;
+    report({.kind = StorageDefect::Kind::Space,
+            .what = fmt::format("lets SQLite's log grow to {} bytes; checkpoints should keep it "
+                                "below {}",
+                                bytes, longest)});
 }
 
 void SqliteHost::compare(const MemoryStorage& shadow) {
@@ -204,52 +257,72 @@ void SqliteHost::check_leftovers() {
             Write write;
             write.id = WriteId(1);
             write.pieces.push_back({draft, pieces, Payload::copy_of("x")});
-            CHECK(storage_->commit(std::span(&write, 1)).ok());
+            const Result<WriteId> done = storage_->commit(std::span(&write, 1));
+            if (!done.ok()) return blame("commit", done.error());
         }
         const Result<uint64_t> rows = leftover_rows(disk_.image(), vfs_.name() + "_copy");
-        CHECK(rows.ok());
-        CHECK(rows.value() < left);
+        if (!rows.ok()) return blame("read its database", rows.error());
+        if (rows.value() >= left) {
+            return report({.kind = StorageDefect::Kind::Space,
+                           .what = fmt::format("never removes {} unused rows of its database",
+                                               rows.value())});
+        }
         left = rows.value();
     }
 }
 
 bool SqliteHost::seal() {
-    commit_failed_ = storage_->seal().has_value();
-    if (commit_failed_) CHECK(damaged_ || calls_failed_);
+    const std::optional<Error> error = storage_->seal();
+    if (error) blame("write a seal", *error);
+    commit_failed_ = error.has_value();
     return !commit_failed_;
+}
+
+std::size_t SqliteHost::interrupt(const Crash& crash, MemoryStorage& shadow) {
+    const bool seal_is_cut = crash.sealing && crash.whole == 0;
+    if (crash.sealing && !seal_is_cut) (void)seal();
+    if (crash.whole > 0 && !commit_failed_ && sync(crash.whole)) {
+        for (std::size_t i = 0; i < crash.whole; ++i) shadow.sync_one();
+    }
+    const std::size_t cut = crash.calls_of_next ? std::min(crash.writes_of_next, queue_.size()) : 0;
+    unsealed_ = end_unknown_ = seal_due() || cut > 0 || commit_failed_;
+    may_be_older_ |= damaged_ && unsealed_;
+    if (commit_failed_) return std::exchange(failed_writes_, 0);
+    if (!crash.calls_of_next) return 0;
+    disk_.die_after(*crash.calls_of_next, Counted::Changes);
+    if (seal_is_cut) (void)storage_->seal();
+    if (cut > 0) (void)storage_->commit(std::span(queue_).first(cut));
+    if (cut > 1 && disk_.dead()) SOMETIMES("a crash interrupts a commit of several writes");
+    return cut;
 }
 
 DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
     CHECK(queue_.size() == shadow.pending());
-    const bool seal_is_cut = crash.sealing && crash.whole == 0;
-    if (crash.sealing && !seal_is_cut) (void)seal();
-    for (std::size_t i = 0; i < crash.whole && !commit_failed_; ++i) {
-        if (sync_one()) shadow.sync_one();
-    }
-    const bool cut = !queue_.empty() && (commit_failed_ || crash.calls_of_next.has_value());
-    unsealed_ = end_unknown_ = seal_due() || cut || commit_failed_;
-    may_be_older_ |= damaged_ && unsealed_;
-    if (crash.calls_of_next && !commit_failed_) {
-        disk_.die_after(*crash.calls_of_next);
-        if (seal_is_cut) (void)storage_->seal();
-        if (cut) (void)storage_->commit(std::span(&queue_.front(), 1));
-    }
+    std::size_t in_doubt = interrupt(crash, shadow);
     queue_.clear();
     storage_.reset();
-    if (crash.process_only && !damaged_ && !calls_failed_) {
+    cached_ = crash.process_only && !damaged_;
+    if (cached_) {
+        if (commit_failed_) SOMETIMES("the system's cache outlives a failed commit");
         disk_.end_process();
     } else {
         disk_.crash();
     }
-    const Result<Recovered> found = disk_.failing() ? look() : reopen();
-    MemoryStorage without = shadow;
-    without.crash({});
-    if (cut && found.ok() && !same(found.value(), without.recover().value())) {
-        shadow.crash({.whole = 1, .parts = 0});
-        if (same(found.value(), shadow.recover().value())) return DiskState::Sound;
+    // A commit is there completely or not at all. The first start that succeeds decides this.
+    const auto settle = [&](const Result<Recovered>& found) {
+        shadow.crash({.whole = survivors(found, shadow, std::exchange(in_doubt, 0))});
+        return judge(found, shadow);
+    };
+    if (crash.calls_of_start && !damaged_) {
+        disk_.die_after(*crash.calls_of_start, Counted::Changes);
+        const Result<Recovered> found = find_at({disk_, vfs_.name()});
+        if (disk_.dead()) SOMETIMES("the power fails while a storage is opened");
+        if (found.ok() || !(disk_.dead() || disk_.failing())) settle(found);
+        disk_.crash();
+        cached_ = false;
+        unsealed_ = true;
     }
-    shadow = std::move(without);
-    return judge(found, shadow);
+    return settle(disk_.failing() ? look() : reopen());
 }
 
 void SqliteHost::wipe() {
@@ -259,7 +332,7 @@ void SqliteHost::wipe() {
     disk_.limit(std::nullopt);
     disk_.replace({});
     damaged_ = false;
-    unsealed_ = false;
+    unsealed_ = cached_ = false;
     may_be_older_ = false;
     open_new({});
 }
@@ -297,7 +370,7 @@ std::optional<Error> SqliteHost::lose_log(LogPart part) {
     if (!setup_.log_files) return Error{"no file was lost: its log is in the database"};
     may_be_older_ |= damaged_ || (end_unknown_ && part == LogPart::Recent);
     damaged_ = true;
-    SimDisk::Image left = disk_.image();
+    SimDisk::Image left = files();
     const auto newest = left.files.find(newest_log_file(left, vfs_.name() + "_copy"));
     if (newest == left.files.end()) return std::nullopt;
     const auto before = saved_.files.find(newest->first);
@@ -310,6 +383,7 @@ std::optional<Error> SqliteHost::lose_log(LogPart part) {
     }
     storage_.reset();
     disk_.replace(left);
+    cached_ = false;
     return std::nullopt;
 }
 
@@ -339,7 +413,7 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
             disk_.misplace_next(change.where);
             return DiskState::Sound;
         case DiskChangeKind::Save:
-            saved_ = disk_.image();
+            saved_ = files();
             return DiskState::Sound;
         case DiskChangeKind::RollBack:
         case DiskChangeKind::Restore:
@@ -355,6 +429,7 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
     CHECK(queue_.empty());
     damaged_ = change.kind != DiskChangeKind::Restore;
     may_be_older_ = damaged_;
+    cached_ = false;
     storage_.reset();
     disk_.replace(change.kind == DiskChangeKind::Lose    ? SimDisk::Image()
                   : change.kind == DiskChangeKind::Clone ? other->disk_.image()

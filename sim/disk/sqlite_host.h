@@ -5,10 +5,10 @@
 // seal at any call of the disk. Afterwards the MemoryStorage is set to what SQLite finds.
 //
 // While no fault damages the disk, the storage must not refuse to start, and must find nothing that
-// a crash cannot leave. A CHECK ends the run otherwise. If one bit has changed or one write was
-// misplaced, the storage may refuse to start. It must still not accept an older state if the disk
-// was sealed before the crash, and must never accept a changed entry. The same holds if the newest
-// part of a log in files is missing.
+// a crash cannot leave. Otherwise that is reported as its defect. If one bit has changed or one
+// write was misplaced, the storage may refuse to start. It must still not accept an older state if
+// the disk was sealed before the crash, and must never accept a changed entry. The same holds if
+// the newest part of a log in files is missing.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@
 #include "sim/disk/sim_disk.h"
 #include "sim/disk/sim_vfs.h"
 #include "sim/storage/memory_storage.h"
+#include "sim/storage/storage_defect.h"
 
 namespace wavetank {
 
@@ -30,6 +31,8 @@ class SqliteHost {
         ServerId server;
         uint64_t seed = 0;       // seed for the effects of crashes
         bool log_files = false;  // the log is in files of its own
+        bool powersafe_overwrite = true;
+        StorageDefectSink report;  // is told of the first defect of the storage
     };
     // Starts with `initial`, all of it durable, and with the content of its snapshot, if it has
     // one. Requires that `initial` has no unfinished snapshot.
@@ -48,7 +51,11 @@ class SqliteHost {
     // the disk may hold any part of them, and the server must stop. Requires that they are queued.
     [[nodiscard]] bool sync(std::size_t count);
     [[nodiscard]] bool sync_one() { return sync(1); }
-    WriteId oldest_write() const { return queue_.front().id; }
+    const std::vector<Write>& queue() const { return queue_; }
+    // True if a commit or seal has failed since the storage was opened.
+    bool commit_failed() const { return commit_failed_; }
+    // The number of queued writes that are durable although their commit has failed.
+    std::size_t left_by_failed_commit(const MemoryStorage& shadow);
     // Compares the storage with `shadow`, for some of the writes that removed or replaced
     // something.
     void compare(const MemoryStorage& shadow);
@@ -64,14 +71,18 @@ class SqliteHost {
     bool found_damage() const { return storage_ && storage_->damage().has_value(); }
 
     // The state of the writes when a crash happens: the first `whole` queued writes are durable,
-    // and the commit of the next one is interrupted after a number of disk calls, if at all.
+    // and the commit of the next ones is interrupted at a call that changes the disk, if at all.
     struct Crash {
         std::size_t whole = 0;
         std::optional<uint64_t> calls_of_next;
         bool sealing = false;  // a seal was under way before all of them
         // Only the process ends and the host keeps its power, so the next process reads all written
-        // data, synced or not. Only used while the disk has never failed or been damaged.
+        // data, synced or not. Not used for a damaged disk.
         bool process_only = false;
+        std::size_t writes_of_next = 1;  // in the interrupted commit; at most all that are left
+        // The server starts again, and the power fails at this call that changes the disk, or after
+        // the start. Not used for a damaged disk.
+        std::optional<uint64_t> calls_of_start = {};
     };
     // Afterwards `shadow` holds what is left on the disk. If acknowledged data is missing there,
     // `shadow` still holds that data.
@@ -87,12 +98,8 @@ class SqliteHost {
     Result<DiskState> change(const DiskChange& change, const MemoryStorage& shadow,
                              const SqliteHost* other);
 
-    std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) {
-        return storage_->read_entries(first, count);
-    }
-    std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) {
-        return storage_->read_snapshot(index, part);
-    }
+    std::optional<EntryRange> read_entries(LogIndex first, uint32_t count);
+    std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part);
 
  private:
     using Opened = Result<std::unique_ptr<Store>>;
@@ -103,12 +110,21 @@ class SqliteHost {
     Opened open_at(const Place& place, const Configuration& configuration) const;
     void open_new(const Configuration& configuration);
     Result<Recovered> reopen();
+    Result<Recovered> find_at(const Place& place) const;
+    SimDisk::Image files() const { return cached_ ? disk_.cached_image() : disk_.image(); }
     Result<Recovered> look();
     bool is_sound() const { return !damaged_ && !calls_failed_ && !commit_failed_; }
-    void check_log() const;
+    void check_log();
+    void check_end_of_log();
+    void check_read();
+    // Reports the error, unless a fault of the disk explains it.
+    void blame(const char* what, const Error& error);
+    void report(const StorageDefect& defect);
+    // Does to the storage what happens before the crash. Returns the number of writes in doubt.
+    std::size_t interrupt(const Crash& crash, MemoryStorage& shadow);
     std::optional<Error> rot(const RotPlace& place, uint32_t bits);
     std::optional<Error> lose_log(LogPart part);
-    DiskState judge(const Result<Recovered>& found, const MemoryStorage& shadow) const;
+    DiskState judge(const Result<Recovered>& found, const MemoryStorage& shadow);
 
     const Setup setup_;
     SimDisk disk_;
@@ -125,9 +141,14 @@ class SqliteHost {
     bool unsealed_ = false;
     // The same, but until the next seal. An older copy of the newest log file then looks intact.
     bool end_unknown_ = false;
-    bool may_be_older_ = false;   // the damage may look like an older, intact state
-    bool calls_failed_ = false;   // or may have, since the storage was opened
-    bool commit_failed_ = false;  // since the storage was opened
+    bool may_be_older_ = false;      // the damage may look like an older, intact state
+    bool calls_failed_ = false;      // or may have, since the storage was opened
+    bool commit_failed_ = false;     // since the storage was opened
+    std::size_t failed_writes_ = 0;  // in that commit, until the crash
+    // A process has ended, and no other one has started since. So the system's cache may hold what
+    // is not durable, and the next start finds that.
+    bool cached_ = false;
+    bool reported_ = false;
 };
 
 }  // namespace wavetank

@@ -20,6 +20,7 @@
 #include "core/raft/options.h"
 #include "core/raft/output.h"
 #include "core/raft/raft.h"
+#include "sim/storage/storage_defect.h"
 
 namespace wavetank {
 
@@ -145,6 +146,8 @@ class Observer {
     // from it. Promises that the server made after `saved` no longer count. `never`: nothing is
     // lost, because the other servers have it.
     virtual void on_disk_restored(Instant /*saved*/) {}
+    // The production storage of a server differs from its model.
+    virtual void on_storage_defect(ServerId, const StorageDefect&) {}
 
     // Called after each step, in this order: the write issued to the disk (if any), the state, each
     // message in the order of sending and as it leaves, the loaded snapshot, and each applied

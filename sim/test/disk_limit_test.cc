@@ -41,6 +41,30 @@ TEST(DiskLimit, WithinItServersAreReplacedAndLivenessIsOwed) {
     }
 }
 
+// The storage writes sectors again that hold durable data, so it needs powersafe overwrite.
+TEST(DiskLimit, DataThatTheStorageLosesIsAFindingOfRecovery) {
+    wavetank::Setup setup;
+    setup.disk.storage = StorageKind::LogFiles;
+    setup.disk.write = {.kind = LatencyKind::Constant, .base = milliseconds(5)};
+    setup.duration = seconds(1);
+    setup.nemesis.emplace().crash = 1;
+    setup.nemesis->interval = {.kind = LatencyKind::Constant, .base = milliseconds(20)};
+    setup.nemesis->duration = setup.nemesis->interval;
+    std::vector<Finding> findings;
+    for (uint64_t seed = 1; seed <= 10; ++seed) {
+        setup.disk.powersafe_overwrite = true;
+        EXPECT_EQ(oracle_of(run_simulation(setup, seed)), "none");
+        setup.disk.powersafe_overwrite = false;
+        const RunRecord record = run_simulation(setup, seed);
+        if (record.verdict == Verdict::Fail) findings.push_back(record.findings[0]);
+    }
+    ASSERT_FALSE(findings.empty());
+    for (const Finding& finding : findings) {
+        EXPECT_EQ(finding.oracle, "recovery");
+        EXPECT_TRUE(finding.message.starts_with("the storage of server ")) << finding.message;
+    }
+}
+
 TEST(DiskLimit, AScenarioMustSayThatItGoesBeyond) {
     for (const DiskChangeKind kind :
          {DiskChangeKind::Rot, DiskChangeKind::RollBack, DiskChangeKind::Lose}) {

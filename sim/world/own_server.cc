@@ -15,6 +15,12 @@ namespace {
 
 constexpr const char* kCannotWrite = "cannot write to its disk";
 
+StorageDefectSink tell_observer(World& world, ServerId server) {
+    return [&world, server](const StorageDefect& defect) {
+        if (world.observer() != nullptr) world.observer()->on_storage_defect(server, defect);
+    };
+}
+
 }  // namespace
 
 OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
@@ -26,7 +32,8 @@ OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
                               .quality = setup.disk,
                               .chance = world.chance(),
                               .initial = setup.initial,
-                              .snapshot = setup.snapshot})),
+                              .snapshot = setup.snapshot,
+                              .report = tell_observer(world, setup.options.id)})),
       groups_writes_(setup.processor.has_value()) {}
 
 Abilities OwnServer::abilities() const {

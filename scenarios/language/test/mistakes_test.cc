@@ -462,6 +462,14 @@ TEST(Mistakes, Members) {
     });
 }
 
+TEST(Mistakes, SectorsAreDestroyedOnlyInTornFiles) {
+    expect_messages({
+        {"disk { powersafe_overwrite: false }",
+         "f:2:8: error: powersafe_overwrite: false needs on_crash: TORN, and storage: SQLITE or "
+         "LOG_FILES"},
+    });
+}
+
 TEST(Mistakes, Matrix) {
     expect_messages({
         {"matrix { leave_out: \"los\" }",

@@ -129,6 +129,7 @@ server_disk {
         bytes_per_second: 10
         on_crash: TORN
         storage: LOG_FILES
+        powersafe_overwrite: false
     }
 }
 processor { turn { constant: "1ms" } input: "3us" bytes_per_second: 9 }

@@ -24,6 +24,37 @@ TEST(SimDirectory, DISABLED_NothingIsLostInManyCrashes) {
     }
 }
 
+TEST(SimDirectory, NothingAcknowledgedIsLostAfterErrors) {
+    for (uint64_t seed = 1; seed <= 40 && !testing::Test::HasFailure(); ++seed) {
+        fail_again_and_again<FilesHost>(seed, 25);
+    }
+}
+
+// Label slow: executed by the test sim_vfs_crashes.
+TEST(SimDirectory, DISABLED_NothingIsLostAfterManyErrors) {
+    for (uint64_t seed = 100; seed < 700 && !testing::Test::HasFailure(); ++seed) {
+        fail_again_and_again<FilesHost>(seed, 40);
+    }
+}
+
+// After a power cut, a file that was being made may begin with the blocks of a deleted, longer one.
+TEST(SimDirectory, TheBeginningOfADeletedFileInANewOneIsNoDamage) {
+    FilesHost host(7);
+    ASSERT_EQ(host.start(), "");
+    for (int i = 0; i < 5; ++i) ASSERT_TRUE(host.commit());
+    const std::string name = "data/log-000002";
+    const std::string deleted = host.disk().image().files.at(name);
+    ASSERT_TRUE(deleted.starts_with("WvTkLog1"));
+    while (host.disk().exists(name)) ASSERT_TRUE(host.commit());
+    host.crash();
+    SimDisk::Image image = host.disk().image();
+    image.files.erase(name);
+    image.files["data/log-009999"] = deleted.substr(0, BatchHeader::kSectorBytes);
+    host.disk().replace(image);
+    ASSERT_EQ(host.start(), "");
+    host.expect_nothing_lost();
+}
+
 TEST(SimDirectory, RotIsFoundOrHarmless) {
     rot_is_found_or_harmless<FilesHost>(30);
 }

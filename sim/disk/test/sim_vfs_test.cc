@@ -30,6 +30,56 @@ TEST(SimVfs, DISABLED_NothingIsLostInManyCrashes) {
     }
 }
 
+TEST(SimVfs, NothingAcknowledgedIsLostAfterErrors) {
+    for (uint64_t seed = 1; seed <= 40 && !testing::Test::HasFailure(); ++seed) {
+        fail_again_and_again<Host>(seed, 25);
+    }
+}
+
+// Label slow: executed by the test sim_vfs_crashes.
+TEST(SimVfs, DISABLED_NothingIsLostAfterManyErrors) {
+    for (uint64_t seed = 100; seed < 700 && !testing::Test::HasFailure(); ++seed) {
+        fail_again_and_again<Host>(seed, 40);
+    }
+}
+
+// The power has failed while the header of an empty log was written.
+TEST(SimVfs, GarbageInPlaceOfTheFirstHeaderIsNoDamage) {
+    Host host(7);
+    ASSERT_EQ(host.start(), "");
+    host.crash();
+    ASSERT_EQ(host.start(), "");  // copies the log into the database
+    host.crash();
+    SimDisk::Image image = host.disk().image();
+    image.files["data/raft.db-wal"] = std::string(32, 'g');
+    host.disk().replace(image);
+    ASSERT_EQ(host.start(), "");
+    ASSERT_TRUE(host.commit());
+    host.crash();
+    ASSERT_EQ(host.start(), "");
+    host.expect_nothing_lost();
+    host.crash();
+
+    image = host.disk().image();
+    image.files["data/raft.db-wal"].replace(0, 32, 32, 'g');
+    host.disk().replace(image);
+    EXPECT_THAT(host.start(), HasSubstr("the header of its -wal file is damaged"));
+}
+
+// The journal of the very first transaction has come back after a power cut, and SQLite has emptied
+// the database. A second crash came before it deleted the new log.
+TEST(SimVfs, AHeaderWithoutFramesIsNoSignOfALostDatabase) {
+    Host host(7);
+    ASSERT_EQ(host.start(), "");
+    host.crash();
+    const std::string log = host.disk().image().files.at("data/raft.db-wal");
+    host.disk().replace({{{"data/raft.db", ""}, {"data/raft.db-wal", log}}});
+    EXPECT_THAT(host.start(), HasSubstr("the database was lost"));
+    host.disk().replace({{{"data/raft.db", ""}, {"data/raft.db-wal", log.substr(0, 32)}}});
+    ASSERT_EQ(host.start(), "");
+    EXPECT_TRUE(host.commit());
+}
+
 TEST(SimVfs, RotIsFoundOrHarmless) {
     rot_is_found_or_harmless<Host>(50);
 }

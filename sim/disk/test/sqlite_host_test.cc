@@ -8,6 +8,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -28,6 +29,15 @@ Recovered beginning() {
     return initial;
 }
 
+SqliteHost::Setup host_setup(uint32_t server, uint64_t seed, bool log_files) {
+    return {.server = ServerId(server),
+            .seed = seed,
+            .log_files = log_files,
+            .report = [seed](const StorageDefect& defect) {
+                ADD_FAILURE() << "seed " << seed << ": the storage " << defect.what;
+            }};
+}
+
 uint64_t found_by(SqliteHost& host, const MemoryStorage& shadow) {
     const SqliteHost::Found found = host.recover(shadow);
     EXPECT_EQ(found.state, DiskState::Sound);
@@ -38,14 +48,14 @@ uint64_t found_by(SqliteHost& host, const MemoryStorage& shadow) {
 class EachHost : public testing::TestWithParam<bool> {};
 
 TEST_P(EachHost, BeginsWithWhatItWasGiven) {
-    SqliteHost host({ServerId(1), 5, GetParam()}, beginning());
+    SqliteHost host(host_setup(1, 5, GetParam()), beginning());
     EXPECT_EQ(found_by(host, MemoryStorage(beginning())), digest_of(beginning()));
     EXPECT_EQ(host.read_entries(LogIndex(257), 44)->size(), 44U);
 }
 
 TEST_P(EachHost, KeepsWhatTheShadowKeeps) {
     for (uint64_t seed = 1; seed <= 30; ++seed) {
-        SqliteHost host({ServerId(1), seed, GetParam()}, beginning());
+        SqliteHost host(host_setup(1, seed, GetParam()), beginning());
         MemoryStorage shadow(beginning());
         RandomWrites random(seed);
         for (int life = 0; life < 10; ++life) {
@@ -66,11 +76,13 @@ TEST_P(EachHost, KeepsWhatTheShadowKeeps) {
                 }
                 EXPECT_TRUE(queued > 0 || random.below(3) > 0 || host.seal()) << seed;
             }
-            const std::size_t whole = random.below(queued + 1);
-            const bool sealing = random.below(2) == 0;
-            const bool process_only = random.below(3) == 0;
-            EXPECT_EQ(host.crash({whole, random.below(20), sealing, process_only}, shadow),
-                      DiskState::Sound);
+            SqliteHost::Crash crash{.whole = random.below(queued + 1),
+                                    .calls_of_next = random.below(10),
+                                    .sealing = random.below(2) == 0,
+                                    .process_only = random.below(3) == 0,
+                                    .writes_of_next = 1 + random.below(3)};
+            if (random.below(3) == 0) crash.calls_of_start = random.below(24);
+            EXPECT_EQ(host.crash(crash, shadow), DiskState::Sound);
             EXPECT_EQ(shadow.pending(), 0U);
             EXPECT_EQ(found_by(host, shadow), digest_of(shadow.recover().value())) << seed;
             random.restart();
@@ -84,7 +96,7 @@ TEST_P(EachHost, KeepsWhatTheShadowKeeps) {
 class DamagedHost : public EachHost {
  protected:
     void begin(uint64_t seed) {
-        host_.emplace(SqliteHost::Setup{ServerId(1), seed, GetParam()}, beginning());
+        host_.emplace(host_setup(1, seed, GetParam()), beginning());
         shadow_.emplace(beginning());
         random_.emplace(seed);
         write(40);
@@ -100,9 +112,24 @@ class DamagedHost : public EachHost {
         }
         return true;
     }
-    DiskState crash() {
+    DiskState crash(const SqliteHost::Crash& how = {}) {
         random_->restart();
-        return host_->crash({}, *shadow_);
+        return host_->crash(how, *shadow_);
+    }
+    // Queues writes that each begin a new term. Returns the term before them.
+    Term queue_terms(uint64_t count) {
+        const Term before = shadow_->hard_state().current_term;
+        for (uint64_t i = 1; i <= count; ++i) {
+            Write write;
+            write.id = WriteId(1'000 + i);
+            write.hard_state = HardState{Term(before.value() + i), ServerId(), true};
+            host_->submit(write);
+            shadow_->submit(write);
+        }
+        return before;
+    }
+    uint64_t terms_since(Term before) const {
+        return shadow_->hard_state().current_term.value() - before.value();
     }
     DiskState change(const DiskChange& change, const SqliteHost* other = nullptr) {
         return host_->change(change, *shadow_, other).value();
@@ -139,6 +166,56 @@ TEST_P(DamagedHost, ErrorsEndTheServerAndDamageNothing) {
             EXPECT_EQ(crash(), DiskState::Sound);
         }
     }
+}
+
+TEST_P(DamagedHost, ACommitOfSeveralWritesIsInterruptedAsAWhole) {
+    std::set<uint64_t> survivors;
+    for (uint64_t seed = 1; seed <= 30; ++seed) {
+        begin(seed);
+        const Term before = queue_terms(5);
+        EXPECT_EQ(crash({.whole = 1, .calls_of_next = 1 + seed % 3, .writes_of_next = 3}),
+                  DiskState::Sound);
+        survivors.insert(terms_since(before));
+    }
+    EXPECT_THAT(survivors, testing::ElementsAre(1, 4));
+}
+
+// The next process finds the writes in the system's cache. A power cut must not take them back, and
+// a copy of the files has them, too.
+TEST_P(DamagedHost, TheCacheOutlivesAFailedSync) {
+    int in_cache = 0;
+    for (uint64_t seed = 1; seed <= 20; ++seed) {
+        begin(seed);
+        const Term before = queue_terms(3);
+        change({.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
+        EXPECT_FALSE(host_->sync(3));
+        EXPECT_EQ(crash({.calls_of_next = {}, .process_only = true}), DiskState::Sound);
+        in_cache += terms_since(before) == 3 ? 1 : 0;
+        change({.kind = DiskChangeKind::Save});
+        EXPECT_FALSE(start().recovered.ok());
+        change({.kind = DiskChangeKind::Mend});
+        EXPECT_TRUE(start().recovered.ok());
+        EXPECT_EQ(crash(), DiskState::Sound);
+        EXPECT_EQ(change({.kind = DiskChangeKind::Restore}), DiskState::Sound);
+    }
+    EXPECT_GT(in_cache, 10);
+}
+
+// The model gets a write that the storage never sees, so it seems to have lost it.
+TEST_P(EachHost, ReportsWhatWasWrittenAndWhatWasFound) {
+    std::vector<StorageDefect> defects;
+    SqliteHost::Setup setup = host_setup(1, 5, GetParam());
+    setup.report = [&](const StorageDefect& defect) { defects.push_back(defect); };
+    SqliteHost host(setup, beginning());
+    Recovered written = beginning();
+    written.entries.push_back(written.entries.back());
+    MemoryStorage shadow(written);
+    EXPECT_EQ(host.crash({}, shadow), DiskState::Outdated);
+    ASSERT_EQ(defects.size(), 1U);
+    EXPECT_EQ(defects[0].kind, StorageDefect::Kind::Data);
+    EXPECT_THAT(defects[0].what, testing::EndsWith("in: log"));
+    EXPECT_THAT(defects[0].written, testing::HasSubstr("entries 1 to 301"));
+    EXPECT_THAT(defects[0].found, testing::HasSubstr("entries 1 to 300"));
 }
 
 TEST_P(DamagedHost, AFullDiskEndsTheServerAndDamagesNothing) {
@@ -300,7 +377,7 @@ TEST_P(DamagedHost, ALostEndOfTheLogIsFound) {
 
 TEST_P(DamagedHost, TheDiskOfAnotherServerIsRefused) {
     begin(1);
-    const SqliteHost other({ServerId(2), 7, GetParam()}, beginning());
+    const SqliteHost other(host_setup(2, 7, GetParam()), beginning());
     crash();
     EXPECT_EQ(change({.kind = DiskChangeKind::Clone}, &other), DiskState::Refused);
     const SqliteHost::Found found = start();

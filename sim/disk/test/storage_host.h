@@ -41,7 +41,9 @@ template <class Kind>
 class StorageHost {
  public:
     explicit StorageHost(uint64_t seed)
-        : random_(mix(seed, 1)), disk_(seed), vfs_(disk_, "sim_test") {
+        : random_(mix(seed, 1)),
+          disk_(seed, {.short_writes = true, .garbage = true}),
+          vfs_(disk_, "sim_test") {
         SimVfs::seed_sqlite(seed);
         setup_.directory = "data";
         setup_.cluster = 0xc1;
@@ -153,6 +155,38 @@ uint64_t crash_again_and_again(uint64_t seed, int lives) {
     host.expect_nothing_lost();
     EXPECT_FALSE(testing::Test::HasFailure()) << "seed " << seed;
     return crashes;
+}
+
+// Several runs of one host, in which writes and syncs begin to fail at any time, also before the
+// start. Each run ends with a power cut, or with the end of the process alone.
+template <class Host>
+void fail_again_and_again(uint64_t seed, int lives) {
+    Host host(seed);
+    RandomWrites& random = host.random();
+    const auto fail_sometimes = [&](uint64_t once_in) {
+        if (random.below(once_in) != 0) return;
+        const bool sync = random.below(3) > 0;
+        host.disk().fail({.write = !sync, .sync = sync});
+    };
+    for (int life = 0; life < lives && !testing::Test::HasFailure(); ++life) {
+        fail_sometimes(5);
+        host.disk().die_after(1 + random.below(random.below(2) == 0 ? 20 : 200),
+                              SimDisk::Counted::Changes);
+        const std::string refusal = host.start();
+        if (refusal.empty()) {
+            host.expect_nothing_lost();
+            do {
+                fail_sometimes(10);
+            } while (random.below(4) == 0 ? host.seal() : host.commit());
+        } else {
+            EXPECT_TRUE(host.disk().dead() || host.disk().failing()) << refusal;
+        }
+        host.disk().fail({});
+        random.below(2) == 0 ? host.crash() : host.end_process();
+    }
+    EXPECT_EQ(host.start(), "");
+    host.expect_nothing_lost();
+    EXPECT_FALSE(testing::Test::HasFailure()) << "seed " << seed;
 }
 
 // A fault of the disk must be found, or have no effect. On a disk that was not sealed, the last

@@ -1,0 +1,23 @@
+// What the production storage of a simulated server has done wrong. Its disk notices this, because
+// it also has a model of the storage; the judge makes a finding of it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+namespace wavetank {
+
+struct StorageDefect {
+    enum class Kind : uint8_t {
+        Data,   // it loses or changes data, or fails without a fault of the disk
+        Space,  // it keeps what is no longer needed
+    };
+    Kind kind = Kind::Data;
+    std::string what;          // continues "the storage of server 1 ..."
+    std::string written = {};  // the state that was durable; empty if it does not matter
+    std::string found = {};    // the state that the storage returns; empty if there is none
+};
+using StorageDefectSink = std::function<void(const StorageDefect&)>;
+
+}  // namespace wavetank
