@@ -1,3 +1,4 @@
+// Comparisons part by part, and the words for a state.
 #include "sim/disk/recovered_difference.h"
 
 #include <fmt/format.h>
