@@ -41,20 +41,18 @@ KvCommand KvGenerator::next() {
     KvCommand command;
     command.function = draw_function();
     const uint64_t key = below(bits(), setup_.keys);
-    command.key = keys_[key];
-    uint32_t& appends = appends_[key];
-    if (command.function == KvFunction::Append) {
-        if (appends >= setup_.appends_in_a_row_max) command.function = KvFunction::Put;
-        ++appends;
+    command.key = "k" + std::to_string(key);
+    if (command.function == KvFunction::Append && appends_[key]++ >= setup_.appends_in_a_row_max) {
+        command.function = KvFunction::Put;
     }
     switch (command.function) {
         case KvFunction::Get:
             break;
         case KvFunction::Delete:
-            appends = 0;
+            appends_.erase(key);
             break;
         case KvFunction::Put:
-            appends = 0;
+            appends_.erase(key);
             [[fallthrough]];
         case KvFunction::Append:
             command.value = draw_value();

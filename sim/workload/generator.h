@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,12 +20,7 @@ class KvGenerator {
     // With `reads_only` it draws only gets.
     KvGenerator(const WorkloadSetup& setup, const Chance& chance, uint32_t client,
                 bool reads_only = false)
-        : setup_(setup),
-          chance_(chance),
-          client_(client),
-          reads_only_(reads_only),
-          appends_(setup.keys, 0) {
-        for (uint32_t key = 0; key < setup.keys; ++key) keys_.push_back("k" + std::to_string(key));
+        : setup_(setup), chance_(chance), client_(client), reads_only_(reads_only) {
         value_prefix_ = std::to_string(client + 1) + ".";
     }
 
@@ -45,11 +41,11 @@ class KvGenerator {
     const Chance& chance_;
     uint32_t client_;
     bool reads_only_;
-    std::vector<std::string> keys_;
     std::string value_prefix_;
     uint64_t ordinal_ = 0;
     uint64_t value_ordinal_ = 0;
-    std::vector<uint32_t> appends_;  // appends by key, since this client's last put or delete
+    // Appends by key, since this client's last put or delete. Only for keys that have any.
+    std::map<uint64_t, uint32_t> appends_;
 };
 
 // See kv_command_of(); words are divided by spaces.

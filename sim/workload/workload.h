@@ -1,6 +1,7 @@
 // The settings of the clients' workload.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -71,5 +72,14 @@ struct WorkloadSetup {
     Ratio watches;          // reads after which the client also waits until the value changes
     Duration keep_alive{};  // time until an idle session is kept alive; zero: it may expire
 };
+
+// The memory that padded values take after this number of operations: the history has each one, and
+// each server has those of its keys.
+inline uint64_t bytes_of_values(const WorkloadSetup& setup, uint32_t servers, uint64_t operations) {
+    const uint64_t per_key = setup.mix.append > 0 ? uint64_t{setup.appends_in_a_row_max} + 1 : 1;
+    const uint64_t stored = std::min(operations, setup.keys * per_key);
+    return (operations + stored * servers) * setup.value_bytes;
+}
+constexpr uint64_t kBytesOfValuesMax = uint64_t{4} << 30;
 
 }  // namespace wavetank

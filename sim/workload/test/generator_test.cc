@@ -19,6 +19,12 @@ std::vector<KvCommand> drawn(const WorkloadSetup& setup, uint32_t client, int co
     return commands;
 }
 
+TEST(Generator, MakesKeysWhenTheyAreUsed) {
+    std::set<std::string> keys;
+    for (const KvCommand& command : drawn({.keys = UINT32_MAX}, 0, 100)) keys.insert(command.key);
+    EXPECT_EQ(keys.size(), 100U);
+}
+
 TEST(Generator, DrawsByWeight) {
     std::map<KvFunction, int> count;
     for (const KvCommand& command : drawn({}, 0, 12'000)) ++count[command.function];
