@@ -109,6 +109,7 @@ struct LibraryStep {
     LogIndex commit_index;
     LogIndex last_applied;
     const std::vector<ServerId>& voters;
+    LogIndex voters_index = {};  // of the entry that made them the voters; zero: it does not say
     // An entry from first_index to last_index. Empty if it does not show its log.
     std::function<LibraryEntry(LogIndex)> entry = nullptr;
 };

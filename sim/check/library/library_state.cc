@@ -41,7 +41,9 @@ void LibraryState::on_step(const LibraryStep& now) {
     }
     server.role = now.role;
     server.commit = now.commit_index;
-    if (server.voters != now.voters) server.voters = now.voters;
+    if (server.voters == now.voters) return;
+    server.former_voters = std::exchange(server.voters, now.voters);
+    server.voters_index = now.voters_index ? now.voters_index : now.last_index;
 }
 
 void LibraryState::judge_term(const LibraryStep& now, const Server& before) {
@@ -100,6 +102,16 @@ bool LibraryState::has(const Server& server, LogIndex index, const LibraryEntry&
     return index.value() < server.log.size() && server.log[index.value()] == entry;
 }
 
+std::vector<ServerId> LibraryState::holders(const std::vector<ServerId>& voters, LogIndex index,
+                                            const LibraryEntry& entry) const {
+    std::vector<ServerId> all;
+    for (const ServerId voter : voters) {
+        const auto found = servers_.find(voter);
+        if (found != servers_.end() && has(found->second, index, entry)) all.push_back(voter);
+    }
+    return all;
+}
+
 void LibraryState::judge_leader(const LibraryStep& now, const Server& before) {
     const bool led = before.role == Role::Leader && before.term == now.current_term;
     if (!led || now.role != Role::Leader || before.voters != now.voters) return;
@@ -115,19 +127,21 @@ void LibraryState::judge_leader(const LibraryStep& now, const Server& before) {
             now.server);
         return;
     }
-    std::string holders;
-    std::size_t copies = 0;
-    for (const ServerId voter : now.voters) {
-        const auto found = servers_.find(voter);
-        if (found == servers_.end() || !has(found->second, commit, entry)) continue;
-        holders += (copies++ == 0 ? "" : ", ") + std::to_string(voter.value());
+    const std::vector<ServerId> copies = holders(now.voters, commit, entry);
+    if (copies.size() * 2 > now.voters.size()) return;
+    const std::vector<ServerId>& former = before.former_voters;
+    if (commit <= before.voters_index &&
+        holders(former, commit, entry).size() * 2 > former.size()) {
+        return;
     }
-    if (copies * 2 > now.voters.size()) return;
+    std::string names;
+    for (const ServerId id : copies)
+        names += (names.empty() ? "" : ", ") + std::to_string(id.value());
     findings_.report(
         kDurableQuorum,
         {fact(now.server, "leads term {} and commits up to entry {}", now.current_term, commit),
-         cluster_fact("has that entry only on {} of {} servers: {}", copies, now.voters.size(),
-                      holders)},
+         cluster_fact("has that entry only on {} of {} servers: {}", copies.size(),
+                      now.voters.size(), names)},
         "server {} commits an entry that no majority has", now.server);
 }
 

@@ -37,6 +37,10 @@ class LibraryState {
         LogIndex commit;
         bool restarted = false;  // since the last step
         std::vector<ServerId> voters;
+        // The voters before them. They may still commit the entry of the change, and those before
+        // it: their majority shares a server with each majority of the new voters (thesis 4.1).
+        std::vector<ServerId> former_voters;
+        LogIndex voters_index;
         LogIndex first;                 // of the log
         std::vector<LibraryEntry> log;  // by index; those before `first` mean nothing
     };
@@ -51,6 +55,8 @@ class LibraryState {
     void follow_log(const LibraryStep& now, Server& server);
     void judge_leader(const LibraryStep& now, const Server& before);
     void judge_commits(const LibraryStep& now, const Server& before);
+    std::vector<ServerId> holders(const std::vector<ServerId>& voters, LogIndex index,
+                                  const LibraryEntry& entry) const;
     bool has(const Server& server, LogIndex index, const LibraryEntry& entry) const;
 
     Findings& findings_;

@@ -37,11 +37,13 @@ class LibraryStateTest : public testing::Test {
              .last_index = LogIndex(seen.first - 1 + seen.log.size()),
              .commit_index = LogIndex(seen.commit),
              .voters = voters_,
+             .voters_index = voters_index_,
              .entry = [&](LogIndex index) { return seen.log.at(index.value() - seen.first); }});
     }
     std::string finding() const { return findings_.empty() ? "" : findings_.kept()[0].message; }
 
-    const std::vector<ServerId> voters_{ServerId(1), ServerId(2), ServerId(3)};
+    std::vector<ServerId> voters_{ServerId(1), ServerId(2), ServerId(3)};
+    LogIndex voters_index_;
     Findings findings_;
     LibraryState state_{findings_};
 };
@@ -58,6 +60,18 @@ TEST_F(LibraryStateTest, CommitWithoutAMajority) {
     step(1, {.role = Role::Leader, .log = entries({1, 1})});
     step(2, {.log = entries({1})});
     step(1, {.role = Role::Leader, .commit = 2, .log = entries({1, 1})});
+    EXPECT_EQ(finding(), "server 1 commits an entry that no majority has");
+}
+
+TEST_F(LibraryStateTest, TheOldVotersMayCommitAChangeButNothingAfterIt) {
+    voters_ = {ServerId(1)};
+    step(1, {.role = Role::Leader, .log = entries({1})});
+    voters_ = {ServerId(1), ServerId(2)};
+    voters_index_ = LogIndex(2);
+    step(1, {.role = Role::Leader, .log = entries({1, 1, 1})});
+    step(1, {.role = Role::Leader, .commit = 2, .log = entries({1, 1, 1})});
+    EXPECT_EQ(finding(), "");
+    step(1, {.role = Role::Leader, .commit = 3, .log = entries({1, 1, 1})});
     EXPECT_EQ(finding(), "server 1 commits an entry that no majority has");
 }
 
