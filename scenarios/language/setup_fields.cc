@@ -47,6 +47,7 @@ inline void check_fields(const Block& block, LinkSetup* link) {
 }
 
 inline void check_fields(const Block& block, MessageFault* fault) {
+    fault->line = block.place().line;
     if (block.has("from") == block.has("from_client") ||
         block.has("to") == block.has("to_client")) {
         block.error(

@@ -40,7 +40,9 @@ struct MessageFault {
     uint32_t to_client = 0;
     uint64_t number = 0;  // among all messages in this direction, from 1
     MessageFate fate = MessageFate::Lost;
+    bool may_be_nobody = false;  // a run may pass although this does not happen
+    int line = 0;                // in its file; zero: it has none
 };
-WAVETANK_FIELDS(MessageFault, from, from_client, to, to_client, number, fate);
+WAVETANK_FIELDS(MessageFault, from, from_client, to, to_client, number, fate, may_be_nobody);
 
 }  // namespace wavetank

@@ -65,26 +65,52 @@ std::vector<EventQueue::What> Network::release(Direction direction) {
     return std::exchange(link.held, {});
 }
 
-void Network::plan(const std::vector<MessageFault>& faults) {
+Network::Direction Network::direction_of(const MessageFault& fault) const {
     const auto endpoint = [this](ServerId server, uint32_t client) {
         return (server ? server.value() : servers_ + client) - 1;
     };
+    return {endpoint(fault.from, fault.from_client), endpoint(fault.to, fault.to_client)};
+}
+
+void Network::plan(const std::vector<MessageFault>& faults) {
     planned_.clear();
     for (const MessageFault& fault : faults) {
-        const Direction direction{endpoint(fault.from, fault.from_client),
-                                  endpoint(fault.to, fault.to_client)};
-        planned_.emplace(place_of(direction), fault.number, fault.fate);
+        planned_[{place_of(direction_of(fault)), fault.number, fault.fate}] = Planned::Waits;
     }
 }
 
+void Network::on_corrupted(Direction direction) {
+    const auto found =
+        planned_.find({place_of(direction), sent(direction), MessageFate::Corrupted});
+    if (found != planned_.end()) found->second = Planned::Happened;
+}
+
+std::string Network::why_not_yet(const MessageFault& fault) const {
+    const Direction direction = direction_of(fault);
+    const Planned state = planned_.at({place_of(direction), fault.number, fault.fate});
+    if (state == Planned::Happened) return "";
+    if (state == Planned::Chosen) {
+        return fault.from && fault.to ? "the message has no payload"
+                                      : "only messages between servers can be corrupted";
+    }
+    if (sent(direction) >= fault.number) return "the link was cut, or has lost the message itself";
+    return "the messages in this direction end with number " + std::to_string(sent(direction));
+}
+
 inline bool Network::happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number) {
-    if (!by_chance && (planned_.empty() || !planned_.contains({place, number, fate}))) return false;
+    const auto planned = planned_.empty() ? planned_.end() : planned_.find({place, number, fate});
+    if (planned != planned_.end()) {
+        planned->second = fate == MessageFate::Corrupted ? Planned::Chosen : Planned::Happened;
+    } else if (!by_chance) {
+        return false;
+    }
     if (log_ == nullptr) return true;
     const auto server = [this](uint32_t end) { return ServerId(end < servers_ ? end + 1 : 0); };
     const auto client = [this](uint32_t end) { return end < servers_ ? 0 : end + 1 - servers_; };
     const uint32_t from = place >> 16;
     const uint32_t to = place & UINT16_MAX;
-    log_->push_back({server(from), client(from), server(to), client(to), number, fate});
+    // With another seed, or in another program, there may be no such message.
+    log_->push_back({server(from), client(from), server(to), client(to), number, fate, true});
     return true;
 }
 

@@ -5,8 +5,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
-#include <set>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -29,6 +30,14 @@ struct LinkProfile {
     bool only_delays;  // every message arrives once, in order
     LatencySampler latency;
     LatencySampler reorder_delay;
+};
+
+// An amount of messages.
+struct MessageLoad {
+    uint64_t messages = 0;
+    uint64_t bytes = 0;
+    void operator+=(MessageLoad more) { *this = {messages + more.messages, bytes + more.bytes}; }
+    void operator-=(MessageLoad less) { *this = {messages - less.messages, bytes - less.bytes}; }
 };
 
 class Network {
@@ -70,6 +79,12 @@ class Network {
 
     // These faults happen in addition to the random ones. They replace those of an earlier call.
     void plan(const std::vector<MessageFault>& faults);
+    // To be called when the last message in this direction had a byte that could be changed.
+    void on_corrupted(Direction direction);
+    // Why this fault has not happened so far; empty if it has. Requires that it is planned.
+    std::string why_not_yet(const MessageFault& fault) const;
+    // The messages so far, also the lost ones.
+    uint64_t sent(Direction direction) const { return link_of(direction).ordinal; }
     // Adds each fault of a message to `faults`, which must outlive the network. A run in which
     // they replace the random faults is the same run. Only the first copy of a message is logged.
     void log_to(std::vector<MessageFault>* faults) { log_ = faults; }
@@ -140,6 +155,7 @@ class Network {
         if (at > link.last_arrival) link.last_arrival = at;
         return link.last_arrival;
     }
+    Direction direction_of(const MessageFault& fault) const;
     Arrivals draw(Link& link, uint32_t place, Instant now, uint64_t bytes);
     bool happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number);
     bool pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves);
@@ -150,7 +166,8 @@ class Network {
     const Chance& chance_;
     std::vector<std::unique_ptr<LinkProfile>> profiles_;  // every quality seen so far
     std::vector<Link> links_;
-    std::set<std::tuple<uint32_t, uint64_t, MessageFate>> planned_;  // place, number, fate
+    enum class Planned : uint8_t { Waits, Chosen, Happened };  // Chosen: to be corrupted
+    std::map<std::tuple<uint32_t, uint64_t, MessageFate>, Planned> planned_;  // place, number, fate
     std::vector<MessageFault>* log_ = nullptr;
     uint64_t version_ = 0;
     uint64_t cuts_ = 0;       // of all links

@@ -119,7 +119,7 @@ client_network { latency { normal { mean: "5ms" deviation: "1ms" cap: "9ms" } } 
 link { from: 1 to: 2 quality { loss: "0%" } }
 link { quality { latency { lognormal { median: "1ms" p84: "2ms" cap: "1m" } } } }
 message_fault { from: 1 to_client: 2 number: 3 fate: LOST }
-message_fault { from_client: 2 to: 1 number: 4 fate: REORDERED }
+message_fault { from_client: 2 to: 1 number: 4 fate: REORDERED may_be_nobody: true }
 encoded_links: true
 disk { write { bimodal { fast: "1ms" slow: "9ms" slow_share: "5%" } } on_crash: LOSE_ALL }
 server_disk {
@@ -132,7 +132,7 @@ server_disk {
         powersafe_overwrite: false
     }
 }
-processor { turn { constant: "1ms" } input: "3us" bytes_per_second: 9 }
+processor { turn { constant: "1ms" } input: "3us" bytes_per_second: 11 }
 clock { server: 1 offset: "-1ms" }
 clock { server: 2 drift_ppm: -3 }
 clock { server: 4 error_bound: "0s" }
