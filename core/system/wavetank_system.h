@@ -26,7 +26,7 @@
 extern "C" {
 #endif
 
-#define WAVETANK_SYSTEM_VERSION 3
+#define WAVETANK_SYSTEM_VERSION 4
 
 /* Bytes that belong to whoever passes them. They are valid until the called function returns, or,
  * if they were returned, until the next call. */
@@ -43,8 +43,9 @@ typedef struct wt_host wt_host;
 struct wt_host {
     uint32_t version; /* of the host. If it is less than WAVETANK_SYSTEM_VERSION, do not start */
     uint32_t id;      /* of this server */
-    uint32_t servers; /* the cluster begins with the members 1..servers. A server with a higher id
-                         waits until it is added; see wavetank_order */
+    uint32_t servers; /* the cluster begins with the members 1..servers. It is the same number
+                         on all servers. One with a higher id waits until it is added; see
+                         wavetank_order */
     /* Timeouts in nanoseconds that suit the scenario's network. An election timeout is a random
      * time from the minimum to the maximum. */
     int64_t heartbeat_interval;
@@ -54,7 +55,8 @@ struct wt_host {
     uint64_t snapshot_entries;
 
     /* This server's own clock, in nanoseconds. It may run fast or slow, differs from others, and
-     * may jump ahead, but never goes back. */
+     * may jump ahead, but never goes back, not even at a restart. It begins at about one day, so it
+     * is always positive. */
     int64_t (*now)(wt_host*);
     /* The time since the run began, the same for all servers. Only for a runtime that all servers
      * share, such as Go's. */
@@ -170,9 +172,22 @@ void wavetank_entry(void* server, uint64_t index, wt_entry* entry);
  * or with `refuse`. Without this function, scenarios have no such orders.
  *
  * With it, a server may lose its disk for good. It never starts again. It is removed, and a new
- * server with another id is added. So adding and removing must work. */
+ * server with another id is added. So adding and removing must work.
+ *
+ * A removed server keeps running, and may be added again with its old id and its old disk. A leader
+ * may be ordered to remove itself. An order may come before the last one is done. */
 enum { WT_TRANSFER = 1, WT_ADD = 2, WT_REMOVE = 3, WT_SNAPSHOT = 4 };
 void wavetank_order(void* server, uint64_t request, int order, uint32_t who);
+
+/* Returns the orders that the library does not support, as a sum (since version 4). It never gets
+ * them. Random faults leave them out, and a scenario that needs one ends as UNKNOWN. Without this
+ * function it supports all.
+ *
+ * WT_NO_OLD_IDS: WT_ADD for a server whose removal was ordered before.
+ * WT_NO_TRANSFERS: WT_TRANSFER.
+ * WT_NO_LEADER_REMOVAL: WT_REMOVE for the server that gets the order. */
+enum { WT_NO_OLD_IDS = 1, WT_NO_TRANSFERS = 2, WT_NO_LEADER_REMOVAL = 4 };
+int wavetank_unsupported_orders(void);
 
 /* Returns the faults of disks that the library handles, as a sum (since version 3). Without this
  * function there are none.

@@ -110,6 +110,10 @@ void Faults::carry_out(const ChangeMembership& change) {
     }
     const Configuration now = world_.node(*leader).facts().members;
     const Configuration::Members next = members_after(change, now);
+    if (const std::string what = unsupported_in(next); !what.empty()) {
+        if (!change.may_be_nobody) return note_unsupported(what);
+        return report(true, "the system does not support " + what);
+    }
     const std::vector<ServerId> witnesses = witnesses_after(change, now, next);
     change_not_asked_ = wrong_witnesses(now, next, witnesses);
     if (!change_not_asked_.empty()) {
@@ -150,6 +154,19 @@ void Faults::set_witness(uint32_t position, bool witness) {
     if (ran) world_.start(position);
 }
 
+std::string Faults::unsupported_in(const Configuration::Members& members) const {
+    const Node& leader = world_.node(*current_leader(world_));
+    const Configuration& now = leader.facts().members;
+    for (const ServerId id : members.voters) {
+        if (now.contains(id) || id.value() > world_.servers()) continue;
+        if (may_be_added(world_, id.value() - 1)) continue;
+        return fmt::format("adding server {} again after its removal", id.value());
+    }
+    const bool leaves = now.is_voter(leader.id()) && !holds(members.voters, leader.id());
+    if (!leaves || !leader.abilities().refuses_own_removal) return "";
+    return fmt::format("the removal of the leader, which is server {}", leader.id().value());
+}
+
 bool Faults::ask_for(const Configuration::Members& members) {
     const auto leader = current_leader(world_);
     if (!leader) return false;
@@ -158,7 +175,14 @@ bool Faults::ask_for(const Configuration::Members& members) {
 
 bool Faults::ask_for(const MembersRequest& wanted) {
     const auto leader = current_leader(world_);
-    if (!leader) return false;
+    if (!leader || !unsupported_in(wanted.members).empty()) return false;
+    const std::vector<ServerId>& voters = wanted.members.voters;
+    if (!voters.empty() && world_.member_history().staying(voters).empty()) {
+        change_asked_ = 0;
+        change_not_asked_ = "with the requests that are still open, it would leave no voter";
+        tell(FaultKind::Request, "no membership change is requested: " + change_not_asked_, {});
+        return false;
+    }
     trace({FaultEvent::ChangeMembers}, "membership change requested from", {*leader});
     const uint64_t request = world_.ask(*leader, RequestKind::ChangeMembers, encode(wanted));
     if (request == 0) return false;

@@ -89,7 +89,29 @@ void DiskHealth::asked_for(uint32_t leader, const Configuration& members) {
     if (node.running()) asked_.push_back({leader, node.facts().term, members});
 }
 
+// At worst, only intact servers are removed, and only the others are added.
+bool DiskHealth::bears_open_changes(const Configuration& members,
+                                    std::optional<uint32_t> without) const {
+    const std::vector<MemberHistory::Change> changes = world_.member_history().open_changes();
+    if (changes.empty()) return true;
+    std::vector<ServerId> voters = members.voters();
+    for (const MemberHistory::Change& change : changes) {
+        const uint32_t position = change.who.value() - 1;
+        const bool intact = position != without && counts(position);
+        if (change.adds == intact) continue;
+        std::erase(voters, change.who);
+        if (change.adds) voters.push_back(change.who);
+    }
+    return !voters.empty() && bears(Configuration::of_voters(std::move(voters)), without);
+}
+
 bool DiskHealth::may_lose(uint32_t position) const {
+    for (const Configuration& members : configurations_that_may_return(world_)) {
+        if (!bears(members, position)) return false;
+    }
+    for (const Configuration& members : configurations_that_count(world_)) {
+        if (!bears_open_changes(members, position)) return false;
+    }
     return within_limit_without(position) &&
            std::all_of(asked_.begin(), asked_.end(), [&](const Asked& asked) {
                return !still_leads(asked) || bears(asked.members, position);

@@ -50,7 +50,11 @@ class DiskHealth {
     // is damaged.
     bool may_ask_for(const Configuration& members) const;
     bool within_limit() const { return within_limit_without(std::nullopt); }
-    // True if the limit would still hold without this disk.
+    // True if it holds for these members, whichever of the open requests are carried out as well
+    // (MemberHistory).
+    bool bears_open_changes(const Configuration& members,
+                            std::optional<uint32_t> without = std::nullopt) const;
+    // True if the limit would still hold without this disk, also for members that may return.
     bool may_lose(uint32_t position) const;
     // True if this also holds for a server that goes on after that: a majority without it has its
     // whole log, so no commit depends on what it has acknowledged. Servers that are down do not

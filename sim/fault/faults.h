@@ -87,12 +87,19 @@ class Faults {
     bool replacing() const { return replacements_.under_way(); }
     bool can_replace(uint32_t position) const { return replacements_.possible(position); }
 
-    // Requests these members from the leader. Returns false if there is no leader, or if it refused
-    // at once.
+    // Requests these members from the leader. Returns false if there is no leader, if it refused at
+    // once, or if it must not get this request.
     bool ask_for(const Configuration::Members& members);
     // The same for an operator who has read the configuration before, when its index was
     // `wanted.expected`.
     bool ask_for(const MembersRequest& wanted);
+
+    // What of this change the leader does not support (Abilities); empty if there is nothing.
+    // Requires a leader.
+    std::string unsupported_in(const Configuration::Members& members) const;
+    // The scenario needs such a change, so the run cannot go on.
+    void note_unsupported(std::string what) { unsupported_ = std::move(what); }
+    const std::string& unsupported() const { return unsupported_; }
 
     // Cuts links. Calling the result restores them, unless they were restored meanwhile.
     std::function<void()> start_partition(const Partition& partition);
@@ -228,6 +235,7 @@ class Faults {
     std::optional<EarlyTransfer> early_transfer_;  // see repeat_early_transfer
     std::string problem_;
     std::string allowed_problem_;
+    std::string unsupported_;
     bool disks_changed_ = false;  // true if any disk was changed in this run
 };
 

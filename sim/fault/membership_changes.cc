@@ -26,7 +26,8 @@ MembershipChanges::Chances MembershipChanges::chances(const Configuration& now) 
             chances.voters.push_back(position);
         } else if (now.contains(id)) {
             chances.learners.push_back(position);
-        } else if (!members[position] && !world_.node(position).lost_for_good()) {
+        } else if (!members[position] && !world_.node(position).lost_for_good() &&
+                   may_be_added(world_, position)) {
             chances.outsiders.push_back(position);
         }
     }
@@ -89,6 +90,14 @@ bool MembershipChanges::most_voters_are_no_witnesses(const Change& change) const
     return 2 * (witnesses.size() + (change.as_witness ? 1 : 0)) < change.members.voters().size();
 }
 
+// A Raft that does not refuse a second request carries out both.
+bool MembershipChanges::fits_open_changes(const Change& change, const Configuration& now) const {
+    const std::vector<ServerId>& voters = change.members.voters();
+    const bool too_few = voters.size() < now.voters().size() &&
+                         world_.member_history().staying(voters).size() < voters_min_;
+    return !too_few && faults_.health().bears_open_changes(change.members);
+}
+
 bool MembershipChanges::strike(const std::vector<bool>& working) {
     const auto leader = current_leader(world_);
     if (!leader) return false;
@@ -108,6 +117,7 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     if (!most_voters_are_no_witnesses(change)) return false;
     if (keep_majority_ && !majority_among(change.members, working)) return false;
     if (!faults_.health().may_ask_for(change.members)) return false;
+    if (!fits_open_changes(change, now)) return false;
     if (change.joins) {
         faults_.set_witness(*change.joins, change.as_witness);
         prepare(*change.joins);

@@ -70,12 +70,16 @@ bool Replacements::possible(uint32_t position) const {
     return members_that_count(world_)[position] && waiting_server();
 }
 
+bool Replacements::is_fit(uint32_t position) const {
+    return health_.sound(position) && may_be_added(world_, position);
+}
+
 std::optional<uint32_t> Replacements::waiting_server() const {
     const std::vector<bool> members = members_that_count(world_);
     for (uint32_t position = 0; position < world_.servers(); ++position) {
         const auto same = [&](const Job& job) { return job.position == position; };
         const bool taken = std::any_of(jobs_.begin(), jobs_.end(), same);
-        if (!members[position] && !taken && health_.sound(position)) return position;
+        if (!members[position] && !taken && is_fit(position)) return position;
     }
     return std::nullopt;
 }
@@ -102,7 +106,7 @@ bool Replacements::go_on(Job& job) {
     }
     if (job.returns && !member) {
         // The new disk may have been damaged too, while the server was not a member.
-        job.emptied = health_.sound(job.position);
+        job.emptied = is_fit(job.position);
         if (job.emptied) ask(job, true);
         return false;
     }
@@ -134,6 +138,9 @@ void Replacements::ask(Job& job, bool add) {
     const char* why = "";
     if (!wanted.valid(&why)) return;
     if (health_.sound(job.position) && !health_.may_ask_for(wanted)) return;
+    if (std::string what = faults_.unsupported_in(members); !what.empty()) {
+        return faults_.note_unsupported(std::move(what));
+    }
     faults_.ask_for(members);
     if (!world_.node(*leader).abilities().guards_admin_requests)
         job.next_request = world_.now() + kPatienceWithLibrary;

@@ -51,7 +51,9 @@ class Replacements {
     // Returns true if the job is done.
     bool go_on(Job& job);
     void ask(Job& job, bool add);
-    // A server that is not a member, with an intact disk.
+    // True if its disk is intact, and its id may be added.
+    bool is_fit(uint32_t position) const;
+    // Such a server that is not a member.
     std::optional<uint32_t> waiting_server() const;
 
     World& world_;

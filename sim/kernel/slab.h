@@ -23,6 +23,7 @@ class Slab {
         return number;
     }
     void give_back(uint32_t number) { free_.push_back(number); }
+    std::size_t taken() const { return places_ - free_.size(); }
     // The reference stays valid while other places are taken.
     Value& operator[](uint32_t number) { return blocks_[number / kBlock][number % kBlock]; }
 

@@ -24,7 +24,7 @@ wt_host* running = nullptr;
 
 // Without a running server, the library is being loaded or unloaded.
 int64_t now() {
-    return running == nullptr ? 0 : running->now(running);
+    return running == nullptr ? kLibraryClockMin.nanos : running->now(running);
 }
 uint64_t draw() {
     return running == nullptr ? 0 : running->random(running);
@@ -34,7 +34,7 @@ constexpr int64_t kSecond = 1'000'000'000;
 constexpr int64_t kEpoch = 1'700'000'000 * kSecond;  // the wall clock when a run begins
 
 int64_t wall() {
-    return kEpoch + now();
+    return kEpoch + (now() - kLibraryClockStart.nanos);
 }
 int clock_of_host(clockid_t clock, timespec* out) {
     const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;

@@ -3,9 +3,15 @@
 // not those of this program.
 #pragma once
 
+#include "core/base/time.h"
 #include "core/system/wavetank_system.h"
 
 namespace wavetank {
+
+// No real host has a negative clock. So a library's clock is that of its node plus the first value,
+// and never below the second one. In milliseconds, both fit into 31 bits.
+constexpr Duration kLibraryClockStart = seconds(int64_t{24} * 3600);
+constexpr Duration kLibraryClockMin = kLibraryClockStart / 2;
 
 // Redirects the calls of a library that was loaded with this handle (dlopen). Calls that it makes
 // through other shared libraries are not redirected, except those of std::chrono and

@@ -33,8 +33,10 @@ void LibraryServer::request(const ClientRequest& request) {
     }
     const uint64_t number = note({request.client, request.request, request.kind});
     const Payload body = is_question ? request.body : command_of(request);
+    const Instant time =
+        std::max(node_.now().local + kLibraryClockStart, Instant{} + kLibraryClockMin);
     call([this, number, is_question,
-          bytes = encode(LibraryCommand{number, node_.now().local, is_question, body.bytes()})] {
+          bytes = encode(LibraryCommand{number, time, is_question, body.bytes()})] {
         library_->request(server_, number, {bytes.data(), bytes.size()}, is_question ? 1 : 0);
     });
 }
@@ -78,6 +80,10 @@ void LibraryServer::order(const ClientRequest& request) {
     const std::optional<Order> order = order_for(request);
     if (!order) return refuse(request, "the library cannot do this");
     const uint64_t number = note({request.client, request.request, request.kind});
+    if (request.kind == RequestKind::ChangeMembers) {
+        world_.member_history().on_order(number, {order->what == WT_ADD, order->who},
+                                         Term(seen_.term), world_.now());
+    }
     call([this, number, order] {
         library_->order(server_, number, order->what, order->who.value());
     });

@@ -95,7 +95,8 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
       host_(make_host()) {
     host_.server = this;
     host_.id = setup.options.id.value();
-    host_.servers = static_cast<uint32_t>(first_members_.voters().size());
+    const Configuration& of_cluster = world.committed_configuration().configuration;
+    host_.servers = static_cast<uint32_t>(of_cluster.voters().size());
     host_.snapshot_entries = setup.options.snapshot_entries;
     host_.heartbeat_interval = setup.options.heartbeat_interval.nanos;
     host_.election_timeout_min = setup.options.election_timeout_min.nanos;
@@ -104,6 +105,18 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
 
 LibraryServer::~LibraryServer() {
     if (running()) destroy();
+}
+
+// In an upgrade, both versions must support an order.
+Abilities LibraryServer::abilities() const {
+    const auto excludes = [this](int orders) {
+        return libraries_.first->excludes(orders) || libraries_.later->excludes(orders);
+    };
+    return {.has_files = true,
+            .may_wait_for_write = true,
+            .refuses_old_ids = excludes(WT_NO_OLD_IDS),
+            .refuses_transfers = excludes(WT_NO_TRANSFERS),
+            .refuses_own_removal = excludes(WT_NO_LEADER_REMOVAL)};
 }
 
 void LibraryServer::destroy() {
@@ -155,9 +168,7 @@ bool LibraryServer::start(const Recovered&) {
     members_ = first_members_;
     library_ = library_ == nullptr ? libraries_.first : libraries_.later;
     next_sync_ = disk_free_ = world_.now();
-    last_clock_.reset();
     alarm_.reset();
-    set_back_ = {};
     disk_has_failed_ = has_ended_ = stops_ = false;
     read_disk();
     {
@@ -191,6 +202,7 @@ void LibraryServer::crash() {
 void LibraryServer::forget() {
     acts_.clear();
     waiting_.clear();
+    world_.library_traffic() -= std::exchange(unread_, {});
     open_.clear();
     syncing_.clear();
     unsynced_bytes_ = 0;
@@ -214,7 +226,12 @@ void LibraryServer::call(std::function<void()> what) {
 }
 
 void LibraryServer::receive(const PeerMessage& message) {
-    call([this, from = message.from, bytes = std::string(message.bytes)] {
+    const MessageLoad one{1, message.bytes.size()};
+    unread_ += one;
+    world_.library_traffic() += one;
+    call([this, one, from = message.from, bytes = std::string(message.bytes)] {
+        unread_ -= one;
+        world_.library_traffic() -= one;
         library_->receive(server_, from.value(), bytes_of(bytes));
     });
 }
@@ -253,6 +270,7 @@ void LibraryServer::on_written() {
     const Sync sync = syncing_.front();
     syncing_.pop_front();
     sync.fails ? disk_.fail_sync(on_crash_) : disk_.end_sync();
+    if (!sync.fails) world_.member_history().on_durable(node_.id(), sync.members_shown);
     if (sync.token) {
         const auto tell = sync.fails ? library_->sync_failed : library_->synced;
         call([this, tell, token = *sync.token] { tell(server_, token); });
@@ -293,6 +311,7 @@ void LibraryServer::carry_out(const Act& act) {
     } else if (const auto* sync = std::get_if<Sync>(&act)) {
         disk_.begin_sync();
         syncing_.push_back(*sync);
+        syncing_.back().members_shown = world_.member_history().shown(node_.id());
         const Instant done = std::max(world_.now(), sync->done);
         node_.drive().occupy_until(done);
         node_.drive().finish_at(done);
@@ -317,6 +336,7 @@ void LibraryServer::carry_out(const Answer& answer) {
         return;
     }
     const RequestKind kind = asker.mapped().kind;
+    if (kind == RequestKind::ChangeMembers) world_.member_history().on_answer(answer.request);
     const bool is_command = kind != RequestKind::Query && kind < RequestKind::Status;
     if (answer.refuses && is_command && world_.observer() != nullptr) {
         world_.observer()->on_library_refusal(node_.id(), answer.request);
@@ -374,7 +394,8 @@ void LibraryServer::show(const wt_state& before) {
                      .last_index = LogIndex(seen_.last),
                      .commit_index = LogIndex(seen_.commit),
                      .last_applied = LogIndex(seen_.applied),
-                     .voters = members_.voters()};
+                     .voters = members_.voters(),
+                     .voters_index = LogIndex(seen_.voters_index)};
     if (libraries_.first->entry != nullptr && libraries_.later->entry != nullptr) {
         step.entry = [this](LogIndex index) {
             const InsideServer inside(&host_);
@@ -410,14 +431,17 @@ ServerFacts LibraryServer::facts() const {
 
 int64_t LibraryServer::now() {
     const Instant clock = node_.clock().local(world_.now() + ahead_);
-    if (last_clock_ && clock < *last_clock_) set_back_ = set_back_ + (*last_clock_ - clock);
+    if (clock < last_clock_) clock_ahead_ = clock_ahead_ + (last_clock_ - clock);
     last_clock_ = clock;
-    return (clock + set_back_).nanos;
+    return (clock + clock_ahead_).nanos;
 }
 
 void LibraryServer::wake_at(int64_t when) {
     alarm_ = when;
-    node_.set_deadline(Instant{when} - set_back_);
+    // No run reaches such a time, and sums with it could overflow.
+    const bool never = when > Instant::never().nanos / 4 * 3;
+    node_.set_deadline(never ? Instant::never()
+                             : Instant{std::max<int64_t>(when, 0)} - clock_ahead_);
 }
 
 uint64_t LibraryServer::random() {

@@ -24,8 +24,10 @@
 #include "core/raft/options.h"
 #include "core/server/replicated_state.h"
 #include "sim/library/library_disk.h"
+#include "sim/library/library_libc.h"
 #include "sim/library/store_requests.h"
 #include "sim/library/system_library.h"
+#include "sim/network/network.h"
 #include "sim/observe/observation.h"
 #include "sim/world/conditions.h"
 #include "sim/world/hosted_server.h"
@@ -47,7 +49,7 @@ class LibraryServer final : public HostedServer {
     ~LibraryServer() override;
 
     // HostedServer
-    Abilities abilities() const override { return {.has_files = true}; }
+    Abilities abilities() const override;
     std::optional<Recovered> recover() override;
     bool start(const Recovered& recovered) override;
     void crash() override;
@@ -79,6 +81,7 @@ class LibraryServer final : public HostedServer {
         uint64_t bytes;                 // that it makes durable
         std::optional<uint64_t> token;  // nothing: the server waits for it
         bool fails;
+        uint64_t members_shown = 0;  // MemberHistory::shown when it begins
     };
     struct SendMessage {
         ServerId to;
@@ -174,6 +177,7 @@ class LibraryServer final : public HostedServer {
     Instant disk_free_;
     std::deque<Sync> syncing_;                   // those that have begun
     std::deque<std::function<void()>> waiting_;  // events that came while it was busy
+    MessageLoad unread_;                         // the messages among them
     // A call for its files has failed since its last start, or it has read changed bits.
     bool disk_has_failed_ = false;
     bool has_ended_ = false;          // the library has called `stop`
@@ -182,8 +186,8 @@ class LibraryServer final : public HostedServer {
     std::optional<int64_t> alarm_;    // on the library's clock
     // A library has a clock that never goes back. So what the node's clock was set back is added.
     // The same happens if its syncs take less time than it was told.
-    std::optional<Instant> last_clock_;
-    Duration set_back_;
+    Instant last_clock_ = Instant{} + (kLibraryClockMin - kLibraryClockStart);  // of the node
+    Duration clock_ahead_ = kLibraryClockStart;  // of the node's clock
     wt_state seen_{};
     Configuration members_;  // as seen
     uint64_t requests_ = 0;

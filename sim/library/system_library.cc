@@ -34,6 +34,7 @@ Result<std::unique_ptr<SystemLibrary>> SystemLibrary::load(const std::string& pa
     library->find("wavetank_synced", &library->synced);
     library->find("wavetank_entry", &library->entry);
     library->find("wavetank_order", &library->order);
+    library->find("wavetank_unsupported_orders", &library->unsupported_orders);
     library->find("wavetank_disk_faults", &library->disk_faults);
     library->find("wavetank_sync_failed", &library->sync_failed);
     library->find("wavetank_destroy", &library->destroy);

@@ -30,12 +30,17 @@ class SystemLibrary {
     decltype(&wavetank_synced) synced = nullptr;
     decltype(&wavetank_entry) entry = nullptr;
     decltype(&wavetank_order) order = nullptr;
+    decltype(&wavetank_unsupported_orders) unsupported_orders = nullptr;
     decltype(&wavetank_disk_faults) disk_faults = nullptr;
     decltype(&wavetank_sync_failed) sync_failed = nullptr;
     decltype(&wavetank_destroy) destroy = nullptr;
 
     // `fault` is WT_DISK_ERRORS or WT_DISK_DAMAGE.
     bool handles(int fault) const { return disk_faults != nullptr && (disk_faults() & fault) != 0; }
+    // `orders` is WT_NO_OLD_IDS, WT_NO_TRANSFERS or WT_NO_LEADER_REMOVAL.
+    bool excludes(int orders) const {
+        return unsupported_orders != nullptr && (unsupported_orders() & orders) != 0;
+    }
 
  private:
     explicit SystemLibrary(void* handle) : handle_(handle) {}

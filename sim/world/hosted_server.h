@@ -31,6 +31,13 @@ struct Abilities {
     bool has_files = false;
     // Changed bits stay on its disk. Otherwise they are only read wrongly, until a Mend.
     bool keeps_damage = false;
+    // A new leader may leave old entries as they are until a client writes (paper figure 2).
+    bool may_wait_for_write = false;
+    // Admin requests that it must never get: to add a server that was removed before, to transfer
+    // the leadership, and to remove itself.
+    bool refuses_old_ids = false;
+    bool refuses_transfers = false;
+    bool refuses_own_removal = false;
 };
 
 // From another server of the same kind, which fills in the field that it knows.

@@ -48,6 +48,22 @@ std::vector<bool> members_that_count(const World& world) {
     return count;
 }
 
+std::vector<Configuration> configurations_that_may_return(const World& world) {
+    const std::vector<bool> members = members_that_count(world);
+    std::vector<Configuration> all;
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        if (!members[i] || world.node(i).lost_for_good()) continue;
+        const auto possible = world.member_history().possible_for(world.node(i).id());
+        all.insert(all.end(), possible.begin(), possible.end());
+    }
+    return all;
+}
+
+bool may_be_added(const World& world, uint32_t position) {
+    const Node& node = world.node(position);
+    return !node.abilities().refuses_old_ids || !world.member_history().was_ordered_out(node.id());
+}
+
 bool majority_among(const Configuration& configuration, const std::vector<bool>& working) {
     const auto majority_of = [&](const std::vector<ServerId>& half) {
         const auto count = std::count_if(half.begin(), half.end(),

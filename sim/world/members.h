@@ -27,6 +27,13 @@ std::vector<Configuration> configurations_that_count(const World& world);
 // never added, so only they may lose their disks without consequences.
 std::vector<bool> members_that_count(const World& world);
 
+// The configurations that these members may use although they do not count: they have not learned
+// of a later one, or a crash may make them forget it (member_history.h).
+std::vector<Configuration> configurations_that_may_return(const World& world);
+
+// False if the cluster must not get a request to add this server again.
+bool may_be_added(const World& world, uint32_t position);
+
 // True if the servers in `working` (by position) contain a majority of the voters, and in a joint
 // configuration also of the old voters.
 bool majority_among(const Configuration& configuration, const std::vector<bool>& working);

@@ -124,9 +124,8 @@ void Node::handle_or_die(Handle handle) {
         }
         return;
     }
-    const uint64_t point = below(world_.chance().draw(ChanceKind::CrashPoint, position_,
-                                                      abilities_.shows_core ? incarnation_ : 0),
-                                 8);
+    const uint64_t point =
+        below(world_.chance().draw(ChanceKind::CrashPoint, position_, incarnation_), 8);
     if (point > 0) {
         if (world_.observer() != nullptr) world_.observer()->on_dying(id());
         before_crash_.write = point > 1;

@@ -278,6 +278,7 @@ void World::send(uint32_t from, Send& send) {
             corrupt_one_byte(recv.message, arrivals.corrupt_bits[copy])) {
             SOMETIMES("the network corrupts a payload");
             ++counts_.corrupted;
+            network_.on_corrupted({from, to});
         }
         push(arrivals.at[copy], {EventKind::PeerMessage, number, 0});
     }
@@ -423,6 +424,7 @@ void World::lose(const EventQueue::What& what) {
     } else if (what.kind == EventKind::PeerBytes) {
         const BytesFlight& flight = bytes_flights_[what.subject];
         trace_lost({flight.from, flight.to}, "a message");
+        library_traffic_ -= {1, flight.message.size()};
         bytes_flights_.give_back(what.subject);
     } else if (what.kind == EventKind::ClientRequest) {
         const RequestFlight& flight = request_flights_[what.subject];

@@ -22,6 +22,7 @@
 #include "sim/record/metrics.h"
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
+#include "sim/world/member_history.h"
 #include "sim/world/node.h"
 
 namespace wavetank {
@@ -111,6 +112,11 @@ class World {
     const Network& network() const { return network_; }
     uint32_t endpoint_of_client(uint32_t client) const { return servers() + client; }
     void release(Network::Direction direction);
+    // The messages between servers that were sent and are not handled yet.
+    MessageLoad under_way() const {
+        return {peer_flights_.taken() + library_traffic_.messages, library_traffic_.bytes};
+    }
+    MessageLoad& library_traffic() { return library_traffic_; }
 
     // --- For nodes and clients ---
     void send(uint32_t from, Send& send);
@@ -141,6 +147,8 @@ class World {
     void on_forked();
     // The newest configuration that a server has in force and knows to be committed.
     const Configurations::Placed& committed_configuration() const { return committed_; }
+    MemberHistory& member_history() { return member_history_; }
+    const MemberHistory& member_history() const { return member_history_; }
     // Increases whenever a node starts, crashes, is paused or resumed, its disk changes, a link is
     // cut or clogged, or another configuration is in force or committed.
     uint64_t condition_version() const { return condition_version_ + network_.version(); }
@@ -219,6 +227,8 @@ class World {
     uint64_t condition_version_ = 0;
     const bool encoded_links_;
     Configurations::Placed committed_;
+    MemberHistory member_history_;
+    MessageLoad library_traffic_;
     // The replies to the operators' requests, by request number from 1 on.
     std::vector<std::optional<ClientReply>> operator_requests_;
     ClientRequest admin_request_;  // the one that is being handled

@@ -24,10 +24,12 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message) {
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
         if (arrivals.corrupt_bits[copy] != 0) {
             ++counts_.corrupted;
+            network_.on_corrupted(direction);
             continue;
         }
         const uint32_t number = bytes_flights_.take();
         bytes_flights_[number] = {from, direction.to, name, std::string(message)};
+        library_traffic_ += {1, message.size()};
         push(arrivals.at[copy], {EventKind::PeerBytes, number, 0});
     }
 }
@@ -40,6 +42,7 @@ void World::deliver_bytes(Node& node, uint32_t number) {
               fmt::format("a message of {} bytes", flight.message.size()));
     }
     if (observer_ != nullptr) observer_->on_library_arrival(node.id(), sender, flight.name);
+    library_traffic_ -= {1, flight.message.size()};
     node.on_message({.from = sender, .bytes = flight.message});
     bytes_flights_.give_back(number);
 }
@@ -51,6 +54,7 @@ void World::on_library_step(const LibraryStep& step) {
     if (step.wins && tracing()) {
         trace({TraceKind::Wake, step.server, {}}, fmt::format("leads term {}", facts.term.value()));
     }
+    member_history_.on_step(step.server, facts, now_);
     const LogIndex known = committed_.index;
     note_configuration(facts);
     if (committed_.index != known) ++counts_.changes_done;

@@ -8,6 +8,7 @@
 
 #include "core/applications/key_value/kv.h"
 #include "core/env/administration.h"
+#include "sim/library/library_command.h"
 #include "sim/world/test/small_world.h"
 
 namespace wavetank {
@@ -23,6 +24,14 @@ struct Script {
 };
 Script script;
 
+// The server's clock, counted from its value at the start.
+int64_t now_of(wt_host* host) {
+    return wt_now(host) - kLibraryClockStart.nanos;
+}
+void wake_at(wt_host* host, int64_t when) {
+    wt_wake_at(host, when + kLibraryClockStart.nanos);
+}
+
 void use_script(SystemLibrary& library) {
     library.create = [](wt_host* host) -> void* {
         script.start(host);
@@ -33,7 +42,7 @@ void use_script(SystemLibrary& library) {
         script.received.push_back(
             std::to_string(from) + ":" +
             std::string(static_cast<const char*>(message.data), message.size) + "@" +
-            std::to_string(wt_now(static_cast<wt_host*>(host))));
+            std::to_string(now_of(static_cast<wt_host*>(host))));
     };
     library.request = [](void* host, uint64_t request, wt_bytes command, int) {
         auto* h = static_cast<wt_host*>(host);
@@ -42,7 +51,7 @@ void use_script(SystemLibrary& library) {
     library.look = [](void*, wt_state* state) { state->role = WT_LEADER; };
     library.synced = [](void* host, uint64_t token) {
         script.synced.push_back(std::to_string(token) + "@" +
-                                std::to_string(wt_now(static_cast<wt_host*>(host))));
+                                std::to_string(now_of(static_cast<wt_host*>(host))));
     };
     library.sync_failed = [](void*, uint64_t token) {
         script.synced.push_back(std::to_string(token) + " failed");
@@ -111,7 +120,7 @@ TEST_F(LibraryServerTest, WhatFollowsASyncHappensLater) {
         wt_write(host, "file", 0, "x", 1);
         EXPECT_EQ(content(host), "x");
         wt_sync(host);
-        EXPECT_EQ(wt_now(host), kSync);
+        EXPECT_EQ(now_of(host), kSync);
         wt_send(host, 2, "b", 1);
     };
     world_->start_all();
@@ -141,7 +150,7 @@ TEST_F(LibraryServerTest, LaterSyncsDoNotBlock) {
         wt_sync_later(host, 1);
         wt_write(host, "file", 1, "b", 1);
         wt_sync_later(host, 2);
-        EXPECT_EQ(wt_now(host), wt_elapsed(host));
+        EXPECT_EQ(now_of(host), wt_elapsed(host));
         wt_send(host, 2, "x", 1);
     };
     world_->start_all();
@@ -198,11 +207,11 @@ TEST_F(LibraryServerTest, RepairedDiskIsFastAgainForWaitingSyncs) {
     script.start = [&](wt_host* host) {
         if (host->id != 1) return;
         for (int i = 0; i < 10; ++i) wt_sync(host);
-        alarm = wt_now(host) + 5'000;
-        wt_wake_at(host, alarm);
+        alarm = now_of(host) + 5'000;
+        wake_at(host, alarm);
         wt_send(host, 2, "a", 1);
     };
-    script.wake = [&](wt_host* host) { woken.emplace_back(wt_now(host), wt_elapsed(host)); };
+    script.wake = [&](wt_host* host) { woken.emplace_back(now_of(host), wt_elapsed(host)); };
     const Latency slow{.kind = LatencyKind::Constant, .base = nanoseconds(kSlow)};
     world_->change_disk(0, {.kind = DiskChangeKind::Slow, .write = slow});
     world_->start_all();
@@ -249,7 +258,7 @@ TEST_F(LibraryServerTest, FailedSyncLosesWhatWasWritten) {
         found.push_back(content(host));
         if (found.size() > 1) return;
         EXPECT_EQ(write_and_sync(host, 0), WT_FAILED);
-        wt_wake_at(host, kSync * 2);
+        wake_at(host, kSync * 2);
     };
     script.wake = [&](wt_host* host) { EXPECT_EQ(write_and_sync(host, 1), 0); };
     world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
@@ -393,7 +402,7 @@ TEST_F(LibraryServerTest, TermIsKnownWhenAMessageWasSentAndNoSyncIsInProgress) {
         if (host->id != 1) return;
         wt_sync_later(host, 1);
         wt_send(host, 2, "a", 1);
-        wt_wake_at(host, kSync * 2);
+        wake_at(host, kSync * 2);
     };
     script.wake = [](wt_host* host) { wt_send(host, 2, "b", 1); };
     world_->start_all();
@@ -407,20 +416,20 @@ TEST_F(LibraryServerTest, TermIsNotKnownWhileItsSyncIsDelayed) {
     term = 1;
     library_.look = [](void*, wt_state* state) { state->term = term; };
     script.start = [](wt_host* host) {
-        if (host->id == 1) wt_wake_at(host, kSync);
+        if (host->id == 1) wake_at(host, kSync);
     };
     script.wake = [](wt_host* host) {
-        if (wt_now(host) == kSync) {
+        if (now_of(host) == kSync) {
             term = 2;
             wt_write(host, "file", 0, "2", 1);
-        } else if (wt_now(host) == kSync * 2) {
+        } else if (now_of(host) == kSync * 2) {
             wt_send(host, 2, "of another kind", 15);
         } else {
             wt_sync(host);
             wt_send(host, 2, "2", 1);
             return;
         }
-        wt_wake_at(host, wt_now(host) + kSync);
+        wake_at(host, now_of(host) + kSync);
     };
     world_->start_all();
     run_until(kSync * 5);
@@ -433,7 +442,7 @@ TEST_F(LibraryServerTest, TermIsKnownIfItIsSentAtOnce) {
     term = 1;
     library_.look = [](void*, wt_state* state) { state->term = term; };
     script.start = [](wt_host* host) {
-        if (host->id == 1) wt_wake_at(host, kSync);
+        if (host->id == 1) wake_at(host, kSync);
     };
     script.wake = [](wt_host* host) {
         term = 2;
@@ -448,13 +457,90 @@ TEST_F(LibraryServerTest, TermIsKnownIfItIsSentAtOnce) {
 TEST_F(LibraryServerTest, AlarmFollowsTheServersClock) {
     std::vector<int64_t> woken;
     script.start = [](wt_host* host) {
-        wt_wake_at(host, 5'000);
-        if (host->id == 1) wt_wake_at(host, 7'000);
+        wake_at(host, 5'000);
+        if (host->id == 1) wake_at(host, 7'000);
     };
-    script.wake = [&](wt_host* host) { woken.push_back(wt_now(host)); };
+    script.wake = [&](wt_host* host) { woken.push_back(now_of(host)); };
     world_->start_all();
     run_until(kSync);
     EXPECT_EQ(woken, (std::vector<int64_t>{5'000, 7'000}));
+}
+
+TEST_F(LibraryServerTest, ClockIsPositiveAndNeverGoesBack) {
+    std::vector<int64_t> times;
+    script.start = [&](wt_host* host) {
+        if (host->id == 1) times.push_back(wt_now(host));
+    };
+    const Duration far = seconds(int64_t{-1000} * 3600);
+    world_->change_clock(0, far, nullptr);
+    world_->start_all();
+    run_until(kSync);
+    world_->crash(0);
+    world_->start(0);
+    world_->crash(0);
+    world_->change_clock(0, far, nullptr);
+    world_->start(0);
+    const int64_t first = kLibraryClockMin.nanos;
+    EXPECT_EQ(times, (std::vector<int64_t>{first, first + kSync, first + kSync}));
+}
+
+TEST_F(LibraryServerTest, TimeInACommandIsPositive) {
+    static Instant time;
+    time = {};
+    library_.request = [](void*, uint64_t, wt_bytes command, int) {
+        time = decode_library_command({static_cast<const char*>(command.data), command.size})->time;
+    };
+    world_->change_clock(0, seconds(int64_t{-1000} * 3600), nullptr);
+    world_->start_all();
+    world_->request(0, ServerId(1),
+                    {.client = ClientId(1), .request = 1, .kind = RequestKind::OpenSession});
+    run_until(kSync);
+    EXPECT_EQ(time.nanos, kLibraryClockMin.nanos);
+}
+
+TEST_F(LibraryServerTest, AlarmsAtTheEndsOfTime) {
+    std::vector<uint32_t> woken;
+    script.start = [](wt_host* host) { wt_wake_at(host, host->id == 1 ? INT64_MAX : INT64_MIN); };
+    script.wake = [&](wt_host* host) { woken.push_back(host->id); };
+    world_->change_clock(0, seconds(int64_t{-1000} * 3600), nullptr);
+    world_->start_all();
+    run_until(kSync);
+    EXPECT_EQ(woken, std::vector<uint32_t>{2});
+}
+
+// Otherwise a server that is marked for crash would always, or never, send its messages.
+TEST_F(LibraryServerTest, CrashesComeAtDifferentPointsOfAnEvent) {
+    constexpr int64_t kCrashes = 40;
+    script.start = [](wt_host* host) {
+        if (host->id == 1) wt_wake_at(host, wt_now(host) + 1);
+    };
+    script.wake = [](wt_host* host) { wt_send(host, 2, "a", 1); };
+    for (int64_t i = 1; i <= kCrashes; ++i) {
+        world_->start_all();
+        world_->node(0).mark_for_crash();
+        run_until(i * kSync);
+    }
+    EXPECT_GT(script.received.size(), 0U);
+    EXPECT_LT(std::ssize(script.received), kCrashes);
+}
+
+TEST_F(LibraryServerTest, MessagesThatWaitForASyncAreUnderWay) {
+    script.start = [](wt_host* host) {
+        if (host->id == 1) wt_sync(host);
+        for (int i = 0; i < 3 && host->id == 2; ++i) wt_send(host, 1, "abcd", 4);
+    };
+    world_->start_all();
+    for (const int64_t at : {kLatency / 2, kSync / 2}) {
+        run_until(at);
+        EXPECT_EQ(world_->under_way().messages, 3U);
+        EXPECT_EQ(world_->under_way().bytes, 12U);
+    }
+    world_->crash(0);
+    world_->crash(1);
+    world_->start(1);
+    run_until(kSync);
+    EXPECT_EQ(world_->under_way().messages, 0U);
+    EXPECT_EQ(world_->under_way().bytes, 0U);
 }
 
 TEST_F(LibraryServerTest, StateMachineIsTheHosts) {

@@ -1,0 +1,148 @@
+// The simulated operator gives a library only the orders that it supports, and takes no disk that
+// it may still need.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "sim/fault/membership_changes.h"
+#include "sim/fault/test/fault_world.h"
+#include "sim/library/library_server.h"
+
+namespace wavetank {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Pair;
+
+// Servers that show what the test says, and answer no order.
+struct Stage {
+    std::map<uint32_t, wt_state> shows;
+    std::vector<uint32_t> first_members;  // host->servers at each start
+    std::vector<std::pair<int, uint32_t>> orders;
+    bool syncs = false;  // in each event
+    int unsupported = 0;
+};
+Stage stage;
+
+class LibraryMembersTest : public testing::Test {
+ protected:
+    // Server 1 leads.
+    void begin(uint32_t members, int unsupported = 0) {
+        stage = {.shows = {{1, {.term = 1, .role = WT_LEADER}}}, .unsupported = unsupported};
+        library_.create = [](wt_host* host) -> void* {
+            stage.first_members.push_back(host->servers);
+            return host;
+        };
+        library_.look = [](void* host, wt_state* state) {
+            *state = stage.shows[static_cast<wt_host*>(host)->id];
+        };
+        library_.order = [](void* host, uint64_t, int order, uint32_t who) {
+            if (order != WT_SNAPSHOT) stage.orders.emplace_back(order, who);
+            if (stage.syncs) wt_sync(static_cast<wt_host*>(host));
+        };
+        library_.unsupported_orders = [] { return stage.unsupported; };
+        WorldSetup setup = SmallWorld::world_setup({.servers = 4, .members = members});
+        const Node::MakeServer servers = library_servers({&library_, &library_});
+        for (Node::Setup& node : setup.nodes) node.server = servers;
+        world_.emplace(setup, 1, nullptr, nullptr);
+        agenda_.emplace(*world_);
+        faults_.emplace(*world_, *agenda_);
+        world_->start_all();
+    }
+    // The server has an event, and shows that these voters are committed.
+    void show(uint32_t server, uint64_t voters, uint64_t index) {
+        wt_state& state = stage.shows[server];
+        state.voters = voters;
+        state.voters_index = state.commit = state.applied = state.last = index;
+        world_->take_snapshot(server - 1);
+        while (world_->step().any) {
+        }
+    }
+    bool ask_for(const std::vector<uint32_t>& voters) {
+        return faults_->ask_for(Configuration::Members{.voters = only(voters).servers});
+    }
+    bool may_lose(uint32_t server) const { return faults_->health().may_lose(server - 1); }
+
+    SystemLibrary library_;
+    std::optional<World> world_;
+    std::optional<Agenda> agenda_;
+    std::optional<Faults> faults_;
+};
+
+TEST_F(LibraryMembersTest, AServerThatWaitsKnowsTheFirstMembers) {
+    begin(3);
+    EXPECT_THAT(stage.first_members, ElementsAre(3, 3, 3, 3));
+}
+
+TEST_F(LibraryMembersTest, OldMembersCountUntilEachServerHasSyncedAfterTheChange) {
+    begin(2);
+    for (const uint32_t server : {1U, 3U}) show(server, 0b111, 5);
+    stage.syncs = true;
+    for (const uint32_t server : {1U, 3U}) show(server, 0b111, 5);
+    EXPECT_FALSE(may_lose(1)) << "server 2 does not know of server 3";
+    show(2, 0b111, 5);
+    EXPECT_FALSE(may_lose(1)) << "server 2 may forget it";
+    EXPECT_TRUE(may_lose(3));
+    show(2, 0b111, 5);
+    EXPECT_TRUE(may_lose(1));
+}
+
+TEST_F(LibraryMembersTest, AnOpenOrderCountsUntilALaterLeaderHasGoneOn) {
+    begin(3);
+    ASSERT_TRUE(ask_for({1, 2}));
+    stage.shows[1].role = WT_FOLLOWER;
+    show(1, 0b111, 0);
+    stage.shows[2] = {.term = 2, .role = WT_LEADER};
+    show(2, 0b111, 0);
+    EXPECT_FALSE(may_lose(1)) << "the new leader may have the entry that removes server 3";
+    show(2, 0b111, 1);
+    EXPECT_TRUE(may_lose(1));
+}
+
+TEST_F(LibraryMembersTest, OpenOrdersNeverRemoveAllVoters) {
+    begin(2);
+    EXPECT_TRUE(ask_for({1}));
+    EXPECT_FALSE(ask_for({2}));
+    EXPECT_THAT(stage.orders, ElementsAre(Pair(WT_REMOVE, 2)));
+    EXPECT_THAT(faults_->refusals(), HasSubstr("it would leave no voter"));
+}
+
+TEST_F(LibraryMembersTest, RandomOrdersTogetherLeaveEnoughVoters) {
+    begin(4);
+    MembershipChanges changes(*world_, *faults_, {.voters_min = 2});
+    for (int i = 0; i < 100; ++i) changes.strike(std::vector<bool>(4, true));
+    EXPECT_EQ(world_->member_history().staying(only({1, 2, 3, 4}).servers).size(), 2U);
+}
+
+TEST_F(LibraryMembersTest, AnOldIdReturnsOnlyIfTheLibrarySupportsThat) {
+    for (const bool supported : {true, false}) {
+        begin(3, supported ? 0 : WT_NO_OLD_IDS);
+        ASSERT_TRUE(ask_for({1, 2}));
+        show(1, 0b11, 5);
+        EXPECT_TRUE(ask_for({1, 2, 4}));
+        faults_->carry_out(ChangeMembership{.add = only({3})});
+        EXPECT_EQ(stage.orders.size(), supported ? 3U : 2U);
+        EXPECT_EQ(faults_->unsupported(),
+                  supported ? "" : "adding server 3 again after its removal");
+    }
+}
+
+TEST_F(LibraryMembersTest, ALeaderThatCannotRemoveItselfIsNotAskedTo) {
+    begin(3, WT_NO_LEADER_REMOVAL);
+    MembershipChanges changes(*world_, *faults_, {});
+    for (int i = 0; i < 100; ++i) changes.strike(std::vector<bool>(4, true));
+    EXPECT_THAT(stage.orders, testing::Contains(Pair(WT_REMOVE, 2)));
+    EXPECT_THAT(stage.orders, testing::Not(testing::Contains(Pair(WT_REMOVE, 1))));
+    EXPECT_EQ(faults_->unsupported(), "");
+    faults_->carry_out(ChangeMembership{.remove = only({1})});
+    EXPECT_THAT(faults_->unsupported(), HasSubstr("the removal of the leader"));
+}
+
+}  // namespace
+}  // namespace wavetank

@@ -1,0 +1,67 @@
+// What a cluster may still use of its members, besides those that its servers show now. This is for
+// servers whose logs and disks the simulator cannot read; for our own core it stays empty.
+//
+// Such a Raft may use new members only when it applies their entry, and a crash may lose its commit
+// index, as in etcd. So a server can return to earlier members, and an admin request can be in
+// progress, or wait in a queue, while nothing shows it.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "core/base/ids.h"
+#include "core/base/time.h"
+#include "core/quorum/configuration.h"
+#include "sim/world/server_facts.h"
+
+namespace wavetank {
+
+class MemberHistory {
+ public:
+    // To be called after each event of the server.
+    void on_step(ServerId server, const ServerFacts& facts, Instant now);
+    // How many configurations the server has shown so far.
+    uint64_t shown(ServerId server) const;
+    // A sync is done that began when `shown` had this value. From now on the server is taken to
+    // remember the last of these configurations.
+    void on_durable(ServerId server, uint64_t shown);
+    // The configurations that it may use, now or after a crash.
+    std::vector<Configuration> possible_for(ServerId server) const;
+
+    struct Change {
+        bool adds = false;  // otherwise it removes
+        ServerId who;
+    };
+    // The leader of `term` gets this request.
+    void on_order(uint64_t request, Change change, Term term, Instant now);
+    void on_answer(uint64_t request) { open_.erase(request); }
+    // The changes that were requested, and may still happen.
+    std::vector<Change> open_changes() const;
+    // Those of `voters` that no open change removes.
+    std::vector<ServerId> staying(std::vector<ServerId> voters) const;
+    bool was_ordered_out(ServerId server) const { return ordered_out_.contains(server); }
+
+ private:
+    struct Shown {
+        uint64_t forgotten = 0;
+        std::deque<Configuration> possible;  // the oldest first
+    };
+    // A request may never get an answer. It counts as done or dropped when a leader has applied an
+    // entry that it appended much later, or in a later term.
+    struct Open {
+        Change change;
+        Term term;
+        Instant since;
+        Term later_term = {};      // of such a leader; zero: none yet
+        LogIndex later_last = {};  // its last entry when it was seen first
+    };
+
+    std::map<ServerId, Shown> shown_;
+    std::map<uint64_t, Open> open_;  // by request
+    std::set<ServerId> ordered_out_;
+};
+
+}  // namespace wavetank
