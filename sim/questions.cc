@@ -2,6 +2,7 @@
 #include "sim/questions.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -202,11 +203,64 @@ bool Questions::at_rest() const {
            leader_has_set_limits();
 }
 
+bool Questions::needs_a_write() const {
+    const auto leader = current_leader(world_);
+    if (!leader) return false;
+    const ServerFacts ahead = world_.node(*leader).facts();
+    const std::vector<ServerId>& members = ahead.members.all();
+    return ahead.commit < ahead.last ||
+           std::any_of(members.begin(), members.end(), [&](ServerId id) {
+               const Node& node = world_.node(id.value() - 1);
+               return node.running() && node.facts().last > ahead.last;
+           });
+}
+
+// What all_caught_up() finds, except for members that are behind: for each kind, the first member.
+std::vector<std::string> Questions::differences(uint32_t leader) const {
+    const ServerFacts ahead = world_.node(leader).facts();
+    std::string down;
+    std::string log;
+    std::string applied;
+    for (const ServerId id : ahead.members.all()) {
+        const Node& node = world_.node(id.value() - 1);
+        if (!node.running()) {
+            if (down.empty()) down = phrase("server {} is down", id);
+            continue;
+        }
+        const ServerFacts facts = node.facts();
+        if (log.empty() && facts.last != ahead.last) {
+            log = phrase("the log of server {} ends at {} and that of the leader at {}", id,
+                         facts.last, ahead.last);
+        }
+        if (applied.empty() && facts.applied != facts.commit) {
+            applied = phrase("server {} has applied {} of {} committed entries", id, facts.applied,
+                             facts.commit);
+        }
+    }
+    const std::string commit =
+        ahead.commit == ahead.last
+            ? ""
+            : phrase("the leader has committed {} of its {} entries", ahead.commit, ahead.last);
+    return {down,
+            log,
+            commit,
+            applied,
+            change_half_done() ? "the configuration is joint" : "",
+            leader_has_set_limits() ? "" : "the leader has not set its limits of sessions"};
+}
+
 std::string Questions::unrest() const {
-    const bool limits_missing = current_leader(world_) && !leader_has_set_limits();
-    return fmt::format("{} behind, {} without a vote, {} operations open{}", behind().size(),
-                       members_without_vote(), clients_.counts().open,
-                       limits_missing ? ", the leader has not set its limits of sessions" : "");
+    const auto counted = [](uint64_t count, const char* what) {
+        return count == 0 ? "" : fmt::format("{} {}", count, what);
+    };
+    const auto leader = current_leader(world_);
+    std::vector<std::string> reasons =
+        leader ? differences(*leader) : std::vector<std::string>{"there is no leader"};
+    reasons.insert(reasons.begin(), counted(behind().size(), "behind"));
+    reasons.push_back(counted(members_without_vote(), "without a vote"));
+    reasons.push_back(counted(clients_.counts().open, "operations open"));
+    std::erase(reasons, "");
+    return fmt::format("{}", fmt::join(reasons, ", "));
 }
 
 std::vector<Fact> Questions::who_waits() const {

@@ -46,8 +46,11 @@ class Questions {
     // True if no operation is open, all members have caught up and may vote, and the leader has set
     // its limits of sessions.
     bool at_rest() const;
-    // Describes in numbers what is missing for that.
+    // All that is missing for that, in words; empty if nothing is.
     std::string unrest() const;
+    // True if the leader has uncommitted entries, or a member has entries beyond the leader's log.
+    // A leader that appends no empty entry leaves both as they are until a client writes.
+    bool needs_a_write() const;
     // Why the cluster does not come to rest: who waits for whom. The story tells since when.
     std::vector<Fact> who_waits() const;
     // True if the leader's configuration is joint.
@@ -58,6 +61,7 @@ class Questions {
     uint64_t of_the_leader(Metric metric) const;
     uint64_t of_running_servers(Metric metric) const;
     uint64_t waiting_for_the_operator() const;
+    std::vector<std::string> differences(uint32_t leader) const;
     bool connected(uint32_t a, uint32_t b) const;
 
     const World& world_;

@@ -3,21 +3,26 @@
 #include "sim/simulation.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/sometimes.h"
 #include "sim/check/clients/availability.h"
 #include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
+#include "sim/idle_faults.h"
 #include "sim/judge.h"
 #include "sim/library/system_library.h"
+#include "sim/network/storm_watch.h"
 #include "sim/observe/checks.h"
 #include "sim/observe/findings.h"
 #include "sim/operator_requests.h"
 #include "sim/record/oracles.h"
 #include "sim/recovery_time.h"
 #include "sim/start.h"
+#include "sim/systems.h"
 #include "sim/timeline.h"
 #include "sim/timeline_advice.h"
 
@@ -25,6 +30,8 @@ namespace wavetank {
 namespace {
 
 constexpr Duration kHealingPoll = milliseconds(5);
+// Beyond this, sums of times could overflow.
+constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
 constexpr std::string_view kCheckOfHistory =
     "the order of operations that clients see (linearizability)";
 
@@ -35,6 +42,17 @@ std::unique_ptr<SystemLibrary> loaded(const std::string& path) {
     if (library.ok()) return std::move(library.value());
     fmt::print(stderr, "{}\n", library.error().message);
     std::abort();
+}
+
+StormWatch::Cluster storm_cluster_of(const Setup& setup) {
+    StormWatch::Cluster cluster{setup.servers, setup.options.heartbeat_interval};
+    for (const OptionsSetup& own : setup.server_options) {
+        cluster.heartbeat = std::min(cluster.heartbeat, own.options.heartbeat_interval);
+    }
+    for (const InitialState& initial : setup.initial) {
+        cluster.entries = std::max<uint64_t>(cluster.entries, initial.log.size());
+    }
+    return cluster;
 }
 
 }  // namespace
@@ -70,6 +88,10 @@ class Simulation::Impl {
     };
 
     void apply_link_setups();
+    void start_nemesis();
+    void look_at_limits();
+    void cut_short(const std::string& why);
+    void write_if_needed();
     void end_of_duration();
     void heal();
     void poll_healing();
@@ -109,10 +131,16 @@ class Simulation::Impl {
     std::optional<Figures> until_operator_;
     Timeline timeline_;
     std::optional<Nemesis> nemesis_;
+    StormWatch storm_watch_{world_.network(), storm_cluster_of(setup_)};
+    std::vector<std::string> faults_left_out_ = setup_.system.faults_left_out;
+    IdleFaults idle_faults_;  // known when the faults end
 
     Phase phase_ = Phase::Faults;
     Instant phase_limit_;
+    Instant next_write_;        // see write_if_needed
+    uint64_t commit_seen_ = 0;  // by its last call
     bool duration_over_ = false;
+    bool cut_short_ = false;        // the run could not go on, but has not failed
     uint64_t answered_ = 0;         // operations with an answer from before the recovery
     bool recovery_judged_ = false;  // it has succeeded or failed
     uint64_t health_version_ = UINT64_MAX;
@@ -135,20 +163,30 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
       timeline_({world_, agenda_, faults_, clients_, questions_, findings_, setup.beyond_limit},
                 setup.timeline) {
     findings_.tell(options.on_finding);
-    if (options.faults != nullptr) faults_.log_to(&fault_log_);
+    if (options.faults != nullptr || setup.nemesis) faults_.log_to(&fault_log_);
     judge_.attach(world_, clients_.history());
     reset_sometimes();
     apply_link_setups();
     world_.start_all();
     clients_.start();
-    if (setup_.nemesis) {
-        NemesisSetup nemesis = *setup_.nemesis;
-        nemesis.beyond_limit = setup_.beyond_limit;
-        nemesis_.emplace(world_, agenda_, faults_, nemesis);
-        nemesis_->start();
-    }
+    if (setup_.nemesis) start_nemesis();
     agenda_.at(Instant{} + setup_.duration, [this] { end_of_duration(); });
+    const Step* transfer = abilities_.refuses_transfers ? step_with_transfers(setup_) : nullptr;
+    if (transfer != nullptr) {
+        cut_short(transfer->label + ": the system does not support leadership transfers");
+        return;
+    }
     timeline_.start();
+}
+
+void Simulation::Impl::start_nemesis() {
+    NemesisSetup nemesis = *setup_.nemesis;
+    nemesis.beyond_limit = setup_.beyond_limit;
+    if (abilities_.refuses_transfers && std::exchange(nemesis.transfer, 0) > 0) {
+        faults_left_out_.emplace_back("transfer");
+    }
+    nemesis_.emplace(world_, agenda_, faults_, nemesis);
+    nemesis_->start();
 }
 
 void Simulation::Impl::apply_link_setups() {
@@ -188,7 +226,42 @@ bool Simulation::Impl::step() {
     // The first violation ends the run. Later ones would only follow from it, and could crash the
     // process before the first one is reported.
     if (findings_.verdict() == Verdict::Fail) phase_ = Phase::Over;
+    if (phase_ != Phase::Over) look_at_limits();
     return phase_ != Phase::Over;
+}
+
+void Simulation::Impl::look_at_limits() {
+    if (!faults_.unsupported().empty()) {
+        return cut_short("the scenario needs what the system does not support: " +
+                         faults_.unsupported());
+    }
+    if (world_.now() > kEndOfTime) return cut_short("the run takes more than 114 years");
+    const uint64_t events = world_.counts().events;
+    if (events % StormWatch::kEvery != 0) return;
+    // The first fault shows that the nemesis has done something.
+    if (options_.faults == nullptr && fault_log_.size() > 0) faults_.log_to(nullptr);
+    const Clients::Counts& counts = clients_.counts();
+    const uint64_t operations = counts.ok + counts.fail + counts.info;
+    if (bytes_of_values(setup_.workload, setup_.servers, operations) > kBytesOfValuesMax) {
+        return cut_short(fmt::format(
+            "the values of {} operations take more than {} GiB; lower value_bytes or duration",
+            operations, kBytesOfValuesMax >> 30));
+    }
+    const auto alarm = storm_watch_.look({world_.now(), events, world_.under_way(), operations});
+    if (!alarm) return;
+    // If no server takes part, the steps or the nemesis of the scenario repeat without a pause.
+    const ServerId server = alarm->busiest ? alarm->busiest : world_.server_of_next_event();
+    if (!alarm->is_storm || !server) return cut_short(alarm->words);
+    findings_.now(events, world_.now());
+    const char* deed = alarm->busiest ? "sends the most messages" : "is woken again and again";
+    findings_.report("progress", alarm->words, {fact(server, "{}", deed)});
+    phase_ = Phase::Over;
+}
+
+void Simulation::Impl::cut_short(const std::string& why) {
+    findings_.unknown("judgement", why);
+    cut_short_ = true;
+    phase_ = Phase::Over;
 }
 
 void Simulation::Impl::update_health() {
@@ -218,6 +291,7 @@ void Simulation::Impl::heal() {
     if (nemesis_) nemesis_->stop();
     if (setup_.oracles) judge_.on_conditions(false);
     answered_ = clients_.counts().ok;
+    idle_faults_ = idle_faults_of(setup_, world_, fault_log_.size() > 0);
     if (!setup_.liveness.owed && !setup_.beyond_limit) {
         phase_ = Phase::Over;
         return;
@@ -250,6 +324,7 @@ bool Simulation::Impl::phase_done() {
         case Phase::CatchUp:
         case Phase::Rest:
             if (setup_.system.is_store) return clients_.quiet();
+            if (abilities_.may_wait_for_write) write_if_needed();
             return questions_.at_rest() && !faults_.replacing();
         case Phase::Operator:
             return operator_.done();
@@ -259,6 +334,18 @@ bool Simulation::Impl::phase_done() {
             break;
     }
     return true;
+}
+
+// A client writes again if the cluster has waited for that during a whole election timeout. Such a
+// leader may also refuse membership changes until it has committed an entry of its term. Members
+// that are only behind get no help: they must catch up by themselves.
+void Simulation::Impl::write_if_needed() {
+    const uint64_t commit = questions_.answer(Metric::Commit, false);
+    const bool stands = std::exchange(commit_seen_, commit) == commit && clients_.quiet();
+    const bool waits = stands && (questions_.needs_a_write() || faults_.replacing());
+    if (waits && world_.now() < next_write_) return;
+    if (waits) clients_.start_probe();
+    next_write_ = world_.now() + setup_.options.election_timeout_max;
 }
 
 void Simulation::Impl::poll_healing() {
@@ -271,6 +358,7 @@ void Simulation::Impl::poll_healing() {
             case Phase::Commit:
                 phase_ = Phase::CatchUp;
                 phase_limit_ = world_.now() + setup_.liveness.caught_up_within;
+                next_write_ = world_.now() + setup_.options.election_timeout_max;
                 // Otherwise the disks have told who is a member, even if all servers were down.
                 if (!abilities_.shows_core) faults_.start_members();
                 break;
@@ -317,9 +405,15 @@ void Simulation::Impl::fail_liveness() {
     } else if (phase_ == Phase::Operator) {
         what = fmt::format("{}, {} after the operator's first request", operator_.missing(),
                            to_string(recovery_time(setup_) * 3));
+    } else if (setup_.system.is_store) {
+        what = fmt::format("{} operations are still open after {}", clients_.counts().open,
+                           to_string(owed.caught_up_within));
+    } else if (questions_.at_rest()) {
+        what = "the operator could not replace a server within " + to_string(owed.caught_up_within);
     } else {
-        what = fmt::format("the members did not become equal within {}: {}",
-                           to_string(owed.caught_up_within), questions_.unrest());
+        what = fmt::format("the members did not become equal within {}: {}{}",
+                           to_string(owed.caught_up_within), questions_.unrest(),
+                           faults_.replacing() ? "; the operator still replaces a server" : "");
     }
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
@@ -384,10 +478,11 @@ void Simulation::Impl::judge_evidence() {
                           "tested; if that is intended, say clients { count: 0 }, or clients { "
                           "may_be_unanswered: true } if there is a recovery");
     }
+    for (const std::string& fault : idle_faults_.required) findings_.unknown("judgement", fault);
 }
 
 std::vector<Check> Simulation::Impl::judge() {
-    const bool over = phase_ == Phase::Over;
+    const bool over = phase_ == Phase::Over && !cut_short_;
     const bool failed = !findings_.empty();
     Checks checks;
     if (!setup_.oracles) {
@@ -399,6 +494,11 @@ std::vector<Check> Simulation::Impl::judge() {
         return checks.take();
     }
     judge_.list_checks(checks);
+    if (!faults_left_out_.empty()) {
+        checks.skipped(fmt::format("the random faults {}", fmt::join(faults_left_out_, ", ")),
+                       "the system does not support them");
+    }
+    for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
     const char* cut_off =
         failed ? "the run ended with the first failure" : "the run was ended early";
     checks.made_if(recovery_judged_, "recovery after the faults",
@@ -445,6 +545,8 @@ RunRecord Simulation::Impl::finish() {
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
     record.missed_targets = timeline_.missed_targets();
+    if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
+    record.missed_targets.steps += idle_faults_.allowed.steps;
     for (const SometimesMark* mark : sometimes_marks()) {
         if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);
     }

@@ -18,6 +18,9 @@ namespace wavetank {
 
 class Observer;  // sim/observe/observation.h
 
+// The longest time that a scenario may plan: 57 years.
+constexpr Duration kRunMax = seconds(int64_t{500'000} * 3600);
+
 struct RunOptions {
     // Receives every event as text. This is slow; the digest is the same with and without it.
     TraceSink* trace = nullptr;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace wavetank {
 
@@ -14,6 +15,8 @@ struct SystemSetup {
     bool is_store = false;  // with a state machine of its own
     bool handles_disk_errors = false;
     bool handles_disk_damage = false;
+    // The names of the scenario's random faults that it cannot have (without_own_faults).
+    std::vector<std::string> faults_left_out = {};
 
     bool empty() const { return library.empty(); }
 };

@@ -2,6 +2,7 @@
 #include "sim/systems.h"
 
 #include <algorithm>
+#include <utility>
 #include <variant>
 
 #include "sim/start.h"
@@ -88,6 +89,12 @@ std::string need_of(const Step& step, const SystemSetup& system) {
     return need.empty() && step.when ? need_of(*step.when, system) : need;
 }
 
+bool is_possible(const NemesisFault& fault, const SystemSetup& system) {
+    if (fault.of == NemesisClass::Request) return system.takes_orders;
+    if (fault.disk_change) return need_of(DiskChange{.kind = *fault.disk_change}, system).empty();
+    return fault.kind != NemesisKind::SwapDisk;
+}
+
 // A library only knows how many servers the cluster begins with.
 bool has_other_members(const Setup& setup) {
     if (!setup.members) return false;
@@ -107,6 +114,9 @@ std::string needs_own_core(const Setup& setup) {
     }
     if (setup.past_entries > 0 || !setup.initial.empty()) return "a log from before the run";
     if (setup.beyond_limit) return "disk faults";
+    if (!setup.nemesis && !setup.system.faults_left_out.empty()) {
+        return "the random fault " + setup.system.faults_left_out.front();
+    }
     for (const Step& step : setup.timeline) {
         std::string need = need_of(step, setup.system);
         if (!need.empty()) return need;
@@ -116,19 +126,29 @@ std::string needs_own_core(const Setup& setup) {
 
 void without_own_faults(Setup* setup) {
     if (!setup->nemesis) return;
-    if (!setup->system.takes_orders) {
-        for (uint32_t NemesisSetup::*weight :
-             {&NemesisSetup::change_members, &NemesisSetup::transfer, &NemesisSetup::snapshot}) {
-            (*setup->nemesis).*weight = 0;
-        }
-    }
+    NemesisSetup& nemesis = *setup->nemesis;
+    const auto leave_out = [setup](uint32_t* weight, const char* name) {
+        if (std::exchange(*weight, 0) > 0) setup->system.faults_left_out.emplace_back(name);
+    };
     for (const NemesisFault& fault : kNemesisFaults) {
-        if (!fault.disk_change) continue;
-        const DiskChange change{.kind = *fault.disk_change};
-        if (!need_of(change, setup->system).empty()) (*setup->nemesis).*fault.weight = 0;
+        if (!is_possible(fault, setup->system)) leave_out(&(nemesis.*fault.weight), fault.name);
     }
-    setup->nemesis->swap_disk = setup->nemesis->crash_at_writes = 0;
-    if (!has_faults(*setup->nemesis)) setup->nemesis.reset();
+    leave_out(&nemesis.crash_at_writes, "crash_at_writes");
+    if (!has_faults(nemesis)) setup->nemesis.reset();
+}
+
+const Step* step_with_transfers(const Setup& setup) {
+    const auto waits = [](const Expect* question) {
+        return question != nullptr && question->metric == Metric::TransfersDone &&
+               question->min > 0;
+    };
+    for (const Step& step : setup.timeline) {
+        if (step.when && waits(&*step.when)) return &step;
+        if (!step.action) continue;
+        if (std::holds_alternative<TransferLeadership>(*step.action)) return &step;
+        if (waits(std::get_if<Expect>(&*step.action))) return &step;
+    }
+    return nullptr;
 }
 
 void fit_clients_to_store(Setup* setup) {
@@ -167,6 +187,12 @@ void without_own_parts(Setup* setup) {
     setup->beyond_limit = false;
     std::erase_if(setup->timeline,
                   [setup](const Step& step) { return !need_of(step, setup->system).empty(); });
+    setup->system.faults_left_out.clear();  // nobody has asked for them
+    // What is left may be calm, but was drawn without time for a first election. Elections can also
+    // fail again and again. Then the operations of the recovery are the test.
+    if (setup->nemesis) return;
+    setup->duration = std::max(setup->duration, setup->options.election_timeout_max * 3);
+    setup->workload.may_be_unanswered = true;
 }
 
 }  // namespace wavetank

@@ -9,12 +9,14 @@
 namespace wavetank {
 
 // What this scenario needs and such servers do not have, in words; empty if there is nothing.
-// Random faults do not count, because without_own_faults() can leave them out.
+// Random faults count only if without_own_faults() has left out all of them.
 std::string needs_own_core(const Setup& setup);
-// Removes the random faults that are only for our own core.
+// Removes the random faults that are only for our own core, and notes their names.
 void without_own_faults(Setup* setup);
 // The same for all of a random setup: afterwards it needs nothing that such servers do not have.
 void without_own_parts(Setup* setup);
+// The first step that needs a leadership transfer; null if there is none.
+const Step* step_with_transfers(const Setup& setup);
 // If servers lose their disks, adds others that can take their places (sim/fault/replacements.h).
 void add_waiting_servers(Setup* setup);
 // If the system is a whole key-value store, clients use only the operations that it has.

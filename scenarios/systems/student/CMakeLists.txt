@@ -17,6 +17,10 @@ student_system(student_with_libc with_libc.c _DEFAULT_SOURCE)
 student_system(student_with_urandom with_libc.c _DEFAULT_SOURCE STUDENT_READS_URANDOM)
 student_system(student_that_crashes that_ends.c)
 student_system(student_that_hangs that_ends.c STUDENT_HANGS)
+student_system(student_that_storms that_storms.c)
+student_system(student_that_spins that_storms.c STUDENT_SPINS)
+student_system(student_without_empty_entry raft.c STUDENT_WITHOUT_EMPTY_ENTRY)
+student_system(student_without_transfers without_transfers.c)
 
 add_test(NAME student_system COMMAND wavetank run --swarm --system $<TARGET_FILE:student> --seeds 1..500 --jobs 1)
 
@@ -28,3 +32,22 @@ function(student_bug name seeds finding)
 endfunction()
 student_bug(ignores_disk_errors 1..100 "the term of server . fell")
 student_bug(refuses_too_late 1..60 "refuses a request that is")
+
+# This seed is drawn with an election timeout that is longer than the run.
+add_test(NAME student_has_time_for_an_election COMMAND wavetank run --swarm --system $<TARGET_FILE:student> --seed 3296)
+add_test(NAME student_needs_no_empty_entry COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/leader_after_last_write.textproto
+         --system $<TARGET_FILE:student_without_empty_entry> --seeds 1..10 --jobs 1)
+add_test(NAME student_with_a_short_log_is_told_so COMMAND wavetank run --swarm --seed 76 --details
+         --system $<TARGET_FILE:student_that_ignores_disk_errors>)
+set_tests_properties(student_with_a_short_log_is_told_so PROPERTIES
+    PASS_REGULAR_EXPRESSION "1 behind, the log of server . ends at")
+
+function(student_shows name library scenario words)
+    add_test(NAME student_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${scenario}.textproto
+             --system $<TARGET_FILE:student_${library}> --seed 1 --details)
+    set_tests_properties(student_${name} PROPERTIES PASS_REGULAR_EXPRESSION ${words})
+endfunction()
+student_shows(storm that_storms second_leads "a storm of messages.*busiest sender is server 2")
+student_shows(standstill that_spins second_leads "the time stands still")
+student_shows(gets_no_random_transfer without_transfers random_transfers "the random faults transfer.*verdict pass")
+student_shows(gets_no_transfer without_transfers transfer "line 2: the system does not support.*verdict unknown")

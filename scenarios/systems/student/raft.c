@@ -210,7 +210,9 @@ static void lead(server* s) {
         s->answered[i] = s->sent[i];
     }
     s->heartbeat_at = wt_now(s->host) + s->host->heartbeat_interval;
+#ifndef STUDENT_WITHOUT_EMPTY_ENTRY /* figure 2 does not ask for it */
     propose(s, "", 0);
+#endif
 }
 
 static void on_appended(server* s, uint32_t from, const message* m) {

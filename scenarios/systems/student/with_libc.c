@@ -1,6 +1,7 @@
 /* The same Raft with the time and random numbers of the C library, to test that they are the
  * host's. With STUDENT_READS_URANDOM they are not, and no seed repeats a run. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/random.h>
 #include <time.h>
 #include <wavetank/system.h>
@@ -8,6 +9,7 @@
 static int64_t time_of_libc(void) {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
+    if (now.tv_sec < 0 || now.tv_nsec < 0) abort(); /* as Rust's Instant::now() does */
     return now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
 }
 

@@ -1,0 +1,107 @@
+// A fault that a file asks for either happens, or the result says that it did not.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "scenarios/language/test/run_text.h"
+#include "sim/systems.h"
+
+namespace wavetank {
+namespace {
+
+using testing::AllOf;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+// The text stands in line 2. Server 1 leads from the start.
+RunRecord run_with(const std::string& text) {
+    const std::string end = R"(step { after: "500ms" wait {} })";
+    return run_simulation(setup_of_text("\n" + text + kFirstServerLeads + end), 1);
+}
+void expect_unknown(const std::string& text, const char* reason) {
+    const RunRecord record = run_with(text);
+    EXPECT_EQ(record.verdict, Verdict::Unknown) << text;
+    EXPECT_THAT(outcome_of(record), AllOf(StartsWith("line 2: "), HasSubstr(reason)));
+}
+
+TEST(IdleFaults, AMessageFaultThatHappensPasses) {
+    for (const std::string fate : {"LOST", "DUPLICATED", "REORDERED"}) {
+        const RunRecord record =
+            run_with("message_fault { from: 1 to: 2 number: 3 fate: " + fate + "}");
+        EXPECT_EQ(outcome_of(record), "pass");
+        EXPECT_EQ(record.missed_targets.steps, 0U);
+    }
+    int corrupted = 0;
+    for (int number = 1; number <= 10; ++number) {
+        const RunRecord record = run_with("message_fault { from: 1 to: 2 fate: CORRUPTED number: " +
+                                          std::to_string(number) + "}");
+        EXPECT_EQ(record.verdict == Verdict::Pass, record.corrupted == 1) << number;
+        corrupted += static_cast<int>(record.corrupted);
+    }
+    EXPECT_GT(corrupted, 0);
+}
+
+TEST(IdleFaults, AMessageFaultThatDoesNotHappenIsUnknown) {
+    expect_unknown("message_fault { from: 1 to: 2 number: 1000000 fate: LOST }", "end with number");
+    expect_unknown("message_fault { from: 1 to: 2 number: 1 fate: CORRUPTED }", "no payload");
+    expect_unknown("message_fault { from_client: 1 to: 1 number: 1 fate: CORRUPTED }",
+                   "only messages between servers");
+    expect_unknown(R"(message_fault { from: 1 to: 2 number: 1 fate: LOST }
+                      step { partition { shape: ISOLATE target { servers: 2 } } })",
+                   "the link was cut");
+}
+
+TEST(IdleFaults, AFileMayAllowThat) {
+    const RunRecord record =
+        run_with("message_fault { from: 1 to: 2 number: 1000000 fate: LOST may_be_nobody: true }");
+    EXPECT_EQ(outcome_of(record), "pass");
+    EXPECT_EQ(record.missed_targets.steps, 1U);
+    EXPECT_THAT(record.missed_targets.first, HasSubstr("line 2: the fault of message 1000000"));
+}
+
+TEST(IdleFaults, ALoggedFaultAllowsIt) {
+    std::vector<MessageFault> faults;
+    run_simulation(setup_of_text(R"(network { loss: "20%" })"), 1, {.message_faults = &faults});
+    EXPECT_TRUE(faults.empty()) << "the faults have ended at once";
+    run_simulation(setup_of_text(R"(network { loss: "20%" } step { at: "1s" wait {} })"), 1,
+                   {.message_faults = &faults});
+    ASSERT_FALSE(faults.empty());
+    EXPECT_TRUE(faults.front().may_be_nobody);
+}
+
+TEST(IdleFaults, TheResultNamesWhatChanceHasLeftOut) {
+    const Check no_fault{"random faults", "none happened in this run"};
+    EXPECT_THAT(run_with(R"(nemesis { interval { constant: "1h" } crash: 1 })").checks,
+                Contains(no_fault));
+    EXPECT_THAT(run_with(R"(nemesis { interval { constant: "300ms" } clog: 1 })").checks,
+                Not(Contains(no_fault)));
+    const auto unused = [](const char* link) {
+        return Contains(Check{link, "no message had its quality"});
+    };
+    EXPECT_THAT(run_with(R"(link { from: 2 to: 3 quality { loss: "1%" } }
+                            link { from: 1 to: 3 quality { loss: "1%" } })")
+                    .checks,
+                AllOf(unused("the link from server 2 to server 3"),
+                      Not(unused("the link from server 1 to server 3"))));
+}
+
+TEST(IdleFaults, ALibraryDoesNotLoseRandomFaultsInSilence) {
+    wavetank::Setup some = setup_of_text("nemesis { crash: 1 transfer: 1 crash_at_writes: 9 }");
+    without_own_faults(&some);
+    EXPECT_THAT(some.system.faults_left_out, ElementsAre("transfer", "crash_at_writes"));
+    EXPECT_EQ(needs_own_core(some), "");
+    EXPECT_THAT(run_simulation(some, 1).checks,
+                Contains(Check{"the random faults transfer, crash_at_writes",
+                               "the system does not support them"}));
+    wavetank::Setup all = setup_of_text("nemesis { swap_disk: 1 }");
+    without_own_faults(&all);
+    EXPECT_EQ(needs_own_core(all), "the random fault swap_disk");
+}
+
+}  // namespace
+}  // namespace wavetank
