@@ -10,6 +10,7 @@
 #include "core/config/text_format.h"
 #include "scenario.pb.h"
 #include "scenarios/language/setup_fields.h"
+#include "scenarios/language/sizes.h"
 #include "scenarios/language/timeline.h"
 #include "sim/start.h"
 #include "sim/workload/clients.h"
@@ -80,6 +81,7 @@ Setup read_setup(const Block& file, std::string_view file_name) {
     read_setup_fields(file, &setup);
     read_timeline(file, &setup);
     if (file.notes().mistakes.empty()) check_clients_of_messages(file, setup);
+    if (file.notes().mistakes.empty()) check_sizes(file, setup);
     setup.notices = notices_of(file, file_name);
     return setup;
 }
