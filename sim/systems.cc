@@ -114,6 +114,10 @@ std::string needs_own_core(const Setup& setup) {
     }
     if (setup.past_entries > 0 || !setup.initial.empty()) return "a log from before the run";
     if (setup.beyond_limit) return "disk faults";
+    const auto destroys = [](const DiskSetup& own) { return !own.quality.powersafe_overwrite; };
+    if (!setup.disk.powersafe_overwrite || std::ranges::any_of(setup.disks, destroys)) {
+        return "a disk without powersafe overwrite";
+    }
     if (!setup.nemesis && !setup.system.faults_left_out.empty()) {
         return "the random fault " + setup.system.faults_left_out.front();
     }

@@ -55,6 +55,7 @@ void BoundOracle::before_step(const ServerShadow& server, const Observation& now
     if (std::holds_alternative<BeginSnapshot>(*now.input)) {
         policies_[server].asked = true;
     }
+    if (std::holds_alternative<SnapshotSlice>(*now.input)) policies_[server].awaits_slice = false;
     const auto* recv = std::get_if<Recv>(now.input);
     if (recv == nullptr || server.memory.role != Role::Leader) return;
     if (const auto* reply = std::get_if<InstallSnapshotReply>(&recv->message)) {
@@ -173,8 +174,8 @@ bool BoundOracle::has_snapshot_in_hand(const ServerShadow& server, const Observa
         return std::holds_alternative<InstallSnapshot>(send.message);
     });
     const Write& write = now.output->write;  // may hold a piece that was waiting for its turn
-    return writes || !write.pieces.empty() || write.snapshot || now.output->slice_wanted ||
-           begins_to_send || sends_snapshot(server) ||
+    return writes || !write.pieces.empty() || write.snapshot || begins_to_send ||
+           sends_snapshot(server) ||
            shadow_.configuration_at(server, server.memory.log.find(now.last_applied)).all().empty();
 }
 
@@ -205,8 +206,9 @@ void BoundOracle::judge_snapshots(const ServerShadow& server, const Observation&
         judge_cause(server, now, policy);
         policy.asked = false;
     }
+    if (wanted) policy.awaits_slice = true;
     if (server.options.snapshot_entries == 0 && server.options.snapshot_bytes == 0) return;
-    if (has_snapshot_in_hand(server, now)) policy.sign = now.last_applied;
+    if (policy.awaits_slice || has_snapshot_in_hand(server, now)) policy.sign = now.last_applied;
     const LogIndex from = std::min(std::max(policy.sign, now.snapshot), now.last_applied);
     if (from == now.last_applied || now.output->more_to_apply) return;
     if (!is_due(server, now, from.next())) return;

@@ -82,7 +82,8 @@ class BoundOracle {
         // start, or after a leader's snapshot, it may count from any index, so that the servers do
         // not all take snapshots at the same time.
         bool counts_from_snapshot = false;
-        bool asked = false;  // an operator has requested a snapshot
+        bool asked = false;         // an operator has requested a snapshot
+        bool awaits_slice = false;  // its host brings that in a later turn
     };
     // A moment in true time and by the leader's clock. That clock may be stopped or set.
     struct Moment {

@@ -87,6 +87,7 @@ void LeaderOracle::on_send(const ServerShadow& from, const Send& send) {
                              from.id, leader.term, send.to, append->prev_log_index, peer.agrees_to);
         }
         peer.goes_back = false;
+        peer.agrees_to = LogIndex();
         peer.prev = append->prev_log_index;
         peer.epoch = append->epoch;
         if (count > 0) peer.sent = std::max(peer.sent, append->prev_log_index.plus(count));
@@ -390,15 +391,10 @@ void LeaderOracle::take_rejection(const ServerStep& step, Leader& leader,
     const bool forward = reply.hint_index > reply.rejected_index;
     const LogIndex hint =
         forward ? reply.hint_index : std::min(reply.hint_index, reply.rejected_index.previous());
-    const LogIndex agrees_to = std::max(hint, peer.match);
-    if (peer.goes_back) {
-        // The leader has sent nothing since the last rejection, for example because the peer waits
-        // for a snapshot. It cannot know which of the two was sent later, and may follow either.
-        peer.agrees_to = std::max(peer.agrees_to, agrees_to);
-    } else if (reply.rejected_index == peer.prev && !forward) {
-        peer.goes_back = true;
-        peer.agrees_to = agrees_to;
-    }
+    // Several rejections can arrive before the leader sends again: in one turn, or while the peer
+    // waits for a snapshot. It cannot know which was sent last, and may follow any of them.
+    peer.agrees_to = std::max({peer.agrees_to, hint, peer.match});
+    if (reply.rejected_index == peer.prev && !forward) peer.goes_back = true;
 }
 
 inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
