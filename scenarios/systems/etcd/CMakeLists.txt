@@ -30,3 +30,6 @@ etcd_survives(snapshot_crash 1..5)
 etcd_survives(removed_leader 1..3)
 etcd_survives(waiting_change 1..3)
 etcd_survives(removed_leader_ahead 1..3)
+
+# This was a mistake of the simulator.
+etcd_survives(lost_disks_and_changes 401..450)
