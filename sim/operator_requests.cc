@@ -18,8 +18,8 @@ void OperatorRequests::ask_for_status() {
     const auto draw = [&](uint64_t what, uint64_t bound) {
         return below(world_.chance().draw(ChanceKind::StatusRequest, what, looks_), bound);
     };
-    const uint64_t events = world_.counts().events;
-    next_look_ = events + 1 + draw(0, 1000 + events / 8);
+    const uint64_t deliveries = world_.counts().deliveries;
+    next_look_ = deliveries + 1 + draw(0, 500 + deliveries / 8);
     const auto leader = current_leader(world_);
     const bool at_leader = leader && draw(1, 2) == 0;
     const auto position = at_leader ? *leader : static_cast<uint32_t>(draw(2, world_.servers()));

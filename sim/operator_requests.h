@@ -17,9 +17,9 @@ class OperatorRequests {
     OperatorRequests(World& world, Faults& faults) : world_(world), faults_(faults) {}
 
     // To be called after every event. Sometimes it asks a server for its status. This changes
-    // nothing in the server; the oracles compare the answer with what they know.
+    // nothing in its state; the oracles compare the answer with what they know.
     void look() {
-        if (world_.counts().events >= next_look_) ask_for_status();
+        if (world_.counts().deliveries >= next_look_) ask_for_status();
     }
     // Checks the result of the last request, and repeats it or makes the next one. Returns true
     // when all requests have succeeded.
@@ -45,7 +45,9 @@ class OperatorRequests {
     ServerId subject_;  // the voter that is the target of the requests
     Instant ask_at_;
     uint64_t looks_ = 0;
-    uint64_t next_look_ = 1000;  // number of an event
+    // In deliveries, not in events: a request ends a turn, and must come at the same moment when
+    // shrink has replaced random faults by steps.
+    uint64_t next_look_ = 500;
 };
 
 }  // namespace wavetank

@@ -13,8 +13,7 @@ constexpr int64_t kElectionsInVain = 5;
 Duration slowest(const LinkQuality& link) {
     const Duration latency = largest_latency(link.latency);
     if (link.bytes_per_second == 0) return latency;
-    const uint64_t nanos = link.queue_bytes_max * 1'000'000'000 / link.bytes_per_second;
-    return latency + Duration{static_cast<int64_t>(nanos)};
+    return latency + transfer_time(link.queue_bytes_max, link.bytes_per_second);
 }
 
 }  // namespace
