@@ -57,6 +57,8 @@ void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup
         if (auto* transfer = std::get_if<TransferLeadership>(&*step.action))
             transfer->may_be_nobody = true;
     }
+    // Without the defect, or with another seed, fewer messages may be sent.
+    for (MessageFault& fault : setup->message_faults) fault.may_be_nobody = true;
     // A run in which the faults leave no time for an answer would be UNKNOWN. The recovery answers
     // the open operations and one more.
     WorkloadSetup& clients = setup->workload;
