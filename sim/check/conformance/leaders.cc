@@ -144,10 +144,10 @@ void LeaderOracle::take_configuration(const ServerStep& step, Leader& leader,
     if (after.joint()) judge_new_voters(step, leader, after);
     for (const ServerId id : before.all()) {
         if (contains(after.all(), id)) continue;
-        leader.departed.push_back(id);
-        leader.departed_at = step.server.memory.local_time;
+        leader.departed.emplace_back(id, step.server.memory.local_time);
     }
-    std::erase_if(leader.departed, [&](ServerId id) { return contains(after.all(), id); });
+    std::erase_if(leader.departed,
+                  [&](const auto& gone) { return contains(after.all(), gone.first); });
     for (const ServerId id : after.all()) {
         const ServerShadow* known = shadow_.find_server(id);
         if (known == nullptr || contains(before.all(), id)) continue;
@@ -371,9 +371,8 @@ void LeaderOracle::judge_told(const ServerStep& step, Leader& leader) {
     if (shadow_.tree.index_of(in_force) > step.now.commit_index) return;
     // The leader tells removed members for this time only. It may have ended: learners leave with
     // the joint configuration, and the final one is committed later.
-    const bool patient =
-        server.memory.local_time - leader.departed_at < options.election_timeout_max;
-    for (const ServerId id : std::exchange(leader.departed, {})) {
+    for (const auto& [id, removed] : std::exchange(leader.departed, {})) {
+        const bool patient = server.memory.local_time - removed < options.election_timeout_max;
         if (patient) tell(id, "which is no member any more");
     }
 }

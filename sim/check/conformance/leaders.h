@@ -121,13 +121,13 @@ class LeaderOracle {
         // clock is known, otherwise by that clock. Nothing: there is none, or no more.
         std::optional<Instant> leases_end;
         ConfigurationId configuration;
-        Instant configured;              // when that configuration came into force
-        std::vector<Peer> peers;         // by position
-        LogIndex last;                   // last index of its log after its last step
-        LogIndex in_memory_from;         // first index in memory after its last step
-        std::vector<ServerId> departed;  // removed members that no commit has reached yet
-        Instant departed_at;             // when the last one of them was removed
-        bool all_told = false;           // the time for telling removed members is over
+        Instant configured;       // when that configuration came into force
+        std::vector<Peer> peers;  // by position
+        LogIndex last;            // last index of its log after its last step
+        LogIndex in_memory_from;  // first index in memory after its last step
+        // Removed members that no commit has reached yet, and when they were removed.
+        std::vector<std::pair<ServerId, Instant>> departed;
+        bool all_told = false;  // the time for telling removed members is over
         // The peers that may have begun to wait for entries in its last step: the one that has
         // answered, or all. Checked and emptied at the beginning of the next step.
         Positions may_be_idle;

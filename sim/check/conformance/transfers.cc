@@ -36,6 +36,7 @@ void TransferOracle::on_send(const ServerShadow& from, const Send& send) {
     if (known.term != from.memory.term || known.epoch != epoch) {
         known = Transfer{.term = from.memory.term, .epoch = epoch};
     }
+    known.may_have_ended = false;
     if (install == nullptr) {
         if (known.snapshot) judge_patience(from, send, known);
         return;
@@ -139,6 +140,7 @@ void TransferOracle::before_step(const ServerShadow& server, const Observation& 
     } else if (const auto* entries = std::get_if<AppendEntriesReply>(&recv->message)) {
         // The leader searches again for the index where the logs agree.
         if (!entries->success) known.catches_up_to = LogIndex();
+        known.may_have_ended = entries->no_vote != 0;
     }
 }
 
@@ -173,7 +175,7 @@ void TransferOracle::snapshot_taken(const ServerShadow& server, const Observatio
         const ServerShadow* peer = shadow_.find_server(id);
         if (peer == nullptr || id == server.id) continue;
         const Transfer& known = transfer(server, *peer);
-        if (known.term != server.memory.term) continue;
+        if (known.term != server.memory.term || known.may_have_ended) continue;
         if (known.snapshot && server.memory.local_time - known.moved < patience) {
             findings_.report(kTransfers,
                              "server {}, leader of term {}, replaces its snapshot up to index {} "

@@ -54,6 +54,8 @@ class TransferOracle {
         LogIndex catches_up_to;  // index to reach after the snapshot; zero if it has caught up
         Instant arrived;
         LogIndex match;
+        // The peer has no vote, so the leader may have begun anew. Its next message shows that.
+        bool may_have_ended = false;
     };
     Transfer& transfer(const ServerShadow& leader, const ServerShadow& peer) {
         const std::size_t row = leader.position * shadow_.servers().size();

@@ -53,6 +53,8 @@ class SendJudge {
         const bool durable = vote != nullptr && vote->durable && !vote->on_lost_disk;
         if (durable && vote->candidate == candidate) return;
         const HardState& disk = from_.disk.hard_state;
+        // It has lost the disk with that vote, and given the same one again.
+        if (disk.current_term == term && disk.voted_for == candidate) return;
         findings_.report(
             kPersistBeforeSend,
             {fact(from_.id, "has term {} and {} on disk", disk.current_term,
