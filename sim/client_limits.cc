@@ -82,6 +82,20 @@ bool leaders_can_win(const Setup& setup) {
     return majority_among(initial_members(setup), may_lead);
 }
 
+bool every_server_can_win(const Setup& setup) {
+    Duration link = largest_latency(setup.network.latency);
+    Duration disk = largest_latency(setup.disk.write);
+    const Duration usual = link + disk;
+    for (const LinkSetup& own : setup.links) {
+        link = std::max(link, largest_latency(own.quality.latency));
+    }
+    for (const DiskSetup& own : setup.disks) {
+        disk = std::max(disk, largest_latency(own.quality.write));
+    }
+    return link + disk == usual ||
+           (link + disk) * 2 + turns_of_exchange(setup) < setup.options.election_timeout_min;
+}
+
 ServiceJudge::Setup service_of(const Setup& setup) {
     const bool limited = leaders_can_win(setup) && !has_past(setup) && all_may_lead(setup) &&
                          !setup.beyond_limit && !swaps_disks(setup);

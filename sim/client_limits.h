@@ -11,6 +11,9 @@ namespace wavetank {
 // timed out (the timing requirement of paper 5.6), or because only a minority of the voters may
 // lead, and all of these may miss the last entries.
 bool leaders_can_win(const Setup& setup);
+// False if a link or disk of its own makes a server too slow for an election. The others can do
+// without it, unless an operator demotes one of them.
+bool every_server_can_win(const Setup& setup);
 
 ServiceJudge::Setup service_of(const Setup& setup);
 ClientRules::Setup client_rules_of(const Setup& setup);

@@ -23,6 +23,16 @@ std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
     return std::make_unique<RaftOracles>(cluster_of(setup), findings, conformance);
 }
 
+std::vector<Backlogs::Log> logs_of(const World& world) {
+    std::vector<Backlogs::Log> logs(world.servers());
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        if (!world.node(i).running()) continue;
+        const ServerFacts facts = world.node(i).facts();
+        logs[i] = {facts.last, facts.commit};
+    }
+    return logs;
+}
+
 }  // namespace
 
 Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
@@ -83,6 +93,7 @@ void Judge::on_reply(ServerId server, const ClientReply& reply) {
 void Judge::on_conditions(bool calm, int64_t drift_ppm) {
     judge_service();
     service_.on_conditions(calm, world_->now(), drift_ppm);
+    if (calm) backlogs_.shrink(logs_of(*world_));
 }
 
 // Reports a client that has waited for too long, with its last request.
@@ -90,6 +101,7 @@ void Judge::judge_service() {
     if (restored_) return;
     const auto complaint = service_.complaint(world_->now());
     if (!complaint) return;
+    if (backlogs_.shrink(logs_of(*world_))) return service_.wait_anew(world_->now());
     const std::vector<Operation>& all = history_->operations();
     const auto last = std::find_if(all.rbegin(), all.rend(), [&](const Operation& operation) {
         return operation.client == complaint->client;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/check/clients/availability.h"
+#include "sim/check/clients/backlogs.h"
 #include "sim/check/clients/client_rules.h"
 #include "sim/check/clients/replies.h"
 #include "sim/check/clients/service.h"
@@ -94,6 +95,7 @@ class Judge final : public Observer, public ClientObserver {
     Availability& availability_;
     std::unique_ptr<OracleGroup> servers_;
     ServiceJudge service_;
+    Backlogs backlogs_;
     ClientRules client_rules_;
     std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch
     // Of each answered operation: `completed`, and the number of the event. In this order.

@@ -100,6 +100,7 @@ class Simulation::Impl {
     void give_up(const std::string& why);
     void update_health();
     std::vector<Check> judge();
+    void list_what_was_tested(Checks& checks) const;
     FinalState final_state() const;
     void judge_history(Checks& checks);
     bool decide_by_log();
@@ -219,7 +220,8 @@ bool Simulation::Impl::step() {
         agenda_.run(stepped.subject);
     }
     if (timeline_.waiting()) timeline_.advance();
-    if (setup_.oracles && abilities_.guards_admin_requests) operator_.look();
+    // Also without oracles: a request ends a turn, and the story of a failure needs the same run.
+    if (abilities_.guards_admin_requests) operator_.look();
     if (health_version_ != world_.condition_version()) update_health();
     if (options_.event_digests != nullptr) options_.event_digests->push_back(world_.digest());
     if (options_.events != nullptr) *options_.events = world_.counts().events;
@@ -363,7 +365,9 @@ void Simulation::Impl::poll_healing() {
                 if (!abilities_.shows_core) faults_.start_members();
                 break;
             case Phase::CatchUp:
-                phase_ = abilities_.guards_admin_requests ? Phase::Operator : Phase::Over;
+                phase_ = abilities_.guards_admin_requests && every_server_can_win(setup_)
+                             ? Phase::Operator
+                             : Phase::Over;
                 until_operator_ = figures();
                 // One transfer and two membership changes. An election may follow each of them.
                 phase_limit_ = world_.now() + recovery_time(setup_) * 3;
@@ -481,6 +485,38 @@ void Simulation::Impl::judge_evidence() {
     for (const std::string& fault : idle_faults_.required) findings_.unknown("judgement", fault);
 }
 
+// What the scenario or the command asks for, but a run can pass without.
+void Simulation::Impl::list_what_was_tested(Checks& checks) const {
+    if (!faults_left_out_.empty()) {
+        checks.skipped(fmt::format("the random faults {}", fmt::join(faults_left_out_, ", ")),
+                       "the system does not support them");
+    }
+    for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
+    if (upgrade_) {
+        bool restarted = false;
+        for (uint32_t i = 0; i < world_.servers(); ++i) restarted |= world_.node(i).starts() > 1;
+        checks.made_if(restarted, "the library of --upgrade", "no server started again");
+    }
+    if (!findings_.empty() || phase_ != Phase::Over || cut_short_) return;
+    // Our own core must carry out such requests after the recovery; a library need not answer them.
+    if (setup_.nemesis && !abilities_.guards_admin_requests) {
+        const RunCounts& counts = world_.counts();
+        if (setup_.nemesis->change_members > 0) {
+            checks.made_if(counts.changes_done > 0, "random membership changes", "none was made");
+        }
+        if (setup_.nemesis->transfer > 0) {
+            checks.made_if(counts.transfers_done > 0, "random transfers", "none was made");
+        }
+    }
+    if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
+        checks.skipped("clients during the faults", "only the recovery answered an operation");
+    }
+    if (abilities_.guards_admin_requests && !every_server_can_win(setup_)) {
+        checks.skipped("requests of operators after the recovery",
+                       "some servers are too slow to win an election");
+    }
+}
+
 std::vector<Check> Simulation::Impl::judge() {
     const bool over = phase_ == Phase::Over && !cut_short_;
     const bool failed = !findings_.empty();
@@ -494,11 +530,7 @@ std::vector<Check> Simulation::Impl::judge() {
         return checks.take();
     }
     judge_.list_checks(checks);
-    if (!faults_left_out_.empty()) {
-        checks.skipped(fmt::format("the random faults {}", fmt::join(faults_left_out_, ", ")),
-                       "the system does not support them");
-    }
-    for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
+    list_what_was_tested(checks);
     const char* cut_off =
         failed ? "the run ended with the first failure" : "the run was ended early";
     checks.made_if(recovery_judged_, "recovery after the faults",

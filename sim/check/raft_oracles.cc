@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "sim/record/check_reasons.h"
+
 namespace wavetank {
 
 RaftOracles::RaftOracles(Cluster cluster, Findings& findings, const Conformance& conformance)
@@ -60,7 +62,7 @@ void RaftOracles::list_checks(Checks& checks) const {
     if (limits_ && required_) {
         checks.made_if(saw_step_, kChecksOfConformance, "no server ran");
     } else {
-        checks.skipped(kChecksOfConformance, "conformance is turned off");
+        checks.skipped(kChecksOfConformance, kConformanceIsOff);
     }
 }
 

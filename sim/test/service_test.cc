@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "sim/check/clients/backlogs.h"
 #include "sim/fault/test/fault_world.h"
 #include "sim/operator_requests.h"
 #include "sim/recovery_time.h"
@@ -74,6 +75,19 @@ TEST(ServiceJudge, NothingIsPromisedIfAnswersTakeLongerThanElectionTimeouts) {
     }
     EXPECT_TRUE(in_time.complaint(kStart + kLong));
     EXPECT_FALSE(too_late.complaint(kStart + kLong));
+}
+
+TEST(Backlogs, ShrinkOnlyWhileAServerFarBehindFetches) {
+    Backlogs backlogs;
+    const auto shrink = [&](uint64_t last) {
+        const Backlogs::Log logs[] = {{LogIndex(500), LogIndex(500)}, {LogIndex(last), {}}};
+        return backlogs.shrink(logs);
+    };
+    EXPECT_FALSE(shrink(10));
+    EXPECT_TRUE(shrink(11));
+    EXPECT_FALSE(shrink(11)) << "it stands still";
+    EXPECT_TRUE(shrink(450));
+    EXPECT_FALSE(shrink(460)) << "that was no backlog any more";
 }
 
 TEST(LeadersCanWin, IfAMajorityMayLead) {

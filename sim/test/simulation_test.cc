@@ -105,6 +105,18 @@ TEST(Simulation, WatchingChangesNothing) {
     EXPECT_TRUE(has_finding(unjudged, "judgement", "nothing was checked"));
 }
 
+// The story of a failure is taken from a run without oracles.
+TEST(Simulation, OraclesChangeNoTurn) {
+    wavetank::Setup setup = rough_setup();
+    setup.processor.emplace();
+    setup.processor->turn = {.kind = LatencyKind::Constant, .base = milliseconds(2)};
+    const uint64_t digest = run_simulation(setup, 4).digest;
+    setup.conformance = false;
+    EXPECT_EQ(run_simulation(setup, 4).digest, digest);
+    setup.oracles = false;
+    EXPECT_EQ(run_simulation(setup, 4).digest, digest);
+}
+
 TEST(Simulation, StepByStepIsTheSameRun) {
     Simulation simulation(calm_setup(), 1);
     simulation.run_until(100);

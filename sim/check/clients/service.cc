@@ -31,10 +31,15 @@ std::string ServiceJudge::unchecked_because() const {
 
 void ServiceJudge::on_conditions(bool calm, Instant now, int64_t drift_ppm) {
     calm_since_ = calm && unlimited_because_.empty() ? std::optional<Instant>(now) : std::nullopt;
-    served_at_ = no_complaint_until_ = now;
     const Instant end = Instant{} + usual_limit_;
     limit_ = std::min(NodeClock(Duration{}, drift_ppm).true_time_of(end, Instant{}) - Instant{},
                       kLongerThanAnyRun);
+    wait_anew(now);
+}
+
+void ServiceJudge::wait_anew(Instant now) {
+    if (calm_since_) calm_since_ = now;
+    served_at_ = no_complaint_until_ = now;
     for (Waiting& client : clients_) client.before = Duration{};
 }
 

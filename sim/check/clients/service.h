@@ -35,6 +35,8 @@ class ServiceJudge {
     // From `now` on clients can or cannot be served. To be called with every change of conditions.
     // `drift_ppm` is that of the slowest clock, or zero if none is slow.
     void on_conditions(bool calm, Instant now, int64_t drift_ppm = 0);
+    // The clients had a reason to wait until `now`.
+    void wait_anew(Instant now);
     // A client of the workload, by position, starts an operation, or ends it with an answer or
     // without.
     void on_invoke(uint64_t client, Instant now);

@@ -110,7 +110,10 @@ class LeasedCluster : public Observer {
         small_.world.step();
         if (stepped_ && small_.running(*stepped_)) {
             const auto ticket = leases_[*stepped_].ask(local(*stepped_));
-            if (ticket) small_.world.node(*stepped_).on_input(Read{*ticket});
+            if (ticket) {
+                const Input read = Read{*ticket};
+                small_.world.node(*stepped_).on_message({.input = &read});
+            }
         }
         if (acting() > 1) ++moments_with_two;
         for (uint32_t i = 0; i < kServers; ++i) {

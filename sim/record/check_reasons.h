@@ -1,0 +1,11 @@
+// Reasons for a missing check that the reports treat specially (Check::missing_because).
+#pragma once
+
+#include <string_view>
+
+namespace wavetank {
+
+// The user's choice. It is shown even if other runs of a job have made the check.
+constexpr std::string_view kConformanceIsOff = "conformance is turned off";
+
+}  // namespace wavetank
