@@ -148,7 +148,10 @@ void Faults::swap_disk(uint32_t position, bool by_copy) {
 
 void Faults::try_disk(uint32_t position) {
     if (ongoing_.keep_down(position)) return;
-    if (!health_.sound(position)) world_.crash(position);
+    if (!health_.sound(position) && world_.node(position).running()) {
+        log(Crash{target_of({position}), CrashMoment::Now, {}});
+        world_.crash(position);
+    }
     if (!world_.node(position).running()) log(Restart{target_of({position}), {}});
     world_.start(position);
     if (world_.node(position).disk_state() != DiskState::Sound) replacements_.begin(position);

@@ -34,7 +34,10 @@ std::vector<EventQueue::What> Processor::end() {
 }
 
 std::vector<EventQueue::What> Processor::end_with_all() {
-    ++turns_;  // the event of its planned end is ignored
+    // The event of its planned end is ignored. Later turns take the same time whether or not this
+    // one had begun, so a crash a nanosecond later gives the same run.
+    constexpr uint32_t kBlock = 1024;
+    turns_ = (turns_ / kBlock + 1) * kBlock;
     taken_ = bytes_ = 0;
     return std::exchange(inputs_, {});
 }
