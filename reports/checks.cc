@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
+#include "sim/record/check_reasons.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -26,6 +28,21 @@ std::vector<CountedCheck> counted_checks(std::span<const RunEntry> runs) {
         }
     }
     return all;
+}
+
+// What only some seeds lack is chance, such as an idle link that the swarm has drawn.
+bool is_missing_in_a_whole_scenario(const Check& check, std::span<const RunEntry> runs) {
+    std::map<std::string_view, bool> always;
+    for (const RunEntry& run : runs) {
+        const std::vector<Check>& checks = run.record.checks;
+        if (checks.empty()) continue;  // its process died
+        const auto same = [&](const Check& other) {
+            return other.what == check.what && !other.missing_because.empty();
+        };
+        always.try_emplace(run.record.scenario, true).first->second &=
+            std::ranges::any_of(checks, same);
+    }
+    return std::ranges::any_of(always, [](const auto& each) { return each.second; });
 }
 
 }  // namespace
@@ -63,10 +80,14 @@ std::vector<std::string> checks_in_words(std::span<const RunEntry> runs) {
 std::vector<std::string> checks_never_made(std::span<const RunEntry> runs) {
     const std::vector<CountedCheck> all = counted_checks(runs);
     std::vector<Check> missing;
-    for (const CountedCheck& each : all) {
-        const Check made{each.check.what, ""};
+    for (auto [check, count] : all) {
+        const Check made{check.what, ""};
         const auto is_made = [&](const CountedCheck& other) { return other.check == made; };
-        if (std::none_of(all.begin(), all.end(), is_made)) missing.push_back(each.check);
+        const bool is_choice = check.missing_because == kConformanceIsOff;
+        if (!is_choice && std::any_of(all.begin(), all.end(), is_made)) continue;
+        if (!is_missing_in_a_whole_scenario(check, runs)) continue;
+        if (count < runs.size()) check.what += fmt::format(" ({} of {} runs)", count, runs.size());
+        missing.push_back(check);
     }
     return checks_in_words(missing);
 }

@@ -17,7 +17,7 @@ std::vector<std::string> checks_in_words(const std::vector<Check>& checks);
 
 // The same for many runs. A check that only some have made is listed with their number.
 std::vector<std::string> checks_in_words(std::span<const RunEntry> runs);
-// Only the lines of the checks that none of the runs has made.
+// Only the checks that no run has made and some scenario always lacks, or that were turned off.
 std::vector<std::string> checks_never_made(std::span<const RunEntry> runs);
 
 // "safety: At most one server wins an election in a term." Only a failure has a kind.

@@ -58,7 +58,7 @@ TEST(Result, AFailureIsTheRuleTheEvidenceAndTheCommand) {
         text,
         HasSubstr(
             ": 31 failed, 3 causes\n"
-            "      An entry is committed only when a majority has it on disk.\n"
+            "      safety: An entry is committed only when a majority has it on disk.\n"
             "      29 runs; the shortest is storm, seed 17\n"
             "\n"
             "      durable quorum at 1.235 s (event 553): server 3 commits another entry than\n"
@@ -69,7 +69,7 @@ TEST(Result, AFailureIsTheRuleTheEvidenceAndTheCommand) {
     EXPECT_THAT(text,
                 HasSubstr("wavetank replay 17 scenarios/storm.textproto --narrate 513..553\n"));
     EXPECT_THAT(text, HasSubstr("wavetank explain 17 scenarios/storm.textproto\n"));
-    EXPECT_THAT(text, HasSubstr("crash: storm, seed 90\n"));
+    EXPECT_THAT(text, HasSubstr("crash: storm, seed 90 (safety)\n"));
     EXPECT_LE(lines_of(text).size(), 24u);
 }
 
@@ -154,7 +154,9 @@ TEST(Rules, EveryOracleHasOne) {
     for (const auto& entry :
          std::filesystem::recursive_directory_iterator(WAVETANK_SOURCE_DIR "/sim")) {
         const std::filesystem::path& path = entry.path();
-        if (!entry.is_regular_file() || path.parent_path().filename() == "test") continue;
+        const std::string folder = path.parent_path().filename();
+        // Recorded histories get a verdict with a reason, but no findings.
+        if (!entry.is_regular_file() || folder == "test" || folder == "histories") continue;
         std::ifstream source(path);
         const std::string text{std::istreambuf_iterator<char>(source), {}};
         for (std::sregex_iterator at(text.begin(), text.end(), literal), end; at != end;

@@ -31,7 +31,7 @@ class HuntResults {
     // Creates the folder if necessary. An error if another hunt uses it, or if it is damaged.
     static Result<HuntResults> open(const std::string& folder);
 
-    // `first` identifies the search.
+    // `first` identifies the search. Runs with an unknown verdict do not count.
     bool add_runs(uint64_t first, uint64_t runs);
     bool add_failure(std::string_view cause, const RunRecord& record, const Finding& finding);
     // Also writes the file.

@@ -105,9 +105,9 @@ std::optional<Error> Hunt::search(const HuntDisplay& display) {
          .tick =
              [&] {
                  display.progress(counts_);
-                 lost_ |= !results_.add_runs(first_, runs());
+                 lost_ |= !results_.add_runs(first_, counts_.passed + counts_.failed);
              }});
-    lost_ |= !results_.add_runs(first_, runs());
+    lost_ |= !results_.add_runs(first_, counts_.passed + counts_.failed);
     display.clear();
     if (lost_) return results_.problem();
     return error;

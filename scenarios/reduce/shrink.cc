@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/text.h"
 #include "reports/causes.h"
@@ -75,6 +76,10 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
                     const std::optional<Sample>& sample) {
     const Finding& finding = *main_finding(record);
     std::string text;
+    if (!setup.system.empty()) {
+        text = fmt::format("# Needs --system {}; without it, Wavetank's own Raft runs.\n",
+                           std::filesystem::path(setup.system.library).filename().string());
+    }
     if (sample) {
         const std::string comment =
             fmt::format("Fails with {} of the seeds 1..100: {}", sample->failing.size(),

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
+#include <map>
 #include <tuple>
 
 #include "core/base/text.h"
@@ -34,11 +34,17 @@ std::string what_differs(const Session& part, const Session& wanted) {
     return "";
 }
 
+// For a run that is in several parts. No failure may be lost, and a run that reached a limit of one
+// machine may have been finished by another.
+int weight_of(const RunRecord& record) {
+    return record.verdict == Verdict::Fail ? 2 : record.verdict == Verdict::Pass ? 1 : 0;
+}
+
 }  // namespace
 
 Result<Session> merge_results(const std::string& folder, const Session& wanted) {
     Session merged;
-    std::set<std::tuple<std::string, std::string, uint64_t>> taken;
+    std::map<std::tuple<std::string, std::string, uint64_t>, std::size_t> taken;
     std::error_code failed;
     for (const auto& file : std::filesystem::directory_iterator(folder, failed)) {
         if (file.path().extension() != ".json") continue;
@@ -52,8 +58,13 @@ Result<Session> merge_results(const std::string& folder, const Session& wanted) 
         }
         for (RunEntry& run : part.value().runs) {
             const RunRecord& record = run.record;
-            if (!taken.emplace(record.scenario, run.file, record.seed).second) continue;
-            merged.runs.push_back(std::move(run));
+            const auto [place, is_new] =
+                taken.try_emplace({record.scenario, run.file, record.seed}, merged.runs.size());
+            if (is_new) {
+                merged.runs.push_back(std::move(run));
+            } else if (weight_of(record) > weight_of(merged.runs[place->second].record)) {
+                merged.runs[place->second] = std::move(run);
+            }
         }
         merged.sometimes_reached.merge(part.value().sometimes_reached);
         merged.wall = std::max(merged.wall, part.value().wall);

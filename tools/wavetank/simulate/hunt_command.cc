@@ -192,12 +192,12 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         program.err << lost->message << "\n";
         return kExitNotWritten;
     }
-    const bool judged = !searches || hunt.counts().passed + hunt.counts().failed > 0;
+    const uint64_t runs = results.value().runs();
+    const bool judged = (searches ? hunt.counts().passed + hunt.counts().failed : runs) > 0;
     const char* doubt = runner.signal() != 0 ? "; interrupted"
                         : judged             ? ""
                                              : "; no run was judged";
     const std::vector<KnownCause> causes = results.value().causes();
-    const uint64_t runs = results.value().runs();
     if (const auto& error = results.value().read_error()) {
         program.err << error->message << "\n";
         return kExitNotWritten;

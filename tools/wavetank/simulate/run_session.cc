@@ -321,6 +321,11 @@ std::optional<Error> RunSession::merge_runs() {
     }
     session_.sometimes_reached.merge(merged.value().sometimes_reached);
     session_.wall = merged.value().wall;
+    if (session_.runs.size() < session_.planned) {
+        notes_ += fmt::format("'{}' lacks {}: a part is missing, or was interrupted\n",
+                              printable(request_.merged_directory),
+                              counted(session_.planned - session_.runs.size(), "run", "runs"));
+    }
     return std::nullopt;
 }
 

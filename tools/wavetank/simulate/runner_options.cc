@@ -140,7 +140,7 @@ std::string system_note(const SystemSetup& system) {
     const auto add = [&out](const std::string& text) {
         for (const std::string& line : wrapped(text, kScreenColumns)) out += line + "\n";
     };
-    add(fmt::format("checked from outside: {}{}", outside, inside));
+    add(fmt::format("what can be checked from outside: {}{}", outside, inside));
     if (!system.takes_orders) {
         add("not tested, because the library does not export wavetank_order: membership changes, "
             "disks that are lost for good, leadership transfers");

@@ -115,7 +115,7 @@ TEST_F(RunnerTest, OtherFilesOfAFolderAreCounted) {
 }
 
 TEST_F(RunnerTest, TheResultNamesTheKindOfTheRuleAndWhatWasNotChecked) {
-    write("late.textproto", R"(story: "x" duration: "1s" liveness { commit_within: "1ns" })");
+    write("late.textproto", R"(story: "x" duration: "1ms" liveness { leader_within: "1ms" })");
     const Ended late = real("run late.textproto --json late.json");
     EXPECT_THAT(late.out, HasSubstr("liveness: After the faults have ended"));
     EXPECT_THAT(read("late.json"), testing::ContainsRegex(R"("kind": ?"liveness")"));
@@ -142,6 +142,36 @@ TEST_F(RunnerTest, PartsThatCheckedLessOrSomethingElseAreNotMerged) {
     std::filesystem::copy_file(WAVETANK_STUDENT_WITH_BUG, folder_ + "/raft.so",
                                std::filesystem::copy_options::overwrite_existing);
     EXPECT_EQ(real(swarm + "--merge parts").code, 64) << "it was built again";
+}
+
+TEST_F(RunnerTest, AFailureInOneOfTwoPartsCounts) {
+    write("odd.textproto", "waver 1\n");
+    for (const auto& [plain, twice] : {std::pair{"a", "b"}, {"b", "a"}}) {
+        const std::string run = "run odd.textproto --json parts/";
+        ASSERT_EQ(stub(run + plain + ".json").code, 0);
+        ASSERT_EQ(stub(run + twice + ".json --check-determinism").code, 1);
+        EXPECT_EQ(stub("run odd.textproto --merge parts").code, 1) << plain;
+    }
+    EXPECT_THAT(stub("run odd.textproto --seeds 1..3 --merge parts").out,
+                HasSubstr("'parts' lacks 2 runs"));
+}
+
+TEST_F(RunnerTest, MergedHuntsWithoutAVerdictHaveNone) {
+    write("blind.textproto", R"(story: "x" duration: "100ms" oracles: false)");
+    ASSERT_EQ(real("hunt blind.textproto --for 100ms --dir one").code, 2);
+    EXPECT_EQ(real("hunt --dir all --merge one").code, 2);
+}
+
+TEST_F(RunnerTest, APassSaysWhatAScenarioNeverTested) {
+    std::filesystem::create_directory(folder_ + "/some");
+    write("some/all.textproto", R"(story: "x" duration: "1s")");
+    write("some/less.textproto", R"(story: "x" duration: "1s" conformance: false)");
+    EXPECT_THAT(real("run some").out, HasSubstr("conformance is turned off"));
+    EXPECT_THAT(real("run --swarm --seeds 1..60").out, Not(HasSubstr("not checked")));
+    write("lost.textproto", R"(story: "x" network { loss: "100%" } nemesis { crash: 1 })");
+    EXPECT_THAT(real("run lost.textproto").out, HasSubstr("only the recovery answered"));
+    const std::string upgrade = " --system " WAVETANK_STUDENT " --upgrade " WAVETANK_STUDENT;
+    EXPECT_THAT(real("run some/all.textproto" + upgrade).out, HasSubstr("no server started again"));
 }
 
 TEST_F(RunnerTest, ShrinkKeepsTheExpectationAndTheStory) {
