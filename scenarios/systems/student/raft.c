@@ -221,6 +221,7 @@ static void on_appended(server* s, uint32_t from, const message* m) {
     if (m->round == s->sent[from]) { /* earlier rounds must not cause more messages */
         s->answered[from] = m->round;
         s->next[from] = m->success || m->index <= s->match[from] ? s->match[from] + 1 : m->index;
+        if (s->next[from] > s->last) s->next[from] = s->last + 1; /* never read behind the log */
         if (s->next[from] <= s->last) send_entries(s, from);
     }
     advance_commit(s);
