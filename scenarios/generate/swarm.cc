@@ -23,6 +23,7 @@ Setup draw_swarm(uint64_t seed) {
     draw_nemesis(draws, &setup);
     draw_focus(draws, &setup);
     draw_lagging_disk(draws, &setup);
+    draw_lossy_compaction(draws, &setup);
     draw_large_backlog(draws, &setup);
     draw_priorities(draws, &setup);
     draw_past(draws, &setup);

@@ -16,7 +16,7 @@ constexpr LatencyKind kLatencyKinds[] = {
 constexpr uint64_t kPercentWithSqlite = 4;
 // Files cost time for each server, so small clusters get them more often.
 constexpr uint32_t kSmallCluster = 4;
-constexpr uint64_t kPercentOfSmallWithLogFiles = 21;
+constexpr uint64_t kPercentOfSmallWithLogFiles = 15;
 constexpr uint64_t kPercentWithTurns = 60;
 constexpr CrashRule kCrashRules[] = {CrashRule::LoseAll, CrashRule::InOrder, CrashRule::Torn};
 

@@ -63,7 +63,7 @@ void draw_focus(Draws& draws, Setup* setup) {
     nemesis.duration = uniform({}, draws.scaled_time("focus.lasts", {milliseconds(50), {1, 8}}));
     nemesis.active_max = 8;
     nemesis.keep_majority_running = draws.happens("focus.keep_majority_running", 50);
-    if (draws.happens("focus.crash_at_writes", 40)) nemesis.crash_at_writes = 8;
+    if (draws.happens("focus.crash_at_writes", 20)) nemesis.crash_at_writes = 8;
     if (draws.happens("focus.window_of_one", 30)) setup->options.window_messages_max = 1;
     nemesis.voters_min = static_cast<uint32_t>(draws.between("focus.voters_min", {1, 2}));
     setup->nemesis = nemesis;
@@ -71,7 +71,7 @@ void draw_focus(Draws& draws, Setup* setup) {
 
 void draw_lagging_disk(Draws& draws, Setup* setup) {
     const bool fits = setup->servers >= 3 && setup->disk.storage == StorageKind::Memory;
-    if (!fits || !draws.happens("lag", 20)) return;
+    if (!fits || !draws.happens("lag", 24)) return;
     set_short_timeouts(setup);
     // With fewer voters, the others are no majority without the leader and the server that lags.
     if (setup->servers <= 6 && draws.happens("lag.five_voters", 70)) {
@@ -79,28 +79,67 @@ void draw_lagging_disk(Draws& draws, Setup* setup) {
         setup->members.reset();
     }
     setup->disk.on_crash = CrashRule::Torn;
-    constexpr uint32_t kInFlight[] = {1, 2, 3, 4, 8, 16};
+    constexpr uint32_t kInFlight[] = {1, 1, 1, 1, 2, 4};
     setup->options.writes_in_flight_max = draws.one_of("lag.writes_in_flight_max", kInFlight);
     NemesisSetup nemesis;
     nemesis.lag_disk = 8;
     // Leaders that are cut off with a few others leave entries that the next one removes.
-    nemesis.partition = 6;
-    nemesis.crash_leader = nemesis.isolate_leader = nemesis.crash = 1;
+    nemesis.partition = 10;
+    nemesis.crash = 1;
+    nemesis.crash_leader = draws.happens("lag.crash_leader", 70) ? 1 : 0;
+    nemesis.isolate_leader = draws.happens("lag.isolate_leader", 40) ? 1 : 0;
+    if (draws.happens("lag.clocks", 15)) nemesis.clock_freeze = nemesis.clock_strobe = 1;
     nemesis.transfer = draws.happens("lag.transfer", 60) ? 6 : 0;
     nemesis.change_members = draws.happens("lag.change_members", 50) ? 8 : 0;
     nemesis.swap_disk = draws.happens("lag.swap_disk", 15) ? 2 : 0;
+    // The production storage must survive a crash in a commit of several writes, too.
+    if (setup->servers <= 5 && draws.happens("lag.log_files", 35)) {
+        setup->disk.storage = StorageKind::LogFiles;
+        setup->options.writes_in_flight_max = 8;
+        nemesis.crash = 8;
+    }
+    // Snapshots that wait for the disk together with entries.
+    if (draws.happens("lag.short_logs", 20)) {
+        setup->options.snapshot_entries = draws.scaled("lag.snapshot_entries", {1, 4});
+        setup->options.snapshot_trailing_entries = 0;
+    }
     nemesis.voters_min = 3;
     nemesis.interval = uniform({}, milliseconds(100));
     nemesis.duration = uniform(milliseconds(100), milliseconds(350));
     nemesis.slow_write = uniform({}, draws.scaled_time("lag.write", {milliseconds(50), {2, 16}}));
     nemesis.active_max = 2;
-    if (draws.happens("lag.crash_at_writes", 60)) nemesis.crash_at_writes = 2;
+    if (draws.happens("lag.crash_at_writes", 70)) nemesis.crash_at_writes = 1;
     setup->nemesis = nemesis;
     // Several entries in each term.
     WorkloadSetup& workload = setup->workload;
     workload.think = uniform({}, milliseconds(20) * int64_t{workload.clients * workload.lanes});
     workload.operation_timeout = workload.request_timeout * 2;
+    // Commands that arrive after their clients have given up.
+    if (draws.happens("lag.late_commands", 20)) {
+        setup->client_network.reorder = Ratio::of(5, 100);
+        setup->client_network.reorder_delay = uniform({}, workload.operation_timeout * 3);
+    }
     setup->duration = std::min(setup->duration, seconds(3));
+}
+
+void draw_lossy_compaction(Draws& draws, Setup* setup) {
+    const bool fits = setup->servers >= 5 && setup->disk.storage == StorageKind::Memory;
+    if (!fits || !draws.happens("lossy_compaction", 5)) return;
+    setup->options = Options();
+    setup->options.snapshot_entries = draws.scaled("lossy_compaction.entries", {1, 8});
+    setup->options.snapshot_trailing_entries = 0;
+    setup->workload = WorkloadSetup();
+    setup->network = setup->client_network = LinkQuality();
+    setup->network.loss = Ratio::of(12, 100);
+    setup->links.clear();
+    setup->disk.write = uniform({}, milliseconds(2));
+    setup->disks.clear();
+    NemesisSetup nemesis;
+    nemesis.interval = uniform(seconds(1), seconds(2));
+    nemesis.pause = 1;
+    nemesis.clock_freeze = draws.happens("lossy_compaction.clock_freeze", 30) ? 1 : 0;
+    setup->nemesis = nemesis;
+    setup->duration = seconds(2);
 }
 
 void draw_large_backlog(Draws& draws, Setup* setup) {

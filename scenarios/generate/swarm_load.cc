@@ -199,7 +199,7 @@ void draw_nemesis(Draws& draws, Setup* setup) {
 // all of this.
 void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
     const bool fits = setup->servers >= 3 && setup->disk.storage == StorageKind::Memory;
-    if (!fits || !draws.happens("snapshots.interrupted", 8)) return;
+    if (!fits || !draws.happens("snapshots.interrupted", 10)) return;
     setup->network.latency = setup->client_network.latency = LinkQuality().latency;
     setup->network.bytes_per_second = 0;
     setup->links.clear();

@@ -47,6 +47,8 @@ void draw_clocks(Draws& draws, Setup* setup);
 
 // One disk is many writes behind, while leaders and members change several times.
 void draw_lagging_disk(Draws& draws, Setup* setup);
+// A busy cluster loses messages, so leaders go back to entries that a follower has compacted.
+void draw_lossy_compaction(Draws& draws, Setup* setup);
 // Last, because a turn must be short beside the timeouts of servers and clients.
 void draw_processor(Draws& draws, Setup* setup);
 

@@ -35,12 +35,10 @@ TEST(Swarm, DependsOnTheSeedAlone) {
     EXPECT_NE(draw_swarm(5).options, draw_swarm(6).options);
 }
 
-// These seeds first draw faults of clocks only, and then exact clocks.
+// This seed first draws faults of clocks only, and then exact clocks.
 TEST(Swarm, ARunWithoutFaultsHasTimeForAnAnswer) {
-    for (const uint64_t seed : {18402U, 38813U}) {
-        EXPECT_FALSE(draw_swarm(seed).nemesis);
-        EXPECT_EQ(draw_swarm(seed).duration, seconds(10));
-    }
+    EXPECT_FALSE(draw_swarm(38813).nemesis);
+    EXPECT_EQ(draw_swarm(38813).duration, seconds(10));
 }
 
 TEST(Swarm, OptionsAndMembersAreValid) {
