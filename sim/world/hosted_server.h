@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/result.h"
 #include "core/env/client_messages.h"
 #include "core/raft/input.h"
 #include "sim/disk/disk_change.h"
