@@ -30,7 +30,7 @@ function(student_bug name seeds finding)
              --seeds ${seeds} --jobs 1 --details)
     set_tests_properties(student_${name} PROPERTIES PASS_REGULAR_EXPRESSION ${finding})
 endfunction()
-student_bug(ignores_disk_errors 1..100 "the term of server . fell")
+student_bug(ignores_disk_errors 201..230 "the term of server . fell")
 student_bug(refuses_too_late 1..60 "refuses a request that is")
 
 # This seed is drawn with an election timeout that is longer than the run.

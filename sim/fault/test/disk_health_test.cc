@@ -91,7 +91,12 @@ TEST_F(DiskHealthTest, ADamagedServerStaysDownUntilItIsReplaced) {
 TEST_F(DiskHealthTest, ADamagedReplacementIsReplacedBeforeItBecomesAMember) {
     w_.faults.carry_out(change(DiskChangeKind::Rot, {1}));
     w_.faults.try_disk(0);
+    ASSERT_TRUE(w_.run_until_holds([&] { return !members_that_count(w_.world())[0]; }));
+    // Otherwise the leader would add the server as soon as it has its new disk.
+    const uint32_t leader = *current_leader(w_.world());
+    w_.world().pause(leader);
     ASSERT_TRUE(w_.run_until_holds([&] { return w_.world().node(0).running(); }));
+    w_.world().resume(leader);
     ASSERT_EQ(w_.members(), "{2,3,4,5}");
     w_.faults.carry_out(change(DiskChangeKind::Rot, {1}));
     ASSERT_FALSE(health().sound(0));
