@@ -83,6 +83,18 @@ void Judge::on_request(ServerId server, const ClientRequest& request) {
     servers_->on_request(server, request);
 }
 
+void Judge::on_step(const Observation& now) {
+    if (replies_) {
+        Watches& watches = replies_->watches();
+        const ServerId server = now.server;
+        if (const auto* read = std::get_if<Read>(now.input)) watches.on_read(server, read->ticket);
+        for (const ReadDone& read : now.output->reads) {
+            if (read.ok) watches.on_confirmed(server, read.ticket, read.index);
+        }
+    }
+    servers_->on_step(now);
+}
+
 void Judge::on_reply(ServerId server, const ClientReply& reply) {
     if (replies_) replies_->watches().on_reply(server, reply);
     servers_->on_reply(server, reply);

@@ -62,7 +62,7 @@ class Judge final : public Observer, public ClientObserver {
     void on_write(ServerId server, const Write& write) override {
         servers_->on_write(server, write);
     }
-    void on_step(const Observation& now) override { servers_->on_step(now); }
+    void on_step(const Observation& now) override;
     void on_send(ServerId from, const Send& send) override { servers_->on_send(from, send); }
     void on_restored(ServerId server, const SnapshotMeta& snapshot, uint64_t digest) override {
         servers_->on_restored(server, snapshot, digest);

@@ -1,30 +1,48 @@
 // The waiting clients of each server, and their check.
 #include "sim/check/clients/watches.h"
 
+#include <utility>
+
 #include "sim/record/history.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
 
-void Watches::on_request(ServerId server, const ClientRequest& request) {
-    if (request.known_answer == 0) return;
-    std::vector<ClientRequest>& waiting = servers_[server].waiting;
-    std::erase_if(waiting, [&](const ClientRequest& r) { return r.client == request.client; });
-    waiting.push_back(request);
+void Watches::on_request(ServerId id, const ClientRequest& request) {
+    Server& server = servers_[id];
+    server.last_was_watch = request.known_answer != 0;
+    if (!server.last_was_watch) return;
+    std::erase_if(server.waiting,
+                  [&](const Watch& watch) { return watch.request.client == request.client; });
+    server.waiting.push_back({request, 0, std::nullopt});
 }
 
-void Watches::on_reply(ServerId server, const ClientReply& reply) {
-    const auto found = servers_.find(server);
-    if (found == servers_.end()) return;
-    std::erase_if(found->second.waiting, [&](const ClientRequest& request) {
-        return request.client == reply.client && request.request == reply.request;
-    });
+void Watches::on_read(ServerId id, uint64_t ticket) {
+    Server& server = servers_[id];
+    if (std::exchange(server.last_was_watch, false)) server.waiting.back().ticket = ticket;
+}
+
+void Watches::on_confirmed(ServerId id, uint64_t ticket, LogIndex index) {
+    for (Watch& watch : servers_[id].waiting) {
+        if (watch.ticket == ticket) watch.confirmed = index;
+    }
+}
+
+void Watches::on_reply(ServerId id, const ClientReply& reply) {
+    Server& server = servers_[id];
+    const auto is_answered = [&](const Watch& watch) {
+        return watch.request.client == reply.client && watch.request.request == reply.request;
+    };
+    if (!server.waiting.empty() && is_answered(server.waiting.back()))
+        server.last_was_watch = false;
+    std::erase_if(server.waiting, is_answered);
 }
 
 void Watches::judge(const Machine& fresh, LogIndex index, Findings& findings) const {
     for (const auto& [id, server] : servers_) {
         if (server.applied != index) continue;
-        for (const ClientRequest& request : server.waiting) {
+        for (const auto& [request, ticket, confirmed] : server.waiting) {
+            if (!confirmed || *confirmed > index) continue;
             const std::string answer = fresh.query(request.body.bytes());
             if (digest_of_answer(answer) == request.known_answer) continue;
             findings.report(kReplies,

@@ -1,13 +1,15 @@
 // Watches: a client waits at a server until the answer to a query changes (ClientRequest::
 // known_answer). The server must answer as soon as its state gives another answer. So while a
 // client waits, the answer that it has must be the present one. This is checked at the end of the
-// run, when the cluster rests.
+// run, when the cluster rests. A watch begins as a read, and counts from the moment in which the
+// server has applied the log up to the confirmed index of that read.
 //
-// Evidence: requests as they reach a server, replies as they leave it, and the answers of a fresh
-// state machine that has applied as much of the log as the server (replies.h).
+// Evidence: requests as they reach a server, their reads in its core, replies as they leave it, and
+// the answers of a fresh state machine that has applied as much of the log (replies.h).
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "core/application/machine.h"
@@ -19,6 +21,9 @@ namespace wavetank {
 class Watches {
  public:
     void on_request(ServerId server, const ClientRequest& request);
+    // The core of the server gets a Read, for the request that has just arrived.
+    void on_read(ServerId server, uint64_t ticket);
+    void on_confirmed(ServerId server, uint64_t ticket, LogIndex index);
     void on_reply(ServerId server, const ClientReply& reply);
     void on_crash(ServerId server) { servers_.erase(server); }
     // The server rests, and has applied the log up to here. Without this, it is not judged.
@@ -27,8 +32,14 @@ class Watches {
     void judge(const Machine& fresh, LogIndex index, Findings& findings) const;
 
  private:
+    struct Watch {
+        ClientRequest request;
+        uint64_t ticket = 0;                // of its read; 0 until the core has got that
+        std::optional<LogIndex> confirmed;  // the index of its read
+    };
     struct Server {
-        std::vector<ClientRequest> waiting;  // one for each client
+        std::vector<Watch> waiting;   // one for each client
+        bool last_was_watch = false;  // the newest request is the last of `waiting`
         LogIndex applied;
     };
     std::map<ServerId, Server> servers_;

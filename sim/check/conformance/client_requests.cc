@@ -223,7 +223,7 @@ void RequestOracle::finish() {
         for (const Request& request : at(server.id).waiting) {
             // The outcome of a write is known only when the commit index reaches its place again.
             if (shadow_.now - request.arrived <= most || is_write(request.kind)) continue;
-            if (request.watches) continue;
+            if (request.watches && request.due) continue;
             findings_.report(kRequests,
                              "server {} ({}, term {}) has not answered request {} of client {} (0: "
                              "an operator) for {}",

@@ -60,8 +60,13 @@ class RepliesTest : public testing::Test {
         history_.complete(place, OperationOutcome::Ok, reply, Instant{});
     }
     void watch(ServerId server, const std::string& known) {
+        begin_watch(server, known);
+        replies_.watches().on_confirmed(server, 1, LogIndex(7));
+    }
+    void begin_watch(ServerId server, const std::string& known) {
         replies_.watches().on_request(
             server, {.client = ClientId(1), .request = 1, .known_answer = digest_of_answer(known)});
+        replies_.watches().on_read(server, 1);
     }
     std::string found() {
         Findings findings;
@@ -151,6 +156,18 @@ TEST_F(RepliesTest, AppliesAgainAfterDisksWereRestored) {
     replies_.on_apply_again({.index = LogIndex(8), .entry = other, .executed = true});
     hear(send(4), "2");
     EXPECT_EQ(found(), "");
+}
+
+TEST_F(RepliesTest, AWatchCountsFromTheIndexOfItsRead) {
+    apply(1);
+    apply(2);
+    begin_watch(ServerId(1), "1");
+    replies_.watches().on_rest(ServerId(1), LogIndex(8));
+    EXPECT_EQ(found(), "") << "the read is not confirmed";
+    replies_.watches().on_confirmed(ServerId(1), 1, LogIndex(9));
+    EXPECT_EQ(found(), "") << "its index is not applied";
+    replies_.watches().on_confirmed(ServerId(1), 1, LogIndex(8));
+    EXPECT_THAT(found(), HasSubstr("does not tell client 1"));
 }
 
 TEST_F(RepliesTest, ClientsAreToldOfChanges) {
