@@ -219,8 +219,9 @@ void draw_clocks(Draws& draws, Setup* setup) {
     if (setup->nemesis) draw_clock_faults(draws, clocks, &*setup->nemesis);
     if (setup->nemesis && !has_faults(*setup->nemesis)) setup->nemesis.reset();
     // Only now is it known whether there are faults. Without any, the run lasts until clients can
-    // be answered.
+    // be answered. If that may take too long, they are answered in the recovery.
     if (!setup->nemesis) {
+        if (recovery_time(*setup) > seconds(10)) setup->workload.may_be_unanswered = true;
         setup->duration = std::max(setup->duration, std::min(recovery_time(*setup), seconds(10)));
     }
     for (uint32_t server = 1; server <= setup->servers; ++server) {

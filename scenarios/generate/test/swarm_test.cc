@@ -41,6 +41,13 @@ TEST(Swarm, ARunWithoutFaultsHasTimeForAnAnswer) {
     EXPECT_EQ(draw_swarm(38813).duration, seconds(10));
 }
 
+TEST(Swarm, AnElectionMayOutlastARunWithoutFaults) {
+    for (const uint64_t seed : {9039121U, 9124934U}) {
+        EXPECT_FALSE(draw_swarm(seed).nemesis);
+        EXPECT_TRUE(draw_swarm(seed).workload.may_be_unanswered);
+    }
+}
+
 TEST(Swarm, OptionsAndMembersAreValid) {
     for (uint64_t seed = 0; seed < kSeeds; ++seed) {
         const wavetank::Setup setup = draw_swarm(seed);
