@@ -1,3 +1,3 @@
 wavetank_layer(NAME core/application
-    SOURCES application.cc contract.cc
+    SOURCES application.cc contract.cc figures.cc
     DEPS core/base)

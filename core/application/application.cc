@@ -22,6 +22,20 @@ ApplicationMachine::ApplicationMachine(Make make) : make_(make), application_(ma
     digest_state();
 }
 
+std::string class_name_in(std::string_view signature) {
+    constexpr std::string_view kBefore = "T = ";
+    const std::size_t begin = signature.find(kBefore);
+    if (begin == std::string_view::npos) return {};
+    std::string_view name = signature.substr(begin + kBefore.size());
+    name = name.substr(0, name.find_first_of("<;]"));
+    return std::string(name.substr(name.rfind(':') + 1));
+}
+
+std::string ApplicationMachine::application_name() const {
+    const std::string own = application_->application_name();
+    return own.empty() ? Machine::application_name() : own;
+}
+
 std::string ApplicationMachine::apply(const Command& command) {
     std::string reply = application_->apply(command);
     replies_ = Digest(replies_).add_bytes(command.text).add_bytes(reply).value();
@@ -93,6 +107,7 @@ bool ApplicationMachine::read(std::string_view saved) {
 bool ApplicationMachine::load(std::string_view saved) {
     ApplicationMachine loaded(make_);
     if (!loaded.read(saved)) return false;
+    loaded.set_class_name(Machine::application_name());
     *this = std::move(loaded);
     return true;
 }

@@ -34,7 +34,9 @@ class Application {
     virtual void pass(Instant) {}
     virtual Instant due() const { return Instant::never(); }
     virtual std::string complaint() const { return {}; }
-    virtual MakeMachine model() const { return nullptr; }  // for example make_machine<Model>
+    virtual MakeMachine model() const { return nullptr; }        // for example make_machine<Model>
+    virtual std::string application_name() const { return {}; }  // empty: that of the class
+    virtual std::vector<ApplicationFigure> application_figures() const { return {}; }
 
     // Passes all members that belong to the state to `archive`. This one function serves snapshots,
     // their loading, and the comparison of servers (archive.h).
@@ -67,6 +69,10 @@ class ApplicationMachine final : public Machine {
     std::string complaint() const override { return application_->complaint(); }
     std::vector<std::string> examples() const override { return application_->examples(); }
     MakeMachine model() const override { return application_->model(); }
+    std::string application_name() const override;
+    std::vector<ApplicationFigure> application_figures() const override {
+        return application_->application_figures();
+    }
 
  private:
     std::string save() const;
@@ -87,15 +93,21 @@ class ApplicationMachine final : public Machine {
     std::size_t written_ = 0;  // bytes of frozen_ that were given to save_some
 };
 
+// "Jobs" for the signature of make_machine<shop::Jobs<int>>, as g++ or clang++ writes it.
+std::string class_name_in(std::string_view signature);
+
 // The factory for an Application or a Machine.
 template <class T>
 std::unique_ptr<Machine> make_machine() {
+    std::unique_ptr<Machine> machine;
     if constexpr (std::derived_from<T, Application>) {
-        return std::make_unique<ApplicationMachine>(
+        machine = std::make_unique<ApplicationMachine>(
             []() -> std::unique_ptr<Application> { return std::make_unique<T>(); });
     } else {
-        return std::make_unique<T>();
+        machine = std::make_unique<T>();
     }
+    machine->set_class_name(class_name_in(__PRETTY_FUNCTION__));
+    return machine;
 }
 
 }  // namespace wavetank

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/application/figures.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 
@@ -45,6 +46,16 @@ class Machine {
     // The next time at which `pass` has something to do. The leader makes sure that the log reaches
     // this time, also if no client sends anything.
     virtual Instant due() const { return Instant::never(); }
+    // False if it never looks at a time. Then an idle cluster writes no entries to keep the time.
+    virtual bool depends_on_time() const { return true; }
+
+    // Data directories, backups and servers carry this name, and refuse those with another one.
+    // make_machine gives it the name of the class; override this when you rename the class. Empty:
+    // nothing is checked.
+    virtual std::string application_name() const { return class_name_; }
+    void set_class_name(std::string name) { class_name_ = std::move(name); }
+    // For GET /metrics. Must take little time.
+    virtual std::vector<ApplicationFigure> application_figures() const { return {}; }
 
     // --- Snapshots, taken without stopping: `freeze` marks the present state and takes little
     // time. The machine then continues to apply commands, while save_some writes the frozen state
@@ -75,6 +86,9 @@ class Machine {
     // Another state machine that must give the same replies and answers, such as a simpler one. The
     // simulator then also compares with it; null if there is none.
     virtual MakeMachine model() const { return nullptr; }
+
+ private:
+    std::string class_name_;
 };
 
 }  // namespace wavetank

@@ -16,8 +16,14 @@ inline std::string refuse(std::string_view why) {
     return std::string(kRefusalMark) + std::string(why);
 }
 
+// The key-value store refuses what another application's client sends with this reply. It has no
+// mark, because replies are part of the replicated state, and earlier releases give the same one.
+inline constexpr std::string_view kNoKeyValueCommand =
+    "this is a key-value store, and this is not one of its commands";
+
 // The reason, if this reply is a refusal.
 inline std::optional<std::string> refusal_in(std::string_view reply) {
+    if (reply == kNoKeyValueCommand) return std::string(reply);
     if (!reply.starts_with(kRefusalMark)) return std::nullopt;
     return std::string(reply.substr(kRefusalMark.size()));
 }

@@ -31,6 +31,23 @@ struct Instant {
     static constexpr Instant never() { return {std::numeric_limits<int64_t>::max()}; }
 };
 
+// For times from other servers, which may be any number: the results end at the limits of their
+// types, and are never the lowest value, so they can be negated.
+constexpr Instant saturated(Instant at, Duration span) {
+    int64_t sum = 0;
+    if (!__builtin_add_overflow(at.nanos, span.nanos, &sum)) return {sum};
+    return span.nanos > 0 ? Instant::never() : Instant{-Instant::never().nanos};
+}
+constexpr Duration saturated_difference(Instant later, Instant earlier) {
+    int64_t span = 0;
+    const bool fits = !__builtin_sub_overflow(later.nanos, earlier.nanos, &span);
+    if (fits && span != std::numeric_limits<int64_t>::min()) return {span};
+    return {later > earlier ? Instant::never().nanos : -Instant::never().nanos};
+}
+constexpr Duration magnitude(Duration span) {
+    return span.nanos < 0 ? Duration{-span.nanos} : span;
+}
+
 // What a server's clock shows, and how far it may be from true time. Only leases use `error`;
 // everything else uses `local` alone and works with any clock. If `error` is known (not negative),
 // true time, which is the same for all servers, lies within [local - error, local + error].
@@ -38,6 +55,9 @@ struct ClockReading {
     static constexpr Duration kUnknown{-1};
     Instant local;
     Duration error = kUnknown;
+    // By how much `local` was set forward or back, in all, as far as the host knows it from a
+    // steady clock. Zero for a clock that never jumps while its server runs.
+    Duration jumps;
 
     constexpr ClockReading() = default;
     // A clock with an unknown error.

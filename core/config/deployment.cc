@@ -124,6 +124,8 @@ Options Deployment::defaults() {
     options.snapshot_bytes = 1 << 30;
     options.snapshot_bytes_min = 32 << 20;
     options.snapshot_trailing_entries = 16'384;
+    options.snapshot_trailing_bytes = 64 << 20;
+    options.log_memory_bytes = 32 << 20;
     return options;
 }
 

@@ -1,3 +1,3 @@
 wavetank_layer(NAME core/env
-    SOURCES administration.cc
+    SOURCES administration.cc backup_messages.cc
     DEPS core/base core/quorum core/raft)

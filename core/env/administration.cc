@@ -8,6 +8,9 @@
 namespace wavetank {
 namespace {
 
+// Release b4c874ca takes every value but 0 for "joined".
+constexpr uint8_t kJoinedAndNeverLeads = 3;
+
 uint64_t plain(uint64_t number) {
     return number;
 }
@@ -50,7 +53,7 @@ bool read_peers(Decoder& from, std::vector<ServerStatus::Peer>* peers) {
 std::string encode(const MembersRequest& wanted) {
     return Encoder()
         .u64(wanted.expected.value())
-        .rest(encode(Configuration(wanted.members)))
+        .rest(encode(Configuration(wanted.members)) + (wanted.checked ? "\1" : ""))
         .take();
 }
 
@@ -59,9 +62,11 @@ std::optional<MembersRequest> decode_members_request(std::string_view bytes) {
     const LogIndex expected(from.u64());
     const std::string_view members = from.rest();
     if (!from.ok()) return std::nullopt;
-    const std::optional<Configuration> wanted = decode_configuration(members);
+    std::optional<Configuration> wanted = decode_configuration(members);
+    const bool checked = !wanted && members.ends_with('\1');
+    if (checked) wanted = decode_configuration(members.substr(0, members.size() - 1));
     if (!wanted || wanted->joint()) return std::nullopt;
-    return MembersRequest{expected, wanted->members()};
+    return MembersRequest{expected, wanted->members(), checked};
 }
 
 std::string encode(const TransferRequest& wanted) {
@@ -80,7 +85,8 @@ std::string encode(const ServerStatus& status) {
     to.u32(status.server.value()).u8(static_cast<uint8_t>(status.role)).u64(status.term.value());
     to.u32(status.leader.value());
     ServerStatus::for_each_number(status, [&](auto number) { to.u64(plain(number)); });
-    to.u8(status.joined ? 1 : 0).u32(static_cast<uint32_t>(status.peers.size()));
+    const uint8_t joined = status.never_leads ? kJoinedAndNeverLeads : 1;
+    to.u8(status.joined ? joined : 0).u32(static_cast<uint32_t>(status.peers.size()));
     for (const ServerStatus::Peer& peer : status.peers) {
         to.u32(peer.server.value()).u64(peer.match.value()).u8(static_cast<uint8_t>(peer.state));
         put(to, peer.snapshot);
@@ -113,7 +119,9 @@ std::optional<ServerStatus> decode_server_status(std::string_view bytes) {
     ServerStatus::for_each_number(status, [&](auto& number) {
         number = std::remove_reference_t<decltype(number)>(from.u64());
     });
-    status.joined = from.u8() != 0;
+    const uint8_t joined = from.u8();
+    status.joined = joined != 0;
+    status.never_leads = joined == kJoinedAndNeverLeads;
     if (!read_peers(from, &status.peers)) return std::nullopt;
     status.arriving = read_snapshot(from);
     const std::optional<Configuration> configuration = read_configuration(from.rest());

@@ -2,11 +2,11 @@
 // Transfer (client_messages.h), and of the reply to Status.
 //
 // Formats (core/base/bytes.h):
-//   change    u64 expected, rest members (core/quorum/configuration.h)
+//   change    u64 expected, rest members (core/quorum/configuration.h); then u8 1 if `checked`
 //   transfer  u32 target
 //   status    u32 server, u8 role, u64 term, u32 leader, then u64 each: base, last, durable,
 //             commit, applied, snapshot, configuration index, commits, syncs, sessions, digest;
-//             u8 joined, u32 peers,
+//             u8 joined (0: no; 1: yes; 3: yes, but it never leads), u32 peers,
 //             for each of them: u32 server, u64 match, u8 state, snapshot; snapshot; rest
 //             configuration
 //   snapshot  u64 bytes, u64 of, u32 attempt
@@ -32,6 +32,9 @@ namespace wavetank {
 struct MembersRequest {
     LogIndex expected;
     Configuration::Members members;  // `outgoing` must be empty
+    // The caller has just seen that all future voters run with their data. Otherwise the leader
+    // asks them first.
+    bool checked = false;
     friend bool operator==(const MembersRequest&, const MembersRequest&) = default;
 };
 std::string encode(const MembersRequest& wanted);
@@ -73,6 +76,7 @@ struct ServerStatus {
     // False: its disk was empty or was replaced by an older copy, and it has no vote until it has
     // caught up (HardState::joined).
     bool joined = true;
+    bool never_leads = false;  // it has joined, and its priority is zero
     struct Peer {
         ServerId server;
         LogIndex match;

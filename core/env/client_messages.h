@@ -26,6 +26,9 @@ enum class RequestKind : uint8_t {
     ChangeMembers,  // for the leader
     Transfer,       // of the leadership; for the leader
     TakeSnapshot,   // of the state of the server that receives the request
+    ConfirmIndex,   // like a Query, but the answer is an index that contains all answered commands
+    ReadSnapshot,   // a piece of the snapshot of the server that receives the request
+    Figures,        // of the application at the server that receives the request
 };
 
 struct ClientRequest {

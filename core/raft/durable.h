@@ -22,6 +22,9 @@ struct HardState {
     // The disk was replaced by an older copy (no_vote.cc). So the server has no vote until
     // `joined` is true again, even if it was a member from the beginning.
     bool put_back = false;
+    // The disk was made for a new cluster, and the server has not seen yet that the cluster is new.
+    // It may be a member that has lost its disk (no_vote.cc).
+    bool unproven = false;
     friend bool operator==(const HardState&, const HardState&) = default;
 };
 

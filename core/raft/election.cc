@@ -43,6 +43,10 @@ bool Raft::may_campaign() const {
 
 void Raft::election_timeout() {
     ++fruitless_timeouts_;
+    if (hard_state_.unproven && role_ == Role::PreCandidate &&
+        quorum::vote_result(configuration(), votes_) == quorum::VoteResult::Won) {
+        return start_campaign(false);  // no other voter has objected in time
+    }
     start_pre_vote();
 }
 
@@ -74,6 +78,7 @@ void Raft::start_campaign(bool by_transfer) {
     campaign_by_transfer_ = by_transfer;
     give_up_asked(true);
     set_hard_state(current_term().next(), options_.id);
+    take_cluster_for_new();
     votes_.assign(configuration().all().size(), quorum::Vote::None);
     reset_election_deadline();
     news_.add(BecameCandidate{current_term()});
@@ -105,6 +110,9 @@ void Raft::become_leader() {
     }
     lead_->disk_moved_at = now_;
     news_.add(BecameLeader{current_term()});
+    const bool first = !log_.last_index();
+    log_clock_.lead(current_term(), first ? current_term() : log_.last_term(),
+                    first ? clock_.local : log_.last_clock().local);
     begin_deferral();
     // Paper 5.4.2 and 8: only an entry of our own term can commit entries of earlier terms. It also
     // shows which of them are committed.
@@ -131,6 +139,9 @@ void Raft::count_vote(ServerId from, quorum::Vote vote) {
         vote;  // stored by slot, so a repeated reply has no effect (known bug E08, scenarios/bugs)
     if (quorum::vote_result(configuration(), votes_) != quorum::VoteResult::Won) return;
     if (role_ == Role::PreCandidate) {
+        const auto answered = [](quorum::Vote each) { return each != quorum::Vote::None; };
+        const auto answers = static_cast<std::size_t>(std::ranges::count_if(votes_, answered));
+        if (hard_state_.unproven && answers < configuration().voters().size()) return;
         start_campaign(false);
     } else {
         become_leader();
@@ -158,8 +169,10 @@ bool Raft::leader_is_alive(ServerId candidate) const {
 }
 
 void Raft::on_message(ServerId from, const PreVote& request) {
+    if (request.last_log_index > log_.last_index()) meet_history(from);
     // Answering a pre-vote changes nothing here: no term, no vote, no deadline, no write.
     PreVoteReply reply{current_term(), request.term, false};
+    reply.longer_log = log_.last_index() > request.last_log_index;
     reply.granted = may_vote(request.two_voters) && request.term > current_term() &&
                     up_to_date(request.last_log_index, request.last_log_term) &&
                     !leader_is_alive(from);
@@ -167,6 +180,7 @@ void Raft::on_message(ServerId from, const PreVote& request) {
 }
 
 void Raft::on_message(ServerId from, const PreVoteReply& reply) {
+    if (reply.longer_log) meet_history(from);
     // If a refusal has a larger term, adopt it. Otherwise a server with the longest log but a low
     // term, and one with the highest term but a short log, would refuse each other for ever (known
     // bug P02, scenarios/bugs).
@@ -181,6 +195,7 @@ void Raft::on_message(ServerId from, const PreVoteReply& reply) {
 }
 
 void Raft::on_message(ServerId from, const RequestVote& request) {
+    if (request.last_log_index > log_.last_index()) meet_history(from);
     if (request.term > current_term()) {
         // The exception: the leader itself has asked for this campaign (thesis 4.2.3, last
         // paragraph).
@@ -200,6 +215,7 @@ void Raft::on_message(ServerId from, const RequestVote& request) {
     CHECK(role_ == Role::Follower || role_ == Role::PreCandidate);
     if (role_ == Role::PreCandidate) become_follower(current_term(), ServerId());
     set_hard_state(current_term(), from);
+    take_cluster_for_new();
     reset_election_deadline();  // paper 5.2: granting a vote restarts the election timeout
     send_when_durable({DeferredMessage::Kind::GrantVote, current_term(),
                        writes_.covering(LogIndex()), from, LogIndex(), 0, 0, request.start,

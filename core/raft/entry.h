@@ -34,10 +34,10 @@ struct Entry {
     // entry comes from a disk or a peer, and before the entry is applied.
     Payload payload;
 
-    // When the leader appended it, by the leader's clock. This time may decrease along a log,
-    // because clocks differ and are set back; sessions derive a time from it that never decreases
-    // (core/server/sessions.h). If `error` is known, true time was within [time - error, time +
-    // error]; lease.cc needs this.
+    // When the leader appended it, by the clock of the log (log_clock.h). Leaders of release
+    // b4c874ca use their own clocks, so this time may decrease along a log; sessions derive a time
+    // from it that never decreases (core/server/sessions.h). If `error` is known, true time was
+    // within [time - error, time + error]; lease.cc needs this.
     Instant time;
     Duration error = ClockReading::kUnknown;
 

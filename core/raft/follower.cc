@@ -19,6 +19,7 @@ void Raft::on_message(ServerId from, const AppendEntries& request) {
     adopt_term(request.term);
     if (role_ != Role::Follower || leader_ != from) become_follower(current_term(), from);
     heard_leader();
+    if (hard_state_.unproven) meet_history(from);
     look_for_lost_entries(from, request);
     take_vote_back(request);
 
@@ -29,6 +30,7 @@ void Raft::on_message(ServerId from, const AppendEntries& request) {
         return;
     }
     take_entries(request);
+    hear_time(request);
 
     // What this message has verified, and nothing more: entries after that may be outdated (known
     // bugs R03 and C03, scenarios/bugs).
@@ -38,6 +40,13 @@ void Raft::on_message(ServerId from, const AppendEntries& request) {
         advance_commit(std::min(request.leader_commit, verified));
     }
     acknowledge(from, verified, request);
+}
+
+// The times of other leaders than that of our last entry say nothing about the time since it.
+void Raft::hear_time(const AppendEntries& request) {
+    if (log_.last_term() != request.term) return;
+    log_clock_.hear(request.term,
+                    request.time == Instant{} ? log_.last_clock().local : request.time);
 }
 
 // Acknowledges `verified` when it is durable. A heartbeat is answered at once, with the part of it

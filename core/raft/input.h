@@ -34,6 +34,8 @@ struct Propose {
 struct ChangeMembers {
     uint64_t ticket = 0;
     Configuration::Members members;
+    // Only answers that the future voters give after this request show that they are there.
+    bool asks_first = false;
 };
 
 // Transfer the leadership to `target`, or to the best voter if it is zero (thesis 3.10). Answered
@@ -45,6 +47,12 @@ struct Transfer {
 
 // Take a snapshot now, even if the log is short. Ignored unless Raft::may_take_snapshot.
 struct BeginSnapshot {};
+
+// A backup has read a piece of the newest snapshot. No newer one is begun while that goes on,
+// because the backup would have to start again.
+struct SnapshotRead {
+    bool last = false;
+};
 
 // The next slice of our own snapshot: the host has saved this part of the state machine and
 // sessions, as they were after `index` was applied. It must be the answer to Output::slice_wanted;
@@ -77,6 +85,6 @@ struct WriteFailed {
 };
 
 using Input = std::variant<Recv, Wake, Propose, Read, Written, WriteFailed, ChangeMembers, Transfer,
-                           BeginSnapshot, SnapshotSlice>;
+                           BeginSnapshot, SnapshotSlice, SnapshotRead>;
 
 }  // namespace wavetank

@@ -31,6 +31,9 @@ struct ChangeUnderWay {
     uint32_t round = 0;        // of catching up (thesis 4.2.1)
     LogIndex round_end;
     Instant round_began;
+    // Only servers that have confirmed this ReadIndex round have answered since the request. Zero:
+    // earlier answers count, too.
+    uint64_t asked_round = 0;
     friend bool operator==(const ChangeUnderWay&, const ChangeUnderWay&) = default;
 };
 struct TransferUnderWay {

@@ -11,7 +11,7 @@
 //   N, because a server that has voted for N accepts nothing from O any more. So E was created
 //   before N was elected.
 // - O computes the age of E with its own clock only. So its lease ends in time even if that clock
-//   is wrong by an hour, as long as it runs at the right speed. If the clock is set back in
+//   is wrong by an hour, as long as it runs at the right speed. If the clock jumps in
 //   between, the age would be wrong, and the lease ends at once (lease_after_).
 // - So it is enough if N waits for one lease duration after its own election, by its own clock.
 //   Often the wait is shorter, because the newest entry is older, as its time shows. N waits until
@@ -41,7 +41,8 @@ bool Raft::lease_holds() const {
     if (newest != log_.base().index && !log_.in_memory(newest)) return false;
     const LogBase entry = log_.base_at(newest);
     if (entry.term != current_term() || !entry.clock.bounded()) return false;
-    return clock_.latest() < entry.clock.earliest() + options_.lease_duration;
+    const ClockReading appended = unshifted(entry.clock, log_clock_ahead());
+    return clock_.latest() < appended.earliest() + options_.lease_duration;
 }
 
 // An empty entry that is committed soon renews the lease.
@@ -61,8 +62,9 @@ void Raft::begin_deferral() {
     lead_->deferred_until = lease_end_of_entries_before_now();
     const ClockReading newest = log_.last_clock();
     if (lead_->deferred_by_clock && newest.bounded()) {
+        const Instant latest = saturated(newest.local, newest.error);
         lead_->deferred_until =
-            std::min(*lead_->deferred_until, newest.latest() + options_.lease_duration);
+            std::min(*lead_->deferred_until, saturated(latest, options_.lease_duration));
     }
 }
 

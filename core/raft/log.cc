@@ -89,6 +89,7 @@ void Log::append(const Entry& entry) {
     chunks_[place.chunk]->append(entry, chain);
     if (runs_.empty() || runs_.back().term != entry.term) runs_.push_back({index, entry.term});
     ++last_;
+    bytes_in_memory_ += entry.payload.size();
     last_term_ = entry.term;
     last_chain_ = chain;
     last_clock_ = entry.clock();
@@ -97,6 +98,7 @@ void Log::append(const Entry& entry) {
 void Log::truncate_from(LogIndex from) {
     CHECK(from >= first_index());
     CHECK(from.value() <= last_);
+    bytes_in_memory_ -= bytes_between(from, last_index().next());
     last_ = from.value() - 1;
     CHECK(last_index() == base_.index || in_memory(last_index()));
     const std::size_t chunks_used = (last_ + LogChunk::kEntries - 1) / LogChunk::kEntries;
@@ -142,6 +144,7 @@ void Log::compact_to(LogIndex index) {
     const uint64_t old_left =
         in_memory_from_.value() - std::min(in_memory_from_, index.next()).value();
     old_sizes_.erase(old_sizes_.begin(), old_sizes_.end() - static_cast<std::ptrdiff_t>(old_left));
+    bytes_in_memory_ -= bytes_between(in_memory_from_, index.next());
     in_memory_from_ = std::max(in_memory_from_, index.next());
     drop_chunks_before(in_memory_from_);
     const auto first_left = std::find_if(runs_.begin(), runs_.end(),
@@ -158,16 +161,62 @@ void Log::forget_before(LogIndex index) {
     if (!until || until <= in_memory_from_) return;
     const LogIndex chunk_start((until.value() - 1) / LogChunk::kEntries * LogChunk::kEntries + 1);
     if (chunk_start <= in_memory_from_) return;
-    for (uint64_t end = (in_memory_from_.value() - 1) / LogChunk::kEntries * LogChunk::kEntries +
-                        LogChunk::kEntries;
-         end < chunk_start.value(); end += LogChunk::kEntries) {
-        old_chunk_ends_.push_back(base_at(LogIndex(end)));
+    forget_exactly_before(chunk_start);
+}
+
+// Each part is a place at which the log can be compacted later.
+void Log::forget_down_to(uint64_t bytes_max, LogIndex index) {
+    while (bytes_in_memory_ > bytes_max && in_memory_from_ < index) {
+        LogIndex end = in_memory_from_;
+        for (uint64_t part = 0; part <= bytes_max / 4 && end < index; end = end.next()) {
+            part += entry_at(end).payload.size();
+        }
+        forget_exactly_before(end);
     }
-    for (LogIndex old = in_memory_from_; old < chunk_start; old = old.next()) {
-        old_sizes_.push_back(static_cast<uint32_t>(entry_at(old).payload.size()));
+    trim();
+}
+
+void Log::forget_exactly_before(LogIndex index) {
+    for (LogIndex old = in_memory_from_; old < index; old = old.next()) {
+        const uint64_t size = entry_at(old).payload.size();
+        old_sizes_.push_back(static_cast<uint32_t>(size));
+        bytes_in_memory_ -= size;
+        const bool ends = old.value() % LogChunk::kEntries == 0 || old.next() == index;
+        if (ends) old_chunk_ends_.push_back(base_at(old));
     }
-    in_memory_from_ = chunk_start;
-    drop_chunks_before(in_memory_from_);
+    in_memory_from_ = index;
+    drop_chunks_before(index);
+}
+
+// Entries of a chunk never change, so the rest is copied.
+void Log::trim() {
+    if (chunks_.empty()) return;
+    const uint32_t first = place_of(in_memory_from_).offset;
+    const LogChunk& old = *chunks_.front();
+    if (old.first() >= first) return;
+    const uint64_t end = last_ - chunks_before_ * LogChunk::kEntries;
+    ChunkRef rest = fresh_chunk(first);
+    for (uint32_t i = first; i < std::min<uint64_t>(end, LogChunk::kEntries); ++i) {
+        rest->append(old.entry(i), old.chain(i));
+    }
+    chunks_.front() = std::move(rest);
+}
+
+uint64_t Log::bytes_between(LogIndex first, LogIndex end) const {
+    uint64_t bytes = 0;
+    for (LogIndex i = first; i < end; i = i.next()) bytes += entry_at(i).payload.size();
+    return bytes;
+}
+
+LogIndex Log::start_of_bytes(LogIndex from, LogIndex upto, uint64_t bytes_max) const {
+    CHECK(from >= base_.index);
+    for (uint64_t bytes = 0; upto > from; upto = upto.previous()) {
+        bytes += in_memory(upto)
+                     ? entry_at(upto).payload.size()
+                     : old_sizes_[old_sizes_.size() - (in_memory_from_.value() - upto.value())];
+        if (bytes > bytes_max) break;
+    }
+    return upto;
 }
 
 Log::Extent Log::old_extent(LogIndex first, Limit limit) const {

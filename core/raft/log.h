@@ -40,6 +40,12 @@ class Log {
                                : last_ - chunks_before_ * LogChunk::kEntries - chunks_[0]->first();
     }
 
+    // The total size of the payloads from in_memory_from() on.
+    uint64_t bytes_in_memory() const { return bytes_in_memory_; }
+    // The lowest index, not below `from`, after which the payloads up to `upto` have at most this
+    // size. Requires base().index <= from <= upto <= last_index().
+    LogIndex start_of_bytes(LogIndex from, LogIndex upto, uint64_t bytes_max) const;
+
     // Requires base().index <= index <= last_index().
     Term term_at(LogIndex index) const {
         if (index == last_index()) return last_term_;
@@ -88,6 +94,11 @@ class Log {
     // Frees the memory of entries before `index`, which stay in storage. Frees whole chunks only,
     // and never the last entry.
     void forget_before(LogIndex index);
+    // The same within chunks, too, but only until at most `bytes_max` are in memory. Requires
+    // index <= last_index().
+    void forget_down_to(uint64_t bytes_max, LogIndex index);
+    // Frees the entries before in_memory_from() that share a chunk with later ones.
+    void trim();
 
     struct Limit {
         uint32_t entries_max;
@@ -128,13 +139,16 @@ class Log {
     // An empty chunk whose first entry will be at `offset`.
     ChunkRef fresh_chunk(uint32_t offset);
     void drop_chunks_before(LogIndex index);
+    void forget_exactly_before(LogIndex index);
+    uint64_t bytes_between(LogIndex first, LogIndex end) const;
 
     LogBase base_;
     std::vector<ChunkRef> chunks_;
     uint64_t chunks_before_ = 0;  // chunks of lower indexes, which are not stored any more
     LogIndex in_memory_from_{1};
-    // The last entry of each chunk that is in storage only and not compacted, in increasing order;
-    // each can become a base.
+    uint64_t bytes_in_memory_ = 0;
+    // Of the entries that are in storage only and not compacted: the last one of each chunk, and of
+    // each part that has left memory. In increasing order; each can become a base.
     std::vector<LogBase> old_chunk_ends_;
     // Payload sizes of the entries that are in storage only and not compacted, in increasing order
     // of index.

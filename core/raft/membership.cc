@@ -67,6 +67,10 @@ ChangeStatus Raft::begin_change(const ChangeMembers& change) {
     if (target == configuration()) return ChangeStatus::Done;
     lead_->change = ChangeUnderWay{change.ticket, target.members(), false, 0, LogIndex(), now_};
     const std::vector<ServerId> fresh = newcomers(lead_->change->target, configuration());
+    if (change.asks_first && target.voters() != configuration().voters()) {
+        lead_->change->asked_round = lead_->round + 1;
+        lead_->round_wanted |= !majority_votes(lead_->change->target);
+    }
     lead_->change->catching_up = !fresh.empty() || !majority_votes(lead_->change->target);
     const Configuration catching_up = with_learners(configuration(), fresh);
     if (catching_up != configuration()) propose_configuration(catching_up);
@@ -75,12 +79,14 @@ ChangeStatus Raft::begin_change(const ChangeMembers& change) {
 }
 
 // True if a majority of the future voters has a vote, has acknowledged entries to us and answers.
-// Otherwise the change could leave a cluster that cannot elect a leader.
+// Otherwise the change could leave a cluster that cannot elect a leader. An answer counts only if
+// we have asked after the request: a server may have died just before. Requires a change.
 bool Raft::majority_votes(const Members& target) const {
     const auto ready = [&](ServerId id) {
         const Progress* peer = progress(id);
         return id == options_.id ||
-               (peer != nullptr && peer->votes && peer->match_index && is_heard(*peer));
+               (peer != nullptr && peer->votes && peer->match_index && is_heard(*peer) &&
+                peer->acknowledged_round >= lead_->change->asked_round);
     };
     const auto count = std::count_if(target.voters.begin(), target.voters.end(), ready);
     if (static_cast<std::size_t>(count) <= target.voters.size() / 2) return false;

@@ -25,6 +25,7 @@ struct PreVoteReply {
     Term term;           // the voter's current term; a refused sender with a lower term adopts it
     Term campaign_term;  // repeats PreVote::term
     bool granted = false;
+    bool longer_log = false;  // the voter's log ends after that of the sender
     friend bool operator==(const PreVoteReply&, const PreVoteReply&) = default;
 };
 
@@ -71,6 +72,8 @@ struct AppendEntries {
     // Not zero: the receiver, which said AppendEntriesReply::no_vote with this number, has a vote
     // from now on.
     uint64_t gives_vote = 0;
+    // The time that an entry would get now (log_clock.h); zero: the sender does not say.
+    Instant time = {};
     friend bool operator==(const AppendEntries&, const AppendEntries&) = default;
 };
 

@@ -26,6 +26,14 @@
 // received acknowledgements can help: every AppendEntries says up to where the receiver has
 // acknowledged the log in this term. A leader that was elected after the loss cannot, and that is
 // why a single server must never be restored from a copy.
+//
+// An operator may also make the empty disk of a member as if the cluster were new. Such a server
+// (HardState::unproven) gives up its vote when it meets a leader or a longer log, unless it has
+// taken part in an election among logs like its own before. So a founder that misses the first
+// election has no vote until a leader reaches it. Before it campaigns, it waits a whole timeout for
+// the pre-votes of all voters, because several members may have lost their disks.
+#include <utility>
+
 #include "core/base/sometimes.h"
 #include "core/raft/raft.h"
 
@@ -45,11 +53,29 @@ void Raft::look_for_lost_entries(ServerId leader, const AppendEntries& request) 
                          !log_.matches(prev, request.prev_log_term);
     if (request.acknowledged <= log_.last_index() && !differs) return;
     SOMETIMES("a server detects that its disk was restored from an older copy");
+    give_up_vote({leader, request.acknowledged});
+}
+
+void Raft::give_up_vote(const EntriesLost& lost) {
     hard_state_.joined = false;
     hard_state_.put_back = true;
+    hard_state_.unproven = false;
     writes_.hard_state_changed();
     no_vote_ = new_context();
-    news_.add(EntriesLost{leader, request.acknowledged});
+    news_.add(lost);
+}
+
+// `peer` leads, or has a longer log than ours. So the cluster is not new.
+void Raft::meet_history(ServerId peer) {
+    if (!hard_state_.unproven) return;
+    if (role_ == Role::PreCandidate) become_follower(current_term(), ServerId());
+    give_up_vote({peer, LogIndex()});
+}
+
+// We vote for a candidate that a majority has found no reason to refuse, and it has no more entries
+// than we have.
+void Raft::take_cluster_for_new() {
+    if (std::exchange(hard_state_.unproven, false)) writes_.hard_state_changed();
 }
 
 void Raft::take_vote_back(const AppendEntries& request) {

@@ -68,6 +68,8 @@ struct Options {
     uint64_t snapshot_entries = 0;
     uint64_t snapshot_bytes = 0;
     uint64_t snapshot_trailing_entries = 1024;
+    // Fewer stay if their payloads have more than about this size; zero: no limit.
+    uint64_t snapshot_trailing_bytes = 0;
     // If not zero, a server with a small state takes snapshots before `snapshot_bytes`: when the
     // payloads have kSnapshotExpansion times the size of its last snapshot, but at least this many
     // bytes (thesis 5.1.2). So the log stays short, and snapshots add little to what is written.
@@ -83,6 +85,9 @@ struct Options {
     // The number of applied entries that stay in memory; older ones are read from storage when a
     // slow follower needs them. Zero: all of them.
     uint64_t log_memory_entries = 0;
+    // Applied entries also leave memory while the payloads there have more than this size, except
+    // for the last one. Zero: no limit.
+    uint64_t log_memory_bytes = 0;
 
     // Catching up happens in rounds: in each one a new voter receives what the leader had at its
     // start. The voter has caught up if one of this many rounds took less than the minimum election
@@ -99,6 +104,6 @@ WAVETANK_FIELDS(Options, election_timeout_min, election_timeout_max, heartbeat_i
                 open_proposals_max, forward_proposals, follower_reads, lease_duration, priority,
                 snapshot_entries, snapshot_bytes, snapshot_bytes_min, snapshot_trailing_entries,
                 snapshot_piece_bytes, snapshot_transfers_max, apply_entries_max, log_memory_entries,
-                catch_up_rounds_max);
+                catch_up_rounds_max, snapshot_trailing_bytes, log_memory_bytes);
 
 }  // namespace wavetank

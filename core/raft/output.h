@@ -169,7 +169,8 @@ struct HistoryForked {
 };
 // This server's disk was replaced by an older copy: the server has acknowledged the log up to
 // `acknowledged` to `leader`, but does not have all of it (see no_vote.cc). It has no vote
-// until it has caught up.
+// until it has caught up. If `acknowledged` is zero, the disk was made for a new cluster, but
+// `leader` is a server that shows that the cluster is not new.
 struct EntriesLost {
     ServerId leader;
     LogIndex acknowledged;

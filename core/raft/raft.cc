@@ -122,8 +122,10 @@ void Raft::read_clock(ClockReading clock) {
     if (clock.local + ahead_ < now_) {
         SOMETIMES("the clock of a server is set back");
         ahead_ = now_ - clock.local;
-        lease_after_ = log_.last_index();
     }
+    const Duration ran = (clock.local - clock_.local) - (clock.jumps - clock_.jumps);
+    log_clock_.pass(std::max(ran, Duration{}));
+    if (ran < Duration{} || clock.jumps != clock_.jumps) lease_after_ = log_.last_index();
     now_ = clock.local + ahead_;
     clock_ = clock;
 }
@@ -269,7 +271,8 @@ bool Raft::adopt_term(Term term) {
 void Raft::append_own(EntryKind kind, const Payload& payload) {
     CHECK(role_ == Role::Leader);
     lead_->uncommitted_bytes += payload.size();
-    log_.append(Entry{current_term(), kind, payload, clock_.local, clock_.error});
+    const ClockReading clock = shifted(clock_, log_clock_ahead());
+    log_.append(Entry{current_term(), kind, payload, clock.local, clock.error});
     lead_->entries_to_send = true;
 }
 
@@ -351,6 +354,10 @@ void Raft::drain(Output& output) {
             if (!lead_->pending_reads.empty()) confirm_reads();
             send_entries_to_all();
         }
+    }
+    // The host has applied what the last drain has given to it.
+    if (options_.log_memory_bytes > 0 && log_.bytes_in_memory() > options_.log_memory_bytes) {
+        log_.forget_down_to(options_.log_memory_bytes, last_applied_);
     }
     if (last_applied_ < commit_index_ || restore_due_) drain_apply(output);
     if (own_snapshot_ || snapshot_is_due()) ask_for_slice(output);

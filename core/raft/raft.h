@@ -21,7 +21,8 @@
 // replication.cc (paper 5.3, 5.4.2: the two sides of AppendEntries), membership.cc (paper section
 // 6), snapshot.cc (paper section 7), transfer.cc (thesis 3.10), read_index.cc (thesis 6.4),
 // lease.cc (LeaseGuard), fork.cc, no_vote.cc, proposals.cc, deferred_messages.cc and writes.h
-// (durability), log.h, raft.cc (dispatch, terms, drain), and invariants.cc (what must always hold).
+// (durability), log.h, log_clock.h, raft.cc (dispatch, terms, drain), and invariants.cc (what must
+// always hold).
 #pragma once
 
 #include <map>
@@ -38,6 +39,7 @@
 #include "core/raft/input.h"
 #include "core/raft/leader_state.h"
 #include "core/raft/log.h"
+#include "core/raft/log_clock.h"
 #include "core/raft/options.h"
 #include "core/raft/output.h"
 #include "core/raft/role.h"
@@ -101,6 +103,11 @@ class Raft {
     std::optional<Configuration::Members> requested_members() const {
         if (role_ != Role::Leader || !lead_->change) return std::nullopt;
         return lead_->change->target;
+    }
+    // How far the time of new entries is ahead of the host's clock, as of the last step. Requires
+    // that this server leads.
+    Duration log_clock_ahead() const {
+        return saturated_difference(log_clock_.now(), clock_.local);
     }
     bool write_failed() const { return write_failed_; }
     // Proof that there are two histories of this cluster. This is final, like a failed write: the
@@ -244,6 +251,7 @@ class Raft {
     void acknowledge(ServerId leader, LogIndex verified, const AppendEntries& request);
     void reject_entries(ServerId from, const AppendEntries& request);
     void take_entries(const AppendEntries& request);
+    void hear_time(const AppendEntries& request);
 
     // replication.cc
     void on_message(ServerId from, const AppendEntriesReply& reply);
@@ -287,6 +295,9 @@ class Raft {
 
     // no_vote.cc
     void look_for_lost_entries(ServerId leader, const AppendEntries& request);
+    void give_up_vote(const EntriesLost& lost);
+    void meet_history(ServerId peer);
+    void take_cluster_for_new();
     void take_vote_back(const AppendEntries& request);
     bool starts_anew(ServerId peer, Progress& known, const AppendEntriesReply& reply);
     void append_for_vote();
@@ -307,6 +318,8 @@ class Raft {
     void on(const BeginSnapshot&);
     void on(const SnapshotSlice& slice);
     void begin_own_snapshot();
+    void on(const SnapshotRead& read);
+    LogIndex within_trailing_bytes(LogIndex index) const;
     void finish_own_snapshot(uint64_t digest);
     void on_message(ServerId from, const InstallSnapshot& request);
     void on_message(ServerId from, const InstallSnapshotReply& reply);
@@ -372,6 +385,7 @@ class Raft {
     Instant now_;
     Duration ahead_;
     ClockReading clock_;
+    LogClock log_clock_;
 
     // Term and vote (paper figure 2). The term never decreases; within a term the vote changes only
     // from none to one. writes_ knows what of it is durable.
@@ -414,9 +428,10 @@ class Raft {
     std::vector<quorum::Vote> votes_;
 
     // --- Snapshots ---
-    std::optional<SnapshotMeta> snapshot_;  // the newest one, which may not be durable yet
-    WriteId snapshot_write_;                // the write that makes it durable
-    bool restore_due_ = false;              // the host must load it when it is durable
+    std::optional<SnapshotMeta> snapshot_;     // the newest one, which may not be durable yet
+    WriteId snapshot_write_;                   // the write that makes it durable
+    bool restore_due_ = false;                 // the host must load it when it is durable
+    std::optional<Instant> snapshot_read_at_;  // by a backup that wants more of it
     // Incomplete snapshots. There is room for one on disk, so at most one of these exists.
     std::optional<OwnSnapshot> own_snapshot_;
     std::optional<Arriving> arriving_;
@@ -426,7 +441,7 @@ class Raft {
 
     // Present exactly while this server leads.
     std::optional<LeaderState> lead_;
-    // The end of the log when our clock was last set back: entries up to here give no lease.
+    // The end of the log when our clock last jumped: entries up to here give no lease.
     LogIndex lease_after_;
 
     // While this server has no vote (HardState::joined is false): the number that it tells its

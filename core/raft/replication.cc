@@ -41,7 +41,8 @@ void Raft::on_message(ServerId from, const AppendEntriesReply& reply) {
     const bool had_no_vote = !progress.votes;
     if (starts_anew(from, progress, reply)) return;
     const bool gets_vote = had_no_vote && progress.votes;
-    if (progress.votes && reply.round > progress.acknowledged_round) {
+    const bool confirms = progress.votes && reply.round > progress.acknowledged_round;
+    if (confirms) {
         progress.acknowledged_round = reply.round;
         confirm_reads();
     }
@@ -68,7 +69,7 @@ void Raft::on_message(ServerId from, const AppendEntriesReply& reply) {
     moved(progress);
     if (!vote_was_due && vote_for_peer(progress) != 0) send_heartbeat(from, progress);
     if ((news || gets_vote) && reply.match_index > commit_index_) maybe_commit();
-    if ((news || gets_vote) && lead_->change) continue_change();
+    if ((news || gets_vote || confirms) && lead_->change) continue_change();
     if (news && lead_->transfer) continue_transfer(from == lead_->transfer->target);
 }
 
@@ -226,7 +227,7 @@ void Raft::send_append(ServerId peer, Progress& progress, EntryRange entries) {
     const uint64_t chain = log_.knows_chain(prev) ? log_.chain_at(prev) : 0;
     send(peer, AppendEntries{current_term(), prev, log_.term_at(prev), commit_index_, lead_->round,
                              std::move(entries), progress.epoch, chain, progress.match_index,
-                             vote_for_peer(progress)});
+                             vote_for_peer(progress), log_clock_.now()});
 }
 
 // A message without entries. For a peer that waits for a snapshot, prev_log_index is 0: that
@@ -238,7 +239,7 @@ void Raft::send_heartbeat(ServerId peer, Progress& progress) {
     }
     send(peer, AppendEntries{current_term(), LogIndex(), Term(), commit_index_, lead_->round,
                              EntryRange(), progress.epoch, 0, progress.match_index,
-                             vote_for_peer(progress)});
+                             vote_for_peer(progress), log_clock_.now()});
 }
 
 // Commits the entries that a majority has (paper 5.3, 5.4.2). Requires: we lead.

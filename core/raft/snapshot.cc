@@ -41,6 +41,7 @@ bool Raft::may_take_snapshot() const {
     }
     // A snapshot that we are sending would have to start again, and might never arrive.
     if (snapshot_transfers() > 0) return false;
+    if (snapshot_read_at_ && now_ - *snapshot_read_at_ < standstill()) return false;
     // A leader's snapshot will replace the present state, so saving it would be useless; unless
     // entries were applied in the meantime.
     if (arriving_ && arriving_->applied == last_applied_) return false;
@@ -71,6 +72,10 @@ void Raft::on(const BeginSnapshot&) {
     if (may_take_snapshot()) own_snapshot_ = OwnSnapshot();
 }
 
+void Raft::on(const SnapshotRead& read) {
+    snapshot_read_at_ = read.last ? std::nullopt : std::optional(now_);
+}
+
 void Raft::on(const SnapshotSlice& slice) {
     // Our snapshot may have been dropped, because one from a leader has arrived.
     if (!own_snapshot_ || !own_snapshot_->asked) return;
@@ -83,6 +88,14 @@ void Raft::on(const SnapshotSlice& slice) {
         own.bytes += slice.data.size();
     }
     if (slice.last) finish_own_snapshot(slice.digest);
+}
+
+// The index after which the entries before our snapshot stay, if those after `index` are not too
+// many.
+LogIndex Raft::within_trailing_bytes(LogIndex index) const {
+    if (options_.snapshot_trailing_bytes == 0) return index;
+    return log_.start_of_bytes(std::max(index, log_.base().index), snapshot_->index(),
+                               options_.snapshot_trailing_bytes);
 }
 
 // All slices are written. The snapshot becomes durable in one step with the compaction of the log.
@@ -98,11 +111,13 @@ void Raft::finish_own_snapshot(uint64_t digest) {
     snapshot_write_ = writes_.next_id();
     configurations_.compact_to(meta.index());
     const uint64_t kept = std::min(options_.snapshot_trailing_entries, meta.index().value());
-    const LogIndex wanted = std::min(LogIndex(meta.index().value() - kept), compaction_limit());
+    const LogIndex wanted =
+        std::min(within_trailing_bytes(LogIndex(meta.index().value() - kept)), compaction_limit());
     const LogIndex compact_to = log_.compactable_to(std::max(wanted, log_.base().index));
     std::optional<Compaction> compaction;
     if (compact_to > log_.base().index) {
         log_.compact_to(compact_to);
+        if (options_.log_memory_bytes > 0) log_.trim();
         compaction = Compaction{log_.base(), false};
         news_.add(Compacted{compact_to});
     }
@@ -204,6 +219,7 @@ void Raft::on_message(ServerId from, const InstallSnapshot& request) {
     adopt_term(request.term);
     if (role_ != Role::Follower || leader_ != from) become_follower(current_term(), from);
     heard_leader();
+    meet_history(from);
     if (already_covered(from, request)) return;
     collect(from, request);
 }

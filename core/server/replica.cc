@@ -143,7 +143,7 @@ void Replica::restore(const SnapshotMeta& meta) {
         return;
     }
     environment_.restored(meta, state_.digest());
-    due_ = state_.due();
+    due_ = state_.entry_due(raft_.options().election_timeout_min);
     applied_ = meta.index();
     // Later entries may have changed the results of these writes.
     answer_due_writes(false);
@@ -175,7 +175,7 @@ void Replica::apply_committed() {
         applied_ = i;
         answer_due_writes(true);
     }
-    due_ = state_.due();
+    due_ = state_.entry_due(raft_.options().election_timeout_min);
     answer_due_reads();
 }
 
@@ -196,14 +196,15 @@ void Replica::set_session_limits() {
     step(Propose{limits_proposal_.ticket, {&payload, 1}});
 }
 
-// When an entry must bring the time of the log further (Machine::due). Never, as long as other
-// entries are on their way, or if this server does not lead.
+// When an entry must bring the time of the log further (ReplicatedState::entry_due). Never, as long
+// as other entries are on their way, or if this server does not lead.
 Instant Replica::time_due() const {
     if (raft_.role() != Role::Leader) return Instant::never();
-    // The entries of earlier leaders have the time of other clocks.
     const bool rests = applied_ == raft_.log().last_index() &&
                        raft_.log().term_at(applied_) == raft_.current_term();
-    return rests ? std::max(due_, time_tried_) : Instant::never();
+    if (!rests) return Instant::never();
+    const Instant by_own_clock = saturated(due_, Duration{} - raft_.log_clock_ahead());
+    return std::max(by_own_clock, time_tried_);
 }
 
 void Replica::advance_time() {

@@ -86,10 +86,12 @@ class Replica {
         uint64_t request = 0;
         Payload question;
         uint64_t known_answer = 0;  // not zero: a watch; see ClientRequest
+        bool of_index = false;      // RequestKind::ConfirmIndex
     };
     struct WaitingOperator {
         ClientId client;
         uint64_t request = 0;
+        bool adds_voters = false;
     };
     // A snapshot that is being taken.
     struct Snapshot {
@@ -144,6 +146,7 @@ class Replica {
     // replica_snapshots.cc
     void write_slice();
     void give_up_snapshot();
+    void read_for_backup(const ClientRequest& request);
 
     Environment& environment_;
     Raft raft_;
@@ -155,8 +158,8 @@ class Replica {
         Term term;
         uint64_t ticket = 0;
     } limits_proposal_;
-    Instant due_ = Instant::never();        // state_.due()
-    Instant time_tried_;                    // when advance_time may propose again
+    Instant due_ = Instant::never();        // state_.entry_due()
+    Instant time_tried_{INT64_MIN};         // when advance_time may propose again
     LogIndex applied_;                      // the last entry contained in the state
     std::optional<SliceWanted> slice_due_;  // the core waits for this slice
     std::unique_ptr<Snapshot> snapshot_;    // null if none is being taken

@@ -1,4 +1,6 @@
 // Requests of operators: status, membership changes, leadership transfer.
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/env/administration.h"
 #include "core/server/replica.h"
@@ -12,7 +14,7 @@ struct Answer {
     const char* why = "";
 };
 
-Answer answer_to(ChangeStatus status) {
+Answer answer_to(ChangeStatus status, bool adds_voters) {
     switch (status) {
         case ChangeStatus::Done:
             return {ReplyStatus::Ok};
@@ -24,7 +26,9 @@ Answer answer_to(ChangeStatus status) {
             return {ReplyStatus::Refused, "these members are not valid"};
         case ChangeStatus::CatchUpFailed:
             return {ReplyStatus::Refused,
-                    "a new voter did not catch up in time; it stays a learner"};
+                    adds_voters ? "a new voter did not catch up in time; it stays a learner"
+                                : "too few of the remaining voters answer and have a vote; start "
+                                  "or replace the others first"};
         case ChangeStatus::Unknown:
             return {ReplyStatus::Unknown};
     }
@@ -79,6 +83,7 @@ ServerStatus Replica::status() const {
     status.sessions = sessions().size();
     status.digest = machine_digest();
     status.joined = raft_.joined();
+    status.never_leads = raft_.joined() && raft_.options().priority == 0;
     status.arriving = raft_.arriving_snapshot();
     status.configuration = raft_.configuration();
     for (const ServerId id : raft_.configuration().all()) {
@@ -107,8 +112,10 @@ void Replica::change_members(const ClientRequest& request) {
         return;
     }
     const uint64_t ticket = next_ticket_++;
-    operator_requests_.begin(ticket, {request.client, request.request});
-    handle(ChangeMembers{ticket, wanted->members});
+    const bool adds_voters = std::ranges::any_of(
+        wanted->members.voters, [&](ServerId id) { return !raft_.configuration().is_voter(id); });
+    operator_requests_.begin(ticket, {request.client, request.request, adds_voters});
+    handle(ChangeMembers{ticket, wanted->members, !wanted->checked});
 }
 
 void Replica::transfer(const ClientRequest& request) {
@@ -125,7 +132,7 @@ void Replica::transfer(const ClientRequest& request) {
 void Replica::answer_operators() {
     for (const ChangeDone& done : output_.changes) {
         const auto wanted = operator_requests_.take(done.ticket);
-        const Answer answer = answer_to(done.status);
+        const Answer answer = answer_to(done.status, wanted && wanted->adds_voters);
         if (wanted) reply(*wanted, answer.status, answer.why);
     }
     for (const TransferDone& done : output_.transfers) {

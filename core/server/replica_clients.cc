@@ -1,6 +1,7 @@
 // Requests of clients: when they are proposed or read, and when they are answered.
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
+#include "core/env/backup_messages.h"
 #include "core/server/replica.h"
 
 namespace wavetank {
@@ -21,7 +22,14 @@ void Replica::request(const ClientRequest& request) {
     }
     switch (request.kind) {
         case RequestKind::Query:
+        case RequestKind::ConfirmIndex:
             read(request);
+            return;
+        case RequestKind::ReadSnapshot:
+            read_for_backup(request);
+            return;
+        case RequestKind::Figures:
+            reply(request, ReplyStatus::Ok, encode_figures(state_.machine().application_figures()));
             return;
         case RequestKind::Command:
             write(request);
@@ -61,7 +69,8 @@ void Replica::read(const ClientRequest& request) {
         return;
     }
     const uint64_t ticket = next_ticket_++;
-    reads_.begin(ticket, {request.client, request.request, request.body, request.known_answer});
+    reads_.begin(ticket, {request.client, request.request, request.body, request.known_answer,
+                          request.kind == RequestKind::ConfirmIndex});
     handle(Read{ticket});
 }
 
@@ -215,6 +224,10 @@ void Replica::take_reads() {
 void Replica::answer_due_reads() {
     while (const auto due = reads_.take_due(applied_)) {
         const WaitingRead& read = due->request;
+        if (read.of_index) {
+            reply(read, ReplyStatus::Ok, encode_confirmed_index(applied_));
+            continue;
+        }
         std::string answer = state_.query(read.question.bytes());
         if (read.known_answer == digest_of_answer(answer)) {
             watch(read);

@@ -3,6 +3,7 @@
 // most.
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
+#include "core/env/backup_messages.h"
 #include "core/server/replica.h"
 
 namespace wavetank {
@@ -50,6 +51,35 @@ void Replica::write_slice() {
         SOMETIMES("a snapshot is written in several slices");
     }
     step(slice);
+}
+
+void Replica::read_for_backup(const ClientRequest& request) {
+    constexpr uint64_t kPieceBytesMax = 1 << 20;
+    const auto wanted = decode_snapshot_piece_request(request.body.bytes());
+    if (!wanted) return reply(request, ReplyStatus::Refused, "the request names no piece");
+    const std::optional<SnapshotMeta> meta = raft_.snapshot();
+    if (!meta || meta->index() < wanted->at_least) {
+        reply(request, ReplyStatus::Busy);
+        if (applied_ >= wanted->at_least) take_snapshot();
+        return;
+    }
+    const uint64_t offset = std::min(wanted->offset, meta->bytes);
+    const uint64_t size = std::min(
+        {meta->bytes - offset, uint64_t{raft_.options().snapshot_piece_bytes}, kPieceBytesMax});
+    // A snapshot that is being taken would replace this one too soon, and it may not be durable
+    // yet.
+    std::optional<Payload> piece;
+    if (!raft_.taking_snapshot()) {
+        piece = size == 0 ? Payload() : environment_.read_snapshot(meta->index(), {offset, size});
+    }
+    if (!piece) return reply(request, ReplyStatus::Busy);
+    reply(request, ReplyStatus::Ok,
+          encode(SnapshotPieceReply{.application = state_.machine().application_name(),
+                                    .last = meta->last,
+                                    .bytes = meta->bytes,
+                                    .digest = meta->digest,
+                                    .data = piece->bytes()}));
+    step(SnapshotRead{.last = offset + size == meta->bytes});
 }
 
 // The core does not need this snapshot any more.

@@ -1,6 +1,8 @@
 // Passes entries to the sessions, and through them to the state machine.
 #include "core/server/replicated_state.h"
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/raft/version_1_entry.h"
 
@@ -27,7 +29,17 @@ bool ReplicatedState::apply(LogIndex index, const Entry& entry) {
 Instant ReplicatedState::due() const {
     const Instant due = machine_->due();
     if (due == Instant::never()) return due;
-    return sessions_.entry_time() + std::max(due - sessions_.time(), Duration{});
+    return saturated(sessions_.entry_time(), std::max(due - sessions_.time(), Duration{}));
+}
+
+Instant ReplicatedState::entry_due(Duration election_timeout) const {
+    const Instant timer = due();
+    if (timer == Instant::never() && !machine_->depends_on_time()) return timer;
+    const Duration counted = sessions_.limits().expire_after / 4;
+    const Duration often = election_timeout * kTimeoutsBetweenEntries;
+    const Duration pause = timer == Instant::never() ? std::max(counted, often)
+                                                     : std::clamp(counted, election_timeout, often);
+    return std::min(timer, saturated(sessions_.entry_time(), pause));
 }
 
 void ReplicatedState::freeze() {

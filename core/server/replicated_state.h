@@ -15,6 +15,9 @@ namespace wavetank {
 
 class ReplicatedState {
  public:
+    // While the state machine waits for a time, entries are at most this many timeouts apart.
+    static constexpr int64_t kTimeoutsBetweenEntries = 10;
+
     // `options` count only for entries of release 82b04be (version_1_state.h).
     explicit ReplicatedState(std::unique_ptr<Machine> machine, const SessionLimits& options = {})
         : machine_(std::move(machine)), options_(options) {}
@@ -27,6 +30,12 @@ class ReplicatedState {
     // The next time at which the state machine has something to do; see Machine::due. Expressed as
     // the time that Entry::time must reach, if the next entry comes from the clock of the last one.
     Instant due() const;
+    // The same for any reason. One entry counts for at most half of SessionLimits::expire_after,
+    // and the time since the last entry is lost if all servers stop. So a state machine that
+    // depends on the time needs entries from time to time, and more often while it waits for
+    // something.
+    Instant entry_due(Duration election_timeout) const;
+    const Machine& machine() const { return *machine_; }
     // Digest of both; updated with each change.
     uint64_t digest() const { return mix(machine_->digest(), sessions_.digest()); }
 

@@ -10,10 +10,11 @@
 // are set by entries in the log, too. If a limit is lowered, the sessions that were unused for the
 // longest time are closed at once, until it holds (session_limits.h).
 //
-// Time is the sum of the differences between consecutive entries (Entry::time). If Entry::time
-// decreases, because a new leader's clock is behind, or a clock was set back, the difference counts
-// as zero. One entry counts for at most half of expire_after. So a leader whose clock is far ahead
-// does not end the sessions of clients that use them at least twice in expire_after.
+// Time is the sum of the differences between consecutive entries (Entry::time). Leaders of release
+// b4c874ca give entries the time of their own clocks, and all releases must come to the same state.
+// So a difference below zero counts as zero, and one entry counts for at most half of expire_after.
+// A long outage therefore does not end the sessions of clients that use them at least twice in
+// expire_after.
 //
 // A command with a request id (core/env/request_id.h) opens its own session, which stores its
 // reply. These sessions are counted separately from the others, so neither kind can replace the
@@ -72,7 +73,7 @@ class SessionTable {
     std::size_t request_ids() const { return by_request_id_.size(); }
     // The time of the log. Never decreases.
     Instant time() const { return time_; }
-    // The time of the last entry, by the clock of its leader.
+    // Entry::time of the last entry.
     Instant entry_time() const { return entry_time_; }
 
     // Call this for each applied entry of any kind, because it advances the time. Closes sessions

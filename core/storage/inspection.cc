@@ -91,6 +91,9 @@ void Inspector::read_records(SqliteDatabase& database) {
     if (identity.ok()) found_.identity = identity.value();
     const Result<StoredState> state = read_state(database);
     if (state.ok()) found_.state = state.value();
+    const Result<std::string> application = read_application(database);
+    if (application.ok()) found_.application = application.value();
+    if (!application.ok() && content.ok()) damaged(application.error().message);
 }
 
 // Lists only the first damage.

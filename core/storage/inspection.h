@@ -25,6 +25,7 @@ struct Inspection {
     int64_t pages = 0;
     std::optional<StoredIdentity> identity;
     std::optional<StoredState> state;
+    std::string application;  // empty: the directory does not name it yet
 
     // Counts only entries that are intact and part of the log.
     LogIndex first;  // zero: there are no entries

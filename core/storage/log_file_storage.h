@@ -44,6 +44,13 @@ class LogFileStorage final : public Store {
     // Opens a directory for a server that wants its log in the database.
     static Result<std::unique_ptr<SqliteStorage>> open_database(const Setup& setup);
     Result<Recovered> recover() override;
+    Result<std::string> application() override { return database_->application(); }
+    std::optional<Error> name_application(const std::string& name) override {
+        return database_->name_application(name);
+    }
+    void set_identity(const StoredIdentity& identity) override {
+        database_->set_identity(identity);
+    }
     Result<WriteId> commit(std::span<const Write> writes) override;
     void checkpoint() override { database_->checkpoint(); }
     // Also after a crash, until the database knows the last batch.

@@ -99,7 +99,8 @@ Result<SqliteDatabase> open_writer(const SqliteStorage::Setup& setup,
         if (error) return *std::move(error);
     }
     const StoredIdentity ours{setup.cluster, setup.server, setup.configuration};
-    if (auto error = migrate(database.value(), ours)) return *std::move(error);
+    if (auto error = migrate(database.value(), ours, {.unproven = setup.unproven}))
+        return *std::move(error);
     if (auto error = check_identity(setup, database.value())) return *std::move(error);
     return database;
 }

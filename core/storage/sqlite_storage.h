@@ -62,6 +62,7 @@ class SqliteStorage final : public Store {
         std::string advice;     // what the operator can do if `opening` is violated; the end of the
                                 // error message
         Conversion conversion;  // for a database of version 1; if it is empty, that is refused
+        bool unproven = false;  // only for a new database: see HardState
     };
     // Creates the database or opens the existing one. Returns an error, and changes nothing, if the
     // database belongs to another server, cluster or program, has a newer version, is damaged or in
@@ -69,6 +70,11 @@ class SqliteStorage final : public Store {
     static Result<std::unique_ptr<SqliteStorage>> open(const Setup& setup);
 
     Result<Recovered> recover() override;
+    Result<std::string> application() override { return writer_->application(); }
+    std::optional<Error> name_application(const std::string& name) override {
+        return writer_->name_application(name);
+    }
+    void set_identity(const StoredIdentity& identity) override { writer_->set_identity(identity); }
 
     // --- For a log in files (log_file_storage.h). All require recover() before ---
     // Such a database holds identity and snapshots only. Its writes have no hard state and no

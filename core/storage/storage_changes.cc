@@ -11,6 +11,7 @@
 namespace wavetank {
 namespace {
 
+constexpr int64_t kIdentityRecord = 1;
 constexpr int64_t kStateRecord = 2;
 constexpr int64_t kMarkRecord = 3;
 
@@ -74,7 +75,10 @@ bool StorageWriter::apply(const SnapshotMeta& snapshot) {
     CHECK(collecting->bytes == snapshot.bytes);
     state_.snapshot = std::exchange(collecting, std::nullopt);
     state_.snapshot->meta = snapshot;
-    return true;
+    const std::optional<StoredIdentity> identity = std::exchange(next_identity_, std::nullopt);
+    if (!identity) return true;
+    const std::string record = encode(*identity);
+    return put_record_.bind(1, kIdentityRecord).bind(2, record).run();
 }
 
 bool StorageWriter::apply(const Compaction& compaction) {

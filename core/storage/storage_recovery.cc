@@ -214,6 +214,15 @@ Result<StoredState> read_state(SqliteDatabase& database) {
     return read_record<StoredState>(database, 2, "state", &decode_state);
 }
 
+Result<std::string> read_application(SqliteDatabase& database) {
+    const Result<int64_t> there = database.integer(
+        fmt::format("SELECT count(*) FROM records WHERE id = {}", kApplicationRecord));
+    if (!there.ok()) return there.error();
+    if (there.value() == 0) return std::string();
+    return read_record<std::string>(database, kApplicationRecord, "application",
+                                    &decode_application);
+}
+
 Result<StorageContent> read_storage(SqliteDatabase& database) {
     if (auto error = check_structure(database)) return *std::move(error);
     StorageContent content;

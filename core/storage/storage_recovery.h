@@ -36,6 +36,8 @@ Error recovery_error(const Error& why, Recovery what);
 // Read and verify a single record only.
 Result<StoredIdentity> read_identity(SqliteDatabase& database);
 Result<StoredState> read_state(SqliteDatabase& database);
+// Empty if the database has no such record.
+Result<std::string> read_application(SqliteDatabase& database);
 // Not verified. `name` is for the error.
 Result<std::string> read_record_bytes(SqliteDatabase& database, int64_t id, const char* name);
 

@@ -74,11 +74,12 @@ Result<Schemas> make_schemas() {
 }
 
 // Writes the first state record and the first seal of a new database.
-std::optional<Error> begin_tables(SqliteDatabase& database, const StoredIdentity& identity) {
+std::optional<Error> begin_tables(SqliteDatabase& database, const StoredIdentity& identity,
+                                  const HardState& first) {
     Result<SqliteStatement> record =
         database.prepare("INSERT INTO records(id, content) VALUES(?1, ?2)");
     if (!record.ok()) return record.error();
-    const StoredState state;
+    const StoredState state{.hard_state = first};
     const std::string records[] = {encode(identity), encode(state)};
     for (int64_t id = 1; id <= 2; ++id) {
         const std::string& content = records[id - 1];
@@ -89,12 +90,12 @@ std::optional<Error> begin_tables(SqliteDatabase& database, const StoredIdentity
 }
 
 std::optional<Error> run_migrations(SqliteDatabase& database, int64_t from,
-                                    const StoredIdentity& identity) {
+                                    const StoredIdentity& identity, const HardState& first) {
     for (const char* migration : migrations_after(from)) {
         if (auto error = database.execute(migration)) return error;
     }
     if (from == 0) {
-        if (auto error = begin_tables(database, identity)) return error;
+        if (auto error = begin_tables(database, identity, first)) return error;
         if (auto error = database.execute(fmt::format("PRAGMA application_id={}", kApplicationId)))
             return error;
     }
@@ -163,12 +164,13 @@ std::optional<Error> mark_log_files(SqliteDatabase& database, bool in_files) {
         fmt::format("PRAGMA user_version={}", in_database + (in_files ? 1 : 0)));
 }
 
-std::optional<Error> migrate(SqliteDatabase& database, const StoredIdentity& identity) {
+std::optional<Error> migrate(SqliteDatabase& database, const StoredIdentity& identity,
+                             const HardState& first) {
     const Result<int64_t> version = database.integer("PRAGMA user_version");
     if (!version.ok()) return version.error();
     if (version.value() >= kNewest) return std::nullopt;
     if (auto error = database.execute("BEGIN IMMEDIATE")) return error;
-    if (auto error = run_migrations(database, version.value(), identity)) return error;
+    if (auto error = run_migrations(database, version.value(), identity, first)) return error;
     return database.execute("COMMIT");
 }
 

@@ -26,8 +26,10 @@ std::optional<Error> mark_converted(SqliteDatabase& database);
 Result<bool> has_log_files(SqliteDatabase& database);
 std::optional<Error> mark_log_files(SqliteDatabase& database, bool in_files);
 
-// Brings the schema to the newest version. A new database gets `identity` in the same transaction.
+// Brings the schema to the newest version. A new database gets `identity` and `first` in the same
+// transaction.
 // Requires that it does not have version 1.
-std::optional<Error> migrate(SqliteDatabase& database, const StoredIdentity& identity);
+std::optional<Error> migrate(SqliteDatabase& database, const StoredIdentity& identity,
+                             const HardState& first = {});
 
 }  // namespace wavetank

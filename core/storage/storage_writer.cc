@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "core/base/check.h"
 #include "core/base/share.h"
 #include "core/storage/storage_schema.h"
@@ -92,6 +94,18 @@ Result<WriteId> StorageWriter::commit(std::span<const Write> writes) {
     return writes.back().id;
 }
 
+Result<std::string> StorageWriter::application() {
+    Result<std::string> name = read_application(database_);
+    if (name.ok()) return name;
+    return recovery_error(name.error(),
+                          database_.refused() ? Recovery::Refused : Recovery::Damaged);
+}
+
+std::optional<Error> StorageWriter::name_application(const std::string& name) {
+    next_application_ = name;
+    return transact({});
+}
+
 std::optional<Error> StorageWriter::begin_log_files() {
     const Result<int64_t> key = database_.integer("SELECT random()");
     if (!key.ok()) return key.error();
@@ -153,6 +167,10 @@ bool StorageWriter::carry_out(std::span<const Write> writes, bool sealed) {
         if (!apply(write)) return false;
     }
     if (!flush_run()) return false;
+    if (const auto name = std::exchange(next_application_, std::nullopt)) {
+        const std::string record = encode_application(*name);
+        if (!put_record_.bind(1, kApplicationRecord).bind(2, record).run()) return false;
+    }
     if (!is_seal && old_runs_ && !delete_old_runs()) return false;
     if (new_state && !put_state()) return false;
     if (sealed && !put_seal_.bind(1, static_cast<int64_t>(state_.seal)).run()) return false;

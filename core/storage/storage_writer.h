@@ -5,7 +5,8 @@
 //
 // Tables:
 //   records(id, content)    1: identity, 2: state, 3: the mark of the last seal (wal_audit.h),
-//                           which is only read from SQLite's log, 4: options (version_1.h)
+//                           which is only read from SQLite's log, 4: options (version_1.h),
+//                           5: the name of the application
 //   runs(first, entries)    the log: one run in each row, with the index of its first entry as
 //                           key; runs that end before the base are deleted a few at a time
 //   pieces(place, content)  pieces of snapshots: see snapshot_pieces.h
@@ -40,6 +41,9 @@ class StorageWriter {
     // refused a call.
     bool found_damage() const { return !verified_ && !database_.refused(); }
     Result<WriteId> commit(std::span<const Write> writes);
+    Result<std::string> application();
+    std::optional<Error> name_application(const std::string& name);
+    void set_identity(const StoredIdentity& identity) { next_identity_ = identity; }
     // See storage_schema.h.
     Result<bool> has_log_files() { return wavetank::has_log_files(database_); }
     // Marks the database, and draws a key for the files.
@@ -101,8 +105,10 @@ class StorageWriter {
     bool verified_ = false;  // everything durable was verified
     bool recovered_ = false;
     StoredState state_;
-    LogIndex last_;         // last index of the log
-    uint64_t chain_ = 0;    // digest of the log up to last_
+    std::optional<StoredIdentity> next_identity_;  // for the next transaction with a snapshot
+    std::optional<std::string> next_application_;  // for the next transaction
+    LogIndex last_;                                // last index of the log
+    uint64_t chain_ = 0;                           // digest of the log up to last_
     EntryRunWriter run_;    // entries of this transaction that are not in a row yet
     bool old_runs_ = true;  // there may be runs before the base
 

@@ -3,12 +3,15 @@
 
 #include <optional>
 #include <span>
+#include <string>
 
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "core/raft/durable.h"
 
 namespace wavetank {
+
+struct StoredIdentity;
 
 class Store {
  public:
@@ -19,6 +22,15 @@ class Store {
     // disk is full or fails; that error says that nothing needs to be replaced. The other functions
     // require that this was called before.
     virtual Result<Recovered> recover() = 0;
+
+    // The name of the application whose data this is; empty if it has none yet. Both are called
+    // before the first commit.
+    virtual Result<std::string> application() { return std::string(); }
+    virtual std::optional<Error> name_application(const std::string& /*name*/) {
+        return std::nullopt;
+    }
+    // The next commit with a snapshot also stores this identity, in the same step.
+    virtual void set_identity(const StoredIdentity& /*identity*/) {}
 
     // Makes these writes durable, in their order and after all earlier ones, and returns the id of
     // the last one. After an error, all later commits fail as well. Requires at least one write.

@@ -4,6 +4,7 @@
 #include "core/base/bytes.h"
 #include "core/base/hash.h"
 #include "core/quorum/witnesses.h"
+#include "core/raft/log_base_bytes.h"
 
 namespace wavetank {
 namespace {
@@ -11,21 +12,16 @@ namespace {
 // Flags of a hard state.
 constexpr uint8_t kJoined = 1;
 constexpr uint8_t kPutBack = 2;
+constexpr uint8_t kUnproven = 4;  // release b4c874ca ignores it
 
 void put(Encoder& out, const Configuration& configuration) {
     out.bytes(configuration.all().empty() ? std::string() : encode(configuration));
 }
 
-void put(Encoder& out, const LogBase& base) {
-    out.u64(base.index.value()).u64(base.term.value()).u64(base.chain);
-    out.u64(static_cast<uint64_t>(base.clock.local.nanos));
-    out.u64(static_cast<uint64_t>(base.clock.error.nanos));
-}
-
 void put(Encoder& out, const std::optional<StoredSnapshot>& snapshot) {
     out.u8(snapshot ? 1 : 0);
     if (!snapshot) return;
-    put(out, snapshot->meta.last);
+    put_log_base(out, snapshot->meta.last);
     put(out, snapshot->meta.configuration);
     out.u64(snapshot->meta.bytes).u64(snapshot->meta.digest);
     out.u64(snapshot->start).u64(snapshot->bytes);
@@ -46,15 +42,7 @@ class Reader {
         if (!found) ok_ = false;
         return found ? *std::move(found) : Configuration();
     }
-    LogBase base() {
-        LogBase base;
-        base.index = LogIndex(in_.u64());
-        base.term = Term(in_.u64());
-        base.chain = in_.u64();
-        base.clock.local.nanos = static_cast<int64_t>(in_.u64());
-        base.clock.error.nanos = static_cast<int64_t>(in_.u64());
-        return base;
-    }
+    LogBase base() { return read_log_base(in_); }
     std::optional<StoredSnapshot> snapshot() {
         const uint8_t there = in_.u8();
         if (there > 1) ok_ = false;
@@ -113,6 +101,7 @@ std::optional<StoredState> state_from(Reader& in) {
     const uint8_t flags = in.raw().u8();
     state.hard_state.joined = (flags & kJoined) != 0;
     state.hard_state.put_back = (flags & kPutBack) != 0;
+    state.hard_state.unproven = (flags & kUnproven) != 0;
     state.base = in.base();
     state.log_end = LogIndex(in.raw().u64());
     state.chain_end = in.raw().u64();
@@ -147,10 +136,11 @@ std::string encode(const StoredState& state) {
     Encoder out;
     out.u64(state.seal);
     out.u64(state.hard_state.current_term.value()).u32(state.hard_state.voted_for.value());
-    const int flags =
-        (state.hard_state.joined ? kJoined : 0) | (state.hard_state.put_back ? kPutBack : 0);
+    const int flags = (state.hard_state.joined ? kJoined : 0) |
+                      (state.hard_state.put_back ? kPutBack : 0) |
+                      (state.hard_state.unproven ? kUnproven : 0);
     out.u8(static_cast<uint8_t>(flags));
-    put(out, state.base);
+    put_log_base(out, state.base);
     out.u64(state.log_end.value()).u64(state.chain_end);
     put(out, state.snapshot);
     put(out, state.collecting);
@@ -165,6 +155,15 @@ std::optional<StoredState> decode_state(std::string_view bytes) {
     if (!rest) return std::nullopt;
     Reader in(*rest);
     return state_from(in);
+}
+
+std::string encode_application(std::string_view name) {
+    return with_digest(Encoder().rest(name));
+}
+
+std::optional<std::string> decode_application(std::string_view bytes) {
+    const auto name = verified(bytes);
+    return name ? std::optional<std::string>(*name) : std::nullopt;
 }
 
 std::optional<RecordsOfVersion1> decode_version_1(const RecordBytes& bytes) {

@@ -67,6 +67,11 @@ std::string encode(const StoredState& state);
 std::optional<StoredIdentity> decode_identity(std::string_view bytes);
 std::optional<StoredState> decode_state(std::string_view bytes);
 
+// The name of the application is a record of its own, which release b4c874ca ignores.
+inline constexpr int64_t kApplicationRecord = 5;
+std::string encode_application(std::string_view name);
+std::optional<std::string> decode_application(std::string_view bytes);
+
 // The same for a database of version 1 (version_1.h).
 struct RecordsOfVersion1 {
     StoredIdentity identity;

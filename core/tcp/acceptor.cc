@@ -24,7 +24,11 @@ constexpr std::size_t kLaneBytes = 100;
 bool may(const Rights& rights, RequestKind kind) {
     switch (kind) {
         case RequestKind::Query:
+        case RequestKind::ConfirmIndex:
+        case RequestKind::Figures:
             return rights.read;
+        case RequestKind::ReadSnapshot:
+            return rights.read && rights.administer;
         case RequestKind::Command:
         case RequestKind::OpenSession:
         case RequestKind::KeepAlive:

@@ -31,6 +31,12 @@ wire::RequestKind kind_of(RequestKind kind) {
             return wire::REQUEST_KIND_TRANSFER;
         case RequestKind::TakeSnapshot:
             return wire::REQUEST_KIND_TAKE_SNAPSHOT;
+        case RequestKind::ConfirmIndex:
+            return wire::REQUEST_KIND_CONFIRM_INDEX;
+        case RequestKind::ReadSnapshot:
+            return wire::REQUEST_KIND_READ_SNAPSHOT;
+        case RequestKind::Figures:
+            return wire::REQUEST_KIND_FIGURES;
     }
     CHECK(false);
     return wire::REQUEST_KIND_UNSPECIFIED;
@@ -56,6 +62,12 @@ RequestKind read(wire::RequestKind kind, Intake& in) {
             return RequestKind::Transfer;
         case wire::REQUEST_KIND_TAKE_SNAPSHOT:
             return RequestKind::TakeSnapshot;
+        case wire::REQUEST_KIND_CONFIRM_INDEX:
+            return RequestKind::ConfirmIndex;
+        case wire::REQUEST_KIND_READ_SNAPSHOT:
+            return RequestKind::ReadSnapshot;
+        case wire::REQUEST_KIND_FIGURES:
+            return RequestKind::Figures;
         default:
             in.refuse(fmt::format("it is of the unknown kind {}", static_cast<int>(kind)));
             return RequestKind::Query;

@@ -128,6 +128,7 @@ PreVoteReply read(const wire::PreVoteReply& from, Intake& in) {
     PreVoteReply to;
     to.term = in.term(from.term());
     to.campaign_term = in.term(from.campaign_term());
+    to.longer_log = from.longer_log();
     to.granted = from.granted();
     return to;
 }
@@ -162,6 +163,7 @@ AppendEntries read(const wire::AppendEntries& from, Intake& in) {
     to.prev_chain = from.prev_chain();
     to.acknowledged = in.index(from.acknowledged());
     to.gives_vote = from.gives_vote();
+    to.time = Instant{from.time()};
     if (!from.has_entries()) return to;
     to.entries = read(from.entries(), in);
     if (in.good() && to.entries.first_index() != to.prev_log_index.next()) {

@@ -80,10 +80,11 @@ void fill(const PreVote& from, wire::RaftMessage& message) {
 }
 
 void fill(const PreVoteReply& from, wire::RaftMessage& message) {
-    const auto& [term, campaign_term, granted] = from;
+    const auto& [term, campaign_term, granted, longer_log] = from;
     wire::PreVoteReply& to = *message.mutable_pre_vote_reply();
     to.set_term(term.value());
     to.set_campaign_term(campaign_term.value());
+    to.set_longer_log(longer_log);
     to.set_granted(granted);
 }
 
@@ -108,7 +109,7 @@ void fill(const RequestVoteReply& from, wire::RaftMessage& message) {
 
 void fill(const AppendEntries& from, wire::RaftMessage& message) {
     const auto& [term, prev_log_index, prev_log_term, leader_commit, round, entries, epoch,
-                 prev_chain, acknowledged, gives_vote] = from;
+                 prev_chain, acknowledged, gives_vote, time] = from;
     wire::AppendEntries& to = *message.mutable_append_entries();
     to.set_term(term.value());
     to.set_prev_log_index(prev_log_index.value());
@@ -119,6 +120,7 @@ void fill(const AppendEntries& from, wire::RaftMessage& message) {
     to.set_prev_chain(prev_chain);
     to.set_acknowledged(acknowledged.value());
     to.set_gives_vote(gives_vote);
+    to.set_time(time.nanos);
     if (!entries.empty()) fill(entries, *to.mutable_entries());
 }
 

@@ -68,6 +68,7 @@ Result<std::unique_ptr<SqliteStorage>> open_storage(const Election::Setup& setup
                                  .configuration = Configuration::of_voters(voters),
                                  .vfs = ""};
     if (setup.join) storage.configuration = Configuration();
+    storage.unproven = setup.create;
     storage.opening = setup.create ? SqliteStorage::Opening::OnlyNew
                       : setup.join ? SqliteStorage::Opening::NewOrOld
                                    : SqliteStorage::Opening::OnlyOld;

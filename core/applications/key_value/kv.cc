@@ -1,6 +1,7 @@
 // Encoding, applying commands, and saving the state.
 #include "core/applications/key_value/kv.h"
 
+#include "core/application/refuse.h"
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
@@ -28,9 +29,6 @@ std::optional<CommandView> view_of(std::string_view bytes) {
     if (!decoder.finished()) return std::nullopt;
     return view;
 }
-
-// The reply to what another application's client sends.
-constexpr const char* kNoCommand = "this is a key-value store, and this is not one of its commands";
 
 // Never zero: zero means that nothing is stored yet.
 uint64_t pair_digest(uint64_t key_hash, std::string_view value) {
@@ -127,7 +125,7 @@ void KvMachine::set(Values::iterator place, std::string_view key, std::string_vi
 
 std::string KvMachine::apply(const Command& command) {
     const auto view = view_of(command.text);
-    if (!view) return kNoCommand;
+    if (!view) return std::string(kNoKeyValueCommand);
     const auto found = values_.find(view->key);
     const bool exists = found != values_.end();
     switch (view->function) {
@@ -158,7 +156,7 @@ std::string KvMachine::apply(const Command& command) {
 
 std::string KvMachine::query(std::string_view question) const {
     const auto view = view_of(question);
-    if (!view || view->function != KvFunction::Get) return kNoCommand;
+    if (!view || view->function != KvFunction::Get) return std::string(kNoKeyValueCommand);
     const auto found = values_.find(view->key);
     return found == values_.end() ? reply(false) : reply(true, found->second.value);
 }

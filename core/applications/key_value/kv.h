@@ -61,6 +61,8 @@ class KvMachine final : public Machine {
     void thaw() override { frozen_.reset(); }
     [[nodiscard]] bool load(std::string_view saved) override;
     uint64_t digest() const override { return digest_; }
+    bool depends_on_time() const override { return false; }
+    std::string application_name() const override { return "wavetank"; }
     std::size_t size() const { return values_.size(); }
 
  private:

@@ -1,0 +1,20 @@
+// A program claims a store for its application before it uses the data.
+#pragma once
+
+#include <optional>
+
+#include "core/application/machine.h"
+#include "core/base/result.h"
+#include "core/storage/store.h"
+
+namespace wavetank {
+
+// An error if the store holds the data of another application: it has another name, or no name and
+// only commands that `machine` does not know. Changes nothing. `machine` is in its first state.
+std::optional<Error> refuse_foreign_data(Store& store, const Recovered& data, Machine& machine);
+
+// Gives the store the name of the application, unless it has that name. Requires that the
+// snapshot, if there is one, could be loaded.
+std::optional<Error> claim(Store& store, const Machine& machine);
+
+}  // namespace wavetank

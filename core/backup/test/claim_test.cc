@@ -1,0 +1,75 @@
+#include "core/backup/claim.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "core/application/application.h"
+#include "core/applications/key_value/kv.h"
+#include "core/server/session_command.h"
+#include "core/storage/test/test_directory.h"
+
+namespace wavetank {
+namespace {
+
+class Tally final : public Application {
+ public:
+    std::string apply(const Command& command) override {
+        return command.body == "count" ? std::to_string(++count_) : refuse("only `count`");
+    }
+    void state(Archive& archive) override { archive(count_); }
+
+ private:
+    uint64_t count_ = 0;
+};
+
+class ClaimTest : public testing::Test {
+ protected:
+    void open() {
+        store_.reset();
+        store_ = std::move(SqliteStorage::open(setup_in(folder_.path())).value());
+        data_ = store_->recover().value();
+    }
+    void SetUp() override { open(); }
+    void logged(const std::string& body) {
+        const SessionCommand command{
+            SessionCommandKind::Command, ClientId(1), SessionId(1), 1, 1, body};
+        data_.entries.push_back({Term(1), EntryKind::Command, encode_session_command(command)});
+    }
+    std::string refusal(Machine& machine) {
+        return refuse_foreign_data(*store_, data_, machine).value_or(Error{}).message;
+    }
+
+    const TestDirectory folder_;
+    std::unique_ptr<SqliteStorage> store_;
+    Recovered data_;
+    const std::unique_ptr<Machine> tally_ = make_machine<Tally>();
+    KvMachine key_value_;
+};
+
+TEST_F(ClaimTest, TheNameIsStored) {
+    ASSERT_FALSE(claim(*store_, *tally_));
+    open();
+    EXPECT_EQ(refusal(*tally_), "");
+    EXPECT_THAT(refusal(key_value_), testing::HasSubstr("belongs to the application Tally"));
+}
+
+TEST_F(ClaimTest, WithoutANameTheCommandsDecide) {
+    logged("count");
+    EXPECT_THAT(refusal(key_value_), testing::HasSubstr("knows none of the commands"));
+    const uint64_t first_state = tally_->digest();
+    logged("a typo");
+    EXPECT_EQ(refusal(*tally_), "");
+    EXPECT_EQ(tally_->digest(), first_state);
+}
+
+TEST(ApplicationName, IsTheSameForBothCompilers) {
+    EXPECT_EQ(class_name_in("std::unique_ptr<Machine> make_machine() [with T = shop::Jobs<int>]"),
+              "Jobs");
+    EXPECT_EQ(class_name_in("std::unique_ptr<Machine> make_machine() [T = (anonymous "
+                            "namespace)::Jobs]"),
+              "Jobs");
+    EXPECT_EQ(class_name_in("auto make_machine() [with T = {anonymous}::Jobs]"), "Jobs");
+}
+
+}  // namespace
+}  // namespace wavetank

@@ -1,0 +1,42 @@
+// The bodies of the requests ConfirmIndex and ReadSnapshot (client_messages.h), with which a client
+// makes a backup.
+//
+// Formats (core/base/bytes.h):
+//   reply to ConfirmIndex  u64 index
+//   ReadSnapshot           u64 at_least, u64 offset
+//   its reply              bytes application, last, u64 bytes, u64 digest, rest data
+//   last                   as in core/raft/log_base_bytes.h
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/raft/snapshot.h"
+
+namespace wavetank {
+
+std::string encode_confirmed_index(LogIndex index);
+std::optional<LogIndex> decode_confirmed_index(std::string_view bytes);
+
+// If the server's snapshot ends before `at_least`, it begins a new one, and answers Busy. If its
+// snapshot is shorter than `offset`, the reply has no data.
+struct SnapshotPieceRequest {
+    LogIndex at_least;
+    uint64_t offset = 0;
+};
+std::string encode(const SnapshotPieceRequest& request);
+std::optional<SnapshotPieceRequest> decode_snapshot_piece_request(std::string_view bytes);
+
+struct SnapshotPieceReply {
+    std::string application;  // Machine::application_name
+    LogBase last;
+    uint64_t bytes = 0;  // of the whole snapshot, like the digest
+    uint64_t digest = 0;
+    std::string_view data;  // refers to the bytes from which it was decoded
+};
+std::string encode(const SnapshotPieceReply& reply);
+std::optional<SnapshotPieceReply> decode_snapshot_piece_reply(std::string_view bytes);
+
+}  // namespace wavetank

@@ -1,0 +1,47 @@
+#include "core/raft/log_clock.h"
+
+#include <gtest/gtest.h>
+
+namespace wavetank {
+namespace {
+
+Instant second(int64_t count) {
+    return Instant{} + seconds(count);
+}
+
+TEST(LogClock, GoesOnFromTheLastMessageOfTheOldLeader) {
+    LogClock clock;
+    clock.hear(Term(1), second(100));
+    clock.hear(Term(1), second(90));  // a message that was overtaken
+    clock.pass(seconds(2));
+    clock.lead(Term(2), Term(1), second(10));
+    EXPECT_EQ(clock.now(), second(102));
+}
+
+TEST(LogClock, CountsNothingAfterARestart) {
+    LogClock clock;
+    clock.pass(seconds(5000));
+    clock.lead(Term(2), Term(1), second(10));
+    EXPECT_EQ(clock.now(), second(10));
+}
+
+TEST(LogClock, IgnoresALeaderWhoseEntriesAreGone) {
+    LogClock clock;
+    clock.hear(Term(2), second(100));
+    clock.lead(Term(4), Term(3), second(10));
+    EXPECT_EQ(clock.now(), second(10));
+}
+
+TEST(LogClock, AShiftedReadingStillContainsTheTrueTime) {
+    const ClockReading own(second(100), seconds(1));
+    for (const Duration ahead : {seconds(-30), Duration{}, seconds(30)}) {
+        const ClockReading moved = shifted(own, ahead);
+        EXPECT_EQ(moved.local, own.local + ahead);
+        EXPECT_LE(moved.earliest(), own.earliest());
+        EXPECT_GE(moved.latest(), own.latest());
+        EXPECT_EQ(unshifted(moved, ahead).earliest(), own.earliest());
+    }
+}
+
+}  // namespace
+}  // namespace wavetank
