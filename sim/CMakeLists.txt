@@ -13,9 +13,9 @@ add_subdirectory(workload)
 add_subdirectory(explain)
 
 wavetank_layer(NAME sim
-    SOURCES client_limits.cc idle_faults.cc judge.cc operator_requests.cc questions.cc
+    SOURCES backups.cc client_limits.cc idle_faults.cc judge.cc operator_requests.cc questions.cc
             recovery_time.cc simulation.cc start.cc systems.cc timeline.cc timeline_advice.cc
-    DEPS core/application core/applications/key_value core/base core/client core/raft core/server
+    DEPS core/application core/applications/key_value core/backup core/base core/client core/raft core/server
          sim/check sim/check/clients sim/check/library sim/check/linearizability sim/check/safety
          sim/check/shadow sim/fault sim/kernel sim/library sim/network sim/observe sim/record
          sim/workload sim/world

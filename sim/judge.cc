@@ -14,13 +14,17 @@
 namespace wavetank {
 namespace {
 
+std::unique_ptr<RaftOracles> oracles_for(Cluster cluster, const Setup& setup, Findings& findings) {
+    const Conformance conformance{.limits = setup.conformance,
+                                  .required_actions = setup.conformance};
+    return std::make_unique<RaftOracles>(std::move(cluster), findings, conformance);
+}
+
 std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
     if (!setup.system.empty()) {
         return std::make_unique<LibraryGroup>(findings, setup.system.is_store);
     }
-    const Conformance conformance{.limits = setup.conformance,
-                                  .required_actions = setup.conformance};
-    return std::make_unique<RaftOracles>(cluster_of(setup), findings, conformance);
+    return oracles_for(cluster_of(setup), setup, findings);
 }
 
 std::vector<Backlogs::Log> logs_of(const World& world) {
@@ -45,6 +49,11 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
     if (!setup.conformance) findings.ignore_conformance();
     const bool watches = !setup.workload.watches.never() && setup.system.empty();
     if (setup.judged_by_log || watches) replies_.emplace();
+    const auto begins_cluster = [](const Step& step) {
+        return step.action && (std::holds_alternative<RestoreBackup>(*step.action) ||
+                               std::holds_alternative<Recover>(*step.action));
+    };
+    if (std::ranges::any_of(setup.timeline, begins_cluster)) lineage_.emplace();
 }
 
 // --- Servers ---
@@ -54,6 +63,22 @@ void Judge::on_disk_restored(Instant saved) {
     restored_->saved = std::min(saved, restored_->saved);
     restored_->at = world_->now();
     servers_ = std::make_unique<RestoredDiskOracle>(findings_);
+}
+
+// The new cluster gets new oracles, which know only the sessions of the old one.
+void Judge::on_new_cluster(const Successor& successor) {
+    lineage_->on_new_cluster(successor, world_->now());
+    Cluster cluster = cluster_of(setup_);
+    cluster.initial = successor.snapshot.configuration;
+    cluster.past = {successor.snapshot.last, successor.machine_digest};
+    std::unique_ptr<RaftOracles> oracles = oracles_for(std::move(cluster), setup_, findings_);
+    oracles->on_event(findings_.event(), world_->now());
+    if (replies_) replies_.emplace();
+    lineage_->for_each([&](const AppliedEntry& application) {
+        oracles->safety().inherit(application);
+        if (replies_) replies_->on_apply(application);
+    });
+    servers_ = std::move(oracles);
 }
 
 void Judge::on_storage_defect(ServerId server, const StorageDefect& defect) {
@@ -72,6 +97,7 @@ void Judge::on_crash(ServerId server) {
 
 void Judge::on_apply(ServerId server, const AppliedEntry& application) {
     saw_applied_ = true;
+    if (lineage_) lineage_->on_apply(application, world_->now());
     if (replies_) {
         restored_ ? replies_->on_apply_again(application) : replies_->on_apply(application);
     }
@@ -167,18 +193,18 @@ void Judge::finish(const FinalState& state, Checks& checks) {
 }
 
 void Judge::compare_states(const FinalState& state, Checks& checks) {
-    std::optional<uint64_t> digest;
+    std::map<LogIndex, uint64_t> digests;
     std::size_t compared = 0;
     for (const FinalState::Server& server : state.servers) {
         if (!server.caught_up) continue;
         ++compared;
-        if (digest && *digest != server.machine_digest) {
+        if (digests.emplace(server.applied, server.machine_digest).first->second !=
+            server.machine_digest) {
             findings_.report(
                 "equality",
                 "server {} has applied the same entries as the others, but its state differs",
                 server.id);
         }
-        digest = server.machine_digest;
     }
     if (!saw_applied_) return checks.skipped(kCheckOfStates, "no server has shown a state");
     checks.made_if(compared > 1, kCheckOfStates,
@@ -198,15 +224,16 @@ void Judge::add_figures(RunRecord& record) const {
 
 // The operations that the history check must respect. If disks were restored, the cluster may
 // have lost operations that were answered between the first copy of a disk and the last
-// restore. So their outcome counts as unknown.
+// restore. So their outcome counts as unknown. A new cluster may also lack some (lineage.h).
 std::vector<Operation> Judge::what_counts(const std::vector<Operation>& operations) const {
     std::vector<Operation> counted = operations;
     for (Operation& operation : counted) {
         const bool answered = operation.outcome == OperationOutcome::Ok;
         // Invoked before the restore and not completed before the copy. A reply may have been
         // under way when the servers crashed.
-        const bool forgotten =
-            operation.completed_at >= restored_->saved && operation.invoked_at <= restored_->at;
+        const bool forgotten = (restored_ && operation.completed_at >= restored_->saved &&
+                                operation.invoked_at <= restored_->at) ||
+                               (lineage_ && lineage_->may_be_lost(operation));
         if (!answered || !forgotten) continue;
         const bool read = operation.command.read_only();
         operation.outcome = read ? OperationOutcome::Fail : OperationOutcome::Info;
@@ -234,9 +261,10 @@ void Judge::report_history(const Operation& wrong, const std::string& evidence,
 
 bool Judge::judge_history() {
     const std::vector<Operation>& history = history_->operations();
+    const bool has_gaps = restored_ || (lineage_ && lineage_->has_gaps());
     const std::vector<Operation> after_restore =
-        restored_ ? what_counts(history) : std::vector<Operation>();
-    const std::vector<Operation>& counted = restored_ ? after_restore : history;
+        has_gaps ? what_counts(history) : std::vector<Operation>();
+    const std::vector<Operation>& counted = has_gaps ? after_restore : history;
     if (setup_.judged_by_log) {
         replies_->judge(setup_.machine(), counted, findings_);
         return true;

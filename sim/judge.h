@@ -12,6 +12,7 @@
 #include "sim/check/clients/availability.h"
 #include "sim/check/clients/backlogs.h"
 #include "sim/check/clients/client_rules.h"
+#include "sim/check/clients/lineage.h"
 #include "sim/check/clients/replies.h"
 #include "sim/check/clients/service.h"
 #include "sim/observe/findings.h"
@@ -45,6 +46,7 @@ class Judge final : public Observer, public ClientObserver {
 
     // Observer
     void on_disk_restored(Instant saved) override;
+    void on_new_cluster(const Successor& successor) override;
     void on_storage_defect(ServerId server, const StorageDefect& defect) override;
     void on_crash(ServerId server) override;
     void on_apply(ServerId server, const AppliedEntry& application) override;
@@ -113,6 +115,7 @@ class Judge final : public Observer, public ClientObserver {
         std::unique_ptr<OracleGroup> earlier;  // has watched the servers until the first restore
     };
     std::optional<Restored> restored_;
+    std::optional<Lineage> lineage_;  // if a step begins a new cluster
 };
 
 constexpr std::string_view kCheckOfStates = "equal states at the end";

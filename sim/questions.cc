@@ -170,14 +170,35 @@ bool Questions::change_half_done() const {
     return of_the_leader(Metric::Joint) != 0;
 }
 
+namespace {
+
+// The end of the leader's log, without the entries there that only bring the time further. These
+// may never end, so a slow member may never have the last one.
+LogIndex before_entries_for_time(const Node& leader) {
+    if (!leader.abilities().shows_core) return leader.facts().last;
+    const Log& log = leader.replica().raft().log();
+    LogIndex index = log.last_index();
+    for (; log.in_memory(index); index = index.previous()) {
+        const Entry& entry = log.entry_at(index);
+        if (entry.kind != EntryKind::Command) break;
+        const auto command = decode_session_command(entry.payload.bytes());
+        if (!command || command->kind != SessionCommandKind::KeepAlive || command->session) break;
+    }
+    return index;
+}
+
+}  // namespace
+
 bool Questions::all_caught_up() const {
     const auto leader = current_leader(world_);
     if (!leader || change_half_done()) return false;
     const ServerFacts ahead = world_.node(*leader).facts();
+    const LogIndex needed = before_entries_for_time(world_.node(*leader));
     for (const ServerId id : ahead.members.all()) {
         const Node& node = world_.node(id.value() - 1);
         if (!node.running()) return false;
         const ServerFacts facts = node.facts();
+        if (needed < ahead.last && facts.applied > needed) continue;
         if (facts.last != ahead.last || facts.commit != facts.last) return false;
         if (facts.applied != facts.commit) return false;
     }

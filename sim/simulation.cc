@@ -130,6 +130,7 @@ class Simulation::Impl {
     };
     Figures figures() const;
     std::optional<Figures> until_operator_;
+    Backups backups_{{setup_, world_, agenda_, faults_, clients_}};
     Timeline timeline_;
     std::optional<Nemesis> nemesis_;
     StormWatch storm_watch_{world_.network(), storm_cluster_of(setup_)};
@@ -161,8 +162,9 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
              options.trace),
       clients_(world_, setup.workload, extra_clients_for(setup.timeline),
                setup.oracles ? &judge_ : nullptr),
-      timeline_({world_, agenda_, faults_, clients_, questions_, findings_, setup.beyond_limit},
-                setup.timeline) {
+      timeline_(
+          {world_, agenda_, faults_, clients_, questions_, findings_, backups_, setup.beyond_limit},
+          setup.timeline) {
     findings_.tell(options.on_finding);
     if (options.faults != nullptr || setup.nemesis) faults_.log_to(&fault_log_);
     judge_.attach(world_, clients_.history());

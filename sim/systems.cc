@@ -80,6 +80,10 @@ std::string need_of(const Action& action, const SystemSetup& system) {
     if (std::holds_alternative<WipeDisk>(action) || std::holds_alternative<SwapDisk>(action)) {
         return "servers that start with an empty disk";
     }
+    if (std::holds_alternative<MakeBackup>(action) ||
+        std::holds_alternative<RestoreBackup>(action) || std::holds_alternative<Recover>(action)) {
+        return "backups and recovery";
+    }
     const auto* disk = std::get_if<ChangeDisk>(&action);
     return disk != nullptr ? need_of(disk->change, system) : "";
 }

@@ -90,7 +90,7 @@ std::string Timeline::outcome(const Expect& expect) const {
 
 void Timeline::advance() {
     waiting_ = false;
-    while (!finished()) {
+    while (!finished() && !busy_) {
         const Step& step = steps_[position_];
         if (!due(step)) return;
         condition_started_ = false;
@@ -113,6 +113,9 @@ void Timeline::carry_out(const Step& step) {
         } else if constexpr (std::is_same_v<Kind, Invoke> || std::is_same_v<Kind, Expect> ||
                              std::is_same_v<Kind, ChangeDisk>) {
             carry_out(action, step);
+        } else if constexpr (std::is_same_v<Kind, MakeBackup> ||
+                             std::is_same_v<Kind, RestoreBackup> || std::is_same_v<Kind, Recover>) {
+            parts_.backups.begin(action, wait_for(step));
         } else {
             parts_.faults.carry_out(action);
         }
@@ -165,6 +168,16 @@ void Timeline::carry_out(const Expect& expect, const Step& step) {
     }
     if (holds) return;
     fail(step, fmt::format("expected {}; {}", question_words(expect), outcome(expect)));
+}
+
+Backups::Done Timeline::wait_for(const Step& step) {
+    busy_ = true;
+    return [this, &step](const std::string& problem) {
+        busy_ = false;
+        if (!problem.empty()) return fail(step, problem);
+        previous_done_ = parts_.world.now();
+        advance();
+    };
 }
 
 void Timeline::fail(const Step& step, const std::string& what) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/backups.h"
 #include "sim/fault/faults.h"
 #include "sim/observe/findings.h"
 #include "sim/questions.h"
@@ -23,6 +24,7 @@ class Timeline {
         Clients& clients;
         Questions& questions;
         Findings& findings;
+        Backups& backups;
         bool beyond_limit = false;  // see Setup
     };
     Timeline(const Parts& parts, std::vector<Step> steps);
@@ -32,7 +34,7 @@ class Timeline {
     void advance();
     // True while a step waits for a condition. Any event can make it true.
     bool waiting() const { return waiting_; }
-    bool finished() const { return position_ >= steps_.size(); }
+    bool finished() const { return position_ >= steps_.size() && !busy_; }
     const MissedTargets& missed_targets() const { return missed_targets_; }
 
  private:
@@ -44,12 +46,14 @@ class Timeline {
     void carry_out(const Invoke& invoke, const Step& step);
     void carry_out(const ChangeDisk& change, const Step& step);
     void carry_out(const Expect& expect, const Step& step);
+    Backups::Done wait_for(const Step& step);
     void fail(const Step& step, const std::string& what);
 
     Parts parts_;
     const std::vector<Step> steps_;
     std::size_t position_ = 0;
     bool waiting_ = false;
+    bool busy_ = false;                    // with a step that takes time
     Instant reminder_ = Instant::never();  // the earliest reminder that is scheduled
     Instant previous_done_;
     Instant condition_since_;

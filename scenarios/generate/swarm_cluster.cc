@@ -58,6 +58,8 @@ void draw_flow(Draws& draws, Setup* setup) {
     options.follower_reads = draws.happens("follower_reads", 65);
     sometimes("apply_entries_max", 40, &options.apply_entries_max, {1, 64});
     sometimes("log_memory_entries", 40, &options.log_memory_entries, {1, 100});
+    sometimes("log_memory_bytes", 15, &options.log_memory_bytes, {64, 8192});
+    sometimes("snapshot_trailing_bytes", 15, &options.snapshot_trailing_bytes, {64, 8192});
     sometimes("catch_up_rounds_max", 75, &options.catch_up_rounds_max, {1, 10});
     if (setup->network.bytes_per_second == 0) return;
     // Data in flight must fit into the queue of a slow link, or the link loses the same data again

@@ -52,6 +52,9 @@ const std::vector<NamedAction>& all_actions() {
         {"release_disk", "release the disk of {target}", ReleaseDisk{}},
         {"swap_disk", "swap the disk of {target}", SwapDisk{}},
         {"replace_server", "let the operator replace {target}", ReplaceServer{}},
+        {"backup", "make a backup", MakeBackup{}},
+        {"restore_backup", "restore the backup into a new cluster", RestoreBackup{}},
+        {"recover", "make a new cluster of {target} alone", Recover{}},
         {"invoke", "invoke extra puts", Invoke{}},
         {"stop_clients", "stop the clients", RunClients{false}},
         {"start_clients", "let the clients go on", RunClients{true}},
@@ -182,6 +185,20 @@ inline void check_fields(const Block& block, ChangeDisk* change) {
     if (what.place.entry && what.place.file) {
         block.error("entry", "entry and file both say where; keep one of them");
     }
+}
+
+inline void check_fields(const Block& block, SwapDisk* swap) {
+    if (!swap->create || !swap->older_copy) return;
+    block.error("create", "create makes an empty disk, not an older copy; keep one of them");
+}
+
+inline void check_fields(const Block& block, Recover* recover) {
+    const Target& target = recover->target;
+    const bool counted =
+        target.kind == TargetKind::Random || target.kind == TargetKind::RandomFollowers;
+    const bool one = target.kind == TargetKind::Leader || (counted && target.count == 1) ||
+                     (target.kind == TargetKind::Servers && target.servers.size() <= 1);
+    if (!one) block.error("target", "recover needs one server, such as target { servers: 1 }");
 }
 
 inline void check_fields(const Block& block, Invoke* invoke) {

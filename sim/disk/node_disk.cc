@@ -24,8 +24,8 @@ std::optional<Recovered> NodeDisk::recover() {
     return for_good ? std::nullopt : open();
 }
 
-void NodeDisk::wipe() {
-    contents_ = MemoryStorage(Recovered{});
+void NodeDisk::replace(const Recovered& initial, const Payload& snapshot) {
+    contents_ = MemoryStorage(initial, snapshot);
     state_ = DiskState::Sound;
 }
 

@@ -62,7 +62,9 @@ class NodeDisk {
     };
     virtual void crash(const Crash& crash) = 0;
     // Replaces the disk by an empty one. Requires that the server is down.
-    virtual void wipe();
+    void wipe() { replace(Recovered{}, Payload()); }
+    // The same, but the new disk has this state, and the content of its snapshot.
+    virtual void replace(const Recovered& initial, const Payload& snapshot);
     struct Change {
         const DiskChange& what;  // not Slow
         bool server_runs = false;

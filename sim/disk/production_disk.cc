@@ -104,9 +104,9 @@ void ProductionDisk::crash(const Crash& crash) {
     state_ = host_.crash(drawn, contents_);
 }
 
-void ProductionDisk::wipe() {
-    NodeDisk::wipe();
-    host_.wipe();
+void ProductionDisk::replace(const Recovered& initial, const Payload& snapshot) {
+    NodeDisk::replace(initial, snapshot);
+    host_.wipe(initial, snapshot);
 }
 
 std::optional<Error> ProductionDisk::change(const Change& change) {

@@ -20,7 +20,7 @@ class ProductionDisk final : public NodeDisk {
     bool seal_due() const override { return host_.seal_due(); }
     bool seal() override { return host_.seal(); }
     void crash(const Crash& crash) override;
-    void wipe() override;
+    void replace(const Recovered& initial, const Payload& snapshot) override;
     std::optional<Error> change(const Change& change) override;
     void check_leftovers() override { host_.check_leftovers(); }
 

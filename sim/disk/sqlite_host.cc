@@ -53,6 +53,11 @@ SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Paylo
     CHECK(!initial.partial);
     SimVfs::seed_sqlite(setup.seed);
     open_new(initial.configuration);
+    write_initial(initial, snapshot);
+    saved_ = disk_.image();
+}
+
+void SqliteHost::write_initial(const Recovered& initial, const Payload& snapshot) {
     Write write;
     write.id = WriteId(1);
     write.hard_state = initial.hard_state;
@@ -74,7 +79,6 @@ SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Paylo
         (void)sync_one();  // reports its failure
         queue_.clear();
     }
-    saved_ = disk_.image();
 }
 
 SqliteHost::Opened SqliteHost::open_at(const Place& place,
@@ -325,7 +329,7 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
     return settle(disk_.failing() ? look() : reopen());
 }
 
-void SqliteHost::wipe() {
+void SqliteHost::wipe(const Recovered& initial, const Payload& snapshot) {
     CHECK(queue_.empty());
     storage_.reset();
     disk_.fail({});
@@ -334,7 +338,8 @@ void SqliteHost::wipe() {
     damaged_ = false;
     unsealed_ = cached_ = false;
     may_be_older_ = false;
-    open_new({});
+    open_new(initial.configuration);
+    if (!initial.configuration.all().empty()) write_initial(initial, snapshot);
 }
 
 // Changes nothing if the given place does not exist. Without a given place this is no error, also

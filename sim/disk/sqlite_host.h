@@ -87,8 +87,8 @@ class SqliteHost {
     // Afterwards `shadow` holds what is left on the disk. If acknowledged data is missing there,
     // `shadow` still holds that data.
     DiskState crash(const Crash& crash, MemoryStorage& shadow);
-    // Replaces the disk by an empty one, for a new server that waits to be added.
-    void wipe();
+    // Replaces the disk by a new one; by default that of a server that waits to be added.
+    void wipe(const Recovered& initial = {}, const Payload& snapshot = Payload());
 
     // Fail, Fill, Mend, Rot, Misplace and Save are possible at any time. The other changes replace
     // the whole disk and require that the server is down; Clone copies the disk of `other`. For
@@ -108,6 +108,7 @@ class SqliteHost {
         std::string vfs;  // of this disk
     };
     Opened open_at(const Place& place, const Configuration& configuration) const;
+    void write_initial(const Recovered& initial, const Payload& snapshot);
     void open_new(const Configuration& configuration);
     Result<Recovered> reopen();
     Result<Recovered> find_at(const Place& place) const;

@@ -170,7 +170,12 @@ std::string Faults::unsupported_in(const Configuration::Members& members) const 
 bool Faults::ask_for(const Configuration::Members& members) {
     const auto leader = current_leader(world_);
     if (!leader) return false;
-    return ask_for({world_.node(*leader).facts().members_index, members});
+    const bool checked = std::ranges::all_of(members.voters, [this](ServerId id) {
+        const uint32_t position = id.value() - 1;
+        return position < world_.servers() && world_.node(position).running() &&
+               health_.sound(position) && world_.node(position).facts().term;
+    });
+    return ask_for({world_.node(*leader).facts().members_index, members, checked});
 }
 
 bool Faults::ask_for(const MembersRequest& wanted) {

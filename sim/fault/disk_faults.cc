@@ -22,7 +22,7 @@ void Faults::carry_out(const WipeDisk& wipe) {
     for (const uint32_t position : targets) {
         if (world_.node(position).running() || (members[position] && !wipe.members_too)) continue;
         any = true;
-        world_.wipe(position);
+        world_.wipe(position, wipe.create);
     }
     if (!any) {
         report(wipe.target, wipe.members_too
@@ -127,23 +127,29 @@ void Faults::carry_out(const SwapDisk& swap) {
         } else if (!health_.may_swap(position)) {
             report(swap.target, "too few other servers have a vote and all entries of " + server);
         } else {
-            swap_disk(position, swap.older_copy);
+            swap_disk(position, swap.older_copy, swap.create);
         }
     }
 }
 
-void Faults::swap_disk(uint32_t position, bool by_copy) {
-    log(SwapDisk{target_of({position}), by_copy});
+void Faults::swap_disk(uint32_t position, bool by_copy, bool create) {
+    log(SwapDisk{target_of({position}), by_copy, create});
     FaultLog* const fault_log = log_to(nullptr);
     health_.swapped(position);
     world_.crash(position);
     if (by_copy) {
         change_disk(position, {.kind = DiskChangeKind::Restore, .loses_nothing = true});
     } else {
-        world_.wipe(position);
+        world_.wipe(position, create);
     }
     try_disk(position);
     log_to(fault_log);
+}
+
+void Faults::start_new_cluster() {
+    health_.forget();
+    replacements_.forget();
+    for (const uint32_t position : all()) ongoing_.restart(position);
 }
 
 void Faults::try_disk(uint32_t position) {

@@ -34,6 +34,12 @@ class DiskHealth {
     // To be called when this leader has accepted a change to these members. They may be in force
     // soon, as long as it leads.
     void asked_for(uint32_t leader, const Configuration& members);
+    // To be called when all disks are new.
+    void forget() {
+        asked_.clear();
+        tampered_.assign(tampered_.size(), std::nullopt);
+        swapped_.assign(swapped_.size(), std::nullopt);
+    }
     // Also false while it is not known.
     bool sound(uint32_t position) const;
     // To be called before the server starts with an older copy of its disk, or an empty disk. It

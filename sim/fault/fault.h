@@ -154,8 +154,9 @@ WAVETANK_FIELDS(TakeSnapshot, target);
 struct WipeDisk {
     Target target;
     bool members_too = false;
+    bool create = false;  // by mistake, the empty disk is made as for a new cluster
 };
-WAVETANK_FIELDS(WipeDisk, target, members_too);
+WAVETANK_FIELDS(WipeDisk, target, members_too, create);
 // The disks hang: no write becomes durable until they are released, and then all do. A restart of
 // the server does not help.
 struct StallDisk {
@@ -181,13 +182,27 @@ struct ChangeDisk {
 struct SwapDisk {
     Target target;
     bool older_copy = false;
+    bool create = false;  // as in WipeDisk
 };
-WAVETANK_FIELDS(SwapDisk, target, older_copy);
+WAVETANK_FIELDS(SwapDisk, target, older_copy, create);
 // The operator replaces these servers, which can take long (replacements.h).
 struct ReplaceServer {
     Target target;
 };
 WAVETANK_FIELDS(ReplaceServer, target);
+
+// These three take time, and the next step waits for them (sim/backups.h).
+struct MakeBackup {
+    Duration within = seconds(60);
+};
+WAVETANK_FIELDS(MakeBackup, within);
+// A new cluster of the first members begins with the last backup.
+struct RestoreBackup {};
+// A new cluster of one server begins with what is on its disk.
+struct Recover {
+    Target target;  // the first one
+};
+WAVETANK_FIELDS(Recover, target);
 
 // Extra put operations, first sent to `target`.
 struct Invoke {
@@ -219,7 +234,7 @@ struct Expect {
 using Action = std::variant<Crash, Restart, Pause, Resume, Partition, ChangeLinks, HealNetwork,
                             ChangeClock, ChangeMembership, TransferLeadership, TakeSnapshot,
                             WipeDisk, StallDisk, ReleaseDisk, ChangeDisk, SwapDisk, ReplaceServer,
-                            Invoke, RunClients, Mark, Expect>;
+                            Invoke, RunClients, Mark, Expect, MakeBackup, RestoreBackup, Recover>;
 
 // A step of the timeline and its time. Steps happen in order; each waits for the one before it.
 struct Step {

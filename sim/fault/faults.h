@@ -78,7 +78,9 @@ class Faults {
     OngoingFaults::Fault disturb_disk(uint32_t position, const DiskChange& change);
     // Restarts the server with the copy of its disk that was saved last, or with an empty disk.
     // Nobody replaces it. Requires health().may_swap().
-    void swap_disk(uint32_t position, bool by_copy);
+    void swap_disk(uint32_t position, bool by_copy, bool create = false);
+    // Starts all servers after World::begin_cluster.
+    void start_new_cluster();
     // Starts the server if it is down, or restarts it if its disk may be damaged. If the disk is
     // damaged, the operator replaces the server. Does nothing while another crash keeps the server
     // down.

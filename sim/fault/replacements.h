@@ -34,6 +34,8 @@ class Replacements {
     // From now on, members that are down are started, and replaced if their disk prevents the
     // start.
     void look_after_all();
+    // Gives up all replacements.
+    void forget() { jobs_.clear(); }
     bool under_way() const { return !jobs_.empty(); }
 
  private:

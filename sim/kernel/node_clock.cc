@@ -47,6 +47,7 @@ Instant NodeClock::true_time_of_drifting(Instant local_time, Instant now) const 
 void NodeClock::step(Instant now, Duration by) {
     anchor_local_ = local(now) + by;
     anchor_true_ = now;
+    steps_ = steps_ + by;
 }
 
 void NodeClock::set_drift(Instant now, int64_t drift_ppm) {

@@ -31,6 +31,8 @@ class NodeClock {
 
     // Sets the clock forward by `by` at the time `now`, or back if `by` is negative.
     void step(Instant now, Duration by);
+    // The sum of these steps. A server can tell them from time that has passed, by a steady clock.
+    Duration steps() const { return steps_; }
     // Requires drift_ppm > -1'000'000. A frozen clock stays frozen.
     void set_drift(Instant now, int64_t drift_ppm);
     int64_t drift_ppm() const { return drift_ppm_; }
@@ -48,6 +50,7 @@ class NodeClock {
 
     Instant anchor_true_;
     Instant anchor_local_;
+    Duration steps_;
     int64_t drift_ppm_ = 0;
     int64_t pace_ppm_ = 0;  // the present rate: drift_ppm_, or kStandsStill
 };

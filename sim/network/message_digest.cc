@@ -41,7 +41,7 @@ Digest digest_fields(const PreVote& m) {
     return digest_of_fields(1, m.term, m.last_log_index, m.last_log_term, m.two_voters);
 }
 Digest digest_fields(const PreVoteReply& m) {
-    return digest_of_fields(2, m.term, m.campaign_term, m.granted);
+    return digest_of_fields(2, m.term, m.campaign_term, m.granted, m.longer_log);
 }
 Digest digest_fields(const RequestVote& m) {
     return digest_of_fields(3, m.term, m.last_log_index, m.last_log_term, m.transfer, m.two_voters);
@@ -57,7 +57,8 @@ void add_entries(Digest& digest, const EntryRange& entries) {
 }
 Digest digest_fields(const AppendEntries& m) {
     Digest digest = digest_of_fields(5, m.term, m.prev_log_index, m.prev_log_term, m.leader_commit,
-                                     m.round, m.epoch, m.prev_chain, m.acknowledged, m.gives_vote);
+                                     m.round, m.epoch, m.prev_chain, m.acknowledged, m.gives_vote,
+                                     static_cast<uint64_t>(m.time.nanos));
     add_entries(digest, m.entries);
     return digest;
 }

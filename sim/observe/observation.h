@@ -51,7 +51,15 @@ struct Observation {
     const Output* output = nullptr;     // the messages, writes and results of the step
     bool dies = false;  // the server crashes in this step, so part of the output is lost
     StepPart part = StepPart::Whole;
+    Duration log_clock_ahead = {};  // of a leader: how far the time of a new entry is from `clock`
 
+    // What the leader's own clock showed when it made an entry with this time, if that clock has
+    // not jumped since.
+    ClockReading by_own_clock(ClockReading of_entry) const {
+        const Instant time = of_entry.local - log_clock_ahead;
+        if (!of_entry.bounded()) return time;
+        return {time, of_entry.error - magnitude(log_clock_ahead)};
+    }
     bool drained() const { return part != StepPart::Held; }
 };
 
@@ -122,6 +130,23 @@ constexpr std::string_view words_of(DiskError error) {
     return kWords[static_cast<std::size_t>(error)];
 }
 
+// An entry of a stopped server that an operator has applied to make a new cluster of it.
+struct ReplayedEntry {
+    LogIndex index;
+    Entry entry;
+    bool executed = false;
+    uint64_t reply_bytes = 0;
+    Instant time;  // of the log, as the state machine sees it
+};
+// A cluster that takes the place of the present one.
+struct Successor {
+    SnapshotMeta snapshot;  // of its first members
+    uint64_t machine_digest = 0;
+    // These entries have made the end of its state. The others were applied in the present cluster.
+    std::vector<ReplayedEntry> replayed;
+    Instant complete_until;  // it must also contain every command that was answered before
+};
+
 class Observer {
  public:
     virtual ~Observer() = default;
@@ -147,6 +172,8 @@ class Observer {
     // from it. Promises that the server made after `saved` no longer count. `never`: nothing is
     // lost, because the other servers have it.
     virtual void on_disk_restored(Instant /*saved*/) {}
+    // All servers are down. They start again in a new cluster, with other disks.
+    virtual void on_new_cluster(const Successor& /*successor*/) {}
     // The production storage of a server differs from its model.
     virtual void on_storage_defect(ServerId, const StorageDefect&) {}
 
@@ -223,7 +250,8 @@ inline void observe_step(Observer& observer, const Raft& raft, const Input& inpu
                     .deferred_messages = raft.deferred_messages(),
                     .output = &output,
                     .dies = now.dies,
-                    .part = now.part});
+                    .part = now.part,
+                    .log_clock_ahead = raft.log_clock_ahead()});
 }
 
 }  // namespace wavetank

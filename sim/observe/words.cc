@@ -151,6 +151,10 @@ struct EventWords {
                            e.leader.value());
     }
     std::string operator()(const EntriesLost& e) {
+        if (!e.acknowledged) {
+            return fmt::format("gives up its vote: server {} shows that the cluster is not new",
+                               e.leader.value());
+        }
         return fmt::format("has lost entries: it had acknowledged up to {} to server {}",
                            e.acknowledged.value(), e.leader.value());
     }
@@ -190,6 +194,7 @@ struct InputWords {
                (transfer.target ? fmt::format("server {}", transfer.target.value()) : "any server");
     }
     std::string operator()(const BeginSnapshot&) { return "request to take a snapshot"; }
+    std::string operator()(const SnapshotRead&) { return "a backup reads the snapshot"; }
     std::string operator()(const SnapshotSlice& slice) {
         return fmt::format("bytes {}..{} of snapshot {} are ready{}", slice.offset,
                            slice.offset + slice.data.size(), slice.index.value(),
@@ -220,6 +225,12 @@ std::string words_of_wish(const ClientRequest& request) {
             return "transfer the leadership";
         case RequestKind::TakeSnapshot:
             return "take a snapshot";
+        case RequestKind::ConfirmIndex:
+            return "confirm the index for a backup";
+        case RequestKind::ReadSnapshot:
+            return "read the snapshot for a backup";
+        case RequestKind::Figures:
+            return "report the figures of the application";
         case RequestKind::Query:
         case RequestKind::Command:
             break;

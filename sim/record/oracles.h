@@ -31,6 +31,7 @@ constexpr std::string_view kLeaderWork = "leader's work";
 constexpr std::string_view kLeaseExclusivity = "lease exclusivity";
 constexpr std::string_view kLogMatching = "log matching";
 constexpr std::string_view kLogSearch = "log search";
+constexpr std::string_view kLogTime = "log time";
 constexpr std::string_view kMessageTruth = "message truth";
 constexpr std::string_view kMonotonic = "monotonic";
 constexpr std::string_view kNoPhantom = "no phantom";
@@ -146,6 +147,8 @@ inline constexpr OracleRule kOracleRules[] = {
      "Logs with the same entry at an index are equal up to that index."},
     {kLogSearch, RuleKind::Liveness,
      "A leader whose entries are refused tries an earlier place in the log."},
+    {kLogTime, RuleKind::Safety,
+     "The time that the application sees follows true time, whatever the clocks say."},
     {kMessageTruth, RuleKind::Safety, "What a server says in a message is true of its state."},
     {kMonotonic, RuleKind::Safety, "Terms, commit indexes and applied indexes never go back."},
     {kRepetition, RuleKind::Conformance,

@@ -138,6 +138,11 @@ class Clients final : public ClientPort {
     // If false, the workload's clients finish their open operations and then wait. If true, they
     // continue.
     void run(bool running);
+    bool running() const { return running_; }
+    // The clients start again, as they must for a new cluster. Requires quiet().
+    void forget_sessions() {
+        for (SharedSession& session : sessions_) session.lost(session.id());
+    }
     // A command for an extra client: it puts `value`, or it is one of the application's commands.
     Call extra_command(const std::string& key, const std::string& value);
     // Invokes an operation at an extra client that is free. Returns false if there is none.

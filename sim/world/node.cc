@@ -97,6 +97,11 @@ void Node::wipe() {
     if (world_.observer() != nullptr) world_.observer()->on_wiped(id());
 }
 
+void Node::replace_disk(const Recovered& initial, const Payload& snapshot) {
+    CHECK(!running());
+    server_->disk()->replace(initial, snapshot);
+}
+
 std::optional<Error> Node::change_disk(const DiskChange& change, Node* other) {
     if (facts_of(change.kind).needs_stop) CHECK(!running());
     if (change.kind == DiskChangeKind::Slow) {
@@ -187,7 +192,9 @@ void Node::on_disk_idle() {
 }
 
 ClockReading Node::now() const {
-    return {clock_.local(world_.now()), clock_error_};
+    ClockReading reading(clock_.local(world_.now()), clock_error_);
+    reading.jumps = clock_.steps();
+    return reading;
 }
 
 // Heartbeats move a follower's deadline to a later time again and again. So the scheduled event

@@ -87,6 +87,8 @@ class Node {
     // Requires !running() and Abilities::starts_empty. The node then has an empty disk, and starts
     // as a new server that waits to be added.
     void wipe();
+    // The same, but the new disk has this state and this snapshot, and no observer is told.
+    void replace_disk(const Recovered& initial, const Payload& snapshot);
     bool may_lead() const { return options_.priority > 0; }
     // A witness has priority 0 instead of its own. Requires !running().
     void set_witness(bool witness);

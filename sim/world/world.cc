@@ -44,6 +44,7 @@ World::World(const WorldSetup& setup, uint64_t seed, Observer* observer, TraceSi
     : chance_(seed),
       encoded_links_(setup.encoded_links),
       committed_{LogIndex(), first_configuration(setup)},
+      founders_(committed_.configuration),
       observer_(observer),
       trace_(trace),
       network_({setup.servers, setup.clients}, setup.network, chance_),
@@ -143,7 +144,7 @@ void World::defer(uint32_t position, const QueuedEvent& event) {
 inline void World::arrive(Network::Direction direction, const QueuedEvent& event) {
     if (held_by_link(direction, event)) return;
     Node& node = *nodes_[direction.to];
-    if (network_.is_cut(direction) || !node.running()) {
+    if (network_.is_cut(direction) || !node.running() || event.token != cluster_) {
         lose({event.kind, event.subject});
     } else if (node.paused()) {
         defer(direction.to, event);
@@ -232,7 +233,7 @@ void World::deliver_reply(const QueuedEvent& event) {
     ReplyFlight& flight = reply_flights_[event.subject];
     const Network::Direction direction{flight.from, endpoint_of_client(flight.client)};
     if (held_by_link(direction, event)) return;
-    if (network_.is_cut(direction)) {
+    if (network_.is_cut(direction) || event.token != cluster_) {
         trace_lost(direction, "a reply to a client");
     } else {
         ++counts_.deliveries;
@@ -280,7 +281,7 @@ void World::send(uint32_t from, Send& send) {
             ++counts_.corrupted;
             network_.on_corrupted({from, to});
         }
-        push(arrivals.at[copy], {EventKind::PeerMessage, number, 0});
+        push(arrivals.at[copy], {EventKind::PeerMessage, number, cluster_});
     }
 }
 
@@ -298,7 +299,7 @@ void World::request(uint32_t client, ServerId to, const ClientRequest& request) 
         flight.client = client;
         flight.to = direction.to;
         flight.request = arriving;
-        push(arrivals.at[copy], {EventKind::ClientRequest, number, 0});
+        push(arrivals.at[copy], {EventKind::ClientRequest, number, cluster_});
     }
 }
 
@@ -321,7 +322,7 @@ void World::reply(uint32_t from, ClientReply reply) {
         flight.from = from;
         flight.client = client;
         flight.reply = reply;
-        push(arrivals.at[copy], {EventKind::ClientReply, number, 0});
+        push(arrivals.at[copy], {EventKind::ClientReply, number, cluster_});
     }
 }
 

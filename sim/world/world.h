@@ -97,8 +97,12 @@ class World {
     std::optional<Error> change_disk(uint32_t position, const DiskChange& change);
     // To be called when a server with a bad disk was replaced.
     void on_replaced(uint32_t position);
-    // Has no effect on a node that runs.
-    void wipe(uint32_t position);
+    // Has no effect on a node that runs. `create`: the disk is made as for a new cluster.
+    void wipe(uint32_t position, bool create = false);
+    // Replaces the cluster by a new one, whose members have `founder` and the snapshot `data` on
+    // their disks. The other servers wait to be added. All are down before and afterwards. The new
+    // cluster has another number, so it refuses all messages of the old one, as its clients do.
+    void begin_cluster(const Recovered& founder, const Payload& data);
     // Sends an operator's request directly to a server, without the network. The format of `body`
     // is described in core/env/administration.h. Returns the number of the request, or zero if the
     // server is down or paused; then nothing happens.
@@ -227,6 +231,8 @@ class World {
     uint64_t condition_version_ = 0;
     const bool encoded_links_;
     Configurations::Placed committed_;
+    Configuration founders_;  // the first members of the present cluster
+    uint32_t cluster_ = 0;    // the number of earlier clusters; the token of each message's event
     MemberHistory member_history_;
     MessageLoad library_traffic_;
     // The replies to the operators' requests, by request number from 1 on.

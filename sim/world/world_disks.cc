@@ -39,12 +39,32 @@ void World::release_disk(uint32_t position) {
     ++condition_version_;
 }
 
-void World::wipe(uint32_t position) {
+void World::wipe(uint32_t position, bool create) {
     Node& node = *nodes_[position];
     if (node.running()) return;
     digest_.add(position);
     if (tracing()) trace_fault(node, FaultKind::Disk, "its disk is replaced by an empty one");
     node.wipe();
+    if (!create) return;
+    if (tracing()) trace_fault(node, FaultKind::Disk, "it is created as if the cluster were new");
+    node.replace_disk({.configuration = founders_, .hard_state = {.unproven = true}}, Payload());
+}
+
+void World::begin_cluster(const Recovered& founder, const Payload& data) {
+    ++cluster_;
+    ++condition_version_;
+    digest_.add(founder.base.index.value(), data.digest());
+    founders_ = founder.configuration;
+    committed_ = {LogIndex(), founders_};
+    applied_ = founder.base.index;
+    for (const auto& node : nodes_) {
+        const bool member = founders_.contains(node->id());
+        node->replace_disk(member ? founder : Recovered{}, member ? data : Payload());
+        if (!tracing()) continue;
+        trace_fault(*node, FaultKind::Disk,
+                    member ? "its disk now has the first state of a new cluster"
+                           : "its disk is replaced by an empty one");
+    }
 }
 
 }  // namespace wavetank

@@ -55,7 +55,9 @@ void AnswerOracle::judge_pre_vote(const ServerStep& step, ServerId from, const P
     const char* why = nullptr;
     if (asked.term <= step.now.current_term) {
         why = "that term has begun before";
-    } else if (!asked.two_voters && !shadow_.has_joined(step.server)) {
+    } else if (!asked.two_voters && !shadow_.has_joined(step.server) &&
+               !(step.server.disk.hard_state.unproven &&
+                 asked.last_log_index <= step.now.log->last_index())) {
         why = "it has lost its disk, and has no vote";
     } else if (!oracles::is_up_to_date(shadow_, step.server, campaign)) {
         why = "its own log is more up to date";

@@ -55,6 +55,9 @@ void BoundOracle::before_step(const ServerShadow& server, const Observation& now
     if (std::holds_alternative<BeginSnapshot>(*now.input)) {
         policies_[server].asked = true;
     }
+    if (std::holds_alternative<SnapshotRead>(*now.input)) {
+        policies_[server].read = {shadow_.now, server.memory.local_time};
+    }
     if (std::holds_alternative<SnapshotSlice>(*now.input)) policies_[server].awaits_slice = false;
     const auto* recv = std::get_if<Recv>(now.input);
     if (recv == nullptr || server.memory.role != Role::Leader) return;
@@ -150,9 +153,16 @@ void BoundOracle::snapshot_taken(const ServerShadow& server, const Observation& 
     const LogIndex index = now.snapshot;
     const uint64_t kept = std::min(server.options.snapshot_trailing_entries, index.value());
     LogIndex expected(index.value() - kept);
+    if (const uint64_t limit = server.options.snapshot_trailing_bytes; limit > 0) {
+        expected = std::max(expected, now.log->base().index);
+        while (bytes_up_to(server, index) - bytes_up_to(server, expected) > limit) {
+            expected = expected.next();
+        }
+    }
     if (server.memory.role == Role::Leader) expected = std::min(expected, needed_by_peers(server));
     // Entries that are no longer in memory can only be removed in whole chunks.
-    if (server.options.log_memory_entries > 0) expected = end_of_chunk_before(expected);
+    if (server.options.log_memory_entries > 0 || server.options.log_memory_bytes > 0)
+        expected = end_of_chunk_before(expected);
     const LogIndex base = now.log->base().index;
     if (base >= expected) return;
     findings_.report(
@@ -175,7 +185,7 @@ bool BoundOracle::has_snapshot_in_hand(const ServerShadow& server, const Observa
     });
     const Write& write = now.output->write;  // may hold a piece that was waiting for its turn
     return writes || !write.pieces.empty() || write.snapshot || begins_to_send ||
-           sends_snapshot(server) ||
+           sends_snapshot(server) || lately(server, policies_[server].read, kStandstill) ||
            shadow_.configuration_at(server, server.memory.log.find(now.last_applied)).all().empty();
 }
 
@@ -225,6 +235,13 @@ void BoundOracle::judge_memory(const ServerShadow& server, const Observation& no
     LogIndex may_go = now.log->base().index;
     if (limit > 0) may_go = std::max(may_go, LogIndex(applied - std::min(applied, limit)));
     const LogIndex held_after(now.log->last_index().value() - now.log->entries_held());
+    const uint64_t bytes_max = server.options.log_memory_bytes;
+    if (bytes_max > 0 && held_after.next() < server.memory.announced_applied &&
+        held_after >= now.log->base().index) {
+        const uint64_t held =
+            bytes_up_to(server, now.log->last_index()) - bytes_up_to(server, held_after);
+        if (held > bytes_max) report_excess(server, held, bytes_max, "bytes of entries in memory");
+    }
     if (held_after >= end_of_chunk_before(may_go)) return;
     findings_.report(
         kBounds,

@@ -75,6 +75,12 @@ class BoundOracle {
         Fifo<LogIndex> ends;   // last indexes of the unacknowledged messages
         bool refused = false;  // rejected by the peer: the next message may begin anew
     };
+    // A moment in true time and by the leader's clock. That clock may be stopped or set.
+    struct Moment {
+        static constexpr Instant kNever{INT64_MIN / 2};
+        Instant at = kNever;
+        Instant local = kNever;
+    };
     // What the snapshot policy depends on.
     struct Policy {
         LogIndex sign;  // last applied index when it was last seen to work on a snapshot
@@ -84,12 +90,7 @@ class BoundOracle {
         bool counts_from_snapshot = false;
         bool asked = false;         // an operator has requested a snapshot
         bool awaits_slice = false;  // its host brings that in a later turn
-    };
-    // A moment in true time and by the leader's clock. That clock may be stopped or set.
-    struct Moment {
-        static constexpr Instant kNever{INT64_MIN / 2};
-        Instant at = kNever;
-        Instant local = kNever;
+        Moment read;                // by a backup
     };
     // What a leader knows of a peer in its current term.
     struct Peer {

@@ -31,9 +31,10 @@ void BroadcastOracle::judge_lease(const ServerStep& step, const Leader& leader, 
     const LogIndex commit = step.now.commit_index;
     const Log& log = *step.now.log;
     const bool may_have = clock.bounded() && !leaders_.transfers(step);
-    const bool known =
-        commit > leader.lease_after && (commit == log.base().index || log.in_memory(commit));
-    const ClockReading appended = known ? log.base_at(commit).clock : ClockReading();
+    const bool known = server.memory.gives_lease(leader.term, commit) &&
+                       (commit == log.base().index || log.in_memory(commit));
+    const ClockReading appended =
+        known ? step.now.by_own_clock(log.base_at(commit).clock) : ClockReading();
     const Duration left = may_have && known && appended.bounded()
                               ? appended.earliest() + server.options.lease_duration - clock.latest()
                               : Duration{};
@@ -107,10 +108,7 @@ void BroadcastOracle::on_step(const ServerStep& step) {
     const Instant now = server.memory.local_time;
     Leader& leader = servers_[server];
     if (leader.term != step.now.current_term) {
-        leader = {.term = step.now.current_term, .heartbeat = now, .clock = step.now.clock.local};
-    }
-    if (step.now.clock.local < std::exchange(leader.clock, step.now.clock.local)) {
-        leader.lease_after = shadow_.tree[step.before.last].index;
+        leader = {.term = step.now.current_term, .heartbeat = now};
     }
     if (!step.leads_on || (step.woken() && now >= leader.heartbeat)) {
         leader.heartbeat = now + server.options.heartbeat_interval;
@@ -129,6 +127,9 @@ void BroadcastOracle::on_step(const ServerStep& step) {
         const bool ends = done != output.reads.end();
         take_read(step, leader, ends && done->by_lease, ends && !done->ok);
     }
+    // A round also shows which of the future voters answer.
+    const auto* change = step.handled ? std::get_if<ChangeMembers>(step.now.input) : nullptr;
+    leader.may_begin_round |= change != nullptr && change->asks_first;
     if (step.now.commit_index > step.before.commit) take_commit(step, leader);
     if (step.now.drained()) judge_messages(step, leader);
 }

@@ -29,8 +29,6 @@ class BroadcastOracle {
     struct Leader {
         Term term;
         Instant heartbeat;         // when the next one is due
-        Instant clock;             // in its last step
-        LogIndex lease_after;      // the end of its log when its clock was set back
         uint64_t round = 0;        // the newest in a message
         bool early_reads = false;  // they wait for the first commit
         bool lost_votes = false;   // a follower has said in this term that it has no vote

@@ -17,6 +17,10 @@ bool is_write(RequestKind kind) {
            kind == RequestKind::KeepAlive || kind == RequestKind::CloseSession;
 }
 
+bool is_read(RequestKind kind) {
+    return kind == RequestKind::Query || kind == RequestKind::ConfirmIndex;
+}
+
 bool is_for_operators(RequestKind kind) {
     return kind == RequestKind::ChangeMembers || kind == RequestKind::Transfer;
 }
@@ -156,7 +160,8 @@ void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& r
         as_asked = wanted && wanted->target == transfer->target;
     } else if (const auto* change = std::get_if<ChangeMembers>(&input)) {
         const auto wanted = decode_members_request(request.body.bytes());
-        as_asked = wanted && wanted->members == change->members;
+        as_asked =
+            wanted && wanted->members == change->members && wanted->checked != change->asks_first;
         // A repeated request is answered at once, and changes nothing.
         const bool accepted = now.output->changes.empty();
         if (wanted && wanted->expected < request.members_since && accepted) {
@@ -238,8 +243,8 @@ void RequestOracle::finish() {
 // leader.
 bool RequestOracle::is_given_up(const ServerShadow& server, const Request& request,
                                 const ClientReply& reply) {
-    return request.kind == RequestKind::Query && reply.status == ReplyStatus::NotLeader &&
-           !reply.leader && request.index > server.memory.commit;
+    return is_read(request.kind) && reply.status == ReplyStatus::NotLeader && !reply.leader &&
+           request.index > server.memory.commit;
 }
 
 void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
@@ -284,15 +289,15 @@ void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
 void RequestOracle::judge_at_once(const ServerShadow& server, const Requests& requests,
                                   const Request& request, const ClientReply& reply) {
     const auto waiting = [&](bool reads) {
-        return static_cast<std::size_t>(
-            std::count_if(requests.waiting.begin(), requests.waiting.end(), [&](const Request& r) {
-                return reads ? r.kind == RequestKind::Query : is_write(r.kind);
-            }));
+        return static_cast<std::size_t>(std::count_if(
+            requests.waiting.begin(), requests.waiting.end(),
+            [&](const Request& r) { return reads ? is_read(r.kind) : is_write(r.kind); }));
     };
+    if (request.kind == RequestKind::ReadSnapshot) return;  // it never needs the core's answer
     bool has_reason = true;
     if (reply.status == ReplyStatus::Busy) {
         has_reason =
-            request.kind == RequestKind::Query
+            is_read(request.kind)
                 ? waiting(true) > server.options.pending_reads_max
                 : is_write(request.kind) && waiting(false) >= server.options.open_proposals_max;
     } else if (reply.status == ReplyStatus::SessionExpired) {
@@ -319,7 +324,7 @@ ReplyStatus RequestOracle::fitting_status(const ServerShadow& server, const Requ
                                           ReplyStatus given) const {
     const bool write =
         request.kind == RequestKind::Command || request.kind == RequestKind::KeepAlive;
-    const bool refused_read = request.kind == RequestKind::Query && *request.due != ReplyStatus::Ok;
+    const bool refused_read = is_read(request.kind) && *request.due != ReplyStatus::Ok;
     if (refused_read && server.memory.role == Role::Leader) return ReplyStatus::Busy;
     if (*request.due != ReplyStatus::Ok || !write) return *request.due;
     const Applied* const applied = shadow_.find_applied(request.index);

@@ -150,6 +150,7 @@ void FlowOracle::judge_size(const ServerStep& step, const Send& send, LogIndex p
     const bool full =
         end >= server.memory.log.last_index() || count >= server.options.entries_per_message_max ||
         end.value() % LogChunk::kEntries == 0 ||
+        (send.entries_to_fetch > 0 && step.now.log->in_memory(end.next())) ||
         bytes_between(server, prev, end.next()) > server.options.bytes_per_message_max;
     if (full) return;
     findings_.report(kFlow,

@@ -64,6 +64,10 @@ void LeaderOracle::follow_requests(const ServerStep& step, Leader& leader, Reque
     if (asked == nullptr || refused) return;
     judge_second(step, leader);
     open = request_of(*asked, step.server.memory.local_time);
+    const auto* change = std::get_if<ChangeMembers>(step.now.input);
+    if (change == nullptr || !change->asks_first) return;
+    const auto& sent = step.server.memory.round_sent;
+    open.round = (sent.term == step.now.current_term ? sent.round : 0) + 1;
 }
 
 bool LeaderOracle::can_succeed(const ServerShadow& server, const Leader& leader,
@@ -301,7 +305,8 @@ void LeaderOracle::judge_promotion(const ServerStep& step, Leader& leader) {
         if (shadow_.find_server(id) == nullptr) return false;
         const Peer& known = peer(leader, id);
         return known.votes && known.match == server.memory.log.last_index() &&
-               now - known.heard < patience;
+               now - known.heard < patience &&
+               (known.round >= open.round || open.members.voters == members.voters());
     };
     const auto all_ready = [&](const std::vector<ServerId>& ids) {
         return std::all_of(ids.begin(), ids.end(), is_ready);
@@ -331,13 +336,14 @@ void LeaderOracle::judge_new_voters(const ServerStep& step, const Leader& leader
     const auto answers = [&](const ServerShadow& voter) {
         const Peer& known = leader.peers[voter.position];
         return voter.id == server.id ||
-               (known.votes && known.match && server.memory.local_time - known.heard < patience);
+               (known.votes && known.match && known.round >= leader.change.round &&
+                server.memory.local_time - known.heard < patience);
     };
     const Configuration voters({.voters = next.voters(), .outgoing = {}, .learners = {}});
     if (!shadow_.majority(voters, answers)) {
         findings_.report(kMembershipSteps,
                          "server {}, leader of term {}, changes the voters to {}, but only {} have "
-                         "a vote and answer",
+                         "a vote and have answered since the request",
                          server.id, leader.term, voters.to_string(), shadow_.who(voters, answers));
     }
     const Configuration& before = shadow_.tree[leader.configuration].configuration;
@@ -345,7 +351,8 @@ void LeaderOracle::judge_new_voters(const ServerStep& step, const Leader& leader
         const LogIndex lacks = peer(leader, id).match.next();
         const bool fresh = id != server.id && !votes_in(before, id);
         if (!fresh || lacks > leader.last || !step.now.log->in_memory(lacks)) continue;
-        const Duration age = step.now.clock.local - step.now.log->entry_at(lacks).time;
+        const Duration age =
+            step.now.clock.local + step.now.log_clock_ahead - step.now.log->entry_at(lacks).time;
         if (age < patience) continue;
         findings_.report(kMembershipSteps,
                          "server {}, leader of term {}, gives server {} a vote, which has not "

@@ -114,8 +114,9 @@ void LeaderOracle::on_match(const ServerShadow& server, ServerId id, LogIndex ma
     if (!leader.term || known == nullptr) return;
     const Peer& peer = leader.peers[known->position];
     // It begins anew with a peer that has no vote, or had none when it answered.
-    const bool begins_anew = !match && (!known->disk.hard_state.joined ||
-                                        known->lost_acknowledged(leader.term, peer.match));
+    const bool begins_anew =
+        !match && (!known->disk.hard_state.joined || known->disk.hard_state.unproven ||
+                   known->lost_acknowledged(leader.term, peer.match));
     if (match < peer.match && !begins_anew) {
         findings_.report(
             kLeaderWork,

@@ -104,6 +104,7 @@ class LeaderOracle {
         Instant marked;
         uint32_t ready_for = 0;  // heartbeats in a row at which all new voters had the whole log
         Instant ready_at;
+        uint64_t round = 0;  // the first ReadIndex round after the request, if it must ask first
     };
     // A match_index that changed in the present step.
     struct Match {

@@ -93,7 +93,15 @@ void LocalWorkOracle::judge_log(const ServerStep& step, Server& known) {
     const LogIndex from = step.now.log->in_memory_from();
     const bool installs = step.now.snapshot > step.before.commit && base == step.now.snapshot;
     const uint64_t trailing = step.now.snapshot.value() - base.value();
-    if (base > known.base && !installs && trailing < options.snapshot_trailing_entries) {
+    // Whether the payloads from `first` to `last` exceed a limit; 0: there is none.
+    const auto exceed = [&](LogIndex first, LogIndex last, uint64_t limit) {
+        const auto bytes = [&](LogIndex i) {
+            return shadow_.tree[server.memory.log.find(i)].bytes;
+        };
+        return limit > 0 && bytes(last) - bytes(first.previous()) > limit;
+    };
+    if (base > known.base && !installs && trailing < options.snapshot_trailing_entries &&
+        !exceed(base, step.now.snapshot, options.snapshot_trailing_bytes)) {
         findings_.report(kDiskWork,
                          "server {} removes its log up to index {} for a snapshot up to {}; it "
                          "must keep {} entries before that",
@@ -102,7 +110,9 @@ void LocalWorkOracle::judge_log(const ServerStep& step, Server& known) {
     if (base > known.base && installs) known.has_removed = true;
     const bool enough = options.log_memory_entries > 0 &&
                         from.plus(options.log_memory_entries) <= step.now.last_applied.next();
-    if (from > known.in_memory_from && from > base.next() && !enough) {
+    if (from > known.in_memory_from && from > base.next() && !enough &&
+        !exceed(std::max(known.in_memory_from, known.base.next()), server.memory.log.last_index(),
+                options.log_memory_bytes)) {
         findings_.report(kDiskWork,
                          "server {} has applied index {}, and removes the entries before {} from "
                          "memory; it must keep {} applied entries there (0: all)",

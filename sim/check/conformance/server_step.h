@@ -82,8 +82,10 @@ inline LogIndex durable_end(const ServerShadow& server) {
 }
 
 // True if the server can vote. After it has lost its disk, it cannot vote until it has caught up.
+// While its disk is unproven, it may give up its vote at any time.
 inline bool may_vote(const ServerShadow& server) {
-    return server.disk.has_initial || server.disk.hard_state.joined;
+    const HardState& state = server.disk.hard_state;
+    return !state.unproven && (state.joined || (server.disk.has_initial && !state.put_back));
 }
 
 // The highest value that a majority of each half has reached. `value_of` gives the value of a

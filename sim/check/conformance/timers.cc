@@ -107,6 +107,7 @@ void TimerOracle::count_votes(const ServerStep& step, Timers& timers) {
     const bool granted = vote != nullptr ? vote->granted : pre_vote->granted;
     if (granted) timers.votes.push_back(from);
     if (!granted || step.now.role != step.before.role) return;
+    if (pre_vote != nullptr && step.server.disk.hard_state.unproven) return;  // it waits for all
     const auto votes = [&](const ServerShadow& voter) {
         return voter.id == step.server.id || contains(timers.votes, voter.id);
     };

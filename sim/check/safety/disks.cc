@@ -107,8 +107,9 @@ void note_pieces(DiskShadow& disk) {
 
 void sync_write(Shadow& shadow, Findings& findings, ServerShadow& server,
                 const UnsyncedWrite& write) {
+    const auto has_vote = [](const HardState& state) { return state.joined && !state.unproven; };
     const bool joins =
-        write.has_hard_state && write.hard_state.joined && !server.disk.hard_state.joined;
+        write.has_hard_state && has_vote(write.hard_state) && !has_vote(server.disk.hard_state);
     if (write.has_hard_state) sync_hard_state(findings, server, write.hard_state);
     LogShadow& log = server.disk.log;
     const bool removes = write.truncate_from && write.truncate_from <= log.last_index();

@@ -57,8 +57,10 @@ void vote_was_earned(Shadow& shadow, Findings& findings, const ServerShadow& vot
 bool is_up_to_date(const Shadow& shadow, const ServerShadow& voter, const Campaign& asked) {
     // A server that has lost its disk may have entries that the only other voter has sent and lost.
     const DiskShadow& disk = voter.disk;
-    const bool keeps_vote = disk.has_initial && !disk.hard_state.put_back;
-    if (asked.two_voters && !disk.hard_state.joined && !keeps_vote) return true;
+    const bool keeps_vote =
+        disk.has_initial && !disk.hard_state.put_back && !disk.hard_state.unproven;
+    if (asked.two_voters && (!disk.hard_state.joined || disk.hard_state.unproven) && !keeps_vote)
+        return true;
     const EntryTree::Node& own = shadow.tree[voter.memory.log.last()];
     return asked.last_term != own.term ? asked.last_term > own.term : asked.last_index >= own.index;
 }

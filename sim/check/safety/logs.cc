@@ -77,7 +77,7 @@ void judge_removal(Shadow& shadow, Findings& findings, const ServerShadow& serve
     }
 }
 
-// An entry carries the time at which its leader appended it, by the leader's clock.
+// If the time of an entry has an error bound, that bound is true.
 void judge_time(Findings& findings, const ServerShadow& server, const Observation& now,
                 LogIndex index, Instant true_time) {
     const Log& log = *now.log;

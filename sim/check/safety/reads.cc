@@ -169,14 +169,13 @@ void ReadOracle::judge_lease(const ServerShadow& leader, const Answer& answer) {
                          "server {}, leader of term {}, answers a read under a lease, but has none",
                          leader.id, leader.memory.term);
     } else if (leader.memory.lease.term != leader.memory.term || !clock.bounded()) {
-        findings_.report(
-            kLeaseExclusivity,
-            "server {}, leader of term {}, answers a read under its lease with index "
-            "{}, but {}",
-            leader.id, leader.memory.term, answer.index,
-            clock.bounded()
-                ? "it has committed no entry since it was elected or its clock was set back"
-                : "the error of its clock is unknown");
+        findings_.report(kLeaseExclusivity,
+                         "server {}, leader of term {}, answers a read under its lease with index "
+                         "{}, but {}",
+                         leader.id, leader.memory.term, answer.index,
+                         clock.bounded()
+                             ? "it has committed no entry since it was elected or its clock was set"
+                             : "the error of its clock is unknown");
     } else if (clock.latest() >= leader.memory.lease.until) {
         const Duration lease = leader.options.lease_duration;
         findings_.report(kLeaseExclusivity,
@@ -227,8 +226,9 @@ void ReadOracle::committed(ServerShadow& server, const Observation& now) {
     if (now.role != Role::Leader || !now.log->in_memory(now.commit_index)) return;
     const Entry& newest = now.log->entry_at(now.commit_index);
     if (newest.term != now.current_term || !newest.clock().bounded()) return;
-    if (newest.time > now.clock.local) return;  // the clock was set back in the meantime
-    server.memory.lease = {newest.term, newest.clock().earliest() + server.options.lease_duration};
+    if (!server.memory.gives_lease(newest.term, now.commit_index)) return;
+    const Instant appended = now.by_own_clock(newest.clock()).earliest();
+    server.memory.lease = {newest.term, appended + server.options.lease_duration};
 }
 
 // The limit holds even if no server has a lease, because the newest entry of an earlier leader

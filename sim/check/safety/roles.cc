@@ -150,6 +150,7 @@ class RoleWalk {
             event.leader, event.here, event.here_term);
     }
     void operator()(const EntriesLost& event) {
+        if (!event.acknowledged && server_.disk.hard_state.unproven) return;
         findings_.report(
             kRefusedMessage,
             "server {} (term {}) finds that it has lost entries up to {}, which it has "
@@ -185,7 +186,9 @@ void RoleWalk::may_campaign() {
         findings_.report(kCandidacy, "server {} is {} (term {}), but its priority is zero",
                          server_.id, name_of(role_), now_.current_term);
     }
-    if (!shadow_.has_joined(server_)) {
+    // A server that was created again cannot know that before its pre-votes.
+    const bool asks_first = role_ == Role::PreCandidate && server_.disk.hard_state.unproven;
+    if (!shadow_.has_joined(server_) && !asks_first) {
         findings_.report(kVoteTruth,
                          "server {} is {} (term {}), but its disk was wiped, and it does not have "
                          "all entries that were committed by then, up to index {}",

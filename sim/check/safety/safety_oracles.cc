@@ -41,7 +41,8 @@ SafetyOracles::SafetyOracles(Cluster cluster, Findings& findings)
       exactly_once_(findings),
       shadow_(std::move(cluster)),
       reads_(shadow_, findings),
-      outcomes_(shadow_, findings) {}
+      outcomes_(shadow_, findings),
+      log_time_(shadow_, findings) {}
 
 void SafetyOracles::on_event(uint64_t number, Instant at) {
     findings_.now(number, at);
@@ -85,13 +86,21 @@ void SafetyOracles::on_write(ServerId id, const Write& write) {
 // given.
 inline void SafetyOracles::read_clock(ServerShadow& server, const Observation& now) {
     MemoryShadow& memory = server.memory;
-    const Instant local_before = std::exchange(memory.clock_reading, now.clock).local;
+    const ClockReading before = std::exchange(memory.clock_reading, now.clock);
+    const Instant local_before = before.local;
     const Duration passed = shadow_.now - std::exchange(memory.clock_read_at, shadow_.now);
     const bool first = memory.local_time == MemoryShadow::kNoTime;
     // If the clock is set back, the server's time continues from where it was.
     const Duration ran = first ? Duration{} : now.clock.local - local_before;
     memory.local_time = first ? now.clock.local : memory.local_time + std::max(ran, Duration{});
-    if (ran < Duration{}) memory.lease = {};
+    if (ran < Duration{} || now.clock.jumps != before.jumps) {
+        memory.lease = {};
+        memory.jumped_after = memory.log.last_index();
+        memory.jumped_in = memory.term;
+    }
+    if (!first) {
+        log_time_.on_clock(std::max(ran - (now.clock.jumps - before.jumps), Duration{}), passed);
+    }
     if (server.clock.broken) return;
     if (now.clock.bounded()) {
         const bool fits = now.clock.earliest() <= shadow_.now && shadow_.now <= now.clock.latest();
@@ -149,6 +158,7 @@ bool SafetyOracles::follow(const Observation& now) {
         oracles::follow_log(shadow_, findings_, server, now);
     }
     if (server.abandoned) return false;
+    log_time_.on_step(server, now);
     if (memory.writes_to_check > 0) oracles::writes_match_memory(shadow_, findings_, server);
     const ConfigurationId in_force = shadow_.tree[memory.log.last()].configuration;
     const bool commits = now.commit_index > memory.commit;
@@ -189,6 +199,8 @@ void SafetyOracles::on_send(ServerId from, const Send& send) {
     ServerShadow& server = shadow_.server(from);
     if (server.abandoned) return;
     oracles::check_send(shadow_, findings_, server, send);
+    const auto* append = std::get_if<AppendEntries>(&send.message);
+    if (append != nullptr && append->entries.empty()) log_time_.on_heartbeat(server, *append);
 }
 
 void SafetyOracles::on_restored(ServerId id, const SnapshotMeta& snapshot,
@@ -203,6 +215,7 @@ void SafetyOracles::on_apply(ServerId id, const AppliedEntry& application) {
     const bool in_session = exactly_once_.on_apply(application);
     if (shadow_.find_applied(application.index) == nullptr) return;  // a finding was reported
     shadow_.applied_at(application.index).in_session = in_session;
+    log_time_.on_apply(shadow_.server(id), application);
 }
 
 void SafetyOracles::on_match(ServerId leader, ServerId peer, LogIndex match) {

@@ -1,6 +1,6 @@
 // SafetyOracles: an Observer that runs all safety oracles of Raft. They are in separate files
 // (roles.h, elections.h, logs.h, membership.h, snapshots.h, commits.h, disks.h, sends.h, reads.h,
-// outcomes.h, exactly_once.h) and share one shadow of the
+// outcomes.h, exactly_once.h, log_time.h) and share one shadow of the
 // cluster (shadow.h). This class keeps the shadow up to date and calls the oracles at the right
 // moments.
 //
@@ -11,6 +11,7 @@
 #pragma once
 
 #include "sim/check/safety/exactly_once.h"
+#include "sim/check/safety/log_time.h"
 #include "sim/check/safety/outcomes.h"
 #include "sim/check/safety/reads.h"
 #include "sim/check/shadow/shadow.h"
@@ -45,6 +46,9 @@ class SafetyOracles final : public Observer {
     void on_match(ServerId leader, ServerId peer, LogIndex match) override;
     void on_durable(ServerId server, WriteId upto) override;
 
+    // For a cluster that begins with the state of another one: each entry that has made that state.
+    void inherit(const AppliedEntry& application) { exactly_once_.on_apply(application); }
+
     // Compares a whole log with the shadow. Called at the end of a run, if the caller still has the
     // servers. During the run this happens automatically from time to time.
     void compare_log(ServerId server, const Log& log);
@@ -78,6 +82,7 @@ class SafetyOracles final : public Observer {
     Shadow shadow_;
     ReadOracle reads_;
     OutcomeOracle outcomes_;
+    LogTimeOracle log_time_;
 };
 
 }  // namespace wavetank

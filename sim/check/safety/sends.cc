@@ -232,7 +232,7 @@ void SendJudge::operator()(const AppendEntriesReply& message) {
              fact(from_.id, "acknowledges up to index {} in term {}", match, message.term)},
             "server {} answers in a term that is not on its disk", from_.id);
     }
-    if (message.no_vote == 0 && !from_.disk.hard_state.joined) {
+    if (message.no_vote == 0 && (!from_.disk.hard_state.joined || from_.disk.hard_state.unproven)) {
         findings_.report(kPersistBeforeSend,
                          "server {} acknowledges entries of server {} in term {} as a server with "
                          "a vote, but has none by its disk",

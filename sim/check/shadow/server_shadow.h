@@ -87,6 +87,12 @@ struct MemoryShadow {
         Term term;
         Instant until;
     } lease;
+    // The end of its log, and its term, when its clock last jumped. Those entries give no lease.
+    LogIndex jumped_after;
+    Term jumped_in;
+    bool gives_lease(Term of_leader, LogIndex index) const {
+        return of_leader != jumped_in || index > jumped_after;
+    }
     ClockReading clock_reading;  // of the last step
     Instant clock_read_at;       // in true time
     Term transfer_campaign;      // the term of its last candidacy that a leader requested

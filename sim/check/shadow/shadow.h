@@ -41,6 +41,7 @@ struct Cluster {
         uint64_t machine_digest = 0;
     };
     std::optional<Past> past = std::nullopt;
+    bool depends_on_time = false;  // see Machine
 };
 
 inline bool contains(const std::vector<ServerId>& ids, ServerId id) {
@@ -82,6 +83,7 @@ class Shadow {
  public:
     explicit Shadow(Cluster cluster);
     bool beyond_limit() const { return beyond_limit_; }
+    bool depends_on_time() const { return depends_on_time_; }
 
     // --- Servers ---
     // Requires a server of the cluster.
@@ -222,6 +224,7 @@ class Shadow {
     ConfigurationId chosen_with_;
     const Configuration nobody_;
     bool beyond_limit_ = false;
+    bool depends_on_time_ = false;
 };
 
 }  // namespace wavetank

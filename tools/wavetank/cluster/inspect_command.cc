@@ -114,13 +114,15 @@ void print(std::ostream& out, const Inspection& found) {
         out << fmt::format("server      {} of cluster {}\n", found.identity->server.value(),
                            found.identity->cluster);
     }
+    if (!found.application.empty()) out << "application " << found.application << "\n";
     if (found.state) {
         const HardState& hard = found.state->hard_state;
         const std::string vote =
             hard.voted_for ? fmt::format("vote for server {}", hard.voted_for.value()) : "no vote";
-        out << fmt::format("term        {}, {}{}{}\n", hard.current_term.value(), vote,
-                           hard.joined ? "" : "; may not vote until it has caught up",
-                           hard.put_back ? "; was restored from an older copy" : "");
+        out << fmt::format(
+            "term        {}, {}{}{}\n", hard.current_term.value(), vote,
+            hard.joined || hard.unproven ? "" : "; may not vote until it has caught up",
+            hard.put_back ? "; was restored from an older copy, or created too late" : "");
         print_log(out, found);
     }
     print_members(out, found);

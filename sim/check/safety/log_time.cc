@@ -1,0 +1,118 @@
+#include "sim/check/safety/log_time.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/text.h"
+#include "sim/record/oracles.h"
+
+namespace wavetank {
+namespace {
+
+// A leader that rests appends an entry for the time after this many minimum election timeouts at
+// the earliest.
+constexpr int64_t kRestingTimeouts = 10;
+
+}  // namespace
+
+LogTimeOracle::Made& LogTimeOracle::made(EntryId id) {
+    if (id.value() >= made_.size()) made_.resize(id.value() + 1);
+    return made_[id.value()];
+}
+
+void LogTimeOracle::on_step(const ServerShadow& server, const Observation& now) {
+    const EntryId last = server.memory.log.last();
+    if (now.role != Role::Leader) {
+        const auto* recv = std::get_if<Recv>(now.input);
+        const auto* append = recv != nullptr ? std::get_if<AppendEntries>(&recv->message) : nullptr;
+        if (append != nullptr) hear(server, now, *append);
+    } else if (last != server.memory.before.last) {
+        take_new_entries(server, now);
+    } else if (shadow_.depends_on_time() && now.last_applied == now.log->last_index()) {
+        // It has tried to append an entry if it refuses a proposal now.
+        made(last).rested_until = now.output->proposed.empty() ? shadow_.now : Instant{};
+    }
+}
+
+void LogTimeOracle::hear(const ServerShadow& server, const Observation& now,
+                         const AppendEntries& message) {
+    if (message.term != now.current_term || message.term != now.log->last_term()) return;
+    const auto is_refusal = [](const Event& event) {
+        return std::holds_alternative<Refused>(event);
+    };
+    const bool asks_nothing = !message.prev_log_index && message.entries.empty();
+    const bool fits =
+        (asks_nothing || now.log->matches(message.prev_log_index, message.prev_log_term)) &&
+        std::ranges::none_of(now.output->events, is_refusal);
+    if (!fits || server.memory.write_failed || message.time == Instant{}) return;
+    servers_[server] = {message.term, now_with(message.time)};
+}
+
+void LogTimeOracle::take_new_entries(const ServerShadow& leader, const Observation& now) {
+    const EntryId before = leader.memory.before.last;
+    for (LogIndex i = shadow_.tree[before].index.next(); i <= now.log->last_index(); i = i.next()) {
+        const Instant time = now.log->entry_at(i).time;
+        judge(leader, now.current_term, before, time);
+        made(leader.memory.log.at(i)).moment = now_with(time);
+    }
+}
+
+void LogTimeOracle::on_heartbeat(const ServerShadow& leader, const AppendEntries& heartbeat) {
+    const EntryId last = leader.memory.log.last();
+    if (shadow_.tree[last].term == heartbeat.term && heartbeat.time != Instant{}) {
+        judge(leader, heartbeat.term, last, heartbeat.time);
+    }
+}
+
+void LogTimeOracle::judge(const ServerShadow& leader, Term term, EntryId before, Instant time) {
+    const Moment entry = made(before).moment;
+    if (!entry.known()) return;
+    const Duration counted = time - entry.time;
+    const Duration passed = shadow_.now - entry.at;
+    if (counted - passed > gained_ - entry.gained) {
+        findings_.report(
+            kLogTime, "server {}, leader of term {}, counts {} since {}, but only {} have passed",
+            leader.id, term, rounded(counted), shadow_.tree.describe(before), rounded(passed));
+        return;
+    }
+    const Term term_before = shadow_.tree[before].term;
+    const Heard& heard = servers_[leader];
+    Moment from = entry;
+    if (term_before != term) {
+        from = heard.term == term_before ? heard.moment : now_with(entry.time);
+    }
+    const Duration missing = (shadow_.now - from.at) - (time - from.time) - (lost_ - from.lost);
+    if (missing <= Duration{} && counted >= Duration{}) return;
+    findings_.report(kLogTime,
+                     "server {}, leader of term {}, counts {} too little since {}; {} have passed",
+                     leader.id, term, rounded(std::max(missing, Duration{} - counted)),
+                     shadow_.tree.describe(before), rounded(passed));
+}
+
+void LogTimeOracle::on_apply(const ServerShadow& server, const AppliedEntry& application) {
+    const Seen now{server.memory.log.find(application.index), application.time};
+    const std::optional<Seen> before = std::exchange(seen_, now);
+    if (!before || shadow_.tree[now.entry].before != before->entry) return;
+    const Made earlier = made(before->entry);
+    if (!earlier.moment.known() || !made(now.entry).moment.known()) return;
+    const Duration seen = now.time - before->time;
+    const Duration by_entries = application.entry.time - earlier.moment.time;
+    if (seen > std::max(by_entries, Duration{})) {
+        findings_.report(
+            kLogTime,
+            "the application sees {} pass before index {}, but the entries are only {} "
+            "apart",
+            rounded(seen), application.index, rounded(by_entries));
+    }
+    const Options& options = server.options;
+    const Duration rested = std::min(earlier.rested_until - earlier.moment.at, by_entries) -
+                            (lost_ - earlier.moment.lost);
+    const Duration most = std::max(seen, options.election_timeout_min * kRestingTimeouts);
+    if (seen >= by_entries || rested <= most + options.election_timeout_max * 2) return;
+    findings_.report(kLogTime,
+                     "the application sees {} pass before index {}, but {} have passed, in which "
+                     "the leader rested and appended no entry",
+                     rounded(seen), application.index, rounded(rested));
+}
+
+}  // namespace wavetank
