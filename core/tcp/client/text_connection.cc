@@ -1,6 +1,8 @@
 // Handlers of the event loop fill the input and wake the lane.
 #include "core/tcp/client/text_connection.h"
 
+#include <netinet/tcp.h>
+
 #include <algorithm>
 #include <boost/asio/write.hpp>
 
@@ -8,6 +10,17 @@ namespace wavetank {
 namespace {
 
 constexpr std::size_t kUnreadMax = 64 << 10;  // then the client must wait
+
+// The first probe after 60 s of silence, and then up to 6 at intervals of 10 s. A socket that is
+// not TCP refuses these options, and does not need them.
+void probe_when_idle(tcp::socket& socket) {
+    boost::system::error_code ignored;
+    socket.set_option(tcp::socket::keep_alive(true), ignored);
+    for (const auto& [option, value] :
+         {std::pair{TCP_KEEPIDLE, 60}, std::pair{TCP_KEEPINTVL, 10}, std::pair{TCP_KEEPCNT, 6}}) {
+        ::setsockopt(socket.native_handle(), IPPROTO_TCP, option, &value, sizeof value);
+    }
+}
 
 }  // namespace
 
@@ -49,6 +62,7 @@ TextConnection::TextConnection(tcp::socket socket, std::function<void()> wait,
       wait_(std::move(wait)) {
     boost::system::error_code ignored;
     link_->socket.set_option(tcp::no_delay(true), ignored);
+    probe_when_idle(link_->socket);
     send(link_);  // the calling side of TLS begins
 }
 

@@ -1,5 +1,6 @@
 // TextConnection: a TCP connection for plain blocking code in a lane of a ClientLoop. It reads
-// lines and blocks of bytes, and writes texts. It may use TLS.
+// lines and blocks of bytes, and writes texts. It may use TLS. If the other host has died, TCP's
+// keepalive ends an idle connection after two minutes.
 #pragma once
 
 #include <chrono>

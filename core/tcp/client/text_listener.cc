@@ -13,10 +13,10 @@ constexpr std::chrono::milliseconds kPause(100);  // before something is tried a
 }  // namespace
 
 TextListener::TextListener(asio::io_context& io, const Listener& listener, Setup setup)
-    : setup_(std::move(setup)),
-      acceptor_(listener.accept_in(io)),
-      accept_again_(io),
-      look_again_(io) {
+    : TextListener(io, listener.accept_in(io), std::move(setup)) {}
+
+TextListener::TextListener(asio::io_context& io, tcp::acceptor acceptor, Setup setup)
+    : setup_(std::move(setup)), acceptor_(std::move(acceptor)), accept_again_(io), look_again_(io) {
     accept();
 }
 

@@ -34,6 +34,8 @@ class TextListener {
     };
     // Accepts connections from now on. `io` is the event loop of the lanes.
     TextListener(asio::io_context& io, const Listener& listener, Setup setup);
+    // The same for a socket that already listens in `io`.
+    TextListener(asio::io_context& io, tcp::acceptor acceptor, Setup setup);
 
     // A connection that needs a lane. Nothing if there is none until the deadline, or sometimes
     // earlier. Suspends.
@@ -42,6 +44,10 @@ class TextListener {
     void serve(TextConnection& connection, const std::function<void()>& speak);
     // Ends all connections, accepts no more, and wakes the lanes that wait for one.
     void close();
+
+    // The number of all connections so far, and of the open ones that have no lane yet.
+    uint64_t accepted() const { return accepted_; }
+    std::size_t unserved() const { return unheard_.size() + ready_.size(); }
 
  private:
     void accept();
