@@ -75,12 +75,29 @@ JobQueue::Place JobQueue::place_of(JobId id, const Job& job) {
             job.status == Status::Ready ? job.priority : static_cast<uint64_t>(job.time.nanos), id};
 }
 
+void JobQueue::tally(JobCounts& counts, const Job& job, bool add) {
+    constexpr std::array kByStatus = {&JobCounts::ready, &JobCounts::reserved, &JobCounts::delayed,
+                                      &JobCounts::buried};
+    const auto step = [&](uint64_t& count) { count = add ? count + 1 : count - 1; };
+    step(counts.*kByStatus.at(static_cast<std::size_t>(job.status)));
+    if (job.status == Status::Ready && job.priority < kUrgent) step(counts.urgent);
+}
+
 void JobQueue::Index::add(JobId id, const Job& job) {
+    Tally& tube = tallies[job.tube];
+    tally(tube.jobs, job, true);
+    tally(jobs, job, true);
+    if (job.status == Status::Ready) tube.ready.insert(id);
     places.insert(place_of(id, job));
     if (job.timed()) times.emplace(job.time, id);
 }
 
 void JobQueue::Index::remove(JobId id, const Job& job) {
+    Tally& tube = tallies.at(job.tube);
+    tally(tube.jobs, job, false);
+    tally(jobs, job, false);
+    tube.ready.erase(id);
+    if (tube.jobs == JobCounts{}) tallies.erase(job.tube);
     places.erase(place_of(id, job));
     if (job.timed()) times.erase({job.time, id});
 }
@@ -359,20 +376,33 @@ std::string JobQueue::show(JobId id) const {
     return fmt::format("{} {}", id, jobs_.at(id).text);
 }
 
-// Of one tube, or of all if `tube` is empty. It looks at every job.
+JobQueue::Figures JobQueue::figures() const {
+    Figures all{.time = now_,
+                .jobs = index_.jobs,
+                .puts = total_,
+                .deletes = total_ - jobs_.size(),
+                .timeouts = timeouts_};
+    for (const auto& [name, tube] : index_.tallies) {
+        TubeFigures& shown = all.tubes[name];
+        shown.jobs = tube.jobs;
+        if (!tube.ready.empty())
+            shown.oldest_ready_age = now_ - jobs_.at(*tube.ready.begin()).created;
+    }
+    for (const auto& [name, until] : paused_) all.tubes[name].paused = true;
+    return all;
+}
+
+// Of one tube, or of all if `tube` is empty.
 std::string JobQueue::stats(std::string_view tube) const {
-    std::map<Status, uint64_t> count;
-    uint64_t urgent = 0;
-    for (const auto& [id, job] : jobs_) {
-        if (!tube.empty() && job.tube != tube) continue;
-        ++count[job.status];
-        if (job.status == Status::Ready && job.priority < kUrgent) ++urgent;
+    JobCounts count = tube.empty() ? index_.jobs : JobCounts{};
+    if (const auto own = index_.tallies.find(tube); own != index_.tallies.end()) {
+        count = own->second.jobs;
     }
     std::string out = tube.empty() ? "---\n" : fmt::format("---\nname: {}\n", tube);
-    out += fmt::format("current-jobs-urgent: {}\n", urgent);
-    for (const Status status : {Status::Ready, Status::Reserved, Status::Delayed, Status::Buried}) {
-        out += fmt::format("current-jobs-{}: {}\n", name_of(status), count[status]);
-    }
+    out += fmt::format(
+        "current-jobs-urgent: {}\ncurrent-jobs-ready: {}\ncurrent-jobs-reserved: {}\n"
+        "current-jobs-delayed: {}\ncurrent-jobs-buried: {}\n",
+        count.urgent, count.ready, count.reserved, count.delayed, count.buried);
     if (tube.empty()) {
         return out + fmt::format("job-timeouts: {}\ntotal-jobs: {}\ncurrent-tubes: {}\n", timeouts_,
                                  total_, tubes_.size());

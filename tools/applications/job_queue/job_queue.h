@@ -45,6 +45,31 @@ class JobQueue final : public Application {
     void state(Archive& archive) override;
     std::vector<std::string> examples() const override;
 
+    struct JobCounts {
+        uint64_t urgent = 0;  // ready, with a priority below 1024
+        uint64_t ready = 0;
+        uint64_t reserved = 0;
+        uint64_t delayed = 0;
+        uint64_t buried = 0;
+        friend bool operator==(const JobCounts&, const JobCounts&) = default;
+    };
+    struct TubeFigures {
+        JobCounts jobs;
+        Duration oldest_ready_age;  // since its put, at Figures::time; zero if no job is ready
+        bool paused = false;
+    };
+    struct Figures {
+        Instant time;  // of the last entry of the log
+        JobCounts jobs;
+        // These three only grow.
+        uint64_t puts = 0;
+        uint64_t deletes = 0;
+        uint64_t timeouts = 0;
+        std::map<std::string, TubeFigures> tubes;  // those that have jobs or are paused
+    };
+    // For monitoring. Its cost grows with the number of tubes, not with the number of jobs.
+    Figures figures() const;
+
  private:
     class Words;
     using JobId = uint64_t;
@@ -75,9 +100,16 @@ class JobQueue final : public Application {
     // Status; tube, or for a reserved job its worker; priority or time; number. In this order, the
     // first job of a tube is the next one.
     using Place = std::tuple<Status, std::string, uint64_t, JobId>;
+    struct Tally {  // of one tube
+        JobCounts jobs;
+        std::set<JobId> ready;  // the first one is the oldest
+        friend bool operator==(const Tally&, const Tally&) = default;
+    };
     struct Index {
         std::set<Place> places;
         std::set<std::pair<Instant, JobId>> times;  // of jobs that become ready by themselves
+        std::map<std::string, Tally, std::less<>> tallies;  // of tubes that have jobs
+        JobCounts jobs;
 
         void add(JobId id, const Job& job);
         void remove(JobId id, const Job& job);
@@ -86,6 +118,7 @@ class JobQueue final : public Application {
     Index index_of_jobs() const;
 
     static const char* name_of(Status status);
+    static void tally(JobCounts& counts, const Job& job, bool add);
     static Place place_of(JobId id, const Job& job);
     // The first job of this tube or worker; zero if there is none.
     JobId first(Status status, std::string_view name) const;

@@ -86,6 +86,48 @@ TEST_F(JobQueueTest, ABadCommandIsExplained) {
     EXPECT_THAT(queue_.query("stats-tube mail used"), HasSubstr("total-jobs: 0\n"));
 }
 
+TEST_F(JobQueueTest, TheFiguresFollowTheJobsAndSurviveASnapshot) {
+    run("put mail 2000 0 60 oldest");
+    wait(3);
+    run("put mail 1 0 60 reserved");
+    run("put mail 2 0 60 buried");
+    run("put mail 3 0 60 urgent");
+    run("put mail 1 90 60 delayed");
+    run("put print 1 0 1 late");
+    run("reserve ann mail");
+    run("reserve ann mail");
+    run("bury ann 3 0");
+    run("reserve bob print");
+    wait(4);
+    run("delete bob 6");
+    run("pause-tube idle 9");
+
+    Encoder encoder;
+    Archive saving(encoder);
+    queue_.state(saving);
+    EXPECT_EQ(saving.version(), 1) << "servers of earlier releases must load the snapshot";
+    Decoder decoder(encoder.view());
+    Archive loading(decoder);
+    JobQueue loaded;
+    loaded.state(loading);
+
+    const JobQueue::JobCounts jobs{
+        .urgent = 1, .ready = 2, .reserved = 1, .delayed = 1, .buried = 1};
+    for (const JobQueue::Figures& figures : {queue_.figures(), loaded.figures()}) {
+        EXPECT_EQ(figures.jobs, jobs);
+        EXPECT_EQ(figures.puts, 6U);
+        EXPECT_EQ(figures.deletes, 1U);
+        EXPECT_EQ(figures.timeouts, 1U);
+        ASSERT_EQ(figures.tubes.size(), 2U);
+        EXPECT_EQ(figures.tubes.at("mail").jobs, jobs);
+        EXPECT_EQ(figures.tubes.at("mail").oldest_ready_age, seconds(7));
+        EXPECT_FALSE(figures.tubes.at("mail").paused);
+        EXPECT_TRUE(figures.tubes.at("idle").paused);
+    }
+    run("delete ann 1");
+    EXPECT_EQ(queue_.figures().tubes.at("mail").oldest_ready_age, seconds(4));
+}
+
 TEST(JobQueue, KeepsTheContractOfApplications) {
     std::vector<std::string> commands;
     for (int round = 0; round < 20; ++round) {
