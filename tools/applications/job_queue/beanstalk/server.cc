@@ -2,10 +2,12 @@
 #include "tools/applications/job_queue/beanstalk/server.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 
 #include <boost/asio/signal_set.hpp>
 #include <chrono>
 #include <csignal>
+#include <random>
 
 #include "core/tcp/client/text_listener.h"
 #include "tools/applications/job_queue/beanstalk/protocol.h"
@@ -13,19 +15,43 @@
 namespace wavetank {
 namespace {
 
-// The number of clients that are served at the same time. The replicated state has room for 4096
-// sessions.
-constexpr std::size_t kLanesMax = 1000;
 // Time to give back jobs and to close sessions, if the cluster does not answer at the end.
 constexpr std::chrono::seconds kGoodbye(5);
+// So many connections that have sent nothing are kept, also with a lower limit of clients.
+constexpr std::size_t kUnheardMin = 1000;
+
+// Each client needs a file descriptor, and the usual soft limit is 1,024.
+void allow_all_descriptors() {
+    rlimit limit{};
+    if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+    limit.rlim_cur = limit.rlim_max;
+    ::setrlimit(RLIMIT_NOFILE, &limit);
+}
 
 class Server {
  public:
-    Server(ClientLoop& loop, const Listener& listener, const OperatorLog& log)
+    Server(ClientLoop& loop, const beanstalk::Port& port, const beanstalk::Settings& settings,
+           const OperatorLog& log)
         : loop_(loop),
-          listener_(loop.io(), listener, {.add_lane = [this] { return add_lane(); }, .log = log}),
+          listener_(loop.io(), port.accept_in(loop.io()),
+                    {.add_lane = [this] { return add_lane(); },
+                     .log = log,
+                     .unheard_max = std::max(settings.clients_max, kUnheardMin)}),
           timer_(loop.io()),
-          signals_(loop.io(), SIGINT, SIGTERM) {
+          signals_(loop.io(), SIGINT, SIGTERM),
+          drain_signal_(loop.io(), SIGUSR1) {
+        std::random_device device;
+        front_.id = uint64_t{device()} << 32 | device();
+        front_.settings = settings;
+        front_.connections = [this] {
+            return beanstalk::FrontEnd::Connections{.unserved = listener_.unserved(),
+                                                    .total = listener_.accepted()};
+        };
+        drain_signal_.async_wait([this, log](const auto& error, int) {
+            if (error) return;
+            front_.draining = true;
+            log("draining: no new job is accepted here until this process is started again");
+        });
         signals_.async_wait([this](const auto& error, int) {
             if (!error) stop();
         });
@@ -41,18 +67,21 @@ class Server {
     TextListener listener_;
     asio::steady_timer timer_;
     asio::signal_set signals_;
+    asio::signal_set drain_signal_;
+    beanstalk::FrontEnd front_;
     std::size_t lanes_ = 0;
     bool stopping_ = false;
 };
 
 bool Server::add_lane() {
-    if (lanes_ == kLanesMax) return false;
+    if (lanes_ == front_.settings.clients_max) return false;
     ++lanes_;
     loop_.add([this](ClientLoop::Lane& lane) { serve(lane); });
     return true;
 }
 
 void Server::serve(ClientLoop::Lane& lane) {
+    if (front_.started == Instant{}) front_.started = lane.now();
     SharedSession shared;
     ClientSession session(lane, shared,
                           {.client = lane.id(),
@@ -75,7 +104,8 @@ void Server::serve(ClientLoop::Lane& lane) {
         }
         TextConnection connection(std::move(*socket), wait, [&lane] { lane.wake(); });
         const std::string worker = fmt::format("{:x}.{}", lane.id().value(), ++served);
-        listener_.serve(connection, [&] { speak_beanstalk(connection, lane, session, worker); });
+        listener_.serve(connection,
+                        [&] { speak_beanstalk(connection, lane, session, worker, front_); });
     }
     session.close();
 }
@@ -92,9 +122,13 @@ void Server::stop() {
 
 }  // namespace
 
-void serve_beanstalk(const ClientLoop::Setup& cluster, const Listener& listener) {
+void serve_beanstalk(const ClientLoop::Setup& cluster, const beanstalk::Port& port,
+                     const beanstalk::Settings& settings) {
+    allow_all_descriptors();
+    std::signal(SIGPIPE, SIG_IGN);  // the reader of the log may end
     const auto loop = ClientLoop::make(cluster);
-    const Server server(*loop, listener, cluster.log);
+    Server server(*loop, port, settings, cluster.log);
+    cluster.log("serving clients of beanstalkd at " + port.name());
     loop->run();
 }
 

@@ -18,6 +18,8 @@ queue.tubes.watch! 'mail'
 job = queue.tubes.reserve
 expect 'the most urgent job', job.body, "two\r\nlines"
 expect 'its state', [job.stats.state, job.stats.reserves], ['reserved', 1]
+expect 'the version', queue.stats.version, '1.12'
+expect 'the clients of the tube', [mail.stats.current_using, mail.stats.current_watching], [1, 1]
 job.touch
 job.release pri: 20
 expect 'the next ready job', mail.peek(:ready).body, 'later'

@@ -32,7 +32,8 @@ std::string answer_to(const std::string& text, const LoopbackCluster& cluster) {
                                .request_timeout = seconds(1),
                                .operation_timeout = seconds(60)});
         TextConnection connection = connection_in(lane, called);
-        speak_beanstalk(connection, lane, session, "worker");
+        beanstalk::FrontEnd front;
+        speak_beanstalk(connection, lane, session, "worker", front);
     });
     std::string answer;
     loop->add([&](ClientLoop::Lane& lane) {
