@@ -1,6 +1,7 @@
 wavetank_layer(NAME core/tcp
     SOURCES acceptor.cc address.cc connection.cc dialer.cc filling_directory.cc listener.cc operator_log.cc peer.cc
             role_log.cc send_queue.cc stream.cc storage_worker.cc tcp_server.cc
+            address_race.cc name_lookup.cc
     DEPS core/base core/env core/application core/raft core/server core/storage core/tls core/wire
     LIBS Boost::headers Threads::Threads fmt::fmt
     TEST_DEPS core/applications/key_value core/client sim/storage)

@@ -14,7 +14,6 @@ Dialer::Dialer(asio::io_context& io, Setup setup, User& user, OperatorLog log)
       setup_(std::move(setup)),
       user_(user),
       log_(std::move(log)),
-      resolver_(io),
       timer_(io),
       pause_(setup_.pause_min) {}
 
@@ -26,6 +25,9 @@ void Dialer::move_to(const Address& address) {
     if (address == setup_.address) return;
     close();
     setup_.address = address;
+    addresses_.clear();
+    question_.reset();
+    told_of_old_addresses_ = false;
     pause_ = setup_.pause_min;
 }
 
@@ -37,40 +39,74 @@ void Dialer::after(Duration span, void (Dialer::*then)()) {
 }
 
 void Dialer::connect() {
-    state_ = State::Connecting;
-    ++attempt_;
-    after(setup_.connect_timeout, &Dialer::timed_out);
-    boost::system::error_code error;
-    const asio::ip::address number = asio::ip::make_address(setup_.address.host, error);
-    if (!error) {
-        const tcp::endpoint place(number, setup_.address.port);
-        connect_to(tcp::resolver::results_type::create(place, setup_.address.host, ""));
-        return;
-    }
-    resolver_.async_resolve(setup_.address.host, std::to_string(setup_.address.port),
-                            [this, attempt = attempt_](const auto& failure, const auto& places) {
-                                if (attempt != attempt_) return;
-                                if (failure) {
-                                    failed(failure.message());
-                                } else {
-                                    connect_to(places);
-                                }
-                            });
+    boost::system::error_code is_name;
+    const asio::ip::address number = asio::ip::make_address(setup_.address.host, is_name);
+    if (is_name) return look_up();
+    addresses_ = {number};
+    race();
 }
 
-void Dialer::connect_to(const tcp::resolver::results_type& places) {
-    connecting_ = std::make_shared<tcp::socket>(io_);
-    asio::async_connect(
-        *connecting_, places,
-        [this, attempt = attempt_, socket = connecting_](const auto& error, const auto&) {
-            if (attempt != attempt_) return;
-            connecting_.reset();
-            if (error) {
-                failed(error.message());
-            } else {
-                connected(std::move(*socket));
-            }
+void Dialer::look_up() {
+    state_ = State::LookingUp;
+    ++attempt_;
+    const std::string& name = setup_.address.host;
+    if (addresses_.empty()) adopt(setup_.names.last_answer(name));
+    after(addresses_.empty() ? setup_.look_up_timeout : setup_.refresh_timeout,
+          &Dialer::look_up_timed_out);
+    if (question_) return;
+    question_ = setup_.names.ask(name, [this, name](const Result<IpAddresses>& answer) {
+        asio::post(io_, [this, name, answer] {
+            if (name == setup_.address.host) on_answer(answer);
         });
+    });
+}
+
+void Dialer::on_answer(const Result<IpAddresses>& answer) {
+    question_.reset();
+    if (answer.ok()) {
+        adopt(answer.value());
+        told_of_old_addresses_ = false;
+    } else if (addresses_.empty()) {
+        if (state_ != State::LookingUp) return;
+        return failed("its name cannot be looked up: " + answer.error().message, Problem::Name);
+    } else if (!std::exchange(told_of_old_addresses_, true)) {
+        log_(
+            fmt::format("the name {} of server {} cannot be looked up: {}; its last addresses "
+                        "stay in use",
+                        setup_.address.host, setup_.server.value(), answer.error().message));
+    }
+    if (state_ == State::LookingUp) race();
+}
+
+void Dialer::look_up_timed_out() {
+    if (addresses_.empty()) return failed("the look-up of its name takes too long", Problem::Name);
+    race();
+}
+
+// Addresses that are still valid keep their order, which says how well they have worked.
+void Dialer::adopt(const IpAddresses& answer) {
+    std::erase_if(addresses_,
+                  [&](const auto& old) { return std::ranges::count(answer, old) == 0; });
+    for (const asio::ip::address& each : interleave_families(answer)) {
+        if (std::ranges::count(addresses_, each) == 0) addresses_.push_back(each);
+    }
+}
+
+void Dialer::race() {
+    state_ = State::Connecting;
+    ++attempt_;
+    // The last address has as much time as a single one.
+    const auto others = static_cast<int64_t>(addresses_.size()) - 1;
+    after(setup_.connect_timeout + AddressRace::kDelay * others, &Dialer::timed_out);
+    race_ = std::make_shared<AddressRace>(
+        io_, addresses_, setup_.address.port, [this](Result<AddressRace::Winner> result) {
+            race_.reset();
+            if (!result.ok()) return failed(result.error().message);
+            const auto winner = std::ranges::find(addresses_, result.value().address);
+            if (winner != addresses_.end()) std::rotate(addresses_.begin(), winner, winner + 1);
+            connected(std::move(result.value().socket));
+        });
+    race_->start();
 }
 
 void Dialer::connected(tcp::socket socket) {
@@ -96,7 +132,7 @@ std::optional<Error> Dialer::on_frame(const Frame& frame) {
     timer_.cancel();
     state_ = State::Open;
     pause_ = setup_.pause_min;
-    if (std::exchange(told_, false)) {
+    if (std::exchange(told_, Problem::None) != Problem::None) {
         log_(fmt::format("connected to server {} at {} again", setup_.server.value(),
                          to_string(setup_.address)));
     }
@@ -116,9 +152,13 @@ void Dialer::on_end(const std::string& why) {
                    : why);
 }
 
-void Dialer::failed(const std::string& why) {
+void Dialer::failed(const std::string& why, Problem problem) {
+    // An address that accepts connections but completes no handshake would win every race.
+    if (state_ == State::Connecting && connection_) {
+        std::rotate(addresses_.begin(), addresses_.begin() + 1, addresses_.end());
+    }
     close();
-    if (!std::exchange(told_, true)) {
+    if (std::exchange(told_, problem) != problem) {
         log_(fmt::format("cannot connect to server {} at {}: {}; trying again",
                          setup_.server.value(), to_string(setup_.address), why));
     }
@@ -132,10 +172,8 @@ void Dialer::close() {
     ++attempt_;
     state_ = State::Idle;
     timer_.cancel();
-    resolver_.cancel();
-    boost::system::error_code ignored;
-    if (connecting_) connecting_->close(ignored);
-    connecting_.reset();
+    if (race_) race_->cancel();
+    race_.reset();
     if (connection_) connection_->close();
     connection_.reset();
 }

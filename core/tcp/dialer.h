@@ -1,6 +1,9 @@
 // Dialer: keeps one outgoing connection to an address. It connects when there is something to send,
 // and exchanges handshakes. After a failure it tries again; the pause doubles with each failure in
 // a row. Servers use it for their peers, clients use it for servers.
+//
+// A name is looked up for each attempt. If that fails or is slow, its last addresses are used. The
+// address that worked last is tried first.
 #pragma once
 
 #include <memory>
@@ -9,8 +12,10 @@
 
 #include "core/base/time.h"
 #include "core/tcp/address.h"
+#include "core/tcp/address_race.h"
 #include "core/tcp/asio.h"
 #include "core/tcp/connection.h"
+#include "core/tcp/name_lookup.h"
 #include "core/tcp/operator_log.h"
 #include "core/tls/credentials.h"
 #include "core/wire/handshake.h"
@@ -44,6 +49,11 @@ class Dialer final : private Connection::User {
         // A connection ends if the other side acknowledges no data for this time. The host may have
         // failed silently, and TCP alone would notice that only after about 15 minutes.
         Duration silence_max = seconds(10);
+        NameLookup names = NameLookup::of_process();
+        // How long an attempt waits for the look-up, if addresses of the name are known, and if
+        // none are. The look-up goes on, and a later attempt uses its answer.
+        Duration refresh_timeout = milliseconds(100);
+        Duration look_up_timeout = milliseconds(800);
     };
     // `user` and `io` must outlive the dialer. Do not destroy it while `io` runs.
     Dialer(asio::io_context& io, Setup setup, User& user, OperatorLog log);
@@ -62,16 +72,21 @@ class Dialer final : private Connection::User {
     void close();
 
  private:
-    enum class State : uint8_t { Idle, Connecting, Open, Paused };
+    enum class State : uint8_t { Idle, LookingUp, Connecting, Open, Paused };
+    enum class Problem : uint8_t { None, Name, Connection };
 
     std::optional<Error> on_frame(const Frame& frame) override;
     void on_room() override;
     void on_end(const std::string& why) override;
 
     void connect();
-    void connect_to(const tcp::resolver::results_type& places);
+    void look_up();
+    void on_answer(const Result<IpAddresses>& answer);
+    void look_up_timed_out();
+    void adopt(const IpAddresses& answer);
+    void race();
     void connected(tcp::socket socket);
-    void failed(const std::string& why);
+    void failed(const std::string& why, Problem problem = Problem::Connection);
     void after(Duration span, void (Dialer::*then)());
     void timed_out() { failed("it took too long to connect"); }
 
@@ -82,13 +97,15 @@ class Dialer final : private Connection::User {
     State state_ = State::Idle;
     // The number of the current attempt. Events of earlier attempts are ignored.
     uint64_t attempt_ = 0;
-    std::shared_ptr<tcp::socket> connecting_;
+    IpAddresses addresses_;          // of the host, in the order in which they are tried
+    NameLookup::Interest question_;  // null: no look-up is under way
+    std::shared_ptr<AddressRace> race_;
     std::shared_ptr<Connection> connection_;  // null until connected
-    tcp::resolver resolver_;
     asio::steady_timer timer_;
     Duration pause_;
-    bool told_ =
-        false;  // a failure was logged; no further one is logged until a connection succeeds
+    // The kind of failure that was logged last. It is not logged again until a connection succeeds.
+    Problem told_ = Problem::None;
+    bool told_of_old_addresses_ = false;  // since the last look-up that succeeded
 };
 
 }  // namespace wavetank

@@ -5,8 +5,24 @@
 #include <fmt/format.h>
 
 #include "core/base/check.h"
+#include "core/tcp/name_lookup.h"
 
 namespace wavetank {
+namespace {
+
+boost::system::error_code listen_at(const tcp::endpoint& place, tcp::acceptor& acceptor) {
+    boost::system::error_code error;
+    acceptor.open(place.protocol(), error);
+    if (error) return error;
+    ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);
+    if (place.address().is_v6()) acceptor.set_option(asio::ip::v6_only(false), error);
+    acceptor.set_option(tcp::acceptor::reuse_address(true), error);
+    if (!error) acceptor.bind(place, error);
+    if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);
+    return error;
+}
+
+}  // namespace
 
 struct Listener::Socket {
     asio::io_context io;
@@ -20,23 +36,20 @@ Result<Listener> Listener::open(const Address& address) {
                                      ? "; choose another port, or stop the process that has it"
                                      : "")};
     };
-    const auto socket = std::make_shared<Socket>();
-    tcp::acceptor& acceptor = socket->acceptor;
+    const Result<IpAddresses> numbers = resolve_name(address.host);
+    if (!numbers.ok()) {
+        return Error{fmt::format("cannot listen at {}: the name cannot be looked up: {}",
+                                 to_string(address), numbers.error().message)};
+    }
     boost::system::error_code error;
-    tcp::resolver resolver(socket->io);
-    const auto places =
-        resolver.resolve(address.host, std::to_string(address.port), tcp::resolver::passive, error);
-    if (error) return failure(error);
-    const tcp::endpoint place = *places.begin();
-    acceptor.open(place.protocol(), error);
-    if (error) return failure(error);
-    ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);
-    if (place.address().is_v6()) acceptor.set_option(asio::ip::v6_only(false), error);
-    acceptor.set_option(tcp::acceptor::reuse_address(true), error);
-    if (!error) acceptor.bind(place, error);
-    if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);
-    if (error) return failure(error);
-    return Listener(socket);
+    for (const asio::ip::address& number : numbers.value()) {
+        const auto socket = std::make_shared<Socket>();
+        error = listen_at({number, address.port}, socket->acceptor);
+        if (!error) return Listener(socket);
+        // A name may also have addresses that this host lacks. But a port in use is a mistake.
+        if (error == asio::error::address_in_use) break;
+    }
+    return failure(error);
 }
 
 tcp::acceptor Listener::accept_in(asio::io_context& io) const {

@@ -7,7 +7,8 @@ namespace wavetank {
 namespace {
 
 TEST(Address, ReadsWhatItPrints) {
-    for (const char* text : {"127.0.0.1:7001", "[::1]:65535", "db3.example.org:1"}) {
+    for (const char* text :
+         {"127.0.0.1:7001", "[::1]:65535", "db3.example.org:1", "[fe80::1%eth0]:7"}) {
         const Result<Address> address = parse_address(text);
         ASSERT_TRUE(address.ok()) << text;
         EXPECT_EQ(to_string(address.value()), text);
@@ -16,7 +17,7 @@ TEST(Address, ReadsWhatItPrints) {
 
 TEST(Address, RefusesWhatIsNone) {
     for (const char* text : {"", "host", ":7", "host:", "host:65536", "host:-1", "host:7x", "::1:7",
-                             "[::1:7", "[]:7"}) {
+                             "[::1:7", "[]:7", "[a:1]:7", "http://a:7", " a:7"}) {
         const Result<Address> address = parse_address(text);
         ASSERT_FALSE(address.ok()) << text;
         EXPECT_NE(address.error().message.find("write host:port"), std::string::npos);
@@ -34,7 +35,7 @@ TEST(Address, WhereToListenMayLackThePort) {
     EXPECT_EQ(read("[::1]"), "[::1]:7001");
     EXPECT_EQ(read("[::1]:9"), "[::1]:9");
     EXPECT_EQ(read("db3.example.org"), "db3.example.org:7001");
-    for (const char* wrong : {"", ":9", "host:", "[::1", "[]", "host:9x"}) {
+    for (const char* wrong : {"", ":9", "host:", "[::1", "[]", "host:9x", "a:1:2", "::1]"}) {
         EXPECT_EQ(read(wrong), "refused") << wrong;
     }
 }
@@ -46,7 +47,12 @@ TEST(Address, AllAddressesAreReachedAtTheLoopback) {
     EXPECT_EQ(to_string(address_from_here({"db3", 1})), "db3:1");
 }
 
+TEST(Address, AMappedAddressIsPrintedAsIpv4) {
+    EXPECT_EQ(to_string(Address{"::ffff:10.0.0.5", 1}), "10.0.0.5:1");
+}
+
 TEST(Address, KnowsTheLoopback) {
+    EXPECT_TRUE(is_loopback("::ffff:127.0.0.1"));
     EXPECT_TRUE(is_loopback("127.0.0.1"));
     EXPECT_TRUE(is_loopback("127.9.9.9"));
     EXPECT_TRUE(is_loopback("::1"));
