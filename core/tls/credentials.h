@@ -3,9 +3,11 @@
 //
 // TLS 1.3 only; both sides show a certificate; nothing is remembered from one connection to the
 // next. When the files change, later connections use the new ones, so certificates can be renewed
-// without a restart. If the new files cannot be used, the old certificate stays in use.
+// without a restart. If the new files cannot be used, the old certificate stays in use, and they
+// are tried again later.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -41,6 +43,9 @@ class Credentials {
     // "server 2 of cluster 4711, valid until Nov 25 21:53:07 2027 GMT"; also says if it has
     // expired.
     std::string description() const;
+    // Why a side that has our authority's file would refuse our certificate now; empty if it would
+    // not. That is no error, because the others may have another file.
+    std::string flaw() const;
 
     // Creates one end of a connection. Can be called from any thread.
     std::unique_ptr<TlsChannel> channel(TlsChannel::Side side);
@@ -53,12 +58,15 @@ class Credentials {
     Credentials(TlsFiles files, std::shared_ptr<const Loaded> loaded);
     static Result<std::shared_ptr<const Loaded>> read(const TlsFiles& files);
     void renew();
+    std::string objection_to(const Loaded& renewed) const;
 
     const TlsFiles files_;
     const CertificateName name_;
     mutable std::mutex mutex_;  // protects the fields below
     std::shared_ptr<const Loaded> loaded_;
-    std::string seen_;  // state of the files when they were last loaded
+    std::string seen_;     // state of the files when they were last loaded
+    std::string problem_;  // with the files at that time; empty if they are in use
+    std::chrono::steady_clock::time_point tried_at_;
     std::function<void(const std::string&)> tell_;
 };
 

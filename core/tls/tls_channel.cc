@@ -188,9 +188,10 @@ bool TlsChannel::seal(std::string_view plain) {
     }
     CHECK(written == plain.size());
     sealed_ += written / SSL3_RT_MAX_PLAIN_LENGTH + 1;
-    if (sealed_ >= kRecordsPerKey) {
+    // The update is sent with the next record. If OpenSSL refuses it, it is requested again then.
+    if (sealed_ >= kRecordsPerKey &&
+        SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED) == 1) {
         sealed_ = 0;
-        SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED);  // sent with the next record
     }
     return true;
 }

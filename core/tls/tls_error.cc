@@ -5,6 +5,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include <cstring>
 #include <string_view>
 
 namespace wavetank {
@@ -25,7 +26,8 @@ std::string refusal(int reason) {
 
 std::string openssl_error() {
     const unsigned long code = ERR_peek_error();
-    const char* reason = ERR_reason_error_string(code);
+    const char* reason = ERR_SYSTEM_ERROR(code) ? std::strerror(ERR_GET_REASON(code))
+                                                : ERR_reason_error_string(code);
     std::string words = code == 0           ? "unknown error"
                         : reason == nullptr ? fmt::format("error {:#x}", code)
                                             : reason;
