@@ -1,5 +1,5 @@
 wavetank_layer(NAME core/config
-    SOURCES block.cc deployment.cc server_options.cc suggest.cc text_format.cc tokens.cc tree.cc
+    SOURCES block.cc deployment.cc host.cc server_options.cc suggest.cc text_format.cc tokens.cc tree.cc
     DEPS core/base core/quorum core/raft core/server
     TEST_DEPS core/wire
     LIBS fmt::fmt

@@ -11,6 +11,7 @@
 #include "core/base/check.h"
 #include "core/base/text.h"
 #include "core/config/fields.h"
+#include "core/config/host.h"
 #include "core/config/server_options.h"
 #include "core/config/text_format.h"
 #include "deployment.pb.h"
@@ -45,18 +46,18 @@ void list_fields(const Fields& f, const Deployment&) {
 
 namespace {
 
-void check_servers(const Block& file, const Deployment& deployment) {
+void check_servers(const Block& file, Deployment& deployment) {
     const std::vector<Block> blocks = file.children("servers");
     std::set<ServerId> ids;
     for (std::size_t i = 0; i < blocks.size(); ++i) {
-        const DeployedServer& server = deployment.servers[i];
+        DeployedServer& server = deployment.servers[i];
         if (server.id && !ids.insert(server.id).second) {
             blocks[i].error("id", fmt::format("there is a server {} already; give each its own id",
                                               server.id.value()));
         }
-        if (blocks[i].has("host") && server.host.empty()) {
-            blocks[i].error("host", "host is empty; write a name or an address");
-        }
+        const Result<std::string> host = read_host(server.host);
+        if (host.ok()) server.host = host.value();
+        if (blocks[i].has("host") && !host.ok()) blocks[i].error("host", host.error().message);
         if (server.http_port != 0 && server.http_port == server.port) {
             blocks[i].error("http_port",
                             "http_port is that of the server itself; choose another one");

@@ -30,6 +30,20 @@ std::vector<std::string> fields_of(const Descriptor& type) {
 
 // --- Values. These return what is wrong with a value, or "". ---
 
+// `escape` begins with the character after the backslash.
+std::string judge_digits(std::string_view field, std::string_view escape) {
+    const std::size_t needed = escape[0] == 'U' ? 8 : escape[0] == 'u' ? 4 : escape[0] == 'x';
+    if (needed == 0) return "";
+    const std::string_view digits = escape.substr(1, needed);
+    uint32_t code = 0;
+    const char* end = std::from_chars(digits.data(), digits.data() + digits.size(), code, 16).ptr;
+    if (static_cast<std::size_t>(end - digits.data()) == needed && code <= 0x10ffff) return "";
+    return fmt::format(
+        "\"{}\" has a wrong escape \\{}; write hexadecimal digits as in \\xe4, \\u00e4 or "
+        "\\U0001f30a, and for a backslash \\\\",
+        field, escape[0]);
+}
+
 std::string judge_text(std::string_view field, const Token& first, const std::string& value) {
     if (first.kind == TokenKind::OpenText) {
         return kTextNotClosed;
@@ -41,6 +55,8 @@ std::string judge_text(std::string_view field, const Token& first, const std::st
         return fmt::format("\"{0}\" takes a text in quotes; write {0}: \"{1}\"", field, value);
     }
     for (std::size_t at = value.find('\\'); at != value.npos; at = value.find('\\', at + 2)) {
+        std::string wrong = judge_digits(field, std::string_view(value).substr(at + 1));
+        if (!wrong.empty()) return wrong;
         if (std::string_view("abfnrtvxuU\\?'\"01234567").find(value[at + 1]) != value.npos)
             continue;
         return fmt::format("\"{}\" has an unknown escape \\{}; for a backslash write \\\\", field,

@@ -174,5 +174,28 @@ servers { id: 2 host: "a" port: 2 role: WITNESS }
     EXPECT_TRUE(good(kThree).notices.empty());
 }
 
+std::string file_with_host(const std::string& host) {
+    return "cluster: 1 servers { id: 1 host: \"" + host + "\" port: 7001 }";
+}
+
+TEST(Deployment, AnIpv6HostMayHaveBracketsAndAZone) {
+    EXPECT_EQ(good(file_with_host("::1")).servers.at(0).host, "::1");
+    EXPECT_EQ(good(file_with_host("[::1]")).servers.at(0).host, "::1");
+    EXPECT_EQ(good(file_with_host("[fe80::1%eth0]")).servers.at(0).host, "fe80::1%eth0");
+}
+
+TEST(Deployment, AHostHasNoPort) {
+    for (const char* host : {"a:7001", "10.0.0.5:7001", "[::1]:7001", "[::1", "http://a", "a "}) {
+        EXPECT_THAT(mistakes(file_with_host(host)), HasSubstr("is no host")) << host;
+    }
+}
+
+TEST(Deployment, AnEscapeNeedsAllItsDigits) {
+    EXPECT_EQ(good(file_with_host(R"(\x61\u0062\U00000063)")).servers.at(0).host, "abc");
+    for (const char* host : {R"(a\u12 b)", R"(\u123)", R"(\xg)", R"(\U0061)", R"(\U00110000)"}) {
+        EXPECT_THAT(mistakes(file_with_host(host)), HasSubstr("wrong escape")) << host;
+    }
+}
+
 }  // namespace
 }  // namespace wavetank
