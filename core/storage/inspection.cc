@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "core/storage/entry_run.h"
 #include "core/storage/log_file_storage.h"
@@ -20,6 +21,7 @@ namespace {
 
 using Step = SqliteStatement::Step;
 constexpr std::size_t kDamageMax = 1000;  // at most this many damaged entries are listed
+constexpr int kAuditsMax = 5;
 
 class Inspector {
  public:
@@ -28,6 +30,7 @@ class Inspector {
 
  private:
     std::optional<Error> look_at_lock();
+    std::optional<Error> look_at_wal();
     std::optional<Error> look_at_file(SqliteDatabase& database);
     void read_records(SqliteDatabase& database);
     void read_old_version(SqliteDatabase& database);
@@ -50,19 +53,42 @@ class Inspector {
 
     const InspectionTarget& target_;
     Inspection found_;
+    bool has_lock_file_ = false;
 };
 
-// A running server holds raft.lock, and its write-ahead log changes while we read.
+// A running server holds raft.lock. This only asks for its state: to take it, however briefly,
+// would keep a server from starting.
 std::optional<Error> Inspector::look_at_lock() {
     const std::string folder = target_.path.substr(0, target_.path.rfind('/') + 1);
-    auto lock = SqliteDatabase::open({folder + "raft.lock", target_.vfs}, SQLITE_OPEN_READWRITE);
+    auto lock = SqliteDatabase::open({folder + "raft.lock", target_.vfs}, SQLITE_OPEN_READONLY);
     if (!lock.ok()) return std::nullopt;  // there is no lock file: this is a copy of a database
-    found_.in_use = lock.value().execute("BEGIN EXCLUSIVE").has_value();
-    if (found_.in_use && (lock.value().code() & 0xff) != SQLITE_BUSY)
-        return lock.value().error("look at");
-    if (found_.in_use) return std::nullopt;
-    const Result<WalExtent> log = audit_wal({target_.path, target_.vfs});
-    if (!log.ok()) damaged(log.error().message);
+    sqlite3_file* file = nullptr;
+    int taken = 0;
+    if (sqlite3_file_control(lock.value().handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file) !=
+            SQLITE_OK ||
+        file->pMethods == nullptr ||
+        file->pMethods->xCheckReservedLock(file, &taken) != SQLITE_OK) {
+        return Error{fmt::format("cannot tell whether a server holds {}raft.lock", folder)};
+    }
+    has_lock_file_ = true;
+    found_.in_use = found_.in_use || taken != 0;
+    return std::nullopt;
+}
+
+// The write-ahead log of a running server changes while we read. A server may also start, and even
+// end, during an audit. So damage counts only if two audits agree, and no server was seen.
+std::optional<Error> Inspector::look_at_wal() {
+    std::string earlier;
+    std::string latest;
+    for (int audits = 0;; ++audits) {
+        if (auto error = look_at_lock()) return error;
+        if (found_.in_use || !has_lock_file_) return std::nullopt;
+        if (audits == kAuditsMax || (audits > 0 && latest == earlier)) break;
+        const Result<WalExtent> log = audit_wal({target_.path, target_.vfs});
+        if (log.ok()) return std::nullopt;
+        earlier = std::exchange(latest, log.error().message);
+    }
+    damaged(latest);
     return std::nullopt;
 }
 
@@ -140,7 +166,8 @@ void Inspector::look_for_log_files(SqliteDatabase& database) {
     if (!marked.ok() || marked.value()) return;
     SystemDirectory beside = directory();
     const Result<bool> files = has_log_files(beside);
-    if (files.ok() && files.value()) damaged(kOlderDatabase);
+    if (!files.ok() || !files.value()) return;
+    if (look_at_lock() || !found_.in_use) damaged(kOlderDatabase);  // it may have started since
 }
 
 void Inspector::walk_log(SqliteDatabase& database) {
@@ -187,7 +214,7 @@ void Inspector::count(LogIndex index, const Entry& entry) {
 
 Result<Inspection> Inspector::run() {
     found_.path = target_.path;
-    if (auto error = look_at_lock()) return *std::move(error);
+    if (auto error = look_at_wal()) return *std::move(error);
     auto opened = SqliteDatabase::open({target_.path, target_.vfs}, SQLITE_OPEN_READONLY);
     if (!opened.ok()) return opened.error();
     SqliteDatabase& database = opened.value();

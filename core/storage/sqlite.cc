@@ -74,6 +74,10 @@ Result<SqliteDatabase> SqliteDatabase::open(const Place& place, int flags) {
     if (code != SQLITE_OK) return database.error("open");
     sqlite3_extended_result_codes(handle, 1);
     sqlite3_db_config(handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+    // Even a reader holds locks for a moment, while it builds the index of the write-ahead log.
+    // SQLite waits through the VFS, so no time passes in the simulator.
+    constexpr int kBusyMilliseconds = 5000;
+    sqlite3_busy_timeout(handle, kBusyMilliseconds);
     return database;
 }
 

@@ -27,6 +27,9 @@ Result<SqliteDatabase> lock(const SqliteStorage::Setup& setup) {
     Result<SqliteDatabase> lock = SqliteDatabase::open({setup.directory + "/raft.lock", setup.vfs},
                                                        kFlags | SQLITE_OPEN_CREATE);
     if (!lock.ok()) return lock.error();
+    // Enough for `inspect` of earlier releases, which takes the lock for a moment.
+    constexpr int kLockMilliseconds = 500;
+    sqlite3_busy_timeout(lock.value().handle(), kLockMilliseconds);
     if (auto error = lock.value().execute("BEGIN EXCLUSIVE")) {
         if ((lock.value().code() & 0xff) != SQLITE_BUSY) return *std::move(error);
         return Error{"another process is using it (raft.lock is taken): stop that one first"};

@@ -91,6 +91,18 @@ TEST_F(InspectionTest, ShowsWhatIsThere) {
     }
 }
 
+// A shared lock conflicts with every attempt to take the lock, but it is no sign of a server.
+TEST_F(InspectionTest, DoesNotTryToTakeTheLock) {
+    ASSERT_NO_FATAL_FAILURE(run_server());
+    storage_.reset();
+    auto lock = SqliteDatabase::open({directory_.file("raft.lock"), ""}, SQLITE_OPEN_READONLY);
+    ASSERT_TRUE(lock.ok());
+    ASSERT_FALSE(lock.value().execute("BEGIN; SELECT count(*) FROM sqlite_schema"));
+    const Result<Inspection> found = inspect();
+    ASSERT_TRUE(found.ok()) << found.error().message;
+    EXPECT_FALSE(found.value().in_use);
+}
+
 TEST_F(InspectionTest, ShowsALogInFiles) {
     ASSERT_NO_FATAL_FAILURE(run_server());
     storage_.reset();
