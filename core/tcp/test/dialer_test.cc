@@ -26,7 +26,7 @@ class DialerTest : public testing::Test, public Dialer::User {
         append_frame(Handshake{ClusterId(7), ServerId(1)}, handshake_);
         accept();
     }
-    ~DialerTest() override { release_.set_value(); }
+    void TearDown() override { release_.set_value(); }
 
     void accept() {
         server_.async_accept([this](const auto& error, tcp::socket socket) {
