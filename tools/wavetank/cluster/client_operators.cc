@@ -115,7 +115,7 @@ int list_members(const Program& program, const ClientCall& call) {
         program.out << fmt::format(
             "{:>4}  {:<8} {}{}\n", id.value(), name_of(member_role_of(members, id)),
             server == nullptr ? "not in the cluster's file"
-                              : fmt::format("{}:{}", server->host, server->port),
+                              : to_string(Address{server->host, server->port}),
             id == leader->server ? ", leads" : "");
     }
     if (members.joint()) program.out << "a change is under way: " << members.to_string() << "\n";
@@ -142,7 +142,7 @@ int show_status(const Program& program, const Deployed& deployment) {
         const DeployedServer& server = deployment.servers[i];
         const std::optional<ServerStatus>& status = answers[i];
         silent = silent || !status;
-        const std::string address = fmt::format("{}:{}", server.host, server.port);
+        const std::string address = to_string(Address{server.host, server.port});
         const std::string id = fmt::to_string(server.id.value());
         if (!status) {
             rows.push_back({id, "no answer", "", "", "", "", address});

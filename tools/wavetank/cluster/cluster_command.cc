@@ -86,8 +86,9 @@ Then type the following; with --cuttable, 'stop' and 'start', not 'reload':
   wavetank cluster start --dir DIR 4
   wavetank client --cluster DIR/cluster.textproto member add 4
 
-start waits until the servers answer and there is a leader. stop and kill also
-stop servers that are no longer in the cluster's file, DIR/cluster.textproto.
+start waits until the servers answer and there is a leader. stop, kill and
+resume also reach servers that are no longer in the cluster's file,
+DIR/cluster.textproto. If it or a certificate is unusable, they only warn.
 
 exit code: 0 done, 1 not done, 64 wrong usage
 )";
@@ -213,7 +214,8 @@ int status(const Program& program, const ClusterCall& call, const LocalCluster& 
 struct Verb {
     const char* name;
     int (*run)(const Program&, const ClusterCall&, const LocalCluster&);
-    bool ends = false;  // also applies to servers that are no longer in the cluster's file
+    // Applies to all running servers, whatever the cluster's file says, and also if it is unusable.
+    bool needs_no_file = false;
 };
 constexpr Verb kVerbs[] = {
     {"start", start},
@@ -231,7 +233,8 @@ constexpr Verb kVerbs[] = {
     {"resume",
      [](const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
          return send_signal(program, call, cluster, SIGCONT);
-     }},
+     },
+     true},
     {"reload",
      [](const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
          return send_signal(program, call, cluster, SIGHUP);
@@ -292,7 +295,7 @@ Result<ClusterCall> read_cluster_call(const Arguments& given) {
 std::optional<Error> read_servers(const LocalCluster& cluster, const Verb& verb,
                                   ClusterCall* call) {
     std::vector<ServerId> left_over;
-    if (verb.ends) left_over = cluster.left_over();
+    if (verb.needs_no_file) left_over = cluster.left_over();
     for (const std::string& word : call->words) {
         const auto found = std::find_if(left_over.begin(), left_over.end(), [&](ServerId id) {
             return std::to_string(id.value()) == word;
@@ -323,7 +326,7 @@ std::optional<Error> check_size(const Arguments& given, const ClusterCall& call,
                     call.directory, servers.size(), servers.front().port)};
 }
 
-Result<LocalCluster> find_cluster(const Verb& verb, const ClusterCall& call,
+Result<LocalCluster> find_cluster(const Program& program, const Verb& verb, const ClusterCall& call,
                                   const Arguments& given) {
     const bool there = std::filesystem::exists(LocalCluster::file_in(call.directory));
     if (!call.size.tls.empty() && (there || verb.run != start)) {
@@ -331,7 +334,16 @@ Result<LocalCluster> find_cluster(const Verb& verb, const ClusterCall& call,
     }
     if (!there && verb.run == start) return LocalCluster::create(call.directory, call.size);
     Result<LocalCluster> cluster = LocalCluster::open(call.directory);
-    if (!cluster.ok()) return cluster;
+    if (!cluster.ok()) {
+        auto processes = LocalCluster::of_processes(call.directory);
+        if (!verb.needs_no_file || !processes) return cluster;
+        program.err << fmt::format("{}\nwarning: going on with the process ids in {}\n",
+                                   cluster.error().message, call.directory);
+        return *std::move(processes);
+    }
+    const auto& credentials = cluster.value().deployment().credentials;
+    const std::string flaw = credentials ? credentials->flaw() : "";
+    if (!flaw.empty()) program.err << "warning: " << flaw << "\n";
     if (auto wrong = check_size(given, call, cluster.value())) return *wrong;
     return cluster;
 }
@@ -343,7 +355,7 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     if (verb == nullptr) return unknown_verb(arguments.words.front());
     Result<ClusterCall> call = read_cluster_call(arguments);
     if (!call.ok()) return call.error();
-    const Result<LocalCluster> cluster = find_cluster(*verb, call.value(), arguments);
+    const Result<LocalCluster> cluster = find_cluster(program, *verb, call.value(), arguments);
     if (!cluster.ok()) return cluster.error();
     for (const std::string& notice : cluster.value().deployment().notices) {
         program.err << notice << "\n";

@@ -76,6 +76,7 @@ int not_done(const Program& program, const Error& why) {
 Result<ServerId> read_server(const ClusterCall& call, const LocalCluster& cluster,
                              const std::string& word) {
     if (word == "leader") {
+        if (!cluster.has_addresses()) return Error{"the leader is unknown; give a server's id"};
         const Result<ServerStatus> leader = cluster.await_leader(call.timeout);
         if (!leader.ok()) return leader.error();
         return leader.value().server;

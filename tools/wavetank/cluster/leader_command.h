@@ -2,19 +2,20 @@
 // knows nothing of elections runs on one host of a cluster at a time.
 //
 // When the leadership ends, the command and the processes in its group are killed at once, because
-// another server may start it soon. If this process is killed, a guard process kills them.
+// another server may start it soon. That also happens if this process is killed or frozen
+// (command_guard.h).
 #pragma once
-
-#include <sys/types.h>
 
 #include <atomic>
 #include <functional>
+#include <optional>
 #include <string>
 #include <thread>
 
 #include "core/applications/election/leadership.h"
 #include "core/base/ids.h"
 #include "core/tcp/operator_log.h"
+#include "tools/wavetank/cluster/command_guard.h"
 
 namespace wavetank {
 
@@ -35,17 +36,15 @@ class LeaderCommand {
     void work();
     void finish();
     void start(uint64_t term);
-    void kill();
-    void kill_group();
+    Instant end_of_lease() const;
+    MemberState follow(const MemberState& known);
     bool has_ended();
 
     const Leadership& leadership_;
     const ServerId server_;
     const std::string command_;
     const OperatorLog log_;
-    pid_t process_ = 0;  // zero: the command does not run
-    pid_t guard_ = 0;    // kills the command when `lifeline_` is closed
-    int lifeline_ = -1;
+    std::optional<GuardedCommand> running_;
     uint64_t term_ = 0;           // in which it was started
     std::function<void()> then_;  // written before `stopping_`
     std::atomic<bool> stopping_ = false;

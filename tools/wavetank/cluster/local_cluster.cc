@@ -20,6 +20,20 @@ namespace {
 
 constexpr Duration kLocalPatience = milliseconds(200);
 
+std::vector<ServerId> servers_with_pid_file(const std::string& directory) {
+    std::vector<ServerId> ids;
+    std::error_code failure;
+    for (const auto& file : std::filesystem::directory_iterator(directory, failure)) {
+        if (file.path().extension() != ".pid") continue;
+        const auto number =
+            read_number("a server", file.path().stem().string(), {.min = 1, .max = UINT32_MAX});
+        if (!number.ok()) continue;  // the relay
+        ids.emplace_back(static_cast<uint32_t>(number.value()));
+    }
+    std::sort(ids.begin(), ids.end());
+    return ids;
+}
+
 }  // namespace
 
 Result<Deployment> LocalCluster::new_deployment(const Size& size) {
@@ -97,6 +111,13 @@ Result<LocalCluster> LocalCluster::open(const std::string& directory) {
                         std::move(deployment.value()));
 }
 
+std::optional<LocalCluster> LocalCluster::of_processes(const std::string& directory) {
+    Deployed known;
+    for (const ServerId id : servers_with_pid_file(directory)) known.servers.emplace_back().id = id;
+    if (known.servers.empty()) return std::nullopt;
+    return LocalCluster(std::filesystem::weakly_canonical(directory).string(), std::move(known));
+}
+
 std::vector<ServerId> LocalCluster::servers() const {
     std::vector<ServerId> ids;
     for (const DeployedServer& server : deployment_.servers) ids.push_back(server.id);
@@ -112,17 +133,8 @@ KeptProcess LocalCluster::process(ServerId id) const {
 }
 
 std::vector<ServerId> LocalCluster::left_over() const {
-    std::vector<ServerId> ids;
-    std::error_code failure;
-    for (const auto& file : std::filesystem::directory_iterator(directory_, failure)) {
-        if (file.path().extension() != ".pid") continue;
-        const auto number =
-            read_number("a server", file.path().stem().string(), {.min = 1, .max = UINT32_MAX});
-        if (!number.ok()) continue;  // the relay
-        const ServerId id(static_cast<uint32_t>(number.value()));
-        if (deployment_.find(id) == nullptr && process(id).find()) ids.push_back(id);
-    }
-    std::sort(ids.begin(), ids.end());
+    std::vector<ServerId> ids = servers_with_pid_file(directory_);
+    std::erase_if(ids, [&](ServerId id) { return deployment_.find(id) || !process(id).find(); });
     return ids;
 }
 

@@ -52,6 +52,10 @@ class LocalCluster {
                                        const std::vector<Deployment>& seen);
     // Opens a directory made by `create`.
     static Result<LocalCluster> open(const std::string& directory);
+    // The servers that were ever started in this directory, for when `open` fails. They have no
+    // addresses, so they can only be sent signals. Nothing if there are none.
+    static std::optional<LocalCluster> of_processes(const std::string& directory);
+    bool has_addresses() const { return deployment_.servers.front().port != 0; }
     static std::string file_in(const std::string& directory) {
         return directory + "/cluster.textproto";
     }

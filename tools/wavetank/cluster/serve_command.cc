@@ -1,17 +1,15 @@
 // `wavetank serve`: runs one server of a real cluster until a signal arrives.
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <csignal>
-#include <mutex>
 #include <thread>
 
 #include "tools/wavetank/cluster/commands.h"
+#include "tools/wavetank/cluster/server_log.h"
 #include "tools/wavetank/cluster/service.h"
 
 namespace wavetank {
@@ -56,8 +54,8 @@ While leading:
   COMMAND has WAVETANK_SERVER and WAVETANK_TERM in its environment. It is killed
   when the leadership ends, and gets a SIGTERM and ten seconds when this server
   is stopped. If it ends by itself, it is started again after a second.
-  If this server is killed (kill -9), COMMAND and the processes that it has
-  started are killed, too, except those that leave its process group (setsid).
+  If this server is killed or frozen, COMMAND and the processes that it has
+  started are killed, except those that leave its process group (setsid).
 
 Starting:
   Without a database in DIR, the server starts only with --create or --join.
@@ -164,18 +162,21 @@ sigset_t block_signals() {
     return signals;
 }
 
-OperatorLog log_to(std::ostream& err, ServerId id) {
-    // The server and its gateway write from different threads.
-    return [&err, id, mutex = std::make_shared<std::mutex>()](const std::string& line) {
-        const std::lock_guard lock(*mutex);
-        const auto now =
-            std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
-        const auto part = now.time_since_epoch().count() % 1000;
-        err << fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z [{}] {}\n",
-                           fmt::gmtime(std::chrono::system_clock::to_time_t(now)), part, id.value(),
-                           line)
-            << std::flush;
-    };
+// Opening creates nothing, but may wait long for a name server. So SIGTERM and SIGINT end the
+// process at once during that time. Requires that they are blocked.
+Result<std::unique_ptr<Service>> open_interruptibly(const ServeRequest& request,
+                                                    const OperatorLog& log) {
+    sigset_t ending;
+    ::sigemptyset(&ending);
+    for (const int signal : {SIGTERM, SIGINT}) {
+        ::sigaddset(&ending, signal);
+        std::signal(signal, [](int) { std::_Exit(kExitPassed); });
+    }
+    ::pthread_sigmask(SIG_UNBLOCK, &ending, nullptr);
+    Result<std::unique_ptr<Service>> opened = Service::open(request, log);
+    ::pthread_sigmask(SIG_BLOCK, &ending, nullptr);
+    for (const int signal : {SIGTERM, SIGINT}) std::signal(signal, SIG_DFL);
+    return opened;
 }
 
 // Each connection needs a file handle, and the disk needs a few. The usual limit of 1,024 is too
@@ -190,9 +191,11 @@ void raise_file_limit() {
 
 int serve(const Program& program, const ServeRequest& request, const StartBeside& start) {
     const sigset_t signals = block_signals();
+    // A log without a reader, or at the limit of its size, must not end the server.
+    for (const int signal : {SIGPIPE, SIGXFSZ}) std::signal(signal, SIG_IGN);
     raise_file_limit();
     const OperatorLog log = log_to(program.err, request.id);
-    const Result<std::unique_ptr<Service>> opened = Service::open(request, log);
+    const Result<std::unique_ptr<Service>> opened = open_interruptibly(request, log);
     const Result<std::shared_ptr<void>> beside = opened.ok() ? start(log) : opened.error();
     if (!beside.ok()) {
         program.err << "wavetank serve: " << beside.error().message << "\n";
