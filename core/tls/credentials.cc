@@ -19,10 +19,6 @@
 namespace wavetank {
 namespace {
 
-// A problem can end without a change of the files: the process has file handles again, or the
-// certificate's time has come.
-constexpr std::chrono::seconds kRetryFilesAfter(1);
-
 // A text that changes when one of the files changes, or its mode or owner.
 std::string state_of(const TlsFiles& files) {
     std::string text;
@@ -254,10 +250,10 @@ std::string Credentials::objection_to(const Loaded& renewed) const {
 void Credentials::renew() {
     std::string state = state_of(files_);
     const bool changed = state != seen_;
-    const auto now = std::chrono::steady_clock::now();
-    if (!changed && (problem_.empty() || now - tried_at_ < kRetryFilesAfter)) return;
+    // A problem can end without a change of the files: the process has file handles again, or the
+    // certificate's time has come.
+    if (!changed && problem_.empty()) return;
     seen_ = std::move(state);
-    tried_at_ = now;
     Result<std::shared_ptr<const Loaded>> loaded = read(files_);
     std::string problem = loaded.ok() ? objection_to(*loaded.value()) : loaded.error().message;
     if (!changed && problem == problem_) return;

@@ -4,10 +4,9 @@
 // TLS 1.3 only; both sides show a certificate; nothing is remembered from one connection to the
 // next. When the files change, later connections use the new ones, so certificates can be renewed
 // without a restart. If the new files cannot be used, the old certificate stays in use, and they
-// are tried again later.
+// are tried again for each connection.
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -66,7 +65,6 @@ class Credentials {
     std::shared_ptr<const Loaded> loaded_;
     std::string seen_;     // state of the files when they were last loaded
     std::string problem_;  // with the files at that time; empty if they are in use
-    std::chrono::steady_clock::time_point tried_at_;
     std::function<void(const std::string&)> tell_;
 };
 
