@@ -76,7 +76,7 @@ Result<SqliteDatabase> SqliteDatabase::open(const Place& place, int flags) {
     sqlite3_db_config(handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
     // Even a reader holds locks for a moment, while it builds the index of the write-ahead log.
     // SQLite waits through the VFS, so no time passes in the simulator.
-    constexpr int kBusyMilliseconds = 5000;
+    constexpr int kBusyMilliseconds = 2000;
     sqlite3_busy_timeout(handle, kBusyMilliseconds);
     return database;
 }
