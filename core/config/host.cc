@@ -1,3 +1,4 @@
+// Names are left to the look-up; only text that can be no name is checked here.
 #include "core/config/host.h"
 
 #include <arpa/inet.h>

@@ -1,3 +1,4 @@
+// One socket for each attempt, and a timer that begins the next one.
 #include "core/tcp/address_race.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// A table of names, owned together by its users and its detached threads.
 #include "core/tcp/name_lookup.h"
 
 #include <pthread.h>

@@ -1,3 +1,4 @@
+// Asks whether standard error has room before each write.
 #include "tools/wavetank/cluster/server_log.h"
 
 #include <fmt/chrono.h>
