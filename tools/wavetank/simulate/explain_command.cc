@@ -29,7 +29,8 @@ Also prints which faults and settings a failure needs, and what happens without
 the last message.
 
   --as FORMAT   write it for another tool: perfetto, shiviz, jepsen or mermaid
-  --to FILE     the file to write; default: failure.html, or as --help=all says
+  --to FILE     the file to write; default: failure.html, run.html for a run
+                that passes, or as --help=all says
   --timeout T   real time of one run, as for 'run'
   --no-conformance   as for 'run'
 
@@ -170,7 +171,9 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
         return kExitUnknown;
     }
 
-    const std::string file = arguments.has("to") ? arguments.text("to") : format.file;
+    const bool is_page = &format == &formats()[0];
+    const char* usual = is_page && record.verdict == Verdict::Pass ? "run.html" : format.file;
+    const std::string file = arguments.has("to") ? arguments.text("to") : usual;
     if (const auto problem = write_run(runner, file, format, run, session, session.runs[0])) {
         if (runner.signal() != 0) return kExitSignal + runner.signal();
         program.out << result_text(session,
@@ -178,7 +181,6 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
         program.err << *problem << "\n";
         return kExitNotWritten;
     }
-    const bool is_page = &format == &formats()[0];
     program.out << result_text(
                        session,
                        {.colour = program.out_has_colour, .brief = !is_page, .is_explained = true})

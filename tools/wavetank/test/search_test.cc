@@ -73,7 +73,10 @@ TEST_F(SearchTest, ExplainNamesWhatTheFailureNeeds) {
     EXPECT_THAT(needs, HasSubstr("- At 1s: crash the leader"));
     EXPECT_THAT(needs, Not(HasSubstr("clock")));
     EXPECT_TRUE(std::filesystem::exists(folder_ + "/failure.html"));
+    const std::string failure = read("failure.html");
     EXPECT_THAT(search("explain 1 calm.textproto").out, Not(HasSubstr("it needs")));
+    EXPECT_TRUE(std::filesystem::exists(folder_ + "/run.html"));
+    EXPECT_TRUE(read("failure.html") == failure) << "a run that passes has replaced it";
 }
 
 // Either crash is enough for a second term, so neither of them alone is needed.
