@@ -7,6 +7,12 @@ target_link_libraries(election PRIVATE wavetank_core_applications_election)
 add_executable(scheduler example.cc)
 target_link_libraries(scheduler PRIVATE wavetank_application)
 set_target_properties(scheduler PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/applications)
+foreach(words "" "1" "x folder" "4 folder" "1 folder old")
+    string(MAKE_C_IDENTIFIER "scheduler_usage_${words}" name)
+    separate_arguments(words)
+    add_test(NAME ${name} COMMAND scheduler ${words})
+    set_tests_properties(${name} PROPERTIES PASS_REGULAR_EXPRESSION "^usage: scheduler" TIMEOUT 60)
+endforeach()
 
 # The tests with real servers run the program.
 add_dependencies(tools_applications_election_test election)
