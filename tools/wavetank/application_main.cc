@@ -87,15 +87,26 @@ std::vector<const Subcommand*> all_commands() {
     return all;
 }
 
-int application_main(int count, char** words, MakeMachine machine,
-                     std::vector<const Subcommand*> own) {
+const Subcommand& text_client_command() {
     static const Subcommand kTextClientCommand{.name = "client",
                                                .summary = "send commands and queries to a cluster",
                                                .options = kClientCommand.options,
                                                .run = kClientCommand.run,
                                                .help = kClientHelp};
-    if (!machine()->examples().empty())
-        own.insert(own.begin(), {&kTestCommand, &kTextClientCommand});
+    return kTextClientCommand;
+}
+
+int application_main(int count, char** words, MakeMachine machine,
+                     std::vector<const Subcommand*> own) {
+    if (!machine()->examples().empty()) {
+        const auto is_client = [](const Subcommand* mine) {
+            return std::string_view(mine->name) == "client";
+        };
+        if (std::none_of(own.begin(), own.end(), is_client)) {
+            own.insert(own.begin(), &text_client_command());
+        }
+        own.insert(own.begin(), &kTestCommand);
+    }
     const SimulationEngine engine(machine);
     return program_main(count, words, {machine, &engine, with_usual(std::move(own))});
 }

@@ -17,6 +17,9 @@ namespace wavetank {
 // The commands of `wavetank`.
 std::vector<const Subcommand*> all_commands();
 
+// The `client` of an application, for a program that extends it.
+const Subcommand& text_client_command();
+
 // Returns the exit code.
 int application_main(int count, char** words, MakeMachine machine,
                      std::vector<const Subcommand*> own = {});
