@@ -59,6 +59,8 @@ options of start:
   --announce NAME
                  for a new cluster: announce it under this name, so that clients
                  find it with '--cluster find:NAME' (`announce` in its file)
+  --spread       for a new cluster: followers serve clients, too (the options
+                 `follower_reads` and `forward_proposals` in its file)
   --cuttable     put a relay process between the servers, so that links can be
                  cut; for a cluster that is not running. Changes of its file
                  then need a 'stop' and 'start' of all servers
@@ -276,6 +278,7 @@ Result<ClusterCall> read_cluster_call(const Arguments& given) {
         return Error{"--announce needs a name of 1 to 63 letters, digits, '.', '_' or '-'"};
     }
     if (auto error = read_option(given, "timeout", &call.timeout)) return *error;
+    call.size.spread = given.has("spread");
     call.cuttable = given.has("cuttable");
     call.join = given.has("join");
     call.one_way = given.has("one-way");
@@ -366,7 +369,8 @@ const Subcommand kClusterCommand{
     .name = "cluster",
     .summary = "start and stop a real cluster on this machine",
     .options =
-        "dir= servers= port= timeout= how= tls= while-leading= announce= cuttable join one-way",
+        "dir= servers= port= timeout= how= tls= while-leading= announce= cuttable join one-way "
+        "spread",
     .run = run_cluster,
     .help = kClusterHelp,
     .more_help = [] { return std::string(kMoreClusterHelp); }};

@@ -28,6 +28,8 @@ Result<Deployment> LocalCluster::new_deployment(const Size& size) {
     deployment.cluster = 1 + device();
     deployment.announce = size.announce;
     if (size.whole_log) deployment.options.snapshot_entries = deployment.options.snapshot_bytes = 0;
+    if (size.spread) deployment.options.follower_reads = true;
+    if (size.spread) deployment.options.forward_proposals = true;
     if (!size.tls.empty()) {
         const Result<uint64_t> cluster = cluster_of_certificates(size.tls);
         if (!cluster.ok()) return cluster.error();

@@ -40,6 +40,7 @@ class LocalCluster {
         bool http = false;  // with an HTTP gateway for each, kHttpPortsAfter above its port; in TLS
         // only if the folder has a certificate for it
         bool whole_log = false;  // the servers take no snapshots by themselves
+        bool spread = false;     // followers serve clients, too
     };
     // A new cluster on the loopback address. Its number is new, or the one in the certificates.
     static Result<Deployment> new_deployment(const Size& size);
