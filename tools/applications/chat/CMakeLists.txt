@@ -1,9 +1,11 @@
 wavetank_layer(NAME tools/applications/chat
-    SOURCES chat.cc
+    SOURCES chat.cc exchange.cc links.cc
     DEPS core/application
+    LIBS fmt::fmt
     TEST_DEPS tools/throughput reports)
 wavetank_application(chat)
-target_sources(chat PRIVATE commands.cc measure.cc pull.cc talk.cc)
+target_sources(chat PRIVATE blocking_client.cc commands.cc fetch.cc link.cc measure.cc peers_file.cc pull.cc
+               screen.cc serve.cc talk.cc)
 target_link_libraries(chat PRIVATE wavetank_tools_applications_chat)
 
 # The tests with real servers run the program.

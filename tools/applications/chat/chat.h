@@ -18,14 +18,28 @@
 // The messages of an inbox have the numbers 1, 2, 3, and so on. A client remembers the last number
 // that it has shown, and asks for what comes after it. So it gets each message once, no matter
 // which server answers.
+//
+// For linked clusters (exchange.h). There, `register` also moves a user to this cluster, and `send`
+// replies 0 if the message is still on its way. SELF and PEER are numbers of clusters.
+//
+//   command                              reply
+//   link SELF PEER, unlink PEER          how many peers this cluster has
+//   accept OFFER                         how many messages of the offer are new
+//   flush NAME                           how many messages no longer wait for earlier ones
+//
+//   query                                answer
+//   home NAME                            unlinked, unknown, away PEER, arriving PEERS that have yet
+//                                        to send what they have, or here [PEERS that are silent]
+//   peers                                a table of the links
+//   received SELF PEER                   the number of the last record from PEER
+//   offer SELF PEER AFTER                records for PEER (links.h)
 #pragma once
 
-#include <deque>
-#include <map>
-#include <set>
 #include <string>
 
 #include "core/application/application.h"
+#include "tools/applications/chat/exchange.h"
+#include "tools/applications/chat/inbox.h"
 
 namespace wavetank {
 
@@ -33,42 +47,23 @@ class Chat final : public Application {
  public:
     std::string apply(const Command& command) override;
     std::string query(std::string_view question) const override;
-    void state(Archive& archive) override { archive(inboxes_, groups_); }
+    void state(Archive& archive) override;
     std::string complaint() const override;
     std::vector<std::string> examples() const override;
 
  private:
-    struct Message {
-        std::string from;
-        std::string text;
-    };
-    // Messages taken from one other cluster. There they have numbers in the same order.
-    struct Taken {
-        uint64_t last = 0;
-        uint64_t count = 0;
-    };
-    struct Inbox {
-        bool registered = false;  // otherwise it waits for its user, or for another cluster
-        uint64_t sent = 0;        // the number of the newest message
-        uint64_t read = 0;        // the number of the last message that was read
-        std::deque<Message> unread;
-        std::map<uint64_t, Taken> taken;  // by cluster
-
-        void add(std::string_view from, std::string_view text);
-        // Returns the unread messages after this number, as lines.
-        std::string after(uint64_t number) const;
-    };
+    using Inbox = chat::Inbox;
 
     std::string send(const std::string& from, std::string_view to, std::string_view text);
-    static std::string read(Inbox& inbox, std::string_view number);
-    static std::string take(Inbox& inbox, std::string_view cluster_and_lines);
+    std::string read(const std::string& name, Inbox& inbox, std::string_view number);
+    std::string take(const std::string& name, Inbox& inbox, std::string_view cluster_and_lines);
     std::string elsewhere(std::string_view after) const;
     std::string here(std::string_view names) const;
     const Inbox* find(std::string_view name) const;
     bool registered(std::string_view name) const;
 
-    std::map<std::string, Inbox, std::less<>> inboxes_;
-    std::map<std::string, std::set<std::string>, std::less<>> groups_;
+    chat::Mail mail_;
+    chat::Exchange exchange_;
 };
 
 }  // namespace wavetank

@@ -8,6 +8,9 @@ namespace wavetank {
 extern const Subcommand kTalkCommand;
 extern const Subcommand kPullCommand;
 extern const Subcommand kMeasureCommand;
+extern const Subcommand kLinkCommand;
+extern const Subcommand kChatClusterCommand;
+extern const Subcommand kServeChatCommand;
 
 // The cluster whose file is the value of this option. The error says what is wrong, also if there
 // are words besides the options.

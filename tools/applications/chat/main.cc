@@ -7,5 +7,6 @@
 int main(int count, char** words) {
     return wavetank::main<wavetank::Chat>(
         count, words,
-        {&wavetank::kTalkCommand, &wavetank::kPullCommand, &wavetank::kMeasureCommand});
+        {&wavetank::kTalkCommand, &wavetank::kPullCommand, &wavetank::kLinkCommand,
+         &wavetank::kMeasureCommand, &wavetank::kChatClusterCommand, &wavetank::kServeChatCommand});
 }

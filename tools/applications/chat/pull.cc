@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <sstream>
 
+#include "core/application/refuse.h"
 #include "tools/applications/chat/commands.h"
+#include "tools/applications/chat/fetch.h"
 
 namespace wavetank {
 namespace {
@@ -16,6 +18,8 @@ constexpr const char* kPullHelp = R"(usage: wavetank pull --from FILE --cluster 
 Takes messages from another cluster: those for names that are not registered
 there, but are registered here. Each message arrives once, also if this command
 is interrupted and started again, or runs twice at the same time.
+Linked clusters (see 'wavetank link --help') need no pull. Between them, it does
+at once what their servers do by themselves.
 
   --from FILE     the other cluster's file
   --cluster FILE  the file of the cluster that gets the messages
@@ -23,8 +27,8 @@ is interrupted and started again, or runs twice at the same time.
 example:
   wavetank pull --from west/cluster.textproto --cluster east/cluster.textproto
 
-exit code: 0 all messages were taken, 2 a cluster did not answer, 64 wrong usage
-or file
+exit code: 0 all messages were taken, 2 a cluster did not answer or refused, 64
+wrong usage or file
 )";
 
 constexpr std::size_t kNamesAtOnce = 16;  // an inbox may have 1 MB
@@ -37,7 +41,8 @@ std::vector<std::string> words_of(const std::string& text) {
 }
 
 enum class Kind { Query, Command };
-// The replies in the order of the texts.
+// The replies in the order of the texts. An error if one is refused, so that nothing is dropped
+// that was not taken.
 Result<std::vector<std::string>> ask(const Deployed& cluster, Kind kind,
                                      const std::vector<std::string>& texts) {
     std::vector<std::string> replies;
@@ -48,6 +53,10 @@ Result<std::vector<std::string>> ask(const Deployed& cluster, Kind kind,
             replies.push_back(std::move(*reply));
         }
     });
+    for (const std::string& reply : replies) {
+        if (!refusal_in(reply) && (kind == Kind::Query || begins_with_number(reply))) continue;
+        return Error{fmt::format("cluster {} replies: {}\n", cluster.cluster, reply_text(reply))};
+    }
     if (replies.size() == texts.size()) return replies;
     return Error{fmt::format("cluster {} does not answer; start this command again later\n{}",
                              cluster.cluster, complaints_about(cluster))};
@@ -103,6 +112,19 @@ Result<uint64_t> pull_all(const Deployed& from, const Deployed& to) {
     }
 }
 
+// `take` would double the messages that linked clusters pass on at the same time.
+Result<uint64_t> pull_or_fetch(const Deployed& from, const Deployed& to) {
+    chat::BlockingClient source(from, {});
+    chat::BlockingClient target(to, {});
+    const Result<bool> linked = chat::has_link(source, to.cluster);
+    if (!linked.ok()) return Error{linked.error().message + "\n" + complaints_about(from)};
+    if (!linked.value()) return pull_all(from, to);
+    // The source must first learn who has moved.
+    Result<uint64_t> count = chat::fetch_waiting({.from = target, .to = source});
+    if (count.ok()) count = chat::fetch_waiting({.from = source, .to = target});
+    return count.ok() ? count : Error{count.error().message + "\n"};
+}
+
 Result<int> run_pull(const Program& program, const Arguments& given) {
     const Result<Deployed> from = read_cluster(given, "from");
     if (!from.ok()) return from.error();
@@ -111,7 +133,7 @@ Result<int> run_pull(const Program& program, const Arguments& given) {
     if (from.value().cluster == to.value().cluster) {
         return Error{"--from and --cluster name the same cluster"};
     }
-    const Result<uint64_t> count = pull_all(from.value(), to.value());
+    const Result<uint64_t> count = pull_or_fetch(from.value(), to.value());
     if (!count.ok()) {
         program.err << count.error().message;
         return kExitUnknown;

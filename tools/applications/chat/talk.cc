@@ -1,35 +1,47 @@
 // `chat talk`: one user at a terminal. One lane sends the lines that the user types, another waits
 // for new messages. Both go on at the next server when theirs fails. A line is repeated under the
-// same request id, so it is sent once. Messages have numbers, so each is shown once.
+// same request id, so it is sent once. Messages have numbers, so each is shown once. A message is
+// marked as read only after its output has succeeded.
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
 
 #include "core/application/refuse.h"
+#include "core/process/signal_guard.h"
 #include "tools/applications/chat/commands.h"
+#include "tools/applications/chat/screen.h"
+#include "tools/applications/chat/words.h"
 
 namespace wavetank {
 namespace {
 
-constexpr const char* kTalkHelp = R"(usage: wavetank talk --cluster FILE --as NAME
+constexpr const char* kTalkHelp = R"(usage: wavetank talk --cluster FILE --as NAME [OPTIONS]
 
 Sends what you type, and shows the messages that you get, also those that came
 while you were away. If a server fails, it goes on at another one: no message is
-lost or shown twice. Ends at the end of the input (Ctrl-D).
+lost or shown twice. Ends at the end of the input (Ctrl-D). What it could not
+show stays unread. Among linked clusters, it moves you to this one.
 
   NAME TEXT      send TEXT to a user
   #GROUP TEXT    send TEXT to the members of a group
   /join #GROUP   become a member; /leave #GROUP ends it
+
+  --wait T       how long to wait at the start for linked clusters; default 5s
+  --tls DIR      the certificates; the default is the folder that FILE names
 
 examples:
   wavetank talk --cluster here/cluster.textproto --as alice
   echo 'bob see you at 9' | wavetank talk --cluster FILE --as alice
 
 exit code: 0 all was sent, 1 something was refused, 2 no server answered,
-64 wrong usage or file
+64 wrong usage or file, 74 the output failed
 )";
 
 constexpr Duration kKeyboardPause = milliseconds(20);
+constexpr Duration kHomeCheck = seconds(2);  // how often a quiet talk asks where its user is
+// A registration loses against a concurrent one in another cluster. The next one wins.
+constexpr int kRegistrationsMax = 3;
 
 // Lines from standard input, without blocking.
 class Keyboard {
@@ -59,18 +71,26 @@ class Keyboard {
 
 class Talk {
  public:
-    Talk(const Program& program, const Deployed& cluster, std::string name)
+    Talk(const Program& program, const Deployed& cluster, std::string name, Duration wait)
         : program_(program),
           cluster_(cluster),
           name_(std::move(name)),
+          wait_(wait),
           loop_(ClientLoop::make(client_setup(cluster, [](const std::string&) {}))) {}
 
     // Returns the exit code.
     int run() {
-        loop_->add([this](ClientLoop::Lane& lane) { send_lines(lane); });
+        loop_->add([this](ClientLoop::Lane& lane) {
+            send_lines(lane);
+            loop_->stop();
+        });
+        loop_->add([this](ClientLoop::Lane& lane) { await_signal(lane); });
         loop_->run();
+        if (signals_.caught() != 0) return kExitSignal + signals_.caught();
         if (code_ == kExitUnknown) program_.err << complaints_about(cluster_);
-        return code_;
+        if (screen_.failure().empty()) return code_;
+        program_.err << "the output failed, so messages stay unread: " << screen_.failure() << "\n";
+        return code_ == kExitPassed ? kExitNotWritten : code_;
     }
 
  private:
@@ -79,32 +99,90 @@ class Talk {
         code_ = kExitFailed;
     }
 
-    void send_lines(ClientLoop::Lane& lane) {
+    void unanswered(const ClientSession& session, const std::string& words) {
+        refused(session.forbidden().empty() ? words : session.forbidden());
+        if (session.forbidden().empty()) code_ = kExitUnknown;
+    }
+
+    void await_signal(ClientLoop::Lane& lane) {
+        while (signals_.caught() == 0) lane.rest(kKeyboardPause);
         ClientSession session = session_of(*loop_, lane, shared_);
-        const std::optional<std::string> registered = session.call(false, "register " + name_);
-        if (!registered) {
-            refused(session.forbidden().empty() ? "no server answers" : session.forbidden());
-            if (session.forbidden().empty()) code_ = kExitUnknown;
+        mark_read(session);
+        loop_->stop();
+    }
+
+    // Registers the user, and waits until linked clusters have sent what they hold for them. Only
+    // then do new messages of this user come after those from their former cluster.
+    bool arrive(ClientLoop::Lane& lane, ClientSession& session) {
+        for (int i = 0; i < kRegistrationsMax && (i == 0 || home_.starts_with("away")); ++i) {
+            const std::optional<std::string> reply = session.call(false, "register " + name_);
+            if (reply && !begins_with_number(*reply)) {
+                refused("this cluster has no chat; it replied: " + reply_text(*reply));
+                return false;
+            }
+            auto home = reply ? session.call(true, "home " + name_) : std::nullopt;
+            if (!home) {
+                unanswered(session, "no server answers");
+                return false;
+            }
+            const Instant give_up = lane.now() + wait_;
+            while (home) {
+                home_ = refusal_in(*home) ? "unlinked" : *home;  // earlier releases refuse it
+                if (!home_.starts_with("arriving")) break;
+                home = session.watch("home " + name_, home_, give_up - lane.now());
+            }
+        }
+        report_home();
+        return true;
+    }
+
+    void report_home() {
+        std::string_view clusters = home_;
+        const bool away = chat::cut(clusters) == "away";
+        if (clusters.empty()) return;
+        program_.err << (away ? fmt::format("{} has moved to cluster {}, and gets messages there",
+                                            name_, clusters)
+                              : fmt::format("no answer from cluster {}; its messages come later",
+                                            clusters))
+                     << std::endl;
+    }
+
+    // The cluster may have got its first link, or the user may have moved.
+    void check_home(ClientLoop::Lane& lane, ClientSession& session) {
+        const std::optional<std::string> home = session.call(true, "home " + name_);
+        if (!home || refusal_in(*home) || *home == home_) return;
+        if (home_ == "unlinked") {
+            arrive(lane, session);
             return;
         }
-        if (!begins_with_number(*registered)) {
-            return refused("this cluster has no chat; it replied: " + reply_text(*registered));
-        }
+        home_ = *home;
+        if (home_.starts_with("away")) report_home();
+    }
+
+    void send_lines(ClientLoop::Lane& lane) {
+        ClientSession session = session_of(*loop_, lane, shared_);
+        if (!arrive(lane, session)) return;
         loop_->add([this](ClientLoop::Lane& other) { receive(other); });
         Keyboard keyboard;
-        for (uint64_t number = 1; !keyboard.ended();) {
+        for (uint64_t number = 1; !keyboard.ended() && signals_.caught() == 0;) {
             const std::optional<std::string> line = keyboard.next();
             if (line) {
                 send(session, *line, fmt::format("{}-{}", lane.id().value(), number++));
+            } else if (screen_.ended()) {
+                break;
             } else {
                 lane.rest(kKeyboardPause);
             }
         }
-        while (show(session.call(true, question()))) {
+        std::optional<std::string> inbox = session.call(true, question());
+        while (show(lane, inbox)) inbox = session.call(true, question());
+        if (!inbox) return unanswered(session, "no server answers; messages may be waiting");
+        // The other lane may show more while this one waits.
+        finished_ = true;
+        if (!mark_read(session)) {
+            return unanswered(session, "no server answers; the last messages may come again");
         }
-        session.call(false, fmt::format("read {} {}", name_, shown_));
         session.close();
-        loop_->stop();
     }
 
     void send(ClientSession& session, const std::string& line, const std::string& id) {
@@ -131,38 +209,57 @@ class Talk {
     void receive(ClientLoop::Lane& lane) {
         ClientSession session = session_of(*loop_, lane, shared_);
         while (session.forbidden().empty()) {
-            if (!show(session.watch(question(), ""))) continue;
-            session.call(false, fmt::format("read {} {}", name_, shown_));
+            const std::optional<std::string> inbox = session.watch(question(), "", kHomeCheck);
+            if (finished_ || screen_.ended()) return;
+            show(lane, inbox);
+            mark_read(session);
+            if (!inbox) check_home(lane, session);
         }
         refused(session.forbidden());
     }
 
     std::string question() const { return fmt::format("inbox {} {}", name_, shown_); }
 
-    // Prints the messages that were not shown yet. False if there is no message. The other lane may
-    // have asked at the same time, and got the same ones.
-    bool show(const std::optional<std::string>& inbox) {
-        std::string_view rest = inbox ? *inbox : std::string_view();
-        while (!rest.empty()) {
-            const std::string_view line = rest.substr(0, rest.find('\n'));
-            rest.remove_prefix(line.size() + 1);
-            const std::size_t from = line.find(' ') + 1;
-            const std::size_t text = line.find(' ', from) + 1;
-            const uint64_t number = std::stoull(std::string(line.substr(0, from)));
+    // False if no server has answered.
+    bool mark_read(ClientSession& session) {
+        const uint64_t shown = shown_;
+        if (shown == marked_) return true;
+        const std::string command = fmt::format("read {} {}", name_, shown);
+        const uint64_t expired = session.expired();
+        bool done = session.call(false, command).has_value();
+        if (session.expired() != expired) done = session.call(false, command).has_value();
+        if (done) marked_ = std::max(marked_, shown);
+        return done;
+    }
+
+    // Prints the messages that were not shown yet. False if there is no message, or if the output
+    // has ended. The other lane may have asked at the same time, and got the same ones.
+    bool show(ClientLoop::Lane& lane, const std::optional<std::string>& inbox) {
+        if (!inbox || inbox->empty()) return false;
+        for (std::string_view rest = *inbox; !rest.empty();) {
+            std::string_view text = chat::cut(rest, '\n');
+            const uint64_t number = chat::number_in(chat::cut(text));
+            const std::string_view from = chat::cut(text);
             if (number <= shown_) continue;
+            if (!screen_.show(fmt::format("{}: {}\n", from, text))) break;
             shown_ = number;
-            program_.out << line.substr(from, text - 1 - from) << ": " << line.substr(text) << "\n";
         }
-        program_.out.flush();
-        return inbox && !inbox->empty();
+        lane.rest(nanoseconds(1));  // lets the loop read the clock, since output can take long
+        return !screen_.ended();
     }
 
     const Program& program_;
     const Deployed& cluster_;
     const std::string name_;
+    const Duration wait_;
+    const SignalGuard signals_{SignalGuard::Second::Ends};
+    chat::Screen screen_{signals_};
     SharedSession shared_;
     const std::unique_ptr<ClientLoop> loop_;
-    uint64_t shown_ = 0;  // the number of the last message that was shown
+    std::string home_;     // the last answer to `home`
+    uint64_t shown_ = 0;   // the number of the last message that was shown
+    uint64_t marked_ = 0;  // and that was marked as read
+    bool finished_ = false;
     int code_ = kExitPassed;
 };
 
@@ -173,14 +270,20 @@ Result<int> run_talk(const Program& program, const Arguments& given) {
     if (name.empty() || name.find_first_of(" #\n") != std::string::npos) {
         return Error{"--as needs a name without spaces and '#'"};
     }
-    return Talk(program, cluster.value(), name).run();
+    Duration wait = seconds(5);
+    if (auto error = read_option(given, "wait", &wait)) return *error;
+    if (::fcntl(STDOUT_FILENO, F_GETFD) < 0) {  // a socket would get its number
+        program.err << "the output is closed, so no message could be shown\n";
+        return kExitNotWritten;
+    }
+    return Talk(program, cluster.value(), name, wait).run();
 }
 
 }  // namespace
 
 const Subcommand kTalkCommand{.name = "talk",
                               .summary = "send and receive messages as a user",
-                              .options = "cluster= as=",
+                              .options = "cluster= as= wait= tls=",
                               .run = run_talk,
                               .help = kTalkHelp};
 
