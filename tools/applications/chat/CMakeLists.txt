@@ -1,6 +1,6 @@
 wavetank_layer(NAME tools/applications/chat
     SOURCES chat.cc exchange.cc links.cc
-    DEPS core/application
+    DEPS core/application core/base core/client core/process
     LIBS fmt::fmt
     TEST_DEPS tools/throughput reports)
 wavetank_application(chat)

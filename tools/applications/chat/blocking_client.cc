@@ -1,3 +1,4 @@
+// Hands each job to the thread that runs the connections, and waits for its result.
 #include "tools/applications/chat/blocking_client.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Commands of links, the records between clusters, and the order in which messages are delivered.
 #include "tools/applications/chat/exchange.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Asks one cluster for offers, and has the other one accept them.
 #include "tools/applications/chat/fetch.h"
 
 #include <fmt/format.h>

@@ -34,7 +34,7 @@ exit code: 0 linked, 2 the files are written, but the servers have no link yet,
 constexpr std::chrono::milliseconds kLinkCheck(50);
 
 struct Named {
-    chat::Peer peer;
+    chat::PeerName peer;
     Deployed deployed;
     bool local = false;  // its file is here
 };
@@ -44,7 +44,7 @@ Result<std::vector<Named>> read_clusters(const Arguments& given) {
     std::vector<Named> clusters;
     for (const std::string& word : given.words) {
         const bool local = !word.starts_with("find:");
-        const chat::Peer peer{.cluster = word, .tls = local ? "" : given.text("tls")};
+        const chat::PeerName peer{.cluster = word, .tls = local ? "" : given.text("tls")};
         Result<Deployed> deployed = chat::load_peer(peer);
         if (!deployed.ok()) return deployed.error();
         for (const Named& other : clusters) {

@@ -1,3 +1,4 @@
+// Numbers, offers and confirmations of records.
 #include "tools/applications/chat/links.h"
 
 #include <algorithm>

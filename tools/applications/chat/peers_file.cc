@@ -1,3 +1,4 @@
+// Reads and extends the list of peers, and loads their files and certificates.
 #include "tools/applications/chat/peers_file.h"
 
 #include <fmt/format.h>
@@ -37,8 +38,9 @@ std::string resolved(std::string_view word, const fs::path& folder) {
     return is_path(word) ? full_path(folder / word).string() : std::string(word);
 }
 std::string written(const std::string& word, const fs::path& folder) {
-    return is_path(word) ? (fs::path(".") / full_path(word).lexically_proximate(folder)).string()
-                         : word;
+    if (!is_path(word)) return word;
+    const std::string path = full_path(word).lexically_proximate(folder).string();
+    return path.starts_with("../") ? path : "./" + path;  // it must not look like a comment
 }
 
 }  // namespace
@@ -54,8 +56,8 @@ std::string peers_file_of(const std::string& cluster_file) {
     return file.replace_extension(".peers").string();
 }
 
-Result<std::vector<Peer>> read_peers(const std::string& file) {
-    std::vector<Peer> peers;
+Result<std::vector<PeerName>> read_peers(const std::string& file) {
+    std::vector<PeerName> peers;
     std::error_code failure;
     if (!fs::exists(file, failure) && !failure) return peers;
     std::optional<std::string> text = read_file(file);
@@ -81,10 +83,10 @@ Result<std::vector<Peer>> read_peers(const std::string& file) {
     return peers;
 }
 
-std::optional<Error> add_peer(const std::string& file, const Peer& peer) {
-    const Result<std::vector<Peer>> known = read_peers(file);
+std::optional<Error> add_peer(const std::string& file, const PeerName& peer) {
+    const Result<std::vector<PeerName>> known = read_peers(file);
     if (!known.ok()) return known.error();
-    const Peer full{.cluster = resolved(peer.cluster, "."), .tls = resolved(peer.tls, ".")};
+    const PeerName full{.cluster = resolved(peer.cluster, "."), .tls = resolved(peer.tls, ".")};
     if (std::count(known.value().begin(), known.value().end(), full) > 0) return std::nullopt;
     const fs::path folder = full_path(file).parent_path();
     std::string text =
@@ -96,7 +98,7 @@ std::optional<Error> add_peer(const std::string& file, const Peer& peer) {
     return std::nullopt;
 }
 
-Result<Deployed> load_peer(const Peer& peer) {
+Result<Deployed> load_peer(const PeerName& peer) {
     std::string folder = peer.tls;
     if (folder.empty() && is_path(peer.cluster)) {
         const Result<Deployment> deployment = load_deployment(peer.cluster);

@@ -14,20 +14,20 @@
 
 namespace wavetank::chat {
 
-struct Peer {
+struct PeerName {
     std::string cluster;  // a cluster's file, its folder, or find:NAME
     std::string tls;      // empty: the folder that the cluster's file names
-    friend auto operator<=>(const Peer&, const Peer&) = default;
+    friend auto operator<=>(const PeerName&, const PeerName&) = default;
 };
 
 // The path of this file for a cluster's file or folder.
 std::string peers_file_of(const std::string& cluster_file);
 // No peers if the file does not exist.
-Result<std::vector<Peer>> read_peers(const std::string& file);
+Result<std::vector<PeerName>> read_peers(const std::string& file);
 // Appends a line for the peer, unless the file has one.
-std::optional<Error> add_peer(const std::string& file, const Peer& peer);
+std::optional<Error> add_peer(const std::string& file, const PeerName& peer);
 
 // With TLS, it uses the certificate `chat` if the folder has one, and `client` otherwise.
-Result<Deployed> load_peer(const Peer& peer);
+Result<Deployed> load_peer(const PeerName& peer);
 
 }  // namespace wavetank::chat

@@ -1,3 +1,4 @@
+// Writes lines, and watches whether the reader of a pipe takes them.
 #include "tools/applications/chat/screen.h"
 
 #include <poll.h>

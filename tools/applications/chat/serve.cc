@@ -39,7 +39,7 @@ OperatorLog without_repeats(const OperatorLog& log, const std::stop_token& stop)
 
 class Exchanger {
  public:
-    Exchanger(chat::Peer own, ServerId server, OperatorLog log)
+    Exchanger(chat::PeerName own, ServerId server, OperatorLog log)
         : own_(std::move(own)),
           server_(server),
           log_(std::move(log)),
@@ -50,7 +50,7 @@ class Exchanger {
     void supervise(const std::stop_token& stop) {
         const OperatorLog log = without_repeats(log_, stop);
         std::optional<chat::BlockingClient> own;
-        std::map<chat::Peer, std::jthread> threads;
+        std::map<chat::PeerName, std::jthread> threads;
         while (pause_unless(stop)) {
             auto peers = chat::read_peers(chat::peers_file_of(own_.cluster));
             std::optional<Error> error;
@@ -62,12 +62,12 @@ class Exchanger {
             }
             log(error ? "the exchange of messages has a problem: " + error->message : "");
             if (error) continue;
-            std::vector<chat::Peer>& wanted = peers.value();
+            std::vector<chat::PeerName>& wanted = peers.value();
             if (!wanted.empty() && follows(*own)) wanted.clear();
             std::erase_if(threads, [&](const auto& each) {
                 return std::count(wanted.begin(), wanted.end(), each.first) == 0;
             });
-            for (const chat::Peer& peer : wanted) {
+            for (const chat::PeerName& peer : wanted) {
                 threads.try_emplace(peer,
                                     [this, peer](const std::stop_token& end) { fetch(peer, end); });
             }
@@ -84,7 +84,7 @@ class Exchanger {
         return !role.ok() || !role.value().empty();
     }
 
-    void fetch(const chat::Peer& peer, const std::stop_token& stop) const {
+    void fetch(const chat::PeerName& peer, const std::stop_token& stop) const {
         const OperatorLog log = without_repeats(log_, stop);
         do {
             const std::string why = fetch_until_error(peer, stop, log).message;
@@ -93,7 +93,7 @@ class Exchanger {
     }
 
     // Reads the files again, because addresses and certificates may have changed.
-    Error fetch_until_error(const chat::Peer& peer, const std::stop_token& stop,
+    Error fetch_until_error(const chat::PeerName& peer, const std::stop_token& stop,
                             const OperatorLog& log) const {
         const Result<Deployed> from = chat::load_peer(peer);
         if (!from.ok()) return from.error();
@@ -109,7 +109,7 @@ class Exchanger {
         });
     }
 
-    const chat::Peer own_;
+    const chat::PeerName own_;
     const ServerId server_;
     const OperatorLog log_;
     std::jthread thread_;
@@ -120,7 +120,7 @@ Result<int> run_serve_chat(const Program& program, const Arguments& given) {
         const auto id = read_number("--id", given.text("id"));
         if (!id.ok()) return id.error();
         return std::shared_ptr<void>(std::make_shared<Exchanger>(
-            chat::Peer{.cluster = given.text("cluster"), .tls = given.text("tls")},
+            chat::PeerName{.cluster = given.text("cluster"), .tls = given.text("tls")},
             ServerId(static_cast<uint32_t>(id.value())), log));
     });
 }
