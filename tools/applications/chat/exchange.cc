@@ -293,7 +293,7 @@ void Exchange::receive_member(const std::string& name, std::string_view rest, Ma
 
 // --- Where messages go ---
 
-void Exchange::hold(User& user, Letter letter) {
+void Exchange::hold(User& user, Letter&& letter) {
     const uint64_t number = letter.tag.number;
     auto& letters = user.held[letter.tag.origin];
     if (letters.try_emplace(number, std::move(letter)).second) ++letters_;

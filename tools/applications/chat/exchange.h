@@ -94,7 +94,7 @@ class Exchange {
     bool receive(uint64_t peer, std::string_view record, Mail& mail);
     void receive_home(const std::string& name, Stamp home, Mail& mail);
     void receive_member(const std::string& name, std::string_view rest, Mail& mail);
-    void hold(User& user, Letter letter);
+    void hold(User& user, Letter&& letter);
     // After each change of a user: sends to the home what belongs there, or fills the inbox.
     void settle(const std::string& name, User& user, Mail& mail);
     void send_letters(const std::string& name, User& user, Inbox& inbox);
