@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "core/base/check.h"
+#include "core/tcp/roster_messages.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/frame.h"
 #include "core/wire/raft_codec.h"
@@ -151,11 +152,16 @@ void Acceptor::begin(tcp::socket socket) {
 
 std::optional<Error> Acceptor::welcome(Incoming& incoming, const Frame& frame) {
     const Expected expected{setup_.ours.cluster, std::nullopt, setup_.ours.server};
-    const Result<Handshake> theirs = decode_handshake(frame.bytes(), expected);
+    Result<Handshake> theirs = decode_handshake(frame.bytes(), expected);
     if (!theirs.ok()) return theirs.error();
     const CertificateName* name = incoming.connection->peer();
     if (name != nullptr) {
-        if (auto lie = contradiction(*name, theirs.value())) return lie;
+        Handshake claimed = theirs.value();
+        if (claimed.server == kRosterCaller && name->server && name->server != kRosterCaller) {
+            claimed.server = name->server;
+            theirs.value().server = ServerId();  // a client, but see take_request
+        }
+        if (auto lie = contradiction(*name, claimed)) return lie;
         incoming.called = words_of(*name);
     }
     incoming.rights = name == nullptr ? Rights::all() : name->rights;
@@ -203,6 +209,9 @@ std::optional<Error> Acceptor::take(Incoming& incoming, const Frame& frame) {
 std::optional<Error> Acceptor::take_request(Incoming& incoming, const Frame& frame) {
     const Result<ClientRequest> request = decode_request(frame.buffer, frame.body);
     if (!request.ok()) return request.error();
+    const CertificateName* name = incoming.connection->peer();
+    const bool of_roster = is_roster_request(request.value());
+    if (name != nullptr && name->server && !of_roster) return contradiction(*name, *incoming.who);
     const uint64_t client = request.value().client.value();
     const auto route = clients_.find(client);
     if (route == clients_.end() || route->second != &incoming) {
@@ -213,7 +222,9 @@ std::optional<Error> Acceptor::take_request(Incoming& incoming, const Frame& fra
         clients_[client] = &incoming;
         incoming.clients.push_back(request.value().client);
     }
-    if (may(incoming.rights, request.value().kind)) {
+    if (of_roster) {
+        user_.on_roster_request(request.value(), name);
+    } else if (may(incoming.rights, request.value().kind)) {
         user_.on_request(request.value());
     } else {
         forbid(incoming, request.value());

@@ -33,6 +33,10 @@ class Acceptor {
         virtual bool knows(ServerId server) = 0;
         virtual void on_message(ServerId from, Message&& message) = 0;
         virtual void on_request(const ClientRequest& request) = 0;
+        // See roster_messages.h. The certificate is null without TLS; it may be that of a server.
+        virtual void on_roster_request(const ClientRequest& request, const CertificateName*) {
+            on_request(request);
+        }
     };
     struct Setup {
         Handshake ours;

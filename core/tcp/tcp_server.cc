@@ -14,6 +14,7 @@
 #include "core/tcp/acceptor.h"
 #include "core/tcp/peer.h"
 #include "core/tcp/role_log.h"
+#include "core/tcp/roster_service.h"
 #include "core/tcp/storage_worker.h"
 #include "core/tcp/wall_clock.h"
 
@@ -94,7 +95,12 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         if (!isolated_) handle(Recv{from, std::move(message)});
     }
     void on_request(const ClientRequest& request) override;
+    void on_roster_request(const ClientRequest& request, const CertificateName* caller) override {
+        if (!roster_service_) return on_request(request);
+        roster_service_->request(request, caller, clock_.now().local);
+    }
 
+    void open_administration(MembersGuard guard);
     void move_peers(const std::map<ServerId, Address>& addresses);
     void handle(const Input& input);
     Duration disk_silence() const;
@@ -147,6 +153,9 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     } shown_;  // a copy of `counts_` for other threads
 
     std::unique_ptr<Replica> replica_;
+    std::unique_ptr<MembersGate> gate_;
+    std::shared_ptr<Roster> roster_;
+    std::unique_ptr<RosterService> roster_service_;  // null without a roster
     std::unique_ptr<StorageWorker> worker_;
 };
 
@@ -172,6 +181,24 @@ RealServer::RealServer(Setup setup)
                            .seed = random_seed(),
                            .sessions = sessions_};
     replica_ = std::make_unique<Replica>(*this, std::move(replica), std::move(setup.machine));
+    roster_ = std::move(setup.roster);
+    open_administration(std::move(setup.members_guard));
+}
+
+void RealServer::open_administration(MembersGuard guard) {
+    const auto send_reply = [this](const ClientReply& reply) { acceptor_.reply(reply); };
+    gate_ = std::make_unique<MembersGate>(*replica_, std::move(guard), send_reply);
+    if (!roster_) return;
+    roster_service_ = std::make_unique<RosterService>(RosterService::Setup{
+        .roster = *roster_,
+        .replica = *replica_,
+        .gate = *gate_,
+        .reply = send_reply,
+        .reaches = [this](ServerId id) { return knows(id) && peers_.at(id)->reached(); },
+        .connect =
+            [this](ServerId id, const Address& at) {
+                move_peers({{id, at}});
+            }});
 }
 
 void RealServer::move_peers(const std::map<ServerId, Address>& addresses) {
@@ -221,6 +248,9 @@ Result<bool> RealServer::run() {
         if (const auto ticket = companion_ ? companion_->next_read() : std::nullopt) {
             handle(Read{*ticket});
         }
+        const Instant turn_time = clock_.now().local;
+        gate_->turn(turn_time);
+        if (roster_service_) roster_service_->turn(turn_time);
         replica_->release();
         look_for_fork();
         look_for_refused_snapshot();
@@ -246,6 +276,7 @@ void RealServer::handle(const Input& input) {
 
 void RealServer::on_request(const ClientRequest& request) {
     ++counts_.steps;
+    if (request.kind == RequestKind::ChangeMembers) return gate_->request(request);
     replica_->request(request);
     group_bytes_ += request.body.size() + kRequestBytes;
 }

@@ -24,6 +24,7 @@
 #include "core/server/session_limits.h"
 #include "core/storage/store.h"
 #include "core/tcp/listener.h"
+#include "core/tcp/members_guard.h"
 #include "core/tcp/operator_log.h"
 #include "core/tcp/stream.h"
 #include "core/tls/credentials.h"
@@ -32,6 +33,7 @@
 namespace wavetank {
 
 class Raft;
+class Roster;
 struct Output;
 
 class TcpServer {
@@ -60,8 +62,11 @@ class TcpServer {
         std::unique_ptr<Store> store;
         Recovered recovered;  // from `store`
         std::unique_ptr<Machine> machine;
-        OperatorLog log;                 // called in the loop's thread
-        Companion* companion = nullptr;  // if not null, it must outlive the server
+        OperatorLog log;                  // called in the loop's thread
+        Companion* companion = nullptr;   // if not null, it must outlive the server
+        MembersGuard members_guard = {};  // may be empty
+        // Receives the addresses of servers that join. If it is null, none can join by itself.
+        std::shared_ptr<Roster> roster = {};
     };
     // The server answers nobody before `run`.
     static std::unique_ptr<TcpServer> make(Setup setup);

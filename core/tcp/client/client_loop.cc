@@ -13,7 +13,9 @@
 #include "core/base/hash.h"
 #include "core/fiber/fiber.h"
 #include "core/tcp/asio.h"
+#include "core/tcp/client/joined_leader.h"
 #include "core/tcp/client/pipe.h"
+#include "core/tcp/roster_messages.h"
 
 namespace wavetank {
 namespace {
@@ -47,6 +49,7 @@ class LoopLane final : public ClientLoop::Lane {
 
     void resume() { fiber_.resume(); }
     bool finished() const { return fiber_.finished(); }
+    ServerId asked_whom() const { return asked_whom_; }
     void on_reply(ClientReply reply);
     void on_tick(Instant now);
     // The connection that carried this lane's request is lost.
@@ -87,6 +90,7 @@ class Loop final : public ClientLoop, public Pipe::User {
     const Setup& setup() const { return setup_; }
     // The time of the last turn of the loop: at most one tick ago.
     Instant now() const { return now_; }
+    JoinedLeader& joined_leader() { return *joined_leader_; }
     // Returns false if the request was not accepted.
     bool ask(ServerId to, const ClientRequest& request);
     void resume(LoopLane& lane) {
@@ -97,6 +101,7 @@ class Loop final : public ClientLoop, public Pipe::User {
  private:
     void on_reply(ClientReply reply) override;
     void on_lost(ServerId server, bool sent) override;
+    void connect(ServerId server, const Address& address);
     void begin_lanes();
     void reap(LoopLane& lane) { alive_ -= lane.finished() ? 1U : 0U; }
     void tick();
@@ -107,6 +112,7 @@ class Loop final : public ClientLoop, public Pipe::User {
     asio::steady_timer timer_{io_};
     StackPool stacks_;
     uint64_t first_client_;
+    std::unique_ptr<JoinedLeader> joined_leader_;
     std::deque<LoopLane> lanes_;  // ordered by id, starting with first_client_
     std::size_t begun_ = 0;
     std::size_t alive_ = 0;
@@ -121,9 +127,12 @@ Instant LoopLane::now() {
 }
 
 void LoopLane::send(ServerId to, const ClientRequest& request) {
-    asked_whom_ = to;
+    loop_.joined_leader().on_silence(asked_whom_);
+    asked_whom_ = loop_.joined_leader().route(to, request.kind);
     asked_ = request.request;
-    if (!loop_.ask(to, request)) inbox_.push_back(lost(false));
+    if (loop_.ask(asked_whom_, request)) return;
+    loop_.joined_leader().on_silence(asked_whom_);
+    inbox_.push_back(lost(false));
 }
 
 void LoopLane::wait(Instant deadline, bool hears) {
@@ -192,13 +201,22 @@ void LoopLane::on_lost(ServerId server, bool sent) {
 Loop::Loop(Setup setup) : setup_(std::move(setup)) {
     std::random_device device;
     first_client_ = (uint64_t{device()} << 32 | device()) & ~(uint64_t{1} << 63);
-    for (const auto& [server, address] : setup_.servers) {
-        Dialer::Setup dialer{.ours = {setup_.cluster, ServerId()},
-                             .server = server,
-                             .address = address,
-                             .credentials = setup_.credentials};
-        pipes_[server] = std::make_unique<Pipe>(io_, std::move(dialer), *this, setup_.log);
-    }
+    for (const auto& [server, address] : setup_.servers) connect(server, address);
+    joined_leader_ = std::make_unique<JoinedLeader>(JoinedLeader::Setup{
+        .listed = setup_.servers,
+        .client = ClientId(first_client_ - 1),
+        .send = [this](ServerId to, const ClientRequest& request) { ask(to, request); },
+        .connect = [this](ServerId server, const Address& at) { connect(server, at); }});
+}
+
+void Loop::connect(ServerId server, const Address& address) {
+    if (pipes_.contains(server)) return pipes_[server]->move_to(address);
+    const bool is_server = setup_.credentials && setup_.credentials->name().server;
+    Dialer::Setup dialer{.ours = {setup_.cluster, is_server ? kRosterCaller : ServerId()},
+                         .server = server,
+                         .address = address,
+                         .credentials = setup_.credentials};
+    pipes_[server] = std::make_unique<Pipe>(io_, std::move(dialer), *this, setup_.log);
 }
 
 void Loop::add(Body body) {
@@ -248,14 +266,16 @@ void Loop::run() {
 
 void Loop::on_reply(ClientReply reply) {
     const uint64_t place = reply.client.value() - first_client_;
-    if (place >= begun_) return;  // not for one of our lanes
+    if (place >= begun_) return joined_leader_->on_other_reply(reply);
     LoopLane& lane = lanes_[place];
     if (lane.finished()) return;
+    joined_leader_->on_reply(lane.asked_whom(), reply, now_);
     lane.on_reply(std::move(reply));
     reap(lane);
 }
 
 void Loop::on_lost(ServerId server, bool sent) {
+    joined_leader_->on_silence(server);
     for (std::size_t i = 0; i < begun_; ++i) {
         if (lanes_[i].finished()) continue;
         lanes_[i].on_lost(server, sent);

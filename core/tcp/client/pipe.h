@@ -27,6 +27,7 @@ class Pipe final : private Dialer::User {
     // is being established. An error if the request is too large.
     Result<bool> ask(const ClientRequest& request);
     void flush();
+    void move_to(const Address& address) { dialer_.move_to(address); }
     void close() { dialer_.close(); }
 
  private:

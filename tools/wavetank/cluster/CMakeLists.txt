@@ -3,6 +3,7 @@ wavetank_layer(NAME tools/wavetank/cluster
     SOURCES client_command.cc client_operators.cc client_text.cc cluster_command.cc cluster_links.cc deployed.cc
             inspect_command.cc kept_process.cc leader_command.cc local_cluster.cc local_relay.cc network_clusters.cc
             serve_command.cc service.cc
+            join.cc joined_server.cc roster_client.cc roster_files.cc roster_keeper.cc
     DEPS core/base core/client core/config core/discovery core/env core/http core/application core/applications/election core/applications/key_value core/server core/storage core/tcp
          core/tcp/client core/tls tools/relay tools/wavetank/base
     LIBS fmt::fmt)

@@ -7,6 +7,7 @@
 #include "tools/wavetank/cluster/client_operators.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/cluster/deployed.h"
+#include "tools/wavetank/cluster/roster_client.h"
 
 namespace wavetank {
 namespace {
@@ -100,11 +101,13 @@ int carry_out(const Program& program, const ClientCall& call, const KvCommand& c
     return result->ok ? kExitPassed : kExitFailed;
 }
 
+bool is_of_operators(const std::string& name) {
+    return name == "status" || name == "member" || name == "transfer" || name == "snapshot";
+}
+
 Result<int> run_operation(const Program& program, const ClientCall& call) {
     const std::string& name = call.words.front();
-    const bool of_operators =
-        name == "status" || name == "member" || name == "transfer" || name == "snapshot";
-    if (!program.examples.empty() && !of_operators) return send_text(program, call);
+    if (!program.examples.empty() && !is_of_operators(name)) return send_text(program, call);
     if (name == "status") {
         if (call.words.size() != 1) return Error{"write status"};
         return show_status(program, call.deployment);
@@ -139,6 +142,7 @@ Result<int> run_client(const Program& program, const Arguments& given) {
         return kExitUsage;
     }
     call.deployment = std::move(deployment.value());
+    if (is_of_operators(call.words.front())) call.deployment = with_joined_servers(call.deployment);
     return run_operation(program, call);
 }
 

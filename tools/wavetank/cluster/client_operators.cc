@@ -199,7 +199,7 @@ Result<int> change_members(const Program& program, const ClientCall& call) {
     program.err << fmt::format(
         "wavetank client: not finished within {}, but it may still be done: the leader waits "
         "until\n"
-        "the new members have its log\n{}",
+        "the new members have its log, and all data of the application\n{}",
         to_string(call.timeout), complaints_about(call.deployment));
     return kExitUnknown;
 }

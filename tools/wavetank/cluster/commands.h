@@ -5,10 +5,13 @@
 #include <memory>
 #include <vector>
 
+#include "core/tcp/members_guard.h"
 #include "core/tcp/operator_log.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {
+
+struct Deployment;
 
 extern const Subcommand kServeCommand;    // runs one server of a real cluster
 extern const Subcommand kClientCommand;   // executes one operation on a real cluster
@@ -24,5 +27,14 @@ inline std::vector<const Subcommand*> cluster_commands() {
 using StartBeside = std::function<Result<std::shared_ptr<void>>(const OperatorLog& log)>;
 Result<int> serve_with(const Program& program, const Arguments& arguments,
                        const StartBeside& start);
+
+// The same for something that needs the cluster as the server knows it, or keeps data of its own.
+struct Beside {
+    std::shared_ptr<void> running;
+    MembersGuard guard;  // may be empty
+};
+using StartGuarded = std::function<Result<Beside>(const Deployment&, const OperatorLog& log)>;
+Result<int> serve_with_guard(const Program& program, const Arguments& arguments,
+                             const StartGuarded& start);
 
 }  // namespace wavetank

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "tools/wavetank/cluster/commands.h"
+#include "tools/wavetank/cluster/join.h"
 #include "tools/wavetank/cluster/service.h"
 
 namespace wavetank {
@@ -67,6 +68,12 @@ Starting:
   --join has no effect if there is a database, so it can stay. A server that
   joins has no vote until 'wavetank client ... member add' has added it.
 
+Joining by discovery:
+  wavetank serve --cluster find:NAME --id 4 --listen HOST:PORT --data DIR --join
+  finds an announced cluster, takes its options, and becomes a voter when it has
+  caught up. The same command starts it again. If the others reach it at another
+  address than that of --listen, add --advertise HOST[:PORT].
+
 Stopping and reloading:
   On SIGTERM or SIGINT, a leader transfers its leadership, and accepted writes
   reach the disk. A second signal stops the server at once. On SIGHUP it reads
@@ -107,6 +114,10 @@ Result<ServeRequest> read_request(const Arguments& arguments) {
     request.join = arguments.has("join");
     if (request.create && request.join) {
         return Error{"--create and --join exclude each other: is the cluster new, or is it not?"};
+    }
+    request.advertise = arguments.text("advertise");
+    if (arguments.has("advertise") && !starts_by_discovery(request)) {
+        return Error{"--advertise is for --cluster find:NAME; a file has the server's address"};
     }
     request.insecure = arguments.has("insecure");
     if (arguments.has("clock-error")) {
@@ -188,18 +199,19 @@ void raise_file_limit() {
     ::setrlimit(RLIMIT_NOFILE, &files);
 }
 
-int serve(const Program& program, const ServeRequest& request, const StartBeside& start) {
+int serve(const Program& program, const ServeRequest& request, const StartGuarded& start) {
     const sigset_t signals = block_signals();
     raise_file_limit();
     const OperatorLog log = log_to(program.err, request.id);
     const Result<std::unique_ptr<Service>> opened = Service::open(request, log);
-    const Result<std::shared_ptr<void>> beside = opened.ok() ? start(log) : opened.error();
+    const Result<Beside> beside =
+        opened.ok() ? start(opened.value()->deployment(), log) : opened.error();
     if (!beside.ok()) {
         program.err << "wavetank serve: " << beside.error().message << "\n";
         return kExitUsage;
     }
     Service& service = *opened.value();
-    if (const auto problem = service.load()) {
+    if (const auto problem = service.load(beside.value().guard)) {
         program.err << "wavetank serve: " << problem->message << "\n";
         return kExitFailed;
     }
@@ -227,6 +239,16 @@ Result<int> run_serve(const Program& program, const Arguments& arguments) {
 
 Result<int> serve_with(const Program& program, const Arguments& arguments,
                        const StartBeside& start) {
+    return serve_with_guard(program, arguments,
+                            [&](const Deployment&, const OperatorLog& log) -> Result<Beside> {
+                                const Result<std::shared_ptr<void>> running = start(log);
+                                if (!running.ok()) return running.error();
+                                return Beside{.running = running.value()};
+                            });
+}
+
+Result<int> serve_with_guard(const Program& program, const Arguments& arguments,
+                             const StartGuarded& start) {
     Result<ServeRequest> request = read_request(arguments);
     if (!request.ok()) return request.error();
     request.value().machine = program.machine;
@@ -238,7 +260,7 @@ const Subcommand kServeCommand{.name = "serve",
                                .summary = "run one server of a real cluster",
                                .options =
                                    "id= cluster= data= listen= http-listen= clock-error= tls= "
-                                   "while-leading= insecure create join",
+                                   "advertise= while-leading= insecure create join",
                                .run = run_serve,
                                .help = kServeHelp,
                                .more_help = [] { return std::string(kMoreServeHelp); }};

@@ -8,12 +8,14 @@
 #include "core/tcp/filling_directory.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/cluster/deployed.h"
+#include "tools/wavetank/cluster/join.h"
 #include "tools/wavetank/cluster/network_clusters.h"
 
 namespace wavetank {
 namespace {
 
 Result<Deployment> read_cluster_file(const ServeRequest& request) {
+    if (starts_by_discovery(request)) return discover_deployment(request);
     Result<Deployment> deployment = load_deployment(request.cluster_file);
     if (!deployment.ok()) return deployment;
     if (!request.tls.empty()) deployment.value().tls = request.tls;
@@ -177,16 +179,30 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
     if (!deployment.ok()) return deployment.error();
     Result<std::shared_ptr<Outside>> asked = ask_for(request, deployment.value());
     if (!asked.ok()) return asked.error();
+    const bool by_discovery = starts_by_discovery(request);
+    if (by_discovery) {
+        if (auto refusal = ask_for_admission(request, deployment.value())) return *refusal;
+    }
     std::unique_ptr<Service> service(new Service(request, std::move(deployment.value()), log));
     service->outside_ = std::move(asked.value());
+    service->keeper_ = std::make_unique<RosterKeeper>(
+        RosterKeeper::Setup{.self = request.id,
+                            .data = request.data,
+                            .by_discovery = by_discovery,
+                            .credentials = service->outside_->credentials,
+                            .log = std::move(log)},
+        service->deployment_);
     return service;
 }
 
-std::optional<Error> Service::load() {
+std::optional<Error> Service::load(MembersGuard guard) {
+    if (auto error = keeper_->prepare()) return error;
     const std::shared_ptr<Outside> outside = std::move(outside_);
     Result<OpenedStore> opened = open_store(request_, deployment_, log_);
     if (!opened.ok()) return opened.error();
     OpenedStore& storage = opened.value();
+    const bool had_log = !storage.recovered.entries.empty() || storage.recovered.snapshot;
+    deployment_ = keeper_->current();
 
     log_(to_string(build_info()));
     for (const std::string& notice : deployment_.notices) log_(notice);
@@ -214,7 +230,9 @@ std::optional<Error> Service::load() {
                                .recovered = std::move(storage.recovered),
                                .machine = request_.machine(),
                                .log = log_,
-                               .companion = leadership_.get()});
+                               .companion = leadership_.get(),
+                               .members_guard = std::move(guard),
+                               .roster = keeper_->roster()});
     server_->set_addresses(addresses_of(deployment_));
     if (leadership_) {
         command_ = std::make_unique<LeaderCommand>(*leadership_, request_.id,
@@ -227,7 +245,7 @@ std::optional<Error> Service::load() {
         open_gateway(std::move(outside->gateway_credentials));
     }
     announce();
-    return std::nullopt;
+    return keeper_->start(had_log, [this] { follow_roster(); });
 }
 
 // Without announcements the server still does its work, so a problem is only logged.
@@ -266,6 +284,8 @@ void Service::open_gateway(std::shared_ptr<Credentials> credentials) {
 }
 
 void Service::stop() {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
     announcer_.reset();
     if (!command_) return stop_server();
     command_->stop([this] { stop_server(); });
@@ -278,6 +298,8 @@ void Service::stop_server() {
 }
 
 void Service::reload() {
+    if (starts_by_discovery(request_)) return log_("there is no cluster file to read again");
+    const std::lock_guard lock(mutex_);
     const auto refuse = [this](const std::string& why) {
         log_(fmt::format("{} is not used, and nothing changes: {}", request_.cluster_file, why));
     };
@@ -287,16 +309,30 @@ void Service::reload() {
         return refuse(
             fmt::format("it is of cluster {}, not {}", read.value().cluster, deployment_.cluster));
     }
-    const std::string news = news_of(deployment_, read.value());
-    log_(fmt::format("{} was read again: {}", request_.cluster_file,
-                     news.empty() ? "nothing is new" : news));
-    if (news.empty()) return;
-    auto credentials = load_client_credentials(read.value(), kGatewayCertificate);
+    const auto credentials = load_client_credentials(read.value(), kGatewayCertificate);
     if (http_ && !credentials.ok()) return refuse(credentials.error().message);
-    deployment_ = std::move(read.value());
+    keeper_->set_file(std::move(read.value()));
+    use(keeper_->current(), request_.cluster_file + " was read again");
+}
+
+void Service::follow_roster() {
+    const std::lock_guard lock(mutex_);
+    Deployment now = keeper_->current();
+    if (stopping_ || news_of(deployment_, now).empty()) return;
+    use(std::move(now), "learned from other servers");
+}
+
+void Service::use(Deployment deployment, const std::string& cause) {
+    const std::string news = news_of(deployment_, deployment);
+    log_(fmt::format("{}: {}", cause, news.empty() ? "nothing is new" : news));
+    if (news.empty()) return;
+    deployment_ = std::move(deployment);
     server_->set_addresses(addresses_of(deployment_));
     announce();
     if (!http_) return;
+    auto credentials = load_client_credentials(deployment_, kGatewayCertificate);
+    if (!credentials.ok())
+        return log_("the gateway stays as it is: " + credentials.error().message);
     // A client cannot change its list of servers, so a new gateway is created. The old one first
     // answers its current requests; new connections wait until then.
     gateway_.reset();

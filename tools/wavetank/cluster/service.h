@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 
@@ -17,13 +18,14 @@
 #include "core/http/gateway.h"
 #include "core/tcp/tcp_server.h"
 #include "tools/wavetank/cluster/leader_command.h"
+#include "tools/wavetank/cluster/roster_keeper.h"
 
 namespace wavetank {
 
 struct ServeRequest {
     ServerId id;
-    std::string cluster_file;
-    std::string tls;  // replaces the folder in the cluster's file, if not empty
+    std::string cluster_file;  // or "find:NAME"; see join.h
+    std::string tls;           // replaces the folder in the cluster's file, if not empty
     std::string data;
     // "ADDRESS[:PORT]"; replace those in the cluster's file, if not empty.
     std::string listen;
@@ -33,8 +35,9 @@ struct ServeRequest {
     bool join = false;
     bool insecure = false;
     MakeMachine machine = nullptr;
-    bool text = false;          // the commands are text (Program::examples)
-    std::string while_leading;  // a shell command; see leader_command.h
+    bool text = false;           // the commands are text (Program::examples)
+    std::string while_leading;   // a shell command; see leader_command.h
+    std::string advertise = {};  // with "find:NAME": our address, if it is not `listen`
 };
 
 class Service {
@@ -44,7 +47,9 @@ class Service {
     static Result<std::unique_ptr<Service>> open(const ServeRequest& request, OperatorLog log);
     // Opens and verifies the database. After an error, starting again only helps when somebody has
     // solved the problem. Call this once, before the functions below.
-    std::optional<Error> load();
+    std::optional<Error> load(MembersGuard guard = {});
+    // The cluster, with the servers that have joined. Can be called before `load`.
+    Deployment deployment() const { return keeper_->current(); }
 
     // Answers requests until `stop`, or until the server cannot continue; then it returns an error.
     Result<bool> run() { return server_->run(); }
@@ -64,10 +69,12 @@ class Service {
                                                     const Deployment& deployment);
     void open_gateway(std::shared_ptr<Credentials> credentials);
     void announce();
+    void follow_roster();
+    void use(Deployment deployment, const std::string& cause);
     void stop_server();
 
     const ServeRequest request_;
-    Deployment deployment_;  // as last read
+    Deployment deployment_;  // as last read, with the servers that have joined
     const OperatorLog log_;
     std::shared_ptr<Outside> outside_;        // used until load()
     Address reached_at_;                      // the address of our server from this host
@@ -77,6 +84,9 @@ class Service {
     std::unique_ptr<Gateway> gateway_;      // reads metrics from `server_`
     std::unique_ptr<Announcer> announcer_;  // null: the cluster is not announced
     std::unique_ptr<LeaderCommand> command_;
+    std::mutex mutex_;  // for `stop`, `reload` and the keeper's thread
+    bool stopping_ = false;
+    std::unique_ptr<RosterKeeper> keeper_;  // its thread uses all of the above
 };
 
 }  // namespace wavetank

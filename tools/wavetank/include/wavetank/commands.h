@@ -6,3 +6,4 @@
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/cluster/deployed.h"
 #include "tools/wavetank/cluster/local_cluster.h"
+#include "tools/wavetank/cluster/roster_client.h"
