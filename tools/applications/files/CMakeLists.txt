@@ -1,9 +1,9 @@
 add_subdirectory(chunks)
 wavetank_layer(NAME tools/applications/files
-    SOURCES catalogue.cc
-    DEPS core/application tools/applications/files/chunks
+    SOURCES catalogue.cc local_file.cc source.cc target.cc
+    DEPS core/base core/application tools/applications/files/chunks
     LIBS fmt::fmt
-    TEST_DEPS tools/throughput reports)
+    TEST_DEPS core/tcp core/tcp/client core/tls tools/throughput reports)
 
 wavetank_application(files)
 target_sources(files PRIVATE commands.cc get.cc put.cc serve.cc)

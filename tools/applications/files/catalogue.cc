@@ -15,7 +15,6 @@ namespace {
 
 // An upload that does not go on for this time is forgotten.
 constexpr Duration kUploadTime = seconds(24 * 3600);
-constexpr uint64_t kFileBytesMax = uint64_t{64} << 30;  // then `put` has 1 MiB
 constexpr std::size_t kNameBytesMax = 1000;
 // The number of lines in one answer.
 constexpr std::size_t kLinesMax = 1000;

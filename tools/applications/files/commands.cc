@@ -13,9 +13,9 @@ constexpr Duration kQuiet = seconds(2);  // then the progress is shown
 constexpr Duration kOnTerminal = milliseconds(200);
 constexpr Duration kElsewhere = seconds(10);
 
-constexpr const char* kListHelp = R"(usage: wavetank list --cluster FILE
+constexpr const char* kListHelp = R"(usage: wavetank list --cluster FILE [PREFIX]
 
-Lists all files with their sizes in bytes.
+Lists the files whose names begin with PREFIX, or all, with sizes in bytes.
 
 exit code: 0 done, 2 no server answers, 64 wrong usage or file
 )";
@@ -30,7 +30,7 @@ exit code: 0 done, 1 there is no such file, 2 no server answers, 64 wrong usage
 
 constexpr const char* kStatusHelp = R"(usage: wavetank status --cluster FILE
 
-Shows how much is stored, and how much of it each server has. A server that was
+Shows how much is stored, and how much of it each member has. A server that was
 away fetches what it has missed.
 
 exit code: 0 all servers answer, 1 one does not, 2 the catalogue cannot be read
@@ -44,15 +44,23 @@ bool has_catalogue(FilesClient& client) {
     return false;
 }
 
-std::optional<int> list(FilesClient& client) {
-    std::string last;
-    while (true) {
+void print_file(const FilesClient& client, const std::string& answer, const std::string& name) {
+    client.program.out << fmt::format("{:>12}  {}\n", answer.substr(0, answer.find(' ')), name);
+}
+
+// The catalogue lists the names after a given one, in order. So only the wanted part is read.
+std::optional<int> list(FilesClient& client, const std::string& prefix) {
+    const std::optional<std::string> exact = client.session.call(true, "file " + prefix);
+    if (!exact) return std::nullopt;
+    if (!exact->empty()) print_file(client, *exact, prefix);
+    for (std::string last = prefix;; client.update_time()) {
         const std::optional<std::string> lines = client.session.call(true, "list " + last);
         if (!lines) return std::nullopt;
         if (lines->empty()) return kExitPassed;
         for (const std::string& line : split(*lines, '\n')) {
             last = line.substr(line.find(' ') + 1);
-            client.program.out << fmt::format("{:>12}  {}\n", line.substr(0, line.find(' ')), last);
+            if (!last.starts_with(prefix)) return kExitPassed;
+            print_file(client, line, last);
         }
     }
 }
@@ -69,13 +77,14 @@ Result<RemoteChunks::Status> status_of(FilesClient& client, const std::string& a
 std::optional<int> status(FilesClient& client) {
     const std::optional<std::string> total = client.session.call(true, "total");
     const std::optional<std::string> places = client.session.call(true, "places");
-    if (!total || !places) return std::nullopt;
+    const std::optional<Configuration> members = client.members();
+    if (!total || !places || !members) return std::nullopt;
     const std::vector<std::string> numbers = split(*total, ' ');
     std::ostream& out = client.program.out;
     out << fmt::format("files: {}, with {} in {} chunks\n", numbers.at(0),
                        size_text(std::stoull(numbers.at(1))), numbers.at(2));
     int code = kExitPassed;
-    for (const ServerId server : client.servers()) {
+    for (const ServerId server : members->all()) {
         const auto status = status_of(client, place_of(*places, server).value_or(""));
         if (status.ok()) {
             out << fmt::format("server {}: {} chunks, {} free\n", server.value(),
@@ -89,9 +98,11 @@ std::optional<int> status(FilesClient& client) {
 }
 
 Result<int> run_list(const Program& program, const Arguments& given) {
-    const Result<Deployed> cluster = read_cluster(given, {});
+    const Result<Deployed> cluster = read_cluster(given, {0, 1});
     if (!cluster.ok()) return cluster.error();
-    return run_client(program, cluster.value(), list);
+    const std::string prefix = given.words.empty() ? "" : given.words[0];
+    return run_client(program, cluster.value(),
+                      [&](FilesClient& client) { return list(client, prefix); });
 }
 
 Result<int> run_remove(const Program& program, const Arguments& given) {
@@ -113,6 +124,20 @@ Result<int> run_status(const Program& program, const Arguments& given) {
 }
 
 }  // namespace
+
+std::optional<Configuration> FilesClient::members() const {
+    // The leader is preferred, because a follower may not have the last change yet.
+    std::optional<Configuration> members;
+    for (const ServerId next : loop.servers_from(0)) {
+        const std::optional<ClientReply> reply = session.administer(RequestKind::Status, "");
+        const auto status = reply ? decode_server_status(reply->body) : std::nullopt;
+        if (!status) break;
+        if (status->role == Role::Leader) return status->configuration;
+        if (status->leader) members = status->configuration;
+        session.prefer(status->leader ? status->leader : next);
+    }
+    return members;
+}
 
 int run_client(const Program& program, const Deployed& cluster,
                const std::function<std::optional<int>(FilesClient& client)>& task) {
@@ -144,7 +169,9 @@ Result<Deployed> read_cluster(const Arguments& given, WordCount words) {
         return Error{fmt::format("what is '{}'?", given.words[words.max])};
     }
     if (!given.has("cluster")) return Error{"--cluster is missing"};
-    return load_deployed(given.text("cluster"));
+    Result<Deployed> cluster = load_deployed(given.text("cluster"), {.folder = given.text("tls")});
+    if (!cluster.ok()) return cluster;
+    return with_joined_servers(std::move(cluster.value()));
 }
 
 std::string size_text(uint64_t bytes) {
@@ -182,28 +209,19 @@ void ProgressText::show(uint64_t done) {
                         << (terminal ? "" : "\n") << std::flush;
 }
 
-std::string read_chunk(std::istream& file, const ChunkPlace& place) {
-    std::string bytes(place.size, '\0');
-    file.clear();
-    file.seekg(static_cast<std::streamoff>(place.offset));
-    file.read(bytes.data(), static_cast<std::streamsize>(place.size));
-    bytes.resize(static_cast<std::size_t>(std::max<std::streamsize>(file.gcount(), 0)));
-    return bytes;
-}
-
 const Subcommand kListCommand{.name = "list",
                               .summary = "list the files",
-                              .options = "cluster=",
+                              .options = "cluster= tls=",
                               .run = run_list,
                               .help = kListHelp};
 const Subcommand kRemoveCommand{.name = "remove",
                                 .summary = "remove a file",
-                                .options = "cluster=",
+                                .options = "cluster= tls=",
                                 .run = run_remove,
                                 .help = kRemoveHelp};
 const Subcommand kStatusCommand{.name = "status",
                                 .summary = "show how much each server has stored",
-                                .options = "cluster=",
+                                .options = "cluster= tls=",
                                 .run = run_status,
                                 .help = kStatusHelp};
 

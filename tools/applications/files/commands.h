@@ -26,7 +26,10 @@ struct FilesClient {
     ClientLoop::Lane& lane;
     ClientSession& session;
 
-    std::vector<ServerId> servers() const { return loop.servers_from(0); }
+    // The present members. Nothing if no server answers. Suspends.
+    std::optional<Configuration> members() const;
+    // Call it after a call that may have blocked the thread: the lane's time has stood still.
+    void update_time() const { lane.rest(nanoseconds(1)); }
 };
 // Runs the task, which returns the exit code, or nothing if the catalogue did not reply. Then this
 // says why.
@@ -62,8 +65,5 @@ class ProgressText {
     const Instant start_;
     Instant next_;
 };
-
-// Reads a chunk of an open file. It is shorter if the file is.
-std::string read_chunk(std::istream& file, const ChunkPlace& place);
 
 }  // namespace wavetank

@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <fstream>
 #include <set>
 
 #include "core/application/refuse.h"
 #include "tools/applications/files/chunks/chunk.h"
 #include "tools/applications/files/commands.h"
+#include "tools/applications/files/source.h"
 
 namespace wavetank {
 namespace {
@@ -19,6 +19,7 @@ Stores a file. It appears when a majority of the servers has all of it on disk,
 and then replaces an older file of the same name at once. If the command is
 interrupted, give it again: only what is missing is sent.
 
+  PATH  a file, a pipe or a device; - is the standard input, and needs a NAME
   NAME  the name in the store; default: the last part of PATH
 
 example:
@@ -32,55 +33,64 @@ constexpr int kRoundsMax = 5;
 
 class Upload {
  public:
-    Upload(std::string path, std::string name)
-        : path_(std::move(path)), name_(std::move(name)), file_(path_, std::ios::binary) {}
+    Upload(Source source, std::string name) : source_(std::move(source)), name_(std::move(name)) {}
 
     std::optional<int> run(FilesClient& client);
 
  private:
-    std::string digest(const FilesClient& client);
-    std::string send(FilesClient& client, const std::string& missing);
+    Result<std::string> digest(const FilesClient& client);
+    std::string send(FilesClient& client, const Configuration& members, const std::string& missing);
     std::optional<Error> send_to(RemoteChunks& server, const ChunkPlace& place);
+    std::optional<int> store(FilesClient& client, const std::string& missing);
+    int not_stored(const FilesClient& client, const std::string& why) const {
+        client.program.err << fmt::format("{} is not stored: {}\n", name_, why);
+        return kExitFailed;
+    }
 
-    const std::string path_;
+    Source source_;
     const std::string name_;
-    std::ifstream file_;
     std::vector<ChunkPlace> chunks_;
-    std::set<std::string> sent_;  // chunks that some server did not have
+    std::set<std::string> sent_;       // chunks that some server did not have
+    std::optional<Error> unreadable_;  // the source has failed or changed
 };
 
 // Returns the command that stores the file.
-std::string Upload::digest(const FilesClient& client) {
-    const uint64_t size = std::filesystem::file_size(path_);
-    ProgressText progress(client, "reading " + path_, size);
+Result<std::string> Upload::digest(const FilesClient& client) {
+    constexpr uint64_t kBytesPerLook = 16 * kChunkBytes;
+    ProgressText progress(client, "reading " + name_, source_.reported_size());
+    Result<std::vector<ChunkPlace>> chunks = source_.scan([&](uint64_t done) {
+        if (done % kBytesPerLook != 0 || done > source_.reported_size()) return;
+        client.update_time();
+        progress.show(done);
+    });
+    client.update_time();
+    if (!chunks.ok()) return chunks.error();
+    chunks_ = std::move(chunks.value());
     std::string names;
-    for (uint64_t offset = 0; offset == 0 || offset < size; offset += kChunkBytes) {
-        ChunkPlace place{.offset = offset, .size = std::min(kChunkBytes, size - offset)};
-        place.chunk = name_of_chunk(read_chunk(file_, place));
-        names += (names.empty() ? "" : ",") + place.chunk;
-        chunks_.push_back(std::move(place));
-        progress.show(offset);
-    }
-    return fmt::format("put {} {} {}", size, names, name_);
+    for (const ChunkPlace& place : chunks_) names += (names.empty() ? "" : ",") + place.chunk;
+    return fmt::format("put {} {} {}", chunks_.back().offset + chunks_.back().size, names, name_);
 }
 
 std::optional<Error> Upload::send_to(RemoteChunks& server, const ChunkPlace& place) {
-    const std::string bytes = read_chunk(file_, place);
-    const Result<bool> sent = server.put(place.chunk, bytes);
+    const Result<std::string> bytes = source_.read(place);
+    if (!bytes.ok()) return unreadable_ = bytes.error();
+    const Result<bool> sent = server.put(place.chunk, bytes.value());
     if (!sent.ok()) {
-        const bool same = name_of_chunk(bytes) == place.chunk;
-        return same ? sent.error() : Error{path_ + " has changed; start again"};
+        if (name_of_chunk(bytes.value()) == place.chunk) return sent.error();
+        return unreadable_ = Error{"it has changed while it was read; start again"};
     }
     if (sent.value()) sent_.insert(place.chunk);
     return std::nullopt;
 }
 
 // Returns what has failed; empty if nothing has.
-std::string Upload::send(FilesClient& client, const std::string& missing) {
+std::string Upload::send(FilesClient& client, const Configuration& members,
+                         const std::string& missing) {
     TransferSetup setup{.loop = client.loop,
                         .credentials = client.cluster.credentials,
-                        .servers = client.servers()};
+                        .servers = members.voters()};
     setup.copies = setup.servers.size() / 2 + 1;
+    setup.cancelled = [this] { return unreadable_.has_value(); };
     std::set<std::string> wanted;
     for (std::string& chunk : split(missing, ',')) wanted.insert(std::move(chunk));
     uint64_t total = 0;
@@ -107,12 +117,30 @@ std::string Upload::send(FilesClient& client, const std::string& missing) {
     return transfer(client.lane, std::move(setup)).problem;
 }
 
+// Brings these chunks to a majority of the voters, also if the voters change in the meantime.
+// Returns an exit code, or nothing if the catalogue does not answer.
+std::optional<int> Upload::store(FilesClient& client, const std::string& missing) {
+    std::optional<Configuration> members = client.members();
+    for (int round = 0; members && round < kRoundsMax; ++round) {
+        const std::string problem = send(client, *members, missing);
+        if (!unreadable_) unreadable_ = source_.check_unchanged();
+        if (unreadable_) return not_stored(client, unreadable_->message);
+        const Configuration before = *std::exchange(members, client.members());
+        if (!members || members->voters() != before.voters()) continue;
+        if (problem.empty()) return kExitPassed;
+        return not_stored(client, problem + "\nThe same command goes on from here.");
+    }
+    if (!members) return std::nullopt;
+    return not_stored(client, "the voters change too often");
+}
+
 std::optional<int> Upload::run(FilesClient& client) {
     const Program& program = client.program;
     const Instant start = client.lane.now();
-    const std::string command = digest(client);
+    const Result<std::string> command = digest(client);
+    if (!command.ok()) return not_stored(client, command.error().message);
     for (int round = 0; round < kRoundsMax; ++round) {
-        const std::optional<std::string> reply = client.session.call(false, command);
+        const std::optional<std::string> reply = client.session.call(false, command.value());
         if (!reply) return std::nullopt;
         const std::string missing = "missing ";
         if (*reply == "stored") {
@@ -124,33 +152,30 @@ std::optional<int> Upload::run(FilesClient& client) {
             program.err << reply_text(*reply) << "\n";
             return kExitFailed;
         }
-        const std::string problem = send(client, reply->substr(missing.size()));
-        if (!problem.empty()) {
-            program.err << fmt::format("{} is not stored: {}\n", name_, problem)
-                        << "The same command goes on from here.\n";
-            return kExitFailed;
-        }
+        const std::optional<int> code = store(client, reply->substr(missing.size()));
+        if (code != kExitPassed) return code;
     }
-    program.err << name_ << " is not stored: the servers lose its chunks\n";
-    return kExitFailed;
+    return not_stored(client, "the servers lose its chunks");
 }
 
 Result<int> run_put(const Program& program, const Arguments& given) {
     const Result<Deployed> cluster = read_cluster(given, {1, 2});
     if (!cluster.ok()) return cluster.error();
     const std::filesystem::path path = given.words[0];
-    if (!std::filesystem::is_regular_file(path) || !std::ifstream(path)) {
-        return Error{fmt::format("{} is not a file that can be read", path.string())};
-    }
+    if (path == "-" && given.words.size() < 2) return Error{"the standard input needs a NAME"};
+    Result<Source> source = Source::open(path);
+    if (!source.ok()) return source.error();
+    std::error_code unknown;
     // "put A B" is easily written for two files, and would replace what is stored as B.
-    if (given.words.size() > 1 && std::filesystem::exists(given.words[1])) {
+    if (given.words.size() > 1 && source.value().is_regular() && path != "-" &&
+        std::filesystem::exists(given.words[1], unknown)) {
         return Error{
             fmt::format("put stores one file, and '{0}' would be its name; but there is a file "
                         "'{0}' here. Call "
                         "put for each file",
                         given.words[1])};
     }
-    Upload upload(path.string(),
+    Upload upload(std::move(source.value()),
                   given.words.size() > 1 ? given.words[1] : path.filename().string());
     return run_client(program, cluster.value(),
                       [&](FilesClient& client) { return upload.run(client); });
@@ -160,7 +185,7 @@ Result<int> run_put(const Program& program, const Arguments& given) {
 
 const Subcommand kPutCommand{.name = "put",
                              .summary = "store a file",
-                             .options = "cluster=",
+                             .options = "cluster= tls=",
                              .run = run_put,
                              .help = kPutHelp};
 

@@ -2,6 +2,7 @@
 // all that is needed.
 #include <fmt/format.h>
 
+#include "tools/applications/files/chunks/chunk_guard.h"
 #include "tools/applications/files/chunks/chunk_service.h"
 #include "tools/applications/files/chunks/chunk_store.h"
 #include "tools/applications/files/commands.h"
@@ -33,16 +34,15 @@ Result<Address> listen_address(const Arguments& given, const std::string& host) 
     return address;
 }
 
-Result<std::shared_ptr<void>> start(const Arguments& given, const OperatorLog& log) {
+Result<Beside> start(const Arguments& given, const Deployment& cluster, const OperatorLog& log) {
     const auto id = read_number("--id", given.text("id"));
     if (!id.ok()) return id.error();
     const ServerId server(static_cast<uint32_t>(id.value()));
-    const Result<Deployed> cluster =
-        load_deployed(given.text("cluster"), {.name = kCertificate, .folder = given.text("tls")});
-    if (!cluster.ok()) return cluster.error();
-    auto credentials = load_server_credentials(cluster.value(), server);
+    const auto as_client = load_client_credentials(cluster, kCertificate);
+    if (!as_client.ok()) return as_client.error();
+    auto credentials = load_server_credentials(cluster, server);
     if (!credentials.ok()) return credentials.error();
-    const std::string& host = cluster.value().find(server)->host;
+    const std::string& host = cluster.find(server)->host;
     const Result<Address> address = listen_address(given, host);
     if (!address.ok()) return address.error();
     if (!credentials.value() && !given.has("insecure") && !is_loopback(address.value().host)) {
@@ -57,20 +57,26 @@ Result<std::shared_ptr<void>> start(const Arguments& given, const OperatorLog& l
     if (!listener.ok()) return listener.error();
     const std::string reached_at = to_string(Address{host, listener.value().port()});
     log("chunks are offered at " + reached_at);
-    return std::shared_ptr<void>(
-        start_chunk_service({.server = server,
-                             .folder = folder,
-                             .listener = listener.value(),
-                             .address = reached_at,
-                             .cluster = client_setup(cluster.value(), [](const std::string&) {}),
-                             .credentials = std::move(credentials.value()),
-                             .log = log}));
+    const auto guard = std::make_shared<ChunkGuard>();
+    const std::shared_ptr<void> service = start_chunk_service(
+        {.server = server,
+         .folder = folder,
+         .listener = listener.value(),
+         .address = reached_at,
+         .cluster = client_setup({cluster, as_client.value()}, [](const std::string&) {}),
+         .credentials = std::move(credentials.value()),
+         .log = log,
+         .guard = guard});
+    return Beside{.running = service,
+                  .guard = [guard](const MembersChange& change) { return guard->decide(change); }};
 }
 
 Result<int> run_serve(const Program& program, const Arguments& given) {
     Arguments usual = given;
     usual.options.erase("chunks-listen");
-    return serve_with(program, usual, [&](const OperatorLog& log) { return start(given, log); });
+    return serve_with_guard(program, usual, [&](const Deployment& cluster, const OperatorLog& log) {
+        return start(given, cluster, log);
+    });
 }
 
 }  // namespace

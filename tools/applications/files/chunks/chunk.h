@@ -11,6 +11,7 @@ namespace wavetank {
 
 // Only the last chunk of a file may be shorter.
 inline constexpr uint64_t kChunkBytes = 4 << 20;
+inline constexpr uint64_t kFileBytesMax = uint64_t{64} << 30;  // then `put` has 1 MiB
 
 // Returns 64 hexadecimal digits.
 std::string name_of_chunk(std::string_view bytes);

@@ -9,6 +9,8 @@
 
 #include "core/tcp/client/text_listener.h"
 #include "tools/applications/files/chunks/chunk.h"
+#include "tools/applications/files/chunks/chunk_guard.h"
+#include "tools/applications/files/chunks/chunk_list.h"
 #include "tools/applications/files/chunks/chunk_store.h"
 #include "tools/applications/files/chunks/remote_chunks.h"
 
@@ -229,15 +231,10 @@ bool ChunkService::compare(ClientLoop::Lane& lane, ClientSession& session) {
     compare_now_ = false;
     std::set<std::string> surplus = store_.all();
     std::vector<std::string> lacking;
-    for (std::string last;;) {
-        const std::optional<std::string> lines = session.call(true, "chunks " + last);
-        if (!lines) return false;
-        if (lines->empty()) break;
-        for (const std::string& line : split(*lines, '\n')) {
-            last = line.substr(0, line.find(' '));
-            const bool stored = last == line;
-            if (surplus.erase(last) == 0 && stored && is_chunk_name(last)) lacking.push_back(last);
-        }
+    const std::optional<std::vector<ListedChunk>> listed = list_chunks(session);
+    if (!listed) return false;
+    for (const auto& [name, stored] : *listed) {
+        if (surplus.erase(name) == 0 && stored && is_chunk_name(name)) lacking.push_back(name);
     }
     for (const std::string& chunk : surplus) {
         if (!promised_.contains(chunk)) store_.remove(chunk);
@@ -281,6 +278,12 @@ std::unique_ptr<LoopThread> start_chunk_service(const ChunkServiceSetup& setup) 
         loop->add([service](ClientLoop::Lane& lane) { service->serve(lane); });
     }
     loop->add([service](ClientLoop::Lane& lane) { service->follow(lane); });
+    if (setup.guard) {
+        const ChunkGuard::Means means{
+            .loop = *loop, .credentials = setup.credentials, .log = setup.log};
+        loop->add(
+            [guard = setup.guard, means](ClientLoop::Lane& lane) { guard->work(lane, means); });
+    }
     return std::make_unique<LoopThread>(std::move(loop));
 }
 

@@ -12,6 +12,8 @@
 
 namespace wavetank {
 
+class ChunkGuard;
+
 struct ChunkServiceSetup {
     ServerId server;
     std::string folder;         // of the chunks
@@ -20,7 +22,8 @@ struct ChunkServiceSetup {
     ClientLoop::Setup cluster;  // with the catalogue
     // The certificate of this server. Without it, connections are not encrypted.
     std::shared_ptr<Credentials> credentials;
-    OperatorLog log;  // is called in the thread of the service
+    OperatorLog log;                         // is called in the thread of the service
+    std::shared_ptr<ChunkGuard> guard = {};  // if not null, the service does its work
 };
 
 // The service ends with the returned object.

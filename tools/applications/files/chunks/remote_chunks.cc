@@ -131,6 +131,13 @@ Result<std::string> RemoteChunks::get(const std::string& chunk) {
     return Error{lacks_ ? "a chunk is damaged" : "a chunk was damaged on its way"};
 }
 
+Result<bool> RemoteChunks::check(const std::string& chunk) {
+    const Result<std::string> reply = ask("check " + chunk);
+    if (!reply.ok()) return reply.error();
+    if (reply.value() != "have" && reply.value() != "none") return Error{reply.value()};
+    return reply.value() == "have";
+}
+
 Result<RemoteChunks::Status> RemoteChunks::status() {
     const Result<std::string> reply = ask("status");
     if (!reply.ok()) return reply.error();

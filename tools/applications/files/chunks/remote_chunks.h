@@ -53,6 +53,8 @@ class RemoteChunks {
     Result<bool> put(const std::string& chunk, const std::string& bytes);
     // The bytes are those that the name stands for.
     Result<std::string> get(const std::string& chunk);
+    // True if the server has an intact copy. It reads the chunk, and fetches it if it has none.
+    Result<bool> check(const std::string& chunk);
     // True if the last `get` has failed because the server has no intact copy.
     bool lacks() const { return lacks_; }
     struct Status {

@@ -165,7 +165,9 @@ TransferResult Transfer::wait(ClientLoop::Lane& lane) {
     while (left_ > 0) {
         lane.sleep(lane.now() + kProgressInterval);
         setup_.progress(std::exchange(finished_, {}));
-        if (hopeless()) {
+        if (setup_.cancelled && setup_.cancelled()) {
+            result.problem = "it was cancelled";
+        } else if (hopeless()) {
             result.problem = "too few servers can do it" + problems();
         } else if (lane.now() >= last_done_ + kPatience) {
             result.problem =

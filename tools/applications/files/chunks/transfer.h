@@ -31,6 +31,7 @@ struct TransferSetup {
     // Is called from time to time, and at the end, with the chunks that were finished since the
     // last call. May suspend.
     std::function<void(const std::vector<ChunkPlace>& finished)> progress;
+    std::function<bool()> cancelled = {};  // if it returns true, the transfer fails soon
 };
 
 struct TransferResult {
