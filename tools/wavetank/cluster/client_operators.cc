@@ -82,6 +82,7 @@ std::optional<ServerStatus> leader_status(const ClientCall& call) {
 
 // An error if too few of the future voters are running: then the cluster could no longer commit.
 std::optional<Error> check_majority(const ClientCall& call, const std::vector<ServerId>& voters) {
+    if (voters.empty()) return Error{"the last voter must stay"};
     std::string silent;
     std::size_t running = 0;
     for (const ServerId id : voters) {

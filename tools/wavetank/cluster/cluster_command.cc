@@ -13,6 +13,7 @@
 #include "tools/wavetank/cluster/cluster_call.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/cluster/network_clusters.h"
+#include "tools/wavetank/cluster/roster_client.h"
 
 namespace wavetank {
 namespace {
@@ -207,7 +208,7 @@ int status(const Program& program, const ClusterCall& call, const LocalCluster& 
     }
     if (cluster.cuttable()) show_cuts(program, cluster);
     program.out << "\n";
-    return show_status(program, cluster.deployment());
+    return show_status(program, with_joined_servers(cluster.deployment()));
 }
 
 struct Verb {

@@ -78,7 +78,9 @@ Result<ServerId> read_server(const ClusterCall& call, const LocalCluster& cluste
     if (word == "leader") {
         const Result<ServerStatus> leader = cluster.await_leader(call.timeout);
         if (!leader.ok()) return leader.error();
-        return leader.value().server;
+        const ServerId id = leader.value().server;
+        if (cluster.deployment().find(id) != nullptr) return id;
+        return Error{fmt::format("server {} leads, and is not of this folder", id.value())};
     }
     const auto number = read_number("a server", word, {.min = 1, .max = UINT32_MAX});
     if (!number.ok()) return number.error();

@@ -44,8 +44,9 @@ Deployment JoinedServer::report(const Deployment& current, Deployment copy) {
     follow_settings(answers, copy);
     const RosterReply* leader = leader_in(answers);
     if (leader == nullptr) return copy;
-    if (joining()) become_voter(caller, request, leader->status);
-    if (!joining() && !leader->status.configuration.contains(setup_.self)) {
+    if (joining()) {
+        become_voter(caller, request, leader->status);
+    } else if (!leader->status.configuration.contains(setup_.self)) {
         log_once(fmt::format("this server was removed; only `client member add {}` adds it again",
                              setup_.self.value()));
     }

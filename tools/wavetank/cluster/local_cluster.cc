@@ -14,6 +14,7 @@
 #include "core/tcp/listener.h"
 #include "tools/wavetank/base/subcommand.h"
 #include "tools/wavetank/cluster/deployed.h"
+#include "tools/wavetank/cluster/roster_client.h"
 
 namespace wavetank {
 namespace {
@@ -196,7 +197,10 @@ std::optional<Error> LocalCluster::await_answer(ServerId id, Duration patience) 
 Result<ServerStatus> LocalCluster::await_leader(Duration patience) const {
     for (const Deadline deadline(patience); !deadline.passed();) {
         for (const ServerId id : servers()) {
-            const auto status = status_of(deployment_, id, kLocalPatience);
+            auto status = status_of(deployment_, id, kLocalPatience);
+            if (status && status->leader && deployment_.find(status->leader) == nullptr) {
+                status = status_of_joined(deployment_, status->leader, kLocalPatience);
+            }
             if (status && status->role == Role::Leader) return *status;
         }
         std::this_thread::sleep_for(kLook);

@@ -88,4 +88,11 @@ Deployed with_joined_servers(Deployed deployed) {
     return deployed;
 }
 
+std::optional<ServerStatus> status_of_joined(const Deployed& deployed, ServerId server,
+                                             Duration patience) {
+    const Deployed all = with_joined_servers(deployed);
+    if (all.find(server) == nullptr) return std::nullopt;
+    return status_of(all, server, patience);
+}
+
 }  // namespace wavetank

@@ -36,5 +36,8 @@ void place_server(Deployment& deployment, ServerId id, const Address& address);
 // The deployment with the servers that have joined by discovery, as far as running servers know
 // them. Takes at most a second.
 Deployed with_joined_servers(Deployed deployed);
+// The status of a server that may be one of these; nothing if it is unknown or does not answer.
+std::optional<ServerStatus> status_of_joined(const Deployed& deployed, ServerId server,
+                                             Duration patience);
 
 }  // namespace wavetank

@@ -64,6 +64,7 @@ TEST_F(JoinTest, AllLearnTheAddressAndARemovalLasts) {
         EXPECT_TRUE(eventually_has("3/joined-servers", std::to_string(ports_[3])));
         EXPECT_TRUE(eventually([&] { return shell("grep -q two 3/chunks/*").code == 0; }));
     }
+    EXPECT_THAT(read("first.log"), testing::Not(testing::HasSubstr("was removed")));
     cluster("kill");
     cluster("start");
     output("f client --timeout 60s member remove 4");
