@@ -1,3 +1,4 @@
+// Passes on what the core would not begin anyway, and polls the guard for the rest.
 #include "core/tcp/members_gate.h"
 
 namespace wavetank {

@@ -1,3 +1,4 @@
+// Two maps behind one mutex.
 #include "core/tcp/roster.h"
 
 namespace wavetank {

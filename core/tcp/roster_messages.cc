@@ -1,3 +1,4 @@
+// Encodes and decodes the messages, and checks reported addresses.
 #include "core/tcp/roster_messages.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Checks the caller, then the id and the address, and only then changes the roster.
 #include "core/tcp/roster_service.h"
 
 #include <fmt/format.h>

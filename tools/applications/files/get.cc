@@ -45,7 +45,7 @@ std::vector<ChunkPlace> places_of(const std::string& file) {
 
 class Download {
  public:
-    Download(FilesClient& client, std::string name, Target target)
+    Download(FilesClient& client, std::string name, Destination target)
         : client_(client), name_(std::move(name)), target_(std::move(target)) {}
 
     std::optional<int> run();
@@ -60,7 +60,7 @@ class Download {
 
     FilesClient& client_;
     const std::string name_;
-    const Target target_;
+    const Destination target_;
     std::unique_ptr<PartFile> part_;  // null for a stream
     std::optional<LocalFile> stream_;
     bool streamed_ = false;  // bytes were written that cannot be taken back
@@ -216,8 +216,9 @@ Result<int> run_get(const Program& program, const Arguments& given) {
     if (!cluster.ok()) return cluster.error();
     const std::string& name = given.words[0];
     const std::string path = given.words.size() > 1 ? given.words[1] : "";
-    const Result<Target> target = path == "-" ? Target{.path = path, .is_stream = true}
-                                              : Target::find({.path = path, .name = name});
+    const Result<Destination> target = path == "-"
+                                           ? Destination{.path = path, .is_stream = true}
+                                           : Destination::find({.path = path, .name = name});
     if (!target.ok()) {
         program.err << target.error().message << "\n";
         return kExitFailed;

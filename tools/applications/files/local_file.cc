@@ -1,3 +1,4 @@
+// System calls, repeated until all bytes are moved.
 #include "tools/applications/files/local_file.h"
 
 #include <fcntl.h>

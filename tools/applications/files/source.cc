@@ -1,3 +1,4 @@
+// Reads chunk by chunk, and compares the file's size and time after each.
 #include "tools/applications/files/source.h"
 
 #include <fcntl.h>

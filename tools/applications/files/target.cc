@@ -1,3 +1,4 @@
+// Follows links one by one, so that a link to a missing file also leads somewhere.
 #include "tools/applications/files/target.h"
 
 #include <fcntl.h>
@@ -28,18 +29,18 @@ bool is_in_proc(const fs::path& path) {
     return ::statfs(folder.c_str(), &system) == 0 && system.f_type == PROC_SUPER_MAGIC;
 }
 
-Result<Target> follow_links(fs::path path) {
+Result<Destination> follow_links(fs::path path) {
     for (int links = 0; links < kLinksMax; ++links) {
         struct stat status {};
         if (::lstat(path.c_str(), &status) != 0) {
             if (errno != ENOENT || !path.has_filename())
                 return system_failure("write", path, errno);
-            return Target{.path = path};
+            return Destination{.path = path};
         }
         if (S_ISDIR(status.st_mode)) return system_failure("write", path, EISDIR);
-        if (is_in_proc(path)) return Target{.path = path, .is_stream = true};
+        if (is_in_proc(path)) return Destination{.path = path, .is_stream = true};
         if (!S_ISLNK(status.st_mode)) {
-            return Target{.path = path, .is_stream = !S_ISREG(status.st_mode)};
+            return Destination{.path = path, .is_stream = !S_ISREG(status.st_mode)};
         }
         std::error_code failure;
         const fs::path next = fs::read_symlink(path, failure);
@@ -57,7 +58,7 @@ std::string part_of(const fs::path& target) {
 
 }  // namespace
 
-Result<Target> Target::find(const Wanted& wanted) {
+Result<Destination> Destination::find(const Wanted& wanted) {
     std::error_code unknown;  // follow_links reports it
     if (!wanted.path.empty() && !fs::is_directory(wanted.path, unknown)) {
         return follow_links(wanted.path);

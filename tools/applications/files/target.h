@@ -10,7 +10,7 @@
 
 namespace wavetank {
 
-struct Target {
+struct Destination {
     std::string path;
     bool is_stream = false;  // a pipe, a device, or an open file of a process, such as /dev/stdout
 
@@ -18,7 +18,7 @@ struct Target {
         std::string path;  // empty: the present folder
         std::string name;  // in the store
     };
-    static Result<Target> find(const Wanted& wanted);
+    static Result<Destination> find(const Wanted& wanted);
 };
 
 // The file that collects the chunks for a target that is no stream.

@@ -1,3 +1,4 @@
+// Finds the leader, takes its description of the cluster, and checks our id and address.
 #include "tools/wavetank/cluster/join.h"
 
 #include <fmt/format.h>

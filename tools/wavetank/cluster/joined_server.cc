@@ -1,3 +1,4 @@
+// One round: report the address, update the copy, and ask for a vote if that is due.
 #include "tools/wavetank/cluster/joined_server.h"
 
 #include <fmt/format.h>

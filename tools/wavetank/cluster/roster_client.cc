@@ -1,3 +1,4 @@
+// One lane for each server, without retries.
 #include "tools/wavetank/cluster/roster_client.h"
 
 #include <algorithm>

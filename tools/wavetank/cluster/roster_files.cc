@@ -1,3 +1,4 @@
+// Writes a draft, syncs it, renames it, and syncs the folder.
 #include "tools/wavetank/cluster/roster_files.h"
 
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+// A thread compares the roster with what was saved, ten times in a second.
 #include "tools/wavetank/cluster/roster_keeper.h"
 
 #include <chrono>

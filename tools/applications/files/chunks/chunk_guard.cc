@@ -1,3 +1,4 @@
+// The server's thread leaves the change here, and a lane of the chunk service leaves the verdict.
 #include "tools/applications/files/chunks/chunk_guard.h"
 
 #include <fmt/format.h>

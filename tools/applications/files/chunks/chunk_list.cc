@@ -1,3 +1,4 @@
+// Reads the catalogue's list page by page.
 #include "tools/applications/files/chunks/chunk_list.h"
 
 #include "tools/applications/files/chunks/chunk.h"
