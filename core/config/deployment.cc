@@ -1,6 +1,7 @@
 // Reading, checking and printing the description of a cluster.
 #include "core/config/deployment.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <bit>
@@ -40,7 +41,7 @@ void list_fields(const Fields& f, const Deployment&) {
     f.each("servers", &Deployment::servers, DeployedServer{.priority = f.now().options.priority});
     WAVETANK_EACH_FIELD(Deployment, page_bytes, tls)
     f("http_name", &Deployment::http_names);
-    WAVETANK_EACH_FIELD(Deployment, announce, log_files)
+    WAVETANK_EACH_FIELD(Deployment, announce, log_files, http)
 }
 
 namespace {
@@ -62,6 +63,26 @@ void check_servers(const Block& file, const Deployment& deployment) {
                             "http_port is that of the server itself; choose another one");
         }
     }
+}
+
+// With or without brackets.
+bool is_ipv6_address(std::string text) {
+    if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
+    in6_addr address{};
+    return ::inet_pton(AF_INET6, text.c_str(), &address) == 1;
+}
+
+void check_http(const Block& file, const Deployment& deployment) {
+    for (const std::string& name : deployment.http_names) {
+        if (!name.empty() && name.find_first_of(":/") == std::string::npos) continue;
+        if (is_ipv6_address(name)) continue;
+        file.error("http_name", "http_name is a name alone: http_name: \"db.example.com\"");
+    }
+    const HttpSettings& http = deployment.http;
+    if (!file.notes().mistakes.empty() || http.streams_max < http.connections_max) return;
+    file.error("http", fmt::format("streams_max ({}) must be below connections_max ({}), because "
+                                   "each stream is a connection; set both",
+                                   http.streams_max, http.connections_max));
 }
 
 // A witness is a voter with priority 0, whatever priority the file gives it.
@@ -96,10 +117,7 @@ Deployment read_deployment(const Block& file) {
     if (file.has("tls") && deployment.tls.empty()) {
         file.error("tls", "tls is empty; write the folder of the certificates, or leave it out");
     }
-    for (const std::string& name : deployment.http_names) {
-        if (!name.empty() && name.find_first_of(":/") == std::string::npos) continue;
-        file.error("http_name", "http_name is a name alone: http_name: \"db.example.com\"");
-    }
+    check_http(file, deployment);
     if (!file.notes().mistakes.empty()) return deployment;
     const char* why = "";
     if (deployment.servers.empty()) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "core/config/http_settings.h"
 #include "core/quorum/configuration.h"
 #include "core/raft/options.h"
 #include "core/server/session_limits.h"
@@ -33,6 +34,7 @@ struct Deployment {
     SessionLimits sessions;
     uint32_t page_bytes = 8192;
     std::set<std::string> http_names;  // names of the HTTP gateways, besides the servers' hosts
+    HttpSettings http;
     std::string tls;        // folder with certificates; empty: connections are not encrypted
     bool log_files = true;  // the log is in files of its own; false: in the database
     std::string announce;   // the name on the local network; empty: not announced

@@ -37,6 +37,17 @@ sessions { replies_max: 8 }
 page_bytes: 16384
 )";
 
+TEST(Deployment, HasSettingsForTheGateways) {
+    const std::string three = kThree;
+    const Deployment set = good(three + "http { streams_max: 5 requests_max: 7 } http_name: '::1'");
+    EXPECT_EQ(set.http, (HttpSettings{.streams_max = 5, .requests_max = 7}));
+    EXPECT_EQ(good(print_deployment(set)).http, set.http);
+    EXPECT_THAT(mistakes(three + "http { streams_max: 20000 }"),
+                HasSubstr("must be below connections_max (12000)"));
+    EXPECT_THAT(mistakes(three + "http { address_percent_max: 101 }"), HasSubstr("100"));
+    EXPECT_THAT(mistakes(three + "http_name: '[::1]:80'"), HasSubstr("a name alone"));
+}
+
 TEST(Deployment, IsWhatTheFileSays) {
     const Deployment deployment = good(kThree);
     EXPECT_EQ(deployment.cluster, 4711U);
