@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <optional>
 
 #include <boost/beast/core/flat_buffer.hpp>
@@ -13,6 +12,8 @@
 #include <boost/beast/core/string.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
+
+#include "core/http/header_fields.h"
 
 namespace wavetank {
 namespace {
@@ -34,6 +35,59 @@ std::string text_of(beast::string_view text) {
     return {text.data(), text.size()};
 }
 
+using ReadRequest = http::request<http::string_body>;
+
+// Beast adds the trailer fields of a chunked body to the header fields.
+std::optional<HttpAnswer> refuse_body_of(const ReadRequest& request) {
+    HeaderFields fields;
+    for (const auto& field : request) {
+        fields.emplace_back(
+            std::string_view(field.name_string().data(), field.name_string().size()),
+            std::string_view(field.value().data(), field.value().size()));
+    }
+    const bool stored = request.method() == http::verb::put || request.method() == http::verb::post;
+    return refuse_body(fields, {.http_1_0 = request.version() < 11, .stored = stored});
+}
+
+std::optional<HttpAnswer> refuse_fields_of(const ReadRequest& request) {
+    if (request.version() == 11 && request[http::field::host].empty()) {
+        return refusal(400, "the request has no Host header");
+    }
+    for (const char* name : {"Host", "Origin", "Idempotency-Key", "Last-Event-ID"}) {
+        if (request.count(name) < 2) continue;
+        return refusal(400, fmt::format("the request has the header {} twice", name));
+    }
+    const beast::string_view expects = request[http::field::expect];
+    if (!expects.empty() && !beast::iequals(expects, "100-continue")) {
+        return refusal(417, "the only expectation that is supported is 100-continue");
+    }
+    return refuse_body_of(request);
+}
+
+// The request without its body.
+HttpRequest head_of(const ReadRequest& request) {
+    HttpRequest asked{.method = text_of(request.method_string()),
+                      .target = text_of(request.target()),
+                      .content_type = text_of(request[http::field::content_type]),
+                      .conditional = request.count(http::field::if_match) > 0 ||
+                                     request.count(http::field::if_none_match) > 0 ||
+                                     request.count(http::field::if_unmodified_since) > 0,
+                      .host = text_of(request[http::field::host]),
+                      .origin = text_of(request[http::field::origin]),
+                      .fetch_site = text_of(request["Sec-Fetch-Site"]),
+                      .fetch_mode = text_of(request["Sec-Fetch-Mode"]),
+                      .last_event_id = text_of(request["Last-Event-ID"])};
+    if (const auto key = request.find("Idempotency-Key"); key != request.end()) {
+        asked.idempotency_key = text_of(key->value());
+    }
+    for (const auto& field : request) {
+        if (field.name() == http::field::accept) asked.accept += text_of(field.value()) + ",";
+    }
+    const Acceptance events = Accept{asked.accept}.of("text/event-stream");
+    asked.wants_events = events.match == Acceptance::Match::Exact && events.quality > 0;
+    return asked;
+}
+
 template <class Stream>
 class StreamConnection final : public HttpConnection,
                                public std::enable_shared_from_this<StreamConnection<Stream>> {
@@ -48,7 +102,7 @@ class StreamConnection final : public HttpConnection,
     void start() override { read_fields(); }
     void stop() override {
         last_ = true;
-        if (phase_ == Phase::Idle || phase_ == Phase::Fields || phase_ == Phase::Streaming) end();
+        if (phase_ == Phase::Idle && used_) end();
     }
     void end() override {
         if (phase_ == Phase::Ended) return;
@@ -76,6 +130,7 @@ class StreamConnection final : public HttpConnection,
     void enter(Phase phase) {
         phase_ = phase;
         since_ = std::chrono::steady_clock::now();
+        user_.on_phase(*this);
     }
 
     auto self() { return this->shared_from_this(); }
@@ -92,10 +147,12 @@ class StreamConnection final : public HttpConnection,
     // Reads the next request. Its first bytes may be in the buffer already.
     void read_fields() {
         if (last_) return end();
+        if (used_) user_.on_idle(*this);
         parser_.emplace();
         parser_->header_limit(limits_.header_bytes_max);
         parser_->body_limit(limits_.body_bytes_max);
         if (buffer_.size() > 0) return read_rest_of_fields();
+        if (buffer_.capacity() > kFirstBytes) buffer_.shrink_to_fit();
         enter(Phase::Idle);
         socket().expires_after(span(limits_.idle_timeout));
         stream_.async_read_some(buffer_.prepare(kFirstBytes),
@@ -116,27 +173,36 @@ class StreamConnection final : public HttpConnection,
         const auto& request = parser_->get();
         head_ = request.method() == http::verb::head;
         if (error) return on_bad_read(error);
-        if (request.version() == 11 && request[http::field::host].empty()) {
-            return turn_away(refusal(400, "the request has no Host header"));
+        http_1_0_ = request.version() < 11;
+        if (const auto refused = refuse_fields_of(request)) return turn_away(*refused);
+        if (body_lacks_length()) {
+            return turn_away(refusal(411, "a body needs Content-Length; nothing was done"));
         }
-        for (const char* name : {"Host", "Origin", "Idempotency-Key", "Last-Event-ID"}) {
-            if (request.count(name) < 2) continue;
-            return turn_away(
-                refusal(400, fmt::format("the request has the header {} twice", name)));
+        asked_ = head_of(request);
+        if (const auto refused = user_.on_head(*this, asked_, !parser_->is_done())) {
+            return turn_away(*refused);
         }
         limit(Phase::Body, limits_.request_timeout);
-        const beast::string_view expects = request[http::field::expect];
-        if (expects.empty()) return read_body();
-        if (!beast::iequals(expects, "100-continue")) {
-            return turn_away(
-                refusal(417, "the only expectation that is supported is 100-continue"));
-        }
+        // RFC 9110, 10.1.1: an HTTP/1.0 client would take the interim answer for the final one.
+        if (http_1_0_ || request[http::field::expect].empty()) return read_body();
         go_on_ = {http::status::continue_, 11};
         http::async_write(stream_, go_on_,
                           unless_ended([this](const error_code& failed, std::size_t) {
                               if (failed) return end();
                               read_body();
                           }));
+    }
+
+    // A request without a length has an empty body (RFC 9112, 6.3). True if the client obviously
+    // means to send one nevertheless.
+    bool body_lacks_length() const {
+        const auto& request = parser_->get();
+        if (parser_->chunked() || parser_->content_length()) return false;
+        if (request.method() != http::verb::put && request.method() != http::verb::post)
+            return false;
+        const std::string_view rest(static_cast<const char*>(buffer_.data().data()),
+                                    buffer_.size());
+        return request.count(http::field::expect) > 0 || !may_begin_request(rest);
     }
 
     // Starts a phase with a time limit. It uses our own timer, because the stream's timer closes
@@ -162,32 +228,21 @@ class StreamConnection final : public HttpConnection,
     }
 
     void on_request() {
+        if (parser_->chunked()) {
+            if (const auto refused = refuse_body_of(parser_->get())) return turn_away(*refused);
+        }
         enter(Phase::Asking);
         timer_.cancel();
         auto request = parser_->release();
         last_ = last_ || !request.keep_alive();
         socket().expires_never();
-        HttpRequest asked{.method = text_of(request.method_string()),
-                          .target = text_of(request.target()),
-                          .content_type = text_of(request[http::field::content_type]),
-                          .conditional = request.count(http::field::if_match) > 0 ||
-                                         request.count(http::field::if_none_match) > 0 ||
-                                         request.count(http::field::if_unmodified_since) > 0,
-                          .host = text_of(request[http::field::host]),
-                          .origin = text_of(request[http::field::origin]),
-                          .fetch_site = text_of(request["Sec-Fetch-Site"]),
-                          .fetch_mode = text_of(request["Sec-Fetch-Mode"]),
-                          .wants_events = request[http::field::accept].find("text/event-stream") !=
-                                          beast::string_view::npos,
-                          .last_event_id = text_of(request["Last-Event-ID"])};
-        if (const auto key = request.find("Idempotency-Key"); key != request.end()) {
-            asked.idempotency_key = text_of(key->value());
-        }
+        HttpRequest asked = std::move(asked_);
         asked.body = std::move(request.body());
         // Posted, so that the answer is always written on the event loop's stack, not on a lane's.
         user_.on_request(*this, std::move(asked), [self = self()](HttpAnswer answer) {
-            asio::post(self->stream_.get_executor(),
-                       [self, answer = std::move(answer)] { self->write(answer); });
+            asio::post(self->stream_.get_executor(), [self, answer = std::move(answer)]() mutable {
+                self->write(std::move(answer));
+            });
         });
     }
 
@@ -208,6 +263,9 @@ class StreamConnection final : public HttpConnection,
             return turn_away(refusal(
                 413, fmt::format("the body has more than {} bytes", limits_.body_bytes_max)));
         }
+        if (error == http::error::partial_message && phase_ == Phase::Body) {
+            return turn_away(refusal(400, "the body is incomplete; nothing was done"));
+        }
         const bool told = error != http::error::end_of_stream &&
                           error != http::error::partial_message &&
                           error.category() == error_code(http::error::bad_method).category();
@@ -220,7 +278,7 @@ class StreamConnection final : public HttpConnection,
         write(answer);
     }
 
-    void write(const HttpAnswer& answer) {
+    void write(HttpAnswer answer) {
         if (phase_ == Phase::Ended) return;
         enter(Phase::Answering);
         timer_.cancel();
@@ -235,13 +293,18 @@ class StreamConnection final : public HttpConnection,
         for (const auto& [name, value] : answer.fields) response_.set(name, value);
         if (answer.more) last_ = true;  // the end of the connection is the end of the answer
         response_.keep_alive(!last_);
-        response_.body() = answer.body;
+        if (http_1_0_ && !last_) response_.set(http::field::connection, "keep-alive");
+        used_ = true;
+        part_ = answer.shared_body ? answer.shared_body
+                                   : std::make_shared<std::string>(std::move(answer.body));
+        response_.body() = {part_->data(), part_->size()};
         if (!answer.more) response_.prepare_payload();
         if (!head_) more_ = answer.more;
         serializer_.emplace(response_);
         socket().expires_after(span(limits_.request_timeout));
         const auto written = unless_ended([this](const error_code& error, std::size_t) {
             if (error) return end();
+            part_.reset();
             if (more_) return stream();
             last_ ? linger() : read_fields();
         });
@@ -256,23 +319,22 @@ class StreamConnection final : public HttpConnection,
     void stream() {
         enter(Phase::Streaming);
         socket().expires_never();
-        stream_.async_read_some(
-            asio::buffer(rest_),
-            unless_ended([this](const error_code& /*error*/, std::size_t) { end(); }));
+        stream_.async_read_some(room_for_rest(), unless_ended([this](const error_code& /*error*/,
+                                                                     std::size_t) { end(); }));
         ask_for_part();
     }
     void ask_for_part() {
-        more_([self = self()](std::string part) {
+        more_([self = self()](SharedText part) {
             asio::post(self->stream_.get_executor(),
-                       [self, part = std::move(part)]() mutable { self->write_part(part); });
+                       [self, part = std::move(part)] { self->write_part(part); });
         });
     }
-    void write_part(std::string& part) {
+    void write_part(const SharedText& part) {
         if (phase_ == Phase::Ended) return;
-        if (part.empty()) return end();
-        part_ = std::move(part);
+        if (!part) return end();
+        part_ = part;
         socket().expires_after(span(limits_.request_timeout));
-        asio::async_write(stream_, asio::buffer(part_),
+        asio::async_write(stream_, asio::buffer(*part_),
                           unless_ended([this](const error_code& error, std::size_t) {
                               if (error) return end();
                               ask_for_part();
@@ -287,8 +349,13 @@ class StreamConnection final : public HttpConnection,
         socket().expires_after(span(limits_.linger_timeout));
         read_rest();
     }
+    // For bytes that are read only to be dropped.
+    auto room_for_rest() {
+        buffer_.clear();
+        return buffer_.prepare(kFirstBytes);
+    }
     void read_rest() {
-        stream_.async_read_some(asio::buffer(rest_),
+        stream_.async_read_some(room_for_rest(),
                                 unless_ended([this](const error_code& error, std::size_t) {
                                     if (error) return end();
                                     read_rest();
@@ -302,15 +369,18 @@ class StreamConnection final : public HttpConnection,
     beast::flat_buffer buffer_;
     std::optional<http::request_parser<http::string_body>> parser_;  // of the current request
     http::response<http::empty_body> go_on_;
-    http::response<http::string_body> response_;
-    std::optional<http::response_serializer<http::string_body>> serializer_;  // of response_
-    std::function<void(std::function<void(std::string)>)> more_;              // see HttpAnswer
-    std::string part_;                                                        // is being sent
-    std::array<char, 4096> rest_{};
+    HttpRequest asked_;  // the current request, until its body has arrived
+    http::response<http::span_body<const char>> response_;
+    std::optional<http::response_serializer<http::span_body<const char>>>
+        serializer_;  // of response_
+    HttpAnswer::More more_;
+    SharedText part_;  // the body or part that is being sent
     Phase phase_ = Phase::Idle;
     std::chrono::steady_clock::time_point since_;  // start of the current phase
     bool late_ = false;                            // the phase has exceeded its time limit
     bool head_ = false;                            // the request is HEAD: send only the header
+    bool http_1_0_ = false;                        // the version of the request
+    bool used_ = false;                            // a request was answered
     bool last_ = false;                            // no further request is accepted
 };
 

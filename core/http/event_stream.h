@@ -8,29 +8,44 @@
 // the present answer at once.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 
-#include "core/client/session.h"
+#include "core/http/exchange.h"
 
 namespace wavetank {
 
-class EventStream {
- public:
-    // `last_id` is the id of the client's last event; empty: none.
-    EventStream(std::string question, std::string last_id)
-        : question_(std::move(question)), last_id_(std::move(last_id)) {}
+// The answer for the reply of another application than the key-value store.
+HttpAnswer answer_of(const std::string& reply);
 
-    static std::string id_of(std::string_view answer);
-    // The next event as text, or a comment if there is no new answer for a while. It shows both
-    // sides that the connection still works. Nothing if the cluster does not answer. Suspends.
-    std::optional<std::string> next(ClientSession& session);
+// A reply that many clients get. Each of its forms is made once, when it is first needed.
+class SharedAnswer {
+ public:
+    explicit SharedAnswer(std::string reply) : reply_(std::move(reply)) {}
+
+    const std::string& reply() const { return reply_; }
+    const std::string& id();
+    SharedText event();
+    HttpAnswer whole();
 
  private:
-    const std::string question_;
-    std::string last_id_;
-    std::optional<std::string> known_;  // the last answer
+    const std::string reply_;
+    std::string id_;
+    SharedText event_;
+    HttpAnswer whole_;
+};
+
+struct EventStream {
+    static std::string id_of(std::string_view answer);
+    // The start of a stream. It tells proxies to pass each part on at once.
+    static HttpAnswer head();
+    // Clients ignore a comment. It shows them and proxies that the connection still works.
+    static std::string comment(std::string_view text);
+    // The last part of a stream: why it ends, and when the client should come back. The time
+    // differs from client to client, so that they do not all come at once.
+    static std::string farewell(std::string_view why);
+    // A stream that has only this part. A browser never comes back after any status but 200.
+    static HttpAnswer come_back_later(std::string_view why);
 };
 
 }  // namespace wavetank

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,9 @@
 #include <vector>
 
 namespace wavetank {
+
+// Bytes that many connections send, without a copy for each.
+using SharedText = std::shared_ptr<const std::string>;
 
 struct HttpRequest {
     std::string method;  // "GET" also for HEAD: the connection then omits the body
@@ -23,6 +27,7 @@ struct HttpRequest {
     std::string fetch_site;
     std::string fetch_mode;
     std::optional<std::string> idempotency_key;
+    std::string accept;         // all fields Accept, as one list
     bool wants_events = false;  // Accept has text/event-stream
     std::string last_event_id;  // Last-Event-ID; empty: not given
     std::string body;
@@ -35,9 +40,11 @@ struct HttpAnswer {
     std::vector<std::pair<std::string, std::string>>
         fields;  // in addition to those that all answers have
     // If set, the body goes on until the connection ends. When all before it was sent, this is
-    // called for the next part. It calls `then` once, in the loop's thread; an empty part ends the
+    // called for the next part. It calls `then` once, in the loop's thread; null ends the
     // connection.
-    std::function<void(std::function<void(std::string part)> then)> more = {};
+    using More = std::function<void(std::function<void(SharedText part)> then)>;
+    More more = {};
+    SharedText shared_body = {};  // if set, it replaces `body`
 };
 
 // An answer {"error": "..."} with this status.

@@ -2,12 +2,16 @@
 #include "core/http/gateway.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <mutex>
 #include <thread>
 
+#include "core/http/event_stream.h"
+#include "core/http/places.h"
 #include "core/http/routes.h"
 
 namespace wavetank {
@@ -26,12 +30,23 @@ std::chrono::nanoseconds time_span(Duration duration) {
     return std::chrono::nanoseconds(duration.nanos);
 }
 
-// The largest part of `places` that one client address may use.
-std::size_t share_of(std::size_t places) {
-    return places - places / 4;
+// The server needs files for its disk and its own connections, and stops if it gets none.
+void fit_into_file_limit(HttpLimits& limits, const OperatorLog& log) {
+    rlimit files{};
+    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+    const std::size_t room = files.rlim_cur - files.rlim_cur / 4;
+    if (limits.connections_max <= room) return;
+    limits.streams_max =
+        std::max<std::size_t>(1, limits.streams_max * room / limits.connections_max);
+    log(fmt::format(
+        "the HTTP gateway takes only {} of {} connections, and {} streams, because the process may "
+        "open only {} files; raise that limit (ulimit -n, LimitNOFILE)",
+        room, limits.connections_max, limits.streams_max, files.rlim_cur));
+    limits.connections_max = room;
 }
 
-HttpAnswer too_many(const std::string& what) {
+HttpAnswer too_many(const std::string& what, bool wants_events = false) {
+    if (wants_events) return EventStream::come_back_later("too many " + what);
     HttpAnswer answer = refusal(503, fmt::format("too many {}; nothing was done", what));
     answer.fields.emplace_back("Retry-After", "1");
     return answer;
@@ -52,33 +67,40 @@ class RealGateway final : public Gateway, public HttpConnection::User {
     // A query that waits for another answer.
     struct Wait {
         uint64_t number;
-        std::chrono::steady_clock::time_point gives_way_from;
         std::function<void(HttpAnswer)> done;
     };
     struct Connected {
         std::shared_ptr<HttpConnection> connection;
         asio::ip::address from;
-        bool surplus = false;  // accepted beyond the limit
-        std::chrono::steady_clock::time_point since;
-        bool stream = false;  // the answer to its request goes on, or is waited for
+        bool surplus = false;             // accepted beyond the limit
+        Purpose purpose = Purpose::Look;  // of its request
+        bool stream = false;              // the answer to its request goes on, or is waited for
         std::optional<Wait> wait = {};
     };
 
+    std::optional<HttpAnswer> on_head(HttpConnection& from, const HttpRequest& request,
+                                      bool has_body) override;
     void on_request(HttpConnection& from, HttpRequest request,
                     std::function<void(HttpAnswer)> done) override;
     void on_answer(unsigned status) override { ++counts_.answers[status]; }
-    void on_end(HttpConnection& connection) override { connections_.erase(&connection); }
+    void on_idle(HttpConnection& connection) override;
+    void on_phase(HttpConnection& connection) override;
+    void on_end(HttpConnection& connection) override;
 
     Routes::Setup routes();
     void run();
     void accept();
     void enter(tcp::socket socket);
-    bool make_room(const asio::ip::address& from, bool stream);
+    Places::Limit limit(std::size_t places) const {
+        return {places, setup_.limits.address_percent_max};
+    }
+    bool make_room(Places& places, const asio::ip::address& from);
     bool end_oldest_surplus();
     std::function<void(HttpAnswer)> begin_wait(HttpConnection& from,
                                                std::function<void(HttpAnswer)> done);
     void end_wait(HttpConnection* from, uint64_t number, HttpAnswer answer);
     void begin_to_stop();
+    void stop_within(std::chrono::nanoseconds time);
     void drain();
 
     const Setup setup_;
@@ -92,12 +114,19 @@ class RealGateway final : public Gateway, public HttpConnection::User {
     std::optional<tcp::acceptor> acceptor_;
     std::optional<asio::steady_timer> timer_;
     Lanes lanes_;
+    SharedWatches watches_;
     Routes routes_;
     HttpCounts counts_;
     std::map<HttpConnection*, Connected> connections_;
+    // Each connection is in `open_` or in `surplus_`. During a request it also has a place in
+    // `streams_` or `exchanges_`, unless it is a probe.
+    Places open_{limit(setup_.limits.connections_max)};
+    Places streams_{limit(setup_.limits.streams_max)};
+    Places exchanges_{limit(setup_.limits.exchanges_max)};
+    std::vector<HttpConnection*> surplus_;                  // the oldest first
     std::map<asio::ip::address, std::size_t> in_progress_;  // requests of kind Data; never zero
     uint64_t waits_ = 0;  // the number of queries that have waited
-    std::chrono::steady_clock::time_point stop_by_;
+    std::chrono::steady_clock::time_point stop_by_ = std::chrono::steady_clock::time_point::max();
     std::thread thread_;
 };
 
@@ -108,7 +137,11 @@ RealGateway::RealGateway(Setup setup, std::unique_ptr<ClientLoop> loop, tcp::acc
       acceptor_(std::move(acceptor)),
       timer_(loop_->io()),
       lanes_(*loop_, setup_.lanes),
-      routes_(lanes_, routes()) {
+      watches_(lanes_, loop_->io(),
+               {.self = setup_.self,
+                .patience = setup_.lanes.operation_timeout,
+                .outage_timeout = setup_.limits.outage_timeout}),
+      routes_(lanes_, watches_, routes()) {
     thread_ = std::thread([this] { run(); });
 }
 
@@ -154,15 +187,18 @@ void RealGateway::stop(std::function<void()> then) {
 }
 
 void RealGateway::begin_to_stop() {
-    stop_by_ = std::chrono::steady_clock::now() +
-               (lanes_.busy() > 0 ? time_span(setup_.drain_timeout) : kGoodbye);
+    const bool busy = lanes_.busy() > 0 || streams_.taken() > 0;
     acceptor_->close();
     const auto connections = connections_;
-    for (const auto& [key, connected] : connections) {
-        connected.connection->stop();
-        if (connected.wait) end_wait(key, connected.wait->number, {.status = 304});
-    }
+    for (const auto& [key, connected] : connections) connected.connection->stop();
+    watches_.stop();
     lanes_.stop();
+    stop_within(busy ? time_span(setup_.drain_timeout) : kGoodbye);
+}
+
+// Never postpones the end.
+void RealGateway::stop_within(std::chrono::nanoseconds time) {
+    stop_by_ = std::min(stop_by_, std::chrono::steady_clock::now() + time);
     timer_->expires_at(stop_by_);
     timer_->async_wait([this](const auto& error) {
         if (!error) loop_->stop();
@@ -200,9 +236,8 @@ void RealGateway::enter(tcp::socket socket) {
     boost::system::error_code gone;
     const asio::ip::address from = socket.remote_endpoint(gone).address();
     if (gone) return;
-    const bool surplus = !make_room(from, false);
-    const bool full = connections_.size() >= setup_.limits.connections_max + kSurplusMax;
-    if (surplus && full && !end_oldest_surplus()) return;
+    const bool surplus = !make_room(open_, from);
+    if (surplus && surplus_.size() >= kSurplusMax && !end_oldest_surplus()) return;
     HttpLimits limits = setup_.limits;
     if (surplus) {
         limits.idle_timeout = limits.patience;
@@ -210,64 +245,65 @@ void RealGateway::enter(tcp::socket socket) {
         limits.request_timeout = limits.patience;
     }
     const auto connection = HttpConnection::make(std::move(socket), limits, *this);
-    connections_[connection.get()] = {connection, from, surplus, std::chrono::steady_clock::now()};
+    connections_[connection.get()] = {connection, from, surplus};
+    surplus ? surplus_.push_back(connection.get()) : open_.take(connection.get(), from);
     connection->start();
 }
 
 // A probe on a new connection is answered before that is the oldest one. False if all wait for our
 // answer.
 bool RealGateway::end_oldest_surplus() {
-    HttpConnection* oldest = nullptr;
-    auto oldest_from = std::chrono::steady_clock::time_point::max();
-    for (const auto& [key, connected] : connections_) {
-        if (!connected.surplus || !key->gives_way_from() || connected.since >= oldest_from)
-            continue;
-        oldest = key;
-        oldest_from = connected.since;
-    }
-    if (oldest != nullptr) oldest->end();
-    return oldest != nullptr;
+    const auto oldest = std::find_if(surplus_.begin(), surplus_.end(), [](HttpConnection* each) {
+        return each->gives_way_from().has_value();
+    });
+    if (oldest == surplus_.end()) return false;
+    (*oldest)->end();
+    return true;
 }
 
-// True if another connection or stream from this address fits into the limits. To make room, this
-// may close another one.
-bool RealGateway::make_room(const asio::ip::address& from, bool stream) {
-    std::size_t all = 0;
-    std::size_t own = 0;
-    for (const auto& [key, connected] : connections_) {
-        if (connected.surplus || (stream && !connected.stream)) continue;
-        ++all;
-        if (connected.from == from) ++own;
-    }
-    const HttpLimits& limits = setup_.limits;
-    const std::size_t places = stream ? limits.streams_max : limits.connections_max;
-    const bool enough = own >= share_of(places);
-    if (all < places && !enough) return true;
-    HttpConnection* first = nullptr;
-    auto first_from = std::chrono::steady_clock::now();
-    for (const auto& [key, connected] : connections_) {
-        if (connected.surplus || connected.stream != stream) continue;
-        if (enough && connected.from != from) continue;
-        const auto gives_way = connected.wait ? connected.wait->gives_way_from
-                                              : connected.connection->gives_way_from();
-        if (!gives_way || *gives_way > first_from) continue;
-        first = key;
-        first_from = *gives_way;
-    }
+// True if there is a place for this address. To make room, this may close another connection.
+bool RealGateway::make_room(Places& places, const asio::ip::address& from) {
+    if (places.has_room(from)) return true;
+    HttpConnection* first = places.first_to_give_way(from, std::chrono::steady_clock::now());
     if (first == nullptr) return false;
     const std::optional<Wait>& wait = connections_.at(first).wait;
     wait ? end_wait(first, wait->number, {.status = 304}) : first->end();
     return true;
 }
 
+// A stream gives way only to another stream.
+void RealGateway::on_phase(HttpConnection& connection) {
+    const auto found = connections_.find(&connection);
+    if (found == connections_.end()) return;
+    const auto time = connection.gives_way_from();
+    open_.gives_way_from(&connection, found->second.stream ? std::nullopt : time);
+    exchanges_.gives_way_from(&connection, time);
+    streams_.gives_way_from(&connection, time);
+}
+
+void RealGateway::on_idle(HttpConnection& connection) {
+    connections_.at(&connection).stream = false;
+    exchanges_.leave(&connection);
+    streams_.leave(&connection);
+}
+
+void RealGateway::on_end(HttpConnection& connection) {
+    for (Places* places : {&open_, &streams_, &exchanges_}) places->leave(&connection);
+    std::erase(surplus_, &connection);
+    connections_.erase(&connection);
+    // Only watches are left, and nobody waits for them.
+    const bool done = !acceptor_->is_open() && connections_.empty() && lanes_.busy() == 0;
+    if (done && timer_) stop_within(kGoodbye);
+}
+
 // A query that waits gives way like a stream, but its client gets an answer: nothing has changed.
-// The lane does not notice this, and may answer later. Returns what the lane must call.
+// The routes do not notice this, and answer later. Returns what they must call.
 std::function<void(HttpAnswer)> RealGateway::begin_wait(HttpConnection& from,
                                                         std::function<void(HttpAnswer)> done) {
     const uint64_t number = ++waits_;
-    const auto since = std::chrono::steady_clock::now();
-    connections_.at(&from).wait = {number, since + time_span(setup_.limits.patience),
-                                   std::move(done)};
+    connections_.at(&from).wait = {number, std::move(done)};
+    streams_.gives_way_from(&from,
+                            std::chrono::steady_clock::now() + time_span(setup_.limits.patience));
     return [this, &from, number](HttpAnswer answer) { end_wait(&from, number, std::move(answer)); };
 }
 
@@ -280,24 +316,41 @@ void RealGateway::end_wait(HttpConnection* from, uint64_t number, HttpAnswer ans
     const auto done = std::move(caller.wait->done);
     caller.wait.reset();
     caller.stream = false;
+    streams_.leave(from);
     done(std::move(answer));
+}
+
+// Bodies take memory, so few requests may have one, however many connections there are. Surplus
+// connections have a limit of their own.
+std::optional<HttpAnswer> RealGateway::on_head(HttpConnection& from, const HttpRequest& request,
+                                               bool has_body) {
+    Connected& caller = connections_.at(&from);
+    caller.purpose = Routes::purpose_of(request);
+    const bool light = caller.purpose == Purpose::Probe || caller.purpose == Purpose::Events;
+    if (caller.surplus || (light && !has_body)) return std::nullopt;
+    if (!make_room(exchanges_, caller.from)) return too_many("requests are in progress");
+    exchanges_.take(&from, caller.from);
+    return std::nullopt;
 }
 
 void RealGateway::on_request(HttpConnection& from, HttpRequest request,
                              std::function<void(HttpAnswer)> done) {
     Connected& caller = connections_.at(&from);
-    const Purpose purpose = Routes::purpose_of(request);
-    if (caller.surplus && purpose != Purpose::Probe) return done(too_many("connections"));
-    caller.stream = false;
+    const Purpose purpose = caller.purpose;
+    const bool events = purpose == Purpose::Events && request.wants_events;
+    if (caller.surplus && purpose != Purpose::Probe) return done(too_many("connections", events));
     if (purpose == Purpose::Events) {
-        if (!make_room(caller.from, true)) return done(too_many("streams and waiting queries"));
+        if (!make_room(streams_, caller.from)) {
+            return done(too_many("streams and waiting queries", events));
+        }
+        streams_.take(&from, caller.from);
         caller.stream = true;
         if (!request.wants_events) done = begin_wait(from, std::move(done));
     }
     if (purpose != Purpose::Data) return routes_.handle(request, done);
     const asio::ip::address address = caller.from;
     std::size_t& asked = in_progress_[address];
-    if (asked >= share_of(setup_.lanes.data)) {
+    if (asked >= limit(setup_.lanes.data).share()) {
         return done(too_many("requests are in progress from this address"));
     }
     ++asked;
@@ -309,7 +362,16 @@ void RealGateway::on_request(HttpConnection& from, HttpRequest request,
 
 }  // namespace
 
+void Gateway::Setup::set_limits(const HttpSettings& settings) {
+    limits.connections_max = settings.connections_max;
+    limits.streams_max = settings.streams_max;
+    limits.exchanges_max = std::max(limits.exchanges_max, std::size_t{4} * settings.requests_max);
+    limits.address_percent_max = settings.address_percent_max;
+    lanes.data = settings.requests_max;
+}
+
 std::unique_ptr<Gateway> Gateway::open(Setup setup) {
+    fit_into_file_limit(setup.limits, setup.log);
     auto loop = ClientLoop::make(setup.client);
     tcp::acceptor acceptor = setup.listener.accept_in(loop->io());
     setup.listener = Listener();  // otherwise the port would stay open when the acceptor is closed

@@ -5,7 +5,7 @@
 //
 // Connections, the size of requests, their time and the number of requests in progress are limited.
 // A new connection may replace one that is idle or slow; if there is still no room, requests are
-// answered with 503. One client address may use three quarters of the places, so that it cannot
+// answered with 503. One client address may use only a share of the places, so that it cannot
 // lock out all others. Health probes are answered under any load. A new stream of events, or query
 // that waits for another answer, may replace the oldest one, whose client can go on without a gap.
 #pragma once
@@ -37,6 +37,9 @@ class Gateway {
         OpenMetricsText::Labels build;
         std::function<TcpServer::Counts()> server_counts;  // called in the gateway's thread
         OperatorLog log;                                   // called in the gateway's thread
+
+        // Changes `limits` and `lanes` to what the cluster's file says.
+        void set_limits(const HttpSettings& settings);
     };
     // Starts to answer requests.
     static std::unique_ptr<Gateway> open(Setup setup);

@@ -84,6 +84,8 @@ Lanes::Lanes(ClientLoop& loop, Setup setup) {
     add(setup.probe, setup.request_timeout, setup.request_timeout);
     add(setup.change, setup.change_timeout, setup.change_timeout);
     add(setup.events, setup.request_timeout, setup.operation_timeout);
+    add(setup.refresh, setup.request_timeout, setup.operation_timeout);
+    add(1, setup.request_timeout, setup.request_timeout);
 }
 
 Lanes::~Lanes() = default;
@@ -102,6 +104,12 @@ std::size_t Lanes::busy() const {
 
 void Lanes::stop() {
     for (const auto& pool : pools_) pool->stop();
+}
+
+std::optional<HttpAnswer> refusal_by_cluster(const ClientSession& session) {
+    if (!session.forbidden().empty()) return refusal(403, session.forbidden());
+    if (!session.refused().empty()) return refusal(422, session.refused());
+    return std::nullopt;
 }
 
 }  // namespace wavetank

@@ -6,19 +6,23 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "core/client/session.h"
+#include "core/http/exchange.h"
 #include "core/tcp/client/client_loop.h"
 
 namespace wavetank {
 
 enum class Purpose : uint8_t {
-    Data,    // reads and writes of the state machine, in one client session
-    Look,    // status of servers; each server is asked for a short time only
-    Probe,   // the same, for probes that restart a server if there is no answer
-    Change,  // membership changes and leadership transfer: one attempt, which may take long
-    Events,  // waits for the next event of a stream, or for another answer to a query
+    Data,      // reads and writes of the state machine, in one client session
+    Look,      // status of servers; each server is asked for a short time only
+    Probe,     // the same, for probes that restart a server if there is no answer
+    Change,    // membership changes and leadership transfer: one attempt, which may take long
+    Events,    // watches for streams and waiting queries (shared_watches.h)
+    Refresh,   // reads for them
+    Progress,  // asks for them whether our server has applied new entries
 };
 
 class Lanes {
@@ -28,9 +32,9 @@ class Lanes {
         std::size_t look = 8;
         std::size_t probe = 4;
         std::size_t change = 2;
-        // More than there may be streams: a lane notices only after a while that its client has
-        // gone.
+        // Far fewer than the 1,024 watches that a server keeps for all of its clients.
         std::size_t events = 96;
+        std::size_t refresh = 64;
         Duration request_timeout = seconds(1);    // for one server; then the next one is asked
         Duration operation_timeout = seconds(5);  // for the whole operation
         Duration change_timeout = seconds(60);
@@ -46,7 +50,7 @@ class Lanes {
     // Starts the job on a free lane; the job runs at once until it first waits. False if no lane is
     // free. Call it only in the loop's thread.
     bool begin(Purpose purpose, Job job);
-    // The number of lanes that have a job, without those for Events.
+    // The number of lanes that have a job, without those that work for shared_watches.h.
     std::size_t busy() const;
     // Each lane ends after its current job. The last lane for Data closes the session.
     void stop();
@@ -55,5 +59,8 @@ class Lanes {
     class Pool;
     std::vector<std::unique_ptr<Pool>> pools_;  // indexed by Purpose
 };
+
+// The answer if the cluster has refused the session's last request; otherwise nothing.
+std::optional<HttpAnswer> refusal_by_cluster(const ClientSession& session);
 
 }  // namespace wavetank

@@ -117,8 +117,8 @@ void add_answers(const HttpCounts& http, OpenMetricsText& text) {
 
 }  // namespace
 
-std::string metrics_text(const ServerFigures& figures) {
-    OpenMetricsText text;
+std::string metrics_text(const ServerFigures& figures, OpenMetricsText::Format format) {
+    OpenMetricsText text(format);
     text.info("wavetank_build", "Version of the program.", figures.build);
     text.gauge("wavetank_up",
                "1 if the server answered the request for these figures, otherwise 0.");

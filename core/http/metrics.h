@@ -26,6 +26,7 @@ struct ServerFigures {
     HttpCounts http;
     ProcessFigures process;
 };
-std::string metrics_text(const ServerFigures& figures);
+std::string metrics_text(const ServerFigures& figures,
+                         OpenMetricsText::Format format = OpenMetricsText::Format::OpenMetrics);
 
 }  // namespace wavetank

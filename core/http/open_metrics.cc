@@ -7,10 +7,10 @@ namespace wavetank {
 namespace {
 
 // Escapes line breaks, backslashes and quotes, as needed in label values and help texts.
-std::string escaped(std::string_view text) {
+std::string escaped(std::string_view text, bool quotes = true) {
     std::string out;
     for (const char c : text) {
-        if (c == '\\' || c == '"') out.push_back('\\');
+        if (c == '\\' || (quotes && c == '"')) out.push_back('\\');
         if (c == '\n') {
             out += "\\n";
         } else {
@@ -25,6 +25,13 @@ std::string escaped(std::string_view text) {
 void OpenMetricsText::family(std::string_view type, std::string_view name, std::string_view help) {
     name_ = name;
     counts_ = type == "counter";
+    if (format_ == Format::Prometheus) {
+        // A family has the name of its samples here, and there are no types for labels alone.
+        const char* suffix = counts_ ? "_total" : type == "info" ? "_info" : "";
+        text_ += fmt::format("# HELP {0}{1} {2}\n# TYPE {0}{1} {3}\n", name, suffix,
+                             escaped(help, false), counts_ ? "counter" : "gauge");
+        return;
+    }
     text_ += fmt::format("# TYPE {} {}\n", name, type);
     for (const std::string_view unit : {"bytes", "seconds"}) {
         if (name.ends_with(fmt::format("_{}", unit))) {
@@ -75,7 +82,7 @@ void OpenMetricsText::states(std::string_view name, std::string_view help,
 }
 
 std::string OpenMetricsText::finish() {
-    text_ += "# EOF\n";
+    if (format_ == Format::OpenMetrics) text_ += "# EOF\n";
     return std::move(text_);
 }
 

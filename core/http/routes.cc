@@ -5,18 +5,18 @@
 
 #include <algorithm>
 
-#include "core/application/refuse.h"
 #include "core/client/ask_status.h"
 #include "core/http/event_stream.h"
+#include "core/http/header_fields.h"
 #include "core/http/json.h"
 #include "core/http/target.h"
+#include "core/http/waiting_answers.h"
 
 namespace wavetank {
 namespace {
 
 constexpr std::string_view kKvPrefix = "/v1/kv/";
 constexpr std::string_view kQueryPrefix = "/v1/query/";
-constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMayHave = "it may have taken effect, or may still do so";
 constexpr const char* kWithKey =
     "Repeat it with the same Idempotency-Key: it will be executed only once";
@@ -59,13 +59,15 @@ Result<std::string> request_id_of(const HttpRequest& request) {
 }
 
 // The answer for a command that was carried out.
-// The reply of another application.
-HttpAnswer answer_of(const std::string& reply) {
-    if (const auto why = refusal_in(reply)) return refusal(409, *why);
-    return {.content_type = kText, .body = reply + "\n"};
-}
-
-HttpAnswer answer_to(const KvCommand& command, const KvResult& result, bool raw) {
+HttpAnswer answer_to(const KvCommand& command, const std::string& reply, bool raw) {
+    const std::optional<KvResult> decoded = decode_kv_result(reply);
+    if (!decoded) {
+        return refusal(502,
+                       "the reply is not one of the key-value store: the cluster runs another "
+                       "application. All servers need the same program, and an application gets "
+                       "/v1/command only if its examples() are not empty");
+    }
+    const KvResult& result = *decoded;
     if (command.function == KvFunction::CompareAndSet && !result.ok) {
         return refusal(412, "the key does not have the expected value; nothing was stored");
     }
@@ -122,12 +124,11 @@ const Routes::Route* Routes::find(std::string_view path) {
 }
 
 Purpose Routes::purpose_of(const HttpRequest& request) {
-    const std::string_view target = request.target;
-    const Route* route = find(target.substr(0, target.find('?')));
+    const Result<RequestTarget> target = parse_target(request.target);
+    const Route* route = target.ok() ? find(target.value().path) : nullptr;
     if (route == nullptr) return Purpose::Look;
-    if (route->of != Route::Of::Text || request.method == "POST") return route->purpose;
-    const Result<RequestTarget> parsed = parse_target(target);
-    const bool waits = parsed.ok() && parsed.value().find("unless") != nullptr;
+    if (route->path != kQueryPrefix || request.method == "POST") return route->purpose;
+    const bool waits = target.value().find("unless") != nullptr;
     return request.wants_events || waits ? Purpose::Events : route->purpose;
 }
 
@@ -228,6 +229,8 @@ void Routes::kv(const Call& call) {
     if (expected != nullptr && method != "PUT") {
         return call.done(refusal(400, "?expected=VALUE is for PUT"));
     }
+    const std::vector<std::string> readings = call.target.readings("expected");
+    if (readings.size() > 1) return run_either(command, readings.back(), call);
     run(command, raw != nullptr, call.request_id, call.done);
 }
 
@@ -236,17 +239,37 @@ void Routes::run(const KvCommand& command, bool raw, const std::string& request_
     const auto job = [=, this](ClientSession& session) {
         const bool reads = command.function == KvFunction::Get;
         const auto reply = session.call(reads, encode(command), request_id);
-        const auto result = reply ? decode_kv_result(*reply) : std::nullopt;
-        if (result) return done(answer_to(command, *result, raw));
+        if (reply) return done(answer_to(command, *reply, raw));
         no_reply(session, reads, request_id, done);
     };
     begin(Purpose::Data, job, done);
 }
 
+// A read chooses the reading, and one command compares and stores. If the value changes in between,
+// the 412 is right for both readings: one failed at the read, and the other at the command.
+void Routes::run_either(const KvCommand& command, const std::string& other, const Call& call) {
+    const auto job = [this, command, other, request_id = call.request_id,
+                      done = call.done](ClientSession& session) {
+        const auto present = session.call(true, encode(KvCommand{.key = command.key}));
+        if (!present) return no_reply(session, true, request_id, done);
+        KvCommand first = command;
+        KvCommand second = command;
+        const bool has_other = decode_kv_result(*present) == KvResult{.ok = true, .value = other};
+        (has_other ? first : second).expected = other;
+        auto reply = session.call(false, encode(first), request_id);
+        // The id is taken. An earlier attempt of this request may have chosen the other reading.
+        if (!reply && !request_id.empty() && !session.refused().empty()) {
+            reply = session.call(false, encode(second), request_id);
+        }
+        if (reply) return done(answer_to(command, *reply, false));
+        no_reply(session, false, request_id, done);
+    };
+    begin(Purpose::Data, job, call.done);
+}
+
 void Routes::no_reply(ClientSession& session, bool reads, const std::string& request_id,
                       const Done& done) {
-    if (!session.forbidden().empty()) return done(refusal(403, session.forbidden()));
-    if (!session.refused().empty()) return done(refusal(422, session.refused()));
+    if (const auto refused = refusal_by_cluster(session)) return done(*refused);
     const std::string patience = to_string(setup_.operation_timeout);
     if (reads) {
         refuse(fmt::format("No answer within {}", patience), done);
@@ -278,36 +301,17 @@ void Routes::query(const Call& call) {
     const Result<std::string> question =
         percent_decoded(std::string_view(call.target.path).substr(kQueryPrefix.size()));
     if (!question.ok()) return call.done(refusal(400, question.error().message));
-    if (call.request.wants_events) return stream(call, question.value());
-    const std::string* unless = call.target.find("unless");
-    const auto known = unless != nullptr ? std::optional(*unless) : std::nullopt;
-    const auto job = [this, question = question.value(), known,
-                      done = call.done](ClientSession& session) {
-        const auto answer = known ? session.watch(question, *known) : session.call(true, question);
+    const Awaited awaited{.question = question.value(),
+                          .unless = call.target.readings("unless"),
+                          .last_event_id = call.request.last_event_id};
+    if (call.request.wants_events) return answer_with_events(watches_, awaited, call.done);
+    if (!awaited.unless.empty()) return answer_on_change(watches_, awaited, call.done);
+    const auto job = [this, question = question.value(), done = call.done](ClientSession& session) {
+        const auto answer = session.call(true, question);
         if (answer) return done(answer_of(*answer));
-        if (known && session.forbidden().empty()) return done({.status = 304});
         no_reply(session, true, "", done);
     };
-    begin(known ? Purpose::Events : Purpose::Data, job, call.done);
-}
-
-void Routes::stream(const Call& call, const std::string& question) {
-    const std::string* unless = call.target.find("unless");
-    std::string last_id = call.request.last_event_id;
-    if (last_id.empty() && unless != nullptr) last_id = EventStream::id_of(*unless);
-    const auto events = std::make_shared<EventStream>(question, last_id);
-    const auto more = [this, events](const auto& then) {
-        const auto job = [events, then](ClientSession& session) {
-            then(events->next(session).value_or(""));
-        };
-        if (!lanes_.begin(Purpose::Events, job)) then("");
-    };
-    const auto job = [this, events, more, done = call.done](ClientSession& session) {
-        const auto first = events->next(session);
-        if (!first) return no_reply(session, true, "", done);
-        done({.content_type = "text/event-stream", .body = *first, .more = more});
-    };
-    begin(Purpose::Events, job, call.done);
+    begin(Purpose::Data, job, call.done);
 }
 
 // --- Members ---
@@ -440,12 +444,19 @@ void Routes::ready(const Call& call) {
 }
 
 void Routes::metrics(const Call& call) {
-    const auto job = [this, done = call.done](ClientSession& session) {
+    using Format = OpenMetricsText::Format;
+    const Accept accept{call.request.accept};
+    const Acceptance text = accept.of("text/plain");
+    const bool plain = text.quality > 0 && text > accept.of("application/openmetrics-text");
+    const auto job = [this, plain, done = call.done](ClientSession& session) {
         ServerFigures figures{.build = setup_.build, .status = ask_status(session, setup_.self)};
         figures.counts = setup_.server_counts();
         figures.http = setup_.http_counts();
         figures.process = process_figures();
-        done({.content_type = OpenMetricsText::kContentType, .body = metrics_text(figures)});
+        done({.content_type =
+                  plain ? OpenMetricsText::kPrometheusContentType : OpenMetricsText::kContentType,
+              .body = metrics_text(figures, plain ? Format::Prometheus : Format::OpenMetrics),
+              .fields = {{"Vary", "Accept"}}});
     };
     begin(Purpose::Look, job, call.done);
 }

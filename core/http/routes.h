@@ -14,7 +14,7 @@
 //   POST      /v1/transfer       {} or {"to": ID}: transfers the leadership
 //   GET, HEAD /livez             the server's loop and its disk work; if not, restart it
 //   GET, HEAD /readyz /healthz   the gateway also reaches a leader; if not, use another server
-//   GET, HEAD /metrics           metrics of this server
+//   GET, HEAD /metrics           metrics of this server, in the format that Accept prefers
 //
 // If the outcome of a write is unknown, the answer is 504. The answer 503 means that the request
 // had no effect. A write with an Idempotency-Key can be repeated: it takes effect once, and gets
@@ -30,6 +30,7 @@
 #include "core/http/exchange.h"
 #include "core/http/lanes.h"
 #include "core/http/metrics.h"
+#include "core/http/shared_watches.h"
 #include "core/http/web_pages.h"
 #include "core/tcp/address.h"
 
@@ -54,8 +55,9 @@ class Routes {
     // Must be called once, either at once or later from a lane.
     using Done = std::function<void(HttpAnswer answer)>;
 
-    // `lanes` must outlive this object.
-    Routes(Lanes& lanes, Setup setup) : lanes_(lanes), setup_(std::move(setup)) {}
+    // `lanes` and `watches` must outlive this object.
+    Routes(Lanes& lanes, SharedWatches& watches, Setup setup)
+        : lanes_(lanes), watches_(watches), setup_(std::move(setup)) {}
     // Call it only in the loop's thread.
     void handle(const HttpRequest& request, const Done& done);
     // The lanes that the request needs, judged by its target.
@@ -70,7 +72,6 @@ class Routes {
     void kv(const Call& call);
     void command(const Call& call);
     void query(const Call& call);
-    void stream(const Call& call, const std::string& question);
     void get_members(const Call& call);
     void post_members(const Call& call);
     void transfer(const Call& call);
@@ -79,6 +80,8 @@ class Routes {
     void metrics(const Call& call);
 
     void run(const KvCommand& command, bool raw, const std::string& request_id, const Done& done);
+    // For a CompareAndSet whose expected value has a second reading, `other`.
+    void run_either(const KvCommand& command, const std::string& other, const Call& call);
     // Answers after the cluster has not replied. Suspends.
     void no_reply(ClientSession& session, bool reads, const std::string& request_id,
                   const Done& done);
@@ -96,6 +99,7 @@ class Routes {
     bool known(ServerId server, const Done& done) const;
 
     Lanes& lanes_;
+    SharedWatches& watches_;
     const Setup setup_;
 };
 

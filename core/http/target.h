@@ -17,8 +17,15 @@ struct RequestTarget {
     // plus sign is not decoded to a blank.
     std::vector<std::pair<std::string, std::string>> query;
 
+    // The names whose values may have been encoded as in an HTML form, where a plus sign stands for
+    // a blank, and those values. An encoder that writes %20 does not use plus signs in this way.
+    std::vector<std::pair<std::string, std::string>> as_form;
+
     // Null if there is no such name.
     const std::string* find(std::string_view name) const;
+    // What the client may mean by the value: none, the one in `query`, or also the one in
+    // `as_form`.
+    std::vector<std::string> readings(std::string_view name) const;
 };
 
 // Accepts "/path?query" and "http://host/path?query".

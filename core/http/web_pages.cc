@@ -5,22 +5,21 @@
 
 #include <algorithm>
 
+#include "core/http/header_fields.h"
 #include "core/tcp/asio.h"
 
 namespace wavetank {
 namespace {
 
-std::string lower_case(std::string text) {
-    for (char& c : text) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return text;
-}
-
-// "name:80" and "name." become "name", "[::1]:80" becomes "::1".
+// "name:80" and "name." become "name". "[::1]:80", "::1" and "[0::0001]" become "::1".
 std::string name_in(const std::string& authority) {
-    std::string name = lower_case(authority);
-    if (name.starts_with('[')) return name.substr(1, name.find(']') - 1);
+    std::string name = in_lower_case(authority);
+    const bool in_brackets = name.starts_with('[');
+    if (in_brackets) name = name.substr(1, name.find(']') - 1);
+    boost::system::error_code error;
+    const asio::ip::address_v6 address = asio::ip::make_address_v6(name, error);
+    if (!error) return address.to_string();
+    if (in_brackets) return name;
     name = name.substr(0, name.find(':'));
     if (name.ends_with('.')) name.pop_back();
     return name;
@@ -42,6 +41,12 @@ bool is_address(const std::string& name) {
 bool has(const std::set<std::string>& names, const std::string& name) {
     return std::any_of(names.begin(), names.end(),
                        [&](const std::string& each) { return name_in(each) == name; });
+}
+
+// ":80" of "name:80" or "[::1]:80"; empty if there is no port.
+std::string port_in(const std::string& authority) {
+    const std::size_t last = authority.find_last_of(":]");
+    return last == std::string::npos || authority[last] == ']' ? "" : authority.substr(last);
 }
 
 // "http://name:80" without the scheme.
@@ -76,7 +81,8 @@ std::optional<HttpAnswer> refuse_foreign_page(const HttpRequest& request,
     }
     if (!request.origin.empty()) {
         const std::string page = authority_of(request.origin);
-        if (lower_case(page) == lower_case(request.host)) return std::nullopt;
+        const bool own = name_in(page) == name && port_in(page) == port_in(request.host);
+        if (own) return std::nullopt;
         if (has(names.others, name_in(page))) return std::nullopt;
         return refuse(403, fmt::format("a web page of {} may not use this cluster", request.origin),
                       page == "null" ? "" : name_in(page));

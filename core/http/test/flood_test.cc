@@ -23,6 +23,7 @@ std::string sample(HttpCaller& caller, const std::string& series) {
 
 TEST(HttpFloodTest, IdleConnectionsGiveWayToNewOnes) {
     GatewayCluster cluster(1);
+    cluster.setup.limits.connections_max = 256;
     cluster.open();
     std::deque<HttpCaller> idle;
     for (int i = 0; i < 300; ++i) idle.emplace_back(cluster.gateway->port());
@@ -111,6 +112,23 @@ TEST(HttpFloodTest, SlowBodiesDoNotLockOutAProbe) {
         ASSERT_EQ(slow.back().hear(true).status, 100U);
     }
     EXPECT_EQ(cluster.caller().call("GET", "/livez").status, 200U);
+}
+
+// There is room for many connections, but not for as many bodies.
+TEST(HttpFloodTest, FewRequestsMayHaveABody) {
+    GatewayCluster cluster(1);
+    cluster.setup.limits.exchanges_max = 4;
+    cluster.setup.limits.patience = seconds(600);
+    cluster.open();
+    std::deque<HttpCaller> slow;
+    for (const unsigned status : {100U, 100U, 100U, 503U}) {
+        slow.emplace_back(cluster.gateway->port());
+        slow.back().send(std::string(kHalfARequest) +
+                         "Expect: 100-continue\r\nContent-Length: 9\r\n\r\n");
+        EXPECT_EQ(slow.back().hear(true).status, status);
+    }
+    EXPECT_EQ(cluster.caller().call("GET", "/livez").status, 200U);
+    EXPECT_EQ(cluster.caller(2).call("PUT", "/v1/kv/k", "v").status, 200U);
 }
 
 TEST(HttpFloodTest, OneAddressDoesNotGetAllConnections) {

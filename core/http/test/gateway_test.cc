@@ -69,6 +69,40 @@ HttpCaller::Fields key(const std::string& text) {
     return {{"Idempotency-Key", text}};
 }
 
+TEST_F(GatewayTest, APlusSignInTheExpectedValueIsItselfOrABlank) {
+    const auto swap = [&](const std::string& value, const std::string& expected) {
+        EXPECT_EQ(caller_.call("PUT", "/v1/kv/k", value).status, 200U);
+        const unsigned status = caller_.call("PUT", "/v1/kv/k?expected=" + expected, "new").status;
+        EXPECT_EQ(caller_.call("GET", "/v1/kv/k?raw").body, status == 200 ? "new" : value);
+        return status;
+    };
+    EXPECT_EQ(swap("a+b", "a+b"), 200U);
+    EXPECT_EQ(swap("a b", "a+b"), 200U);
+    EXPECT_EQ(swap("1 + 1", "1+%2B+1"), 200U);
+    EXPECT_EQ(swap("a b", "a%2Bb"), 412U);
+    EXPECT_EQ(swap("a+b", "a%20b"), 412U);
+    EXPECT_EQ(swap("a b c", "a%20b+c"), 412U);
+    EXPECT_EQ(swap("a-b", "a+b"), 412U);
+}
+
+TEST_F(GatewayTest, ARepeatedWriteKeepsItsReadingOfAPlusSign) {
+    const std::vector<std::string> values = {"a+b", "a b", "other"};
+    for (const std::string& first : values) {
+        const auto swap = [&] {
+            return caller_.call("PUT", "/v1/kv/k?expected=a+b", "new", key(first)).status;
+        };
+        const unsigned status = first == "other" ? 412 : 200;
+        ASSERT_EQ(caller_.call("PUT", "/v1/kv/k", first).status, 200U);
+        EXPECT_EQ(swap(), status);
+        for (const std::string& later : values) {
+            ASSERT_EQ(caller_.call("PUT", "/v1/kv/k", later).status, 200U);
+            EXPECT_EQ(swap(), status) << first << ", " << later;
+            EXPECT_EQ(caller_.call("GET", "/v1/kv/k?raw").body, later);
+        }
+        EXPECT_EQ(caller_.call("PUT", "/v1/kv/k?expected=a+b", "else", key(first)).status, 422U);
+    }
+}
+
 // The first answer may have been lost.
 TEST_F(GatewayTest, AWriteWithAKeyIsDoneOnceAndAnsweredAsTheFirstTime) {
     ASSERT_EQ(caller_.call("PUT", "/v1/kv/stock", "100").status, 200U);
@@ -274,6 +308,28 @@ TEST_F(LonelyGatewayTest, MetricsAreOpenMetricsAndCount) {
     EXPECT_EQ(samples.at("wavetank_sessions"), "1");
     EXPECT_EQ(samples.at(R"(wavetank_raft_role{wavetank_raft_role="leader"})"), "1");
     EXPECT_EQ(samples.at(R"(wavetank_build_info{version="test"})"), "1");
+}
+
+TEST_F(LonelyGatewayTest, AcceptChoosesTheFormatOfMetrics) {
+    HttpCaller caller = cluster_.caller();
+    const auto get = [&](const char* accept) {
+        return caller.call("GET", "/metrics", "", {{"Accept", accept}});
+    };
+    for (const char* accept : {"*/*", "", "text/html", "text/plain;q=0", "text/plain;q=0.5, */*",
+                               "application/openmetrics-text;version=1.0.0,text/plain;q=0.5"}) {
+        EXPECT_EQ(get(accept).field("Content-Type"), OpenMetricsText::kContentType) << accept;
+    }
+    for (const char* accept :
+         {"Text/Plain", "text/*", "text/plain, */*", "text/plain;version=0.0.4;q=1,*/*;q=0.1",
+          "application/openmetrics-text; q=0.2, text/plain; q=0.3"}) {
+        EXPECT_THAT(get(accept).field("Content-Type"), HasSubstr("text/plain; version=0.0.4"))
+            << accept;
+    }
+    const std::string text = get("text/plain").body;
+    EXPECT_THAT(text, HasSubstr("# TYPE wavetank_build_info gauge\nwavetank_build_info{"));
+    EXPECT_THAT(text, HasSubstr("# TYPE wavetank_raft_role gauge\n"));
+    EXPECT_THAT(text, HasSubstr("_loop_turns_total counter\nwavetank_loop_turns_total 11\n"));
+    EXPECT_THAT(text, testing::Not(testing::ContainsRegex("# (EOF|UNIT)")));
 }
 
 TEST_F(LonelyGatewayTest, AnEndedGatewayHasClosedItsSessionAndItsConnections) {

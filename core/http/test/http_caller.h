@@ -57,6 +57,10 @@ class HttpCaller {
         boost::system::error_code ignored;  // the connection may be closed already
         asio::write(socket_, asio::buffer(bytes), ignored);
     }
+    void end_sending() {
+        boost::system::error_code ignored;
+        socket_.shutdown(tcp::socket::shutdown_send, ignored);
+    }
     // The next answer.
     Said hear(bool to_head = false) {
         namespace http = boost::beast::http;

@@ -48,6 +48,23 @@ TEST(WebPagesTest, PagesOfOthersMayNotUseIt) {
     }
 }
 
+TEST(WebPagesTest, AnIpv6AddressIsTheSameInEachOfItsForms) {
+    const GatewayNames names{.servers = {"::1"}, .others = {"2001:DB8:0::7", "[2001:db8::8]"}};
+    const auto from = [&](const char* origin) {
+        return refuse_foreign_page({.method = "PUT", .host = "[0::1]:7101", .origin = origin},
+                                   names);
+    };
+    for (const char* origin :
+         {"http://[::1]:7101", "http://[2001:db8::7]", "https://[2001:db8::8]:1"}) {
+        EXPECT_FALSE(from(origin)) << origin;
+    }
+    for (const char* origin : {"http://[::1]", "http://[::1]:7102", "http://2001"}) {
+        EXPECT_TRUE(from(origin)) << origin;
+    }
+    EXPECT_THAT(from("http://[2001:db8:0:0::9]:80").value().body,
+                HasSubstr(R"(http_name: \"2001:db8::9\")"));
+}
+
 TEST(WebPagesTest, WhatABrowserSendsWithoutAskingIsRefusedButLinksMayBeFollowed) {
     const auto sent = [](const char* method, const char* site, const char* mode) {
         return status_of(

@@ -181,7 +181,7 @@ OperatorLog log_to(std::ostream& err, ServerId id) {
 // Each connection needs a file handle, and the disk needs a few. The usual limit of 1,024 is too
 // low.
 void raise_file_limit() {
-    constexpr rlim_t kFiles = 16'384;
+    constexpr rlim_t kFiles = 1 << 20;
     rlimit files{};
     if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= kFiles) return;
     files.rlim_cur = std::min(files.rlim_max, kFiles);

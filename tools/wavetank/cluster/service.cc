@@ -106,6 +106,9 @@ std::string news_of(const Deployment& before, const Deployment& now) {
     if (before.http_names != now.http_names) {
         news += fmt::format("{}the HTTP gateway has other names", news.empty() ? "" : ", ");
     }
+    if (before.http != now.http) {
+        news += fmt::format("{}the HTTP gateway has other limits", news.empty() ? "" : ", ");
+    }
     if (before.announce != now.announce) {
         news += fmt::format("{}the cluster is announced under another name, or no longer",
                             news.empty() ? "" : ", ");
@@ -258,6 +261,7 @@ void Service::open_gateway(std::shared_ptr<Credentials> credentials) {
         .log = log_};
     // From this host, the address in the file may not lead to this server.
     setup.client.servers[request_.id] = reached_at_;
+    setup.set_limits(deployment_.http);
     setup.lanes.keep_alive = deployment_.sessions.expire_after / 3;
     const BuildInfo build = build_info();
     setup.build = {

@@ -56,6 +56,7 @@ TEST_F(EventStreamTest, EachNewAnswerIsAnEvent) {
     const std::string head = caller.hear_until("\r\n\r\n");
     EXPECT_THAT(head, StartsWith("HTTP/1.1 200 OK"));
     EXPECT_THAT(head, HasSubstr("Content-Type: text/event-stream"));
+    EXPECT_THAT(head, HasSubstr("X-Accel-Buffering: no"));
     EXPECT_EQ(next(caller), event("one"));
     command("push a two\r\nlines");
     EXPECT_EQ(next(caller),
@@ -161,17 +162,68 @@ TEST_F(EventStreamTest, RefusalsAreErrors) {
     EXPECT_EQ(cluster_.caller().call("GET", "/v1/query/top%20b", "").status, 409);
 }
 
-// Without a majority, the client should try another server.
+// After a long outage, the client should try another server. A browser does so only after 200.
 TEST_F(EventStreamTest, AStreamWithoutAClusterEnds) {
+    cluster_.setup.limits.outage_timeout = seconds(2);
     open();
     HttpCaller caller = cluster_.caller();
     ask(caller);
     next(caller);
     EXPECT_TRUE(cluster_.cluster.stop(1).ok());
+    EXPECT_THAT(caller.hear_until("retry: "), testing::EndsWith("retry: "));
+    EXPECT_THAT(next(caller), HasSubstr("try another server"));
     EXPECT_EQ(next(caller), "");
-    HttpCaller refused = cluster_.caller();
-    ask(refused);
-    EXPECT_EQ(refused.hear().status, 503U);
+    HttpCaller late = cluster_.caller();
+    ask(late);
+    EXPECT_THAT(late.hear_until("\r\n\r\n"), StartsWith("HTTP/1.1 200 OK"));
+    EXPECT_THAT(late.hear_until("retry: "), testing::EndsWith("retry: "));
+    next(late);
+    EXPECT_EQ(next(late), "");
+}
+
+// Without any watch, what the gateway remembers is outdated after each command.
+TEST_F(EventStreamTest, ANewClientNeverGetsAnOutdatedAnswer) {
+    cluster_.setup.lanes.events = 0;
+    open();
+    HttpCaller first = cluster_.caller();
+    ask(first);
+    next(first);
+    for (int i = 0; i < 20; ++i) {
+        const std::string text = std::to_string(i);
+        command("push a " + text);
+        HttpCaller caller = cluster_.caller();
+        ask(caller);
+        caller.hear_until("\r\n\r\n");
+        EXPECT_EQ(caller.hear_until("id: "), "id: ");
+        EXPECT_THAT(caller.hear_until("\n\n"), testing::EndsWith("data: " + text + "\n\n"));
+    }
+}
+
+TEST_F(EventStreamTest, APlusSignInUnlessIsItselfOrABlank) {
+    open();
+    for (const std::string answer : {"x y", "x+y"}) {
+        command("push a " + answer);
+        EXPECT_EQ(cluster_.caller().call("GET", "/v1/query/top%20a?unless=x+y").status, 304U);
+    }
+    HttpCaller caller = cluster_.caller();
+    caller.send(
+        "GET /v1/query/top%20a?unless=x+y HTTP/1.1\r\nHost: localhost\r\n"
+        "Accept: text/event-stream\r\n\r\n");
+    caller.hear_until("\r\n\r\n");
+    EXPECT_EQ(caller.hear_until("\n\n"), ":\n\n");
+    command("push a x y");
+    EXPECT_EQ(next(caller), event("x y")) << "a change from one reading to the other is news";
+}
+
+TEST_F(EventStreamTest, AGatewayForKeysSaysThatTheClusterHasAnotherApplication) {
+    cluster_.setup.text = false;
+    cluster_.setup.lanes.operation_timeout = seconds(30);
+    cluster_.open();
+    for (const char* method : {"GET", "PUT"}) {
+        const auto said = cluster_.caller().call(method, "/v1/kv/k");
+        EXPECT_EQ(said.status, 502U);
+        EXPECT_THAT(said.error(), HasSubstr("another application"));
+    }
 }
 
 }  // namespace
