@@ -1,3 +1,4 @@
+// Fields are lists (RFC 9110, 5.6.1); each rule looks at the elements of all fields of one name.
 #include "core/http/header_fields.h"
 
 #include <fmt/format.h>

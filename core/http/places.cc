@@ -1,3 +1,4 @@
+// The holders are ordered by the time from which they give way: all of them, and per address.
 #include "core/http/places.h"
 
 #include "core/base/check.h"

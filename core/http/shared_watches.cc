@@ -1,3 +1,4 @@
+// Lanes read and watch the topics; a timer ends waits and starts the polling.
 #include "core/http/shared_watches.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Turns the news of a follower into an answer, or into the parts of a stream.
 #include "core/http/waiting_answers.h"
 
 #include <algorithm>
