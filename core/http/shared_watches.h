@@ -3,11 +3,9 @@
 // clients.
 //
 // - A new client never gets a remembered answer, because it may know a newer one. It gets the
-// result
-//   of a read that began after it came. One read serves all who have come until then.
+//   result of a read that began after it came. One read serves all who have come until then.
 // - Each question has one watch in the cluster, as long as a lane for Events is free. A server
-// keeps
-//   few watches and evaluates each after every write, so there are few of these lanes.
+//   keeps few watches and evaluates each after every write, so there are few of these lanes.
 // - The other questions are read again, at a limited rate, when our server has applied new entries.
 //
 // A question has one read in progress at most, and the result of a watch is dropped if a read ran
