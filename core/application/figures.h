@@ -10,7 +10,7 @@
 
 namespace wavetank {
 
-// One sample. Those with the same name follow each other, and differ in their labels.
+// One sample. Those with the same name differ in their labels.
 struct ApplicationFigure {
     std::string name;  // letters, digits and '_', such as "queue_jobs"; without "_total"
     std::string help;

@@ -3,6 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cctype>
+
 #include <vector>
 
 namespace wavetank {
@@ -115,6 +118,30 @@ void add_answers(const HttpCounts& http, OpenMetricsText& text) {
     }
 }
 
+// One wrong name would make a monitoring system refuse the whole text.
+std::string valid_name(std::string name) {
+    const auto is_wrong = [](unsigned char each) { return std::isalnum(each) == 0; };
+    std::ranges::replace_if(name, is_wrong, '_');
+    return name.empty() || std::isdigit(name.front()) != 0 ? "_" + name : name;
+}
+
+void add_application(const std::vector<ApplicationFigure>& figures, OpenMetricsText& text) {
+    using Labels = std::map<std::string, std::string>;
+    std::map<std::string, std::map<Labels, const ApplicationFigure*>> families;
+    for (const ApplicationFigure& figure : figures) {
+        Labels labels;
+        for (const auto& [name, value] : figure.labels) labels[valid_name(name)] = value;
+        families[valid_name(figure.name)][labels] = &figure;
+    }
+    for (const auto& [name, samples] : families) {
+        const ApplicationFigure& first = *samples.begin()->second;
+        first.only_grows ? text.counter(name, first.help) : text.gauge(name, first.help);
+        for (const auto& [labels, figure] : samples) {
+            text.sample(figure->value, OpenMetricsText::Labels(labels.begin(), labels.end()));
+        }
+    }
+}
+
 }  // namespace
 
 std::string metrics_text(const ServerFigures& figures, OpenMetricsText::Format format) {
@@ -132,6 +159,7 @@ std::string metrics_text(const ServerFigures& figures, OpenMetricsText::Format f
     add_answers(figures.http, text);
     text.counter("process_cpu_seconds", "Processor time of the process.");
     text.sample(figures.process.cpu_seconds);
+    add_application(figures.application, text);
     return text.finish();
 }
 

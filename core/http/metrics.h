@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "core/application/figures.h"
 #include "core/env/administration.h"
 #include "core/http/open_metrics.h"
 #include "core/http/process_figures.h"
@@ -25,6 +26,7 @@ struct ServerFigures {
     TcpServer::Counts counts;
     HttpCounts http;
     ProcessFigures process;
+    std::vector<ApplicationFigure> application = {};
 };
 std::string metrics_text(const ServerFigures& figures,
                          OpenMetricsText::Format format = OpenMetricsText::Format::OpenMetrics);

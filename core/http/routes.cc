@@ -450,6 +450,11 @@ void Routes::metrics(const Call& call) {
     const bool plain = text.quality > 0 && text > accept.of("application/openmetrics-text");
     const auto job = [this, plain, done = call.done](ClientSession& session) {
         ServerFigures figures{.build = setup_.build, .status = ask_status(session, setup_.self)};
+        const auto own =
+            figures.status ? session.administer(RequestKind::Figures, "") : std::nullopt;
+        if (own && own->status == ReplyStatus::Ok) {
+            figures.application = decode_figures(own->body).value_or(figures.application);
+        }
         figures.counts = setup_.server_counts();
         figures.http = setup_.http_counts();
         figures.process = process_figures();

@@ -68,6 +68,7 @@ class Replica {
     const Raft& raft() const { return raft_; }
     const SessionTable& sessions() const { return state_.sessions(); }
     // Digest of the state machine and the sessions together.
+    const Machine& machine() const { return state_.machine(); }
     uint64_t machine_digest() const { return state_.digest(); }
     bool taking_snapshot() const { return snapshot_ != nullptr; }
     // How often the disk has reported that writes are durable.

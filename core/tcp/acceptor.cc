@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "core/base/check.h"
+#include "core/tcp/greetings.h"
 #include "core/tcp/roster_messages.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/frame.h"
@@ -192,6 +193,11 @@ std::optional<Error> Acceptor::welcome(Incoming& incoming, const Frame& frame) {
             forget(*before->second);
         }
         servers_[server] = &incoming;
+        if (setup_.greeting) {
+            CHECK(append_frame(*setup_.greeting, incoming.connection->out()).ok());
+            incoming.unflushed = true;
+            unflushed_.push_back(&incoming);
+        }
     }
     incoming.who = theirs.value();
     return std::nullopt;
@@ -202,6 +208,7 @@ std::optional<Error> Acceptor::take(Incoming& incoming, const Frame& frame) {
     if (frame.kind == FrameKind::ServerMessage && server) {
         Result<Message> message = decode_message(frame.buffer, frame.body);
         if (!message.ok()) return message.error();
+        if (is_greeting(message.value())) incoming.connection->note_greeting();
         user_.on_message(server, std::move(message.value()));
         return std::nullopt;
     }

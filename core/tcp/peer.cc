@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "core/base/check.h"
+#include "core/tcp/greetings.h"
 #include "core/wire/raft_codec.h"
 
 namespace wavetank {
@@ -39,8 +41,9 @@ void Peer::flush(Connection* theirs) {
     connect();
     Connection* connection = dialer_.open() ? &dialer_.connection() : theirs;
     if (connection == nullptr) return;
+    const bool greeted = connection->greeted() || (theirs != nullptr && theirs->greeted());
     while (!queue_.empty() && !connection->stuck() && connection->unsent() == 0) {
-        queue_.pop_into(connection->out(), kBytesAtOnce);
+        queue_.pop_into(connection->out(), kBytesAtOnce, greeted);
         connection->flush();
         tell_too_large(queue_.take_complaint());
     }
@@ -54,12 +57,20 @@ void Peer::tell_too_large(const std::string& complaint) {
                      server_.value(), complaint));
 }
 
+// The queue is sent by `flush`, which is called at the end of each turn of the loop.
+void Peer::on_open() {
+    if (!greeting_) return;
+    CHECK(append_frame(*greeting_, dialer_.connection().out()).ok());
+    dialer_.connection().flush();
+}
+
 std::optional<Error> Peer::on_frame(const Frame& frame) {
     if (frame.kind != FrameKind::ServerMessage) {
         return Error{"a server sends data that are not messages between servers"};
     }
     Result<Message> message = decode_message(frame.buffer, frame.body);
     if (!message.ok()) return message.error();
+    if (is_greeting(message.value())) dialer_.connection().note_greeting();
     on_message_(std::move(message.value()));
     return std::nullopt;
 }

@@ -28,6 +28,8 @@ class Peer final : private Dialer::User {
     // Connects if our connection is not established. From now on it also reconnects whenever the
     // connection is lost.
     void connect() { dialer_.want(); }
+    // The first message on each connection that we open.
+    void greet_with(std::optional<Message> greeting) { greeting_ = std::move(greeting); }
     // The server has moved to this address.
     void move_to(const Address& address);
     void send(Message message);
@@ -39,7 +41,7 @@ class Peer final : private Dialer::User {
     void close() { dialer_.close(); }
 
  private:
-    void on_open() override {}  // `flush` is called at the end of each turn of the loop
+    void on_open() override;
     std::optional<Error> on_frame(const Frame& frame) override;
     void on_room() override {}
     void on_lost() override;
@@ -52,6 +54,7 @@ class Peer final : private Dialer::User {
     // Before this time, messages that are too large are not logged again.
     std::chrono::steady_clock::time_point silent_until_;
     bool has_theirs_ = false;  // `theirs` was not null at the last flush
+    std::optional<Message> greeting_;
     Dialer dialer_;
 };
 

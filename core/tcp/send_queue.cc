@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/tcp/greetings.h"
 #include "core/wire/frame.h"
 
 namespace wavetank {
@@ -65,9 +66,10 @@ void SendQueue::clear() {
     payload_bytes_ = 0;
 }
 
-void SendQueue::pop_into(std::string& out, std::size_t bytes_wanted) {
+void SendQueue::pop_into(std::string& out, std::size_t bytes_wanted, bool greeted) {
     while (!messages_.empty() && out.size() < bytes_wanted) {
-        const Message& message = messages_.front().message;
+        Message& message = messages_.front().message;
+        if (!greeted) clear_newer_fields(message);
         if (const auto size = append_frame(message, out); !size.ok()) {
             ++dropped_;
             complaint_ = fmt::format("{} is too large: {}. Lower {}", name_of(message),

@@ -9,9 +9,11 @@
 #include <chrono>
 #include <random>
 
+#include "core/backup/claim.h"
 #include "core/base/check.h"
 #include "core/server/replica.h"
 #include "core/tcp/acceptor.h"
+#include "core/tcp/greetings.h"
 #include "core/tcp/peer.h"
 #include "core/tcp/role_log.h"
 #include "core/tcp/roster_service.h"
@@ -92,7 +94,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     // Acceptor::User
     bool knows(ServerId server) override { return peers_.contains(server); }
     void on_message(ServerId from, Message&& message) override {
-        if (!isolated_) handle(Recv{from, std::move(message)});
+        if (greetings_.admit(from, message) && !isolated_) handle(Recv{from, std::move(message)});
     }
     void on_request(const ClientRequest& request) override;
     void on_roster_request(const ClientRequest& request, const CertificateName* caller) override {
@@ -109,6 +111,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     void arm_timer();
     void on_written(WriteId upto);
     void on_write_failed(WriteId id, const Error& why);
+    void stop_if(const std::optional<Error>& problem);
     void look_for_damage();
     void look_for_fork();
     void look_for_refused_snapshot();
@@ -125,6 +128,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     const OperatorLog log_;
     Companion* const companion_;  // may be null
     RoleLog role_log_;
+    Greetings greetings_;
     WallClock clock_;
     std::unique_ptr<Store> store_;
     std::shared_ptr<Credentials> credentials_;
@@ -166,6 +170,7 @@ RealServer::RealServer(Setup setup)
       log_(setup.log),
       companion_(setup.companion),
       role_log_(setup.log),
+      greetings_(setup.machine->application_name(), setup.log),
       clock_(setup.clock_error),
       store_(std::move(setup.store)),
       credentials_(std::move(setup.credentials)),
@@ -173,9 +178,11 @@ RealServer::RealServer(Setup setup)
                 {.ours = {setup.cluster, setup.options.id},
                  .credentials = credentials_,
                  .traffic = &counts_.traffic,
-                 .connections_max = connections_max()},
+                 .connections_max = connections_max(),
+                 .greeting = greetings_.ours()},
                 *this, setup.log),
       timer_(*io_) {
+    if (!setup.adopt) stop_if(refuse_foreign_data(*store_, setup.recovered, *setup.machine));
     Replica::Setup replica{.options = setup.options,
                            .recovered = std::move(setup.recovered),
                            .seed = random_seed(),
@@ -217,13 +224,24 @@ void RealServer::move_peers(const std::map<ServerId, Address>& addresses) {
             RealServer::on_message(from, std::move(message));
         };
         auto peer = std::make_unique<Peer>(*io_, std::move(dialer), on_message, log_);
+        peer->greet_with(greetings_.ours());
         // Connect at once: the other servers may not know our new address.
         peer->connect();
         peers_[server] = std::move(peer);
     }
 }
 
+void RealServer::stop_if(const std::optional<Error>& problem) {
+    if (!problem || failure_) return;
+    failure_ = Error{fmt::format("server {} stops: {}", id_.value(), problem->message)};
+}
+
 Result<bool> RealServer::run() {
+    if (failure_) return *failure_;
+    replica_->start();
+    look_for_refused_snapshot();
+    if (!failure_) stop_if(claim(*store_, replica_->machine()));
+    if (failure_) return *failure_;
     worker_ = std::make_unique<StorageWorker>(
         *store_,
         StorageWorker::Events{
@@ -234,8 +252,6 @@ Result<bool> RealServer::run() {
                     asio::post(*io_, [this, id, why] { on_write_failed(id, why); });
                 }});
     const auto work = asio::make_work_guard(*io_);
-    replica_->start();
-    look_for_refused_snapshot();
     flush();
     acceptor_.open();
     while (!failure_ && !(stopping_ && may_end())) {
@@ -327,7 +343,7 @@ void RealServer::look_for_refused_snapshot() {
     if (!replica_->snapshot_refused() || failure_) return;
     failure_ =
         Error{fmt::format("server {} stops: this release cannot load its snapshot at {}. Either a "
-                          "newer release wrote "
+                          "newer release or another application wrote "
                           "it, or the application's state changed without `since` "
                           "(docs/own-service.md). Start the release "
                           "that wrote the snapshot, or replace the server (docs/real-hosts.md)",

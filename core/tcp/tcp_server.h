@@ -67,6 +67,8 @@ class TcpServer {
         MembersGuard members_guard = {};  // may be empty
         // Receives the addresses of servers that join. If it is null, none can join by itself.
         std::shared_ptr<Roster> roster = {};
+        // Use the store although it carries the name of another application, and rename it.
+        bool adopt = false;
     };
     // The server answers nobody before `run`.
     static std::unique_ptr<TcpServer> make(Setup setup);

@@ -10,6 +10,7 @@
 
 #include "core/applications/election/leadership.h"
 #include "core/applications/election/note.h"
+#include "core/backup/claim.h"
 #include "core/quorum/configuration.h"
 #include "core/storage/sqlite_storage.h"
 #include "core/tcp/listener.h"
@@ -111,6 +112,10 @@ Result<std::unique_ptr<Election>> Election::start(const Setup& setup) {
     if (!storage.ok()) return storage.error();
     Result<Recovered> recovered = storage.value()->recover();
     if (!recovered.ok()) return recovered.error();
+    std::unique_ptr<Machine> note = make_machine<Note>();
+    if (auto foreign = refuse_foreign_data(*storage.value(), recovered.value(), *note)) {
+        return Error{setup.directory + ": " + foreign->message};
+    }
 
     const OperatorLog log = setup.log ? setup.log : [](const std::string&) {};
     auto member = std::make_unique<Member>(options.value().election_timeout_min);
@@ -120,7 +125,7 @@ Result<std::unique_ptr<Election>> Election::start(const Setup& setup) {
                                       .credentials = std::move(credentials),
                                       .store = std::move(storage.value()),
                                       .recovered = std::move(recovered.value()),
-                                      .machine = make_machine<Note>(),
+                                      .machine = std::move(note),
                                       .log = log,
                                       .companion = &member->leadership});
     member->server->set_addresses(members.value());

@@ -36,6 +36,18 @@ ServerFigures figures() {
             .process = {.cpu_seconds = 1.5, .resident_bytes = 4096, .open_files = 9}};
 }
 
+TEST(MetricsTest, TheFiguresOfAnApplicationAreValidWhateverItSays) {
+    ServerFigures all = figures();
+    all.application = {{"jobs", "Jobs.", 1, {{"tube", "a"}}},
+                       {"2 puts", "Puts.", 2, {}, true},
+                       {"jobs", "Jobs.", 3, {{"tube", "b"}}},
+                       {"jobs", "Jobs.", 4, {{"tube", "b"}}}};
+    OpenMetricsReader reader;
+    ASSERT_EQ(reader.read(metrics_text(all)), "");
+    EXPECT_EQ(reader.samples().at(R"(jobs{tube="a"})"), "1");
+    EXPECT_EQ(reader.samples().at("_2_puts_total"), "2");
+}
+
 TEST(MetricsTest, AllOfItIsOpenMetrics) {
     OpenMetricsReader reader;
     ASSERT_EQ(reader.read(metrics_text(figures())), "");

@@ -147,10 +147,11 @@ void FlowOracle::judge_size(const ServerStep& step, const Send& send, LogIndex p
                          "disk, although it has it in memory",
                          server.id, step.now.current_term, prev.next(), send.to);
     }
+    // With a limit in bytes, the entries in memory begin anywhere, and some may have left it since.
+    const bool ends_at_memory = send.entries_to_fetch > 0 && server.options.log_memory_bytes > 0;
     const bool full =
         end >= server.memory.log.last_index() || count >= server.options.entries_per_message_max ||
-        end.value() % LogChunk::kEntries == 0 ||
-        (send.entries_to_fetch > 0 && step.now.log->in_memory(end.next())) ||
+        end.value() % LogChunk::kEntries == 0 || ends_at_memory ||
         bytes_between(server, prev, end.next()) > server.options.bytes_per_message_max;
     if (full) return;
     findings_.report(kFlow,

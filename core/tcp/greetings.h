@@ -1,0 +1,40 @@
+// The first message on each connection between servers is a greeting. It has two purposes:
+//
+// - It has a digest of the application's name. Servers of different applications must not replicate
+//   each other's data.
+// - It shows that the sender knows the fields that messages have gained since release b4c874ca.
+// That
+//   release refuses them, so it gets messages without them.
+//
+// For that release, a greeting is the reply to a request that it has not made, which it ignores.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "core/raft/messages.h"
+#include "core/tcp/operator_log.h"
+
+namespace wavetank {
+
+bool is_greeting(const Message& message);
+// Clears what a server that has not greeted would refuse.
+void clear_newer_fields(Message& message);
+
+class Greetings {
+ public:
+    // An application without a name fits every other one.
+    Greetings(std::string application, OperatorLog log);
+
+    Message ours() const;
+    // False for a greeting, and for all messages of a server of another application.
+    bool admit(ServerId from, const Message& message);
+
+ private:
+    const std::string application_;
+    const uint64_t digest_;  // zero: no name
+    const OperatorLog log_;
+    std::set<ServerId> foreign_;
+};
+
+}  // namespace wavetank
