@@ -67,6 +67,13 @@ install_packages_of() {
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
         apt-get install -q -y --no-install-recommends "${missing[@]}" ||
         die "apt-get could not install: ${missing[*]}; the lines above tell why"
+    # Debian runs these as services, but the tests start their own.
+    local package
+    for package in "${missing[@]}"; do
+        [[ -d /run/systemd/system && $package =~ ^(nginx|beanstalkd) ]] || continue
+        "${as_root[@]}" systemctl disable --now "${BASH_REMATCH[1]}" ||
+            say "packages: the service ${BASH_REMATCH[1]} could not be turned off"
+    done
 }
 
 # The number of processes for building: WAVETANK_JOBS, or the number of cores.

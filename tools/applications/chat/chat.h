@@ -50,6 +50,7 @@ class Chat final : public Application {
     void state(Archive& archive) override;
     std::string complaint() const override;
     std::vector<std::string> examples() const override;
+    std::string application_name() const override { return "chat"; }
 
  private:
     using Inbox = chat::Inbox;

@@ -6,9 +6,10 @@ wavetank_layer(NAME tools/applications/files
     TEST_DEPS core/tcp core/tcp/client core/tls tools/throughput reports)
 
 wavetank_application(files)
-target_sources(files PRIVATE commands.cc get.cc put.cc serve.cc)
+target_sources(files PRIVATE backup.cc commands.cc get.cc put.cc serve.cc)
 target_link_libraries(files PRIVATE wavetank_tools_applications_files)
 
 # The tests with real servers run the program.
-add_dependencies(tools_applications_files_test files)
-target_compile_definitions(tools_applications_files_test PRIVATE WAVETANK_STUB="$<TARGET_FILE:files>")
+add_dependencies(tools_applications_files_test files wavetank_server)
+target_compile_definitions(tools_applications_files_test PRIVATE WAVETANK_STUB="$<TARGET_FILE:files>"
+                           WAVETANK_SERVER="$<TARGET_FILE:wavetank_server>")

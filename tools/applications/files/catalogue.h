@@ -38,6 +38,7 @@ class Catalogue final : public Application {
     std::string complaint() const override;
     void state(Archive& archive) override { archive(files_, uploads_, chunks_, places_, version_); }
     std::vector<std::string> examples() const override;
+    std::string application_name() const override { return "files"; }
 
  private:
     struct File {

@@ -16,7 +16,10 @@ extern const Subcommand kGetCommand;
 extern const Subcommand kListCommand;
 extern const Subcommand kRemoveCommand;
 extern const Subcommand kStatusCommand;
-extern const Subcommand kServeFilesCommand;  // `serve`, with the chunk service
+extern const Subcommand kServeFilesCommand;   // `serve`, with the chunk service
+extern const Subcommand kBackupFilesCommand;  // these three know of the chunks
+extern const Subcommand kRestoreFilesCommand;
+extern const Subcommand kRecoverFilesCommand;
 
 // A command that runs as a client of the cluster.
 struct FilesClient {

@@ -8,5 +8,7 @@ int main(int count, char** words) {
     return wavetank::main<wavetank::Catalogue>(
         count, words,
         {&wavetank::kPutCommand, &wavetank::kGetCommand, &wavetank::kListCommand,
-         &wavetank::kRemoveCommand, &wavetank::kStatusCommand, &wavetank::kServeFilesCommand});
+         &wavetank::kRemoveCommand, &wavetank::kStatusCommand, &wavetank::kServeFilesCommand,
+         &wavetank::kBackupFilesCommand, &wavetank::kRestoreFilesCommand,
+         &wavetank::kRecoverFilesCommand});
 }

@@ -1,5 +1,5 @@
 wavetank_layer(NAME tools/applications/job_queue
-    SOURCES job_queue.cc
+    SOURCES job_queue.cc metrics.cc
     DEPS core/application tools/applications/job_queue/beanstalk
     LIBS fmt::fmt
     TEST_DEPS core/applications/key_value core/tcp sim/storage)

@@ -44,6 +44,8 @@ class JobQueue final : public Application {
     std::string complaint() const override;
     void state(Archive& archive) override;
     std::vector<std::string> examples() const override;
+    std::string application_name() const override { return "job_queue"; }
+    std::vector<ApplicationFigure> application_figures() const override;
 
     struct JobCounts {
         uint64_t urgent = 0;  // ready, with a priority below 1024

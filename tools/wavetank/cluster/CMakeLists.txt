@@ -5,7 +5,8 @@ wavetank_layer(NAME tools/wavetank/cluster
             serve_command.cc service.cc
             command_guard.cc server_log.cc
             join.cc joined_server.cc roster_client.cc roster_files.cc roster_keeper.cc
-    DEPS core/base core/client core/config core/discovery core/env core/http core/application core/applications/election core/applications/key_value core/server core/storage core/tcp
+            backup_command.cc data_copy.cc no_leader.cc recover_command.cc restore_command.cc server_store.cc
+    DEPS core/backup core/base core/client core/config core/discovery core/env core/http core/application core/applications/election core/applications/key_value core/server core/storage core/tcp
          core/tcp/client core/tls tools/relay tools/wavetank/base
     LIBS fmt::fmt)
 

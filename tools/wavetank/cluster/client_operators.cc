@@ -9,6 +9,7 @@
 #include "core/client/members_change.h"
 #include "tools/wavetank/cluster/deployed.h"
 #include "tools/wavetank/cluster/kept_process.h"
+#include "tools/wavetank/cluster/no_leader.h"
 
 namespace wavetank {
 namespace {
@@ -137,6 +138,7 @@ int show_status(const Program& program, const Deployed& deployment) {
     }
     bool silent = false;
     std::string remarks;
+    std::vector<ServerStatus> answered;
     std::vector<std::vector<std::string>> rows = {
         {"server", "role", "term", "log", "committed", "applied", "address"}};
     for (std::size_t i = 0; i < answers.size(); ++i) {
@@ -154,10 +156,11 @@ int show_status(const Program& program, const Deployed& deployment) {
                         fmt::to_string(status->commit.value()),
                         fmt::to_string(status->applied.value()), address});
         remarks += remarks_on(*status);
+        answered.push_back(*status);
     }
     for (const std::string& line : table_lines(rows)) program.out << line << "\n";
-    program.out << remarks;
-    if (silent) program.err << complaints_about(deployment);
+    program.out << remarks << why_no_leader(answered);
+    if (silent) program.err << complaints_about(deployment, false);
     return leader != nullptr ? kExitPassed : kExitFailed;
 }
 

@@ -22,6 +22,7 @@ struct ClusterCall {
     bool one_way = false;
     std::string while_leading = {};
     Cut how = Cut::Drop;
+    std::string restore = {};  // a backup
 };
 
 // Prints the reason and returns the exit code.

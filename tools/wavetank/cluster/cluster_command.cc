@@ -67,6 +67,8 @@ options of start:
                  then need a 'stop' and 'start' of all servers
   --join         a server that has lost its data waits to be added (see
                  'wavetank serve --help=all')
+  --restore BACKUP
+                 for a new cluster: begin with the state in this backup
   --while-leading COMMAND
                  these servers run a shell command while they lead (see
                  'wavetank serve --help=all')
@@ -118,7 +120,26 @@ std::string others_of(const ClusterCall& call, const LocalCluster& cluster) {
                        others, call.directory);
 }
 
+// The program may have its own command for this.
+int restore_each(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
+    const auto own = std::ranges::find_if(program.commands, [](const Subcommand* command) {
+        return std::string_view(command->name) == kRestoreCommand.name;
+    });
+    for (const ServerId id : call.servers) {
+        if (cluster.deployment().find(id)->role == DeployedRole::Spare) continue;
+        const int code =
+            run_command(own == program.commands.end() ? kRestoreCommand : **own, program,
+                        {"--cluster", cluster.file(), "--id", std::to_string(id.value()), "--data",
+                         cluster.data_of(id), "--", call.restore});
+        if (code != kExitPassed) return code;
+    }
+    return kExitPassed;
+}
+
 int start(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
+    if (!call.restore.empty()) {
+        if (const int code = restore_each(program, call, cluster); code != kExitPassed) return code;
+    }
     if (call.cuttable || cluster.cuttable()) {
         if (const auto problem = cluster.make_cuttable()) return not_done(program, *problem);
     }
@@ -284,6 +305,7 @@ Result<ClusterCall> read_cluster_call(const Arguments& given) {
     if (auto error = read_option(given, "timeout", &call.timeout)) return *error;
     call.size.spread = given.has("spread");
     call.cuttable = given.has("cuttable");
+    call.restore = given.text("restore");
     call.join = given.has("join");
     call.one_way = given.has("one-way");
     call.while_leading = given.text("while-leading");
@@ -378,14 +400,14 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
 
 }  // namespace
 
-const Subcommand kClusterCommand{
-    .name = "cluster",
-    .summary = "start and stop a real cluster on this machine",
-    .options =
-        "dir= servers= port= timeout= how= tls= while-leading= announce= cuttable join one-way "
-        "spread",
-    .run = run_cluster,
-    .help = kClusterHelp,
-    .more_help = [] { return std::string(kMoreClusterHelp); }};
+const Subcommand kClusterCommand{.name = "cluster",
+                                 .summary = "start and stop a real cluster on this machine",
+                                 .options =
+                                     "dir= restore= servers= port= timeout= how= tls= "
+                                     "while-leading= announce= cuttable join one-way "
+                                     "spread",
+                                 .run = run_cluster,
+                                 .help = kClusterHelp,
+                                 .more_help = [] { return std::string(kMoreClusterHelp); }};
 
 }  // namespace wavetank

@@ -17,9 +17,13 @@ extern const Subcommand kServeCommand;    // runs one server of a real cluster
 extern const Subcommand kClientCommand;   // executes one operation on a real cluster
 extern const Subcommand kClusterCommand;  // a cluster of processes on this machine
 extern const Subcommand kInspectCommand;  // shows and verifies what is on a server's disk
+extern const Subcommand kBackupCommand;   // these three: see backups.h
+extern const Subcommand kRestoreCommand;
+extern const Subcommand kRecoverCommand;
 
 inline std::vector<const Subcommand*> cluster_commands() {
-    return {&kClusterCommand, &kClientCommand, &kServeCommand, &kInspectCommand};
+    return {&kClusterCommand, &kClientCommand,  &kServeCommand,  &kInspectCommand,
+            &kBackupCommand,  &kRestoreCommand, &kRecoverCommand};
 }
 
 // Runs kServeCommand, and something else in the same process. `start` is called when the server has

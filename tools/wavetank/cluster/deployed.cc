@@ -5,6 +5,7 @@
 
 #include "core/client/ask_status.h"
 #include "tools/wavetank/cluster/network_clusters.h"
+#include "tools/wavetank/cluster/no_leader.h"
 #include "tools/wavetank/cluster/talk.h"
 
 namespace wavetank {
@@ -117,8 +118,9 @@ std::optional<ServerStatus> status_of(const Deployed& deployed, ServerId server,
     return status;
 }
 
-std::string complaints_about(const Deployed& deployed) {
+std::string complaints_about(const Deployed& deployed, bool with_cause) {
     std::string lines;
+    std::vector<ServerStatus> answers;
     const auto loop = ClientLoop::make(
         client_setup(deployed, [&](const std::string& line) { lines += line + "\n"; }));
     SharedSession shared;
@@ -129,11 +131,11 @@ std::string complaints_about(const Deployed& deployed) {
                                    .servers = {server},
                                    .request_timeout = kComplaintPatience,
                                    .operation_timeout = kComplaintPatience});
-            session.administer(RequestKind::Status, "");
+            if (auto status = ask_status(session, server)) answers.push_back(*std::move(status));
         });
     }
     loop->run();
-    return lines;
+    return with_cause ? lines + why_no_leader(answers) : lines;
 }
 
 }  // namespace wavetank

@@ -61,7 +61,8 @@ void talk_to(const Deployed& deployed, Patience patience,
 
 // The status that this server reports; nothing if it does not answer within `patience`.
 std::optional<ServerStatus> status_of(const Deployed& deployed, ServerId server, Duration patience);
-// The reasons why servers cannot be reached, one line for each server. Takes at most a second.
-std::string complaints_about(const Deployed& deployed);
+// The reasons why servers cannot be reached, one line for each server, and why there is no leader.
+// Takes at most a second.
+std::string complaints_about(const Deployed& deployed, bool with_cause = true);
 
 }  // namespace wavetank

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "core/storage/inspection.h"
+#include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
 
 namespace wavetank {
@@ -12,8 +13,8 @@ namespace {
 constexpr const char* kInspectHelp = R"(usage: wavetank inspect DIR|FILE [--entries A..B]
 
 Shows what a server has on its disk, and verifies all checksums. DIR is the
-folder of the server's data, FILE a database. Nothing is changed, and the server
-may be running.
+folder of the server's data, FILE a database or a backup. Nothing is changed,
+and the server may be running.
 
   --entries A..B  also list these entries of the log, with their first bytes
 
@@ -162,6 +163,9 @@ Result<int> inspect(const Program& program, const std::string& path, const SeedR
 Result<int> run_inspect(const Program& program, const Arguments& arguments) {
     if (arguments.words.size() != 1) {
         return Error{"give the directory or the database of one server"};
+    }
+    if (is_backup_file(arguments.words.front())) {
+        return inspect_backup(program, arguments.words.front());
     }
     SeedRange entries{1, 0};
     if (auto error = read_option(arguments, "entries", &entries)) return *error;

@@ -121,6 +121,20 @@ std::optional<LocalCluster> LocalCluster::of_processes(const std::string& direct
     return LocalCluster(std::filesystem::weakly_canonical(directory).string(), std::move(known));
 }
 
+std::optional<Error> LocalCluster::renumber(uint64_t number) {
+    std::vector<std::string> files = {file()};
+    for (const ServerId id : servers()) files.push_back(file_of(id));
+    for (const std::string& path : files) {
+        Result<Deployment> deployment = load_deployment(path);
+        if (!deployment.ok()) return deployment.error();
+        deployment.value().cluster = number;
+        const auto problem = write_file(path, print_deployment(deployment.value()));
+        if (problem) return Error{*problem};
+    }
+    deployment_.cluster = number;
+    return std::nullopt;
+}
+
 std::vector<ServerId> LocalCluster::servers() const {
     std::vector<ServerId> ids;
     for (const DeployedServer& server : deployment_.servers) ids.push_back(server.id);
@@ -186,6 +200,11 @@ std::optional<Error> LocalCluster::start(ServerId id, bool joins,
     if (joins) words.emplace_back("--join");
     if (!while_leading.empty()) words.insert(words.end(), {"--while-leading", while_leading});
     if (!is_loopback(deployment_.find(id)->host)) words.emplace_back("--insecure");
+    if (variables_) {
+        const std::vector<std::string> variables = variables_();
+        words.insert(words.begin(), variables.begin(), variables.end());
+        words.insert(words.begin(), "/usr/bin/env");
+    }
     if (!inside_) return kept.start(words);
     // If this process ends before setpriv has asked the kernel to end the new process with it, the
     // shell sees another parent process, and exits.

@@ -62,6 +62,10 @@ class LocalCluster {
     }
 
     const Deployed& deployment() const { return deployment_; }
+    const std::string& directory() const { return directory_; }
+    std::string file() const { return file_in(directory_); }
+    // Writes another number into the cluster's files. Requires that no server runs.
+    std::optional<Error> renumber(uint64_t number);
     std::vector<ServerId> servers() const;
     KeptProcess process(ServerId id) const;
     std::string data_of(ServerId id) const { return place(id, ""); }
@@ -73,6 +77,10 @@ class LocalCluster {
     using Inside = std::function<std::optional<Error>(
         ServerId server, const std::function<std::optional<Error>()>& what)>;
     void surround_with(Inside inside) { inside_ = std::move(inside); }
+
+    // Each server that starts from now on gets these variables, as "NAME=VALUE".
+    using Variables = std::function<std::vector<std::string>()>;
+    void set_variables(Variables variables) { variables_ = std::move(variables); }
 
     // Starts the server. An error if it is running already, or if the system refuses. The first
     // start also creates its database: for a founding member or, if the cluster's file says SPARE,
@@ -113,7 +121,8 @@ class LocalCluster {
 
     std::string directory_;  // an absolute path
     Deployed deployment_;
-    Inside inside_;  // may be empty
+    Inside inside_;  // may be empty, like the next
+    Variables variables_;
 };
 
 }  // namespace wavetank

@@ -48,6 +48,9 @@ more options:
   --insecure                    without TLS: listen on addresses that other
                                 machines can reach, although everybody there may
                                 do everything. With TLS: do so for HTTP
+  --adopt                       once, after the application was renamed: use the
+                                data although it carries another name. With the
+                                data of another application, this destroys it
   --while-leading COMMAND       run this shell command while this server leads,
                                 and never on two servers at the same time
 
@@ -117,6 +120,7 @@ Result<ServeRequest> read_request(const Arguments& arguments) {
     if (arguments.has("advertise") && !starts_by_discovery(request)) {
         return Error{"--advertise is for --cluster find:NAME; a file has the server's address"};
     }
+    request.adopt = arguments.has("adopt");
     request.insecure = arguments.has("insecure");
     if (arguments.has("clock-error")) {
         const auto error = parse_duration(arguments.text("clock-error"));
@@ -263,7 +267,7 @@ const Subcommand kServeCommand{.name = "serve",
                                .summary = "run one server of a real cluster",
                                .options =
                                    "id= cluster= data= listen= http-listen= clock-error= tls= "
-                                   "advertise= while-leading= insecure create join",
+                                   "advertise= while-leading= insecure create join adopt",
                                .run = run_serve,
                                .help = kServeHelp,
                                .more_help = [] { return std::string(kMoreServeHelp); }};

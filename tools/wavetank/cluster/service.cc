@@ -3,13 +3,11 @@
 
 #include <fmt/format.h>
 
-#include "core/server/version_1_state.h"
-#include "core/storage/log_file_storage.h"
-#include "core/tcp/filling_directory.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/cluster/deployed.h"
 #include "tools/wavetank/cluster/join.h"
 #include "tools/wavetank/cluster/network_clusters.h"
+#include "tools/wavetank/cluster/server_store.h"
 
 namespace wavetank {
 namespace {
@@ -22,64 +20,6 @@ Result<Deployment> read_cluster_file(const ServeRequest& request) {
     if (deployment.value().find(request.id) != nullptr) return deployment;
     return Error{fmt::format("the cluster has no server {}; see {}", request.id.value(),
                              request.cluster_file)};
-}
-
-struct OpenedStore {
-    std::unique_ptr<Store> store;
-    Recovered recovered;
-};
-
-template <class Storage>
-Result<OpenedStore> recover(Result<std::unique_ptr<Storage>> storage) {
-    if (!storage.ok()) return storage.error();
-    Result<Recovered> recovered = storage.value()->recover();
-    if (!recovered.ok()) return recovered.error();
-    return OpenedStore{std::move(storage.value()), std::move(recovered.value())};
-}
-
-// A server that has lost its disk has also lost its votes and entries. So an empty directory is not
-// accepted for a new server unless an option says so.
-Result<OpenedStore> open_store(const ServeRequest& request, const Deployment& deployment,
-                               const OperatorLog& log) {
-    SqliteStorage::Setup setup{.directory = request.data,
-                               .cluster = deployment.cluster,
-                               .server = request.id,
-                               .configuration = deployment.configuration(),
-                               .vfs = "",
-                               .page_bytes = deployment.page_bytes};
-    setup.conversion = {.snapshot =
-                            [&deployment](std::string_view data) {
-                                return convert_snapshot_of_version_1(data, deployment.sessions);
-                            },
-                        .notice = log,
-                        .options = encode_session_limits(limits_of_version_1(deployment.sessions))};
-    if (request.join) {
-        setup.configuration = Configuration();
-    } else if (request.create) {
-        setup.opening = SqliteStorage::Opening::OnlyNew;
-        setup.advice = "leave out --create, which is for the very first start";
-    } else {
-        setup.opening = SqliteStorage::Opening::OnlyOld;
-        setup.advice = fmt::format(
-            "give --create if the cluster is new and this is the server's very first start; if its "
-            "disk was lost, `wavetank client ... member remove {0}`, start it with --join, "
-            "`wavetank client ... member add {0}`",
-            request.id.value());
-    }
-    if (request.create || request.join) {
-        if (auto error = create_durable_folders(request.data)) return *std::move(error);
-    }
-    if (deployment.log_files) setup.log_bytes = LogFileStorage::kCheckpointBytes;
-    const LogFileStorage::Setup storage{
-        .database = setup, .directory = std::make_shared<FillingDirectory>(request.data)};
-    Result<OpenedStore> opened = deployment.log_files
-                                     ? recover(LogFileStorage::open(storage))
-                                     : recover(LogFileStorage::open_database(storage));
-    if (!opened.ok()) return opened;
-    const auto error = check_options_of_version_1({request.data + "/raft.db", ""},
-                                                  opened.value().recovered, setup.conversion);
-    if (error) return *error;
-    return opened;
 }
 
 // The address to listen at: `given` by an option, or the usual one.
@@ -201,7 +141,10 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
 std::optional<Error> Service::load(MembersGuard guard) {
     if (auto error = keeper_->prepare()) return error;
     const std::shared_ptr<Outside> outside = std::move(outside_);
-    Result<OpenedStore> opened = open_store(request_, deployment_, log_);
+    StoreRequest wanted{request_.data, request_.id};
+    if (request_.create) wanted.start = StoreRequest::Start::Create;
+    if (request_.join) wanted.start = StoreRequest::Start::Join;
+    Result<OpenedStore> opened = open_store(wanted, deployment_, log_);
     if (!opened.ok()) return opened.error();
     OpenedStore& storage = opened.value();
     const bool had_log = !storage.recovered.entries.empty() || storage.recovered.snapshot;
@@ -235,7 +178,8 @@ std::optional<Error> Service::load(MembersGuard guard) {
                                .log = log_,
                                .companion = leadership_.get(),
                                .members_guard = std::move(guard),
-                               .roster = keeper_->roster()});
+                               .roster = keeper_->roster(),
+                               .adopt = request_.adopt});
     server_->set_addresses(addresses_of(deployment_));
     if (leadership_) {
         command_ = std::make_unique<LeaderCommand>(*leadership_, request_.id,

@@ -38,6 +38,7 @@ struct ServeRequest {
     bool text = false;           // the commands are text (Program::examples)
     std::string while_leading;   // a shell command; see leader_command.h
     std::string advertise = {};  // with "find:NAME": our address, if it is not `listen`
+    bool adopt = false;          // see TcpServer::Setup
 };
 
 class Service {

@@ -1,8 +1,8 @@
 # Puts load on real clusters. The simulator's generators and checkers serve here, too.
 wavetank_layer(NAME tools/wavetank/load
-    SOURCES bench_command.cc bench_output.cc process_faults.cc server_networks.cc torture.cc
-            torture_command.cc torture_log.cc
-    DEPS core/application core/base core/client core/config core/env core/process core/raft
+    SOURCES bench_command.cc bench_output.cc disasters.cc process_faults.cc server_networks.cc
+            skewed_clocks.cc torture.cc torture_command.cc torture_log.cc
+    DEPS core/application core/backup core/base core/client core/config core/env core/process core/raft
          core/server core/storage core/tcp/client reports reports/throughput sim/check/clients
          sim/check/linearizability sim/kernel sim/record sim/workload tools/relay tools/throughput
          tools/wavetank/base tools/wavetank/cluster

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <random>
+#include <utility>
 
 #include "sim/check/linearizability/check.h"
 #include "sim/workload/generator.h"
@@ -19,6 +20,10 @@ constexpr Duration kStatusTimeout = milliseconds(200);
 constexpr Duration kRequestTimeout = milliseconds(500);
 constexpr Duration kOperationTimeout = seconds(2);
 constexpr Duration kHealing = seconds(60);
+
+Call read_of(const std::string& key) {
+    return call_of({.function = KvFunction::Get, .key = key});
+}
 
 }  // namespace
 
@@ -51,12 +56,21 @@ ClientSession Torture::make_session(const ClientLoop& loop, ClientLoop::Lane& la
 
 Result<TortureVerdict> Torture::run() {
     progress_(fmt::format("{} to go: load and faults begin", to_string(plan_.span)));
-    const auto loop = make_loop();
-    loop->add([&](ClientLoop::Lane& lane) { run_faults(*loop, lane); });
-    for (uint32_t i = 0; i < plan_.lanes; ++i) {
-        loop->add([&, i](ClientLoop::Lane& lane) { operate(*loop, lane, i); });
+    left_ = plan_.span;
+    for (const Disaster disaster : {Disaster::AllDisks, Disaster::Majority}) {
+        if (plan_.disasters == nullptr) break;
+        load(plan_.span / 3, disaster);
+        if (failure_) return *failure_;
+        if (plan_.interrupted()) return Error{"interrupted"};
+        if (auto problem = plan_.disasters->mend(disaster)) return *problem;
+        if (auto wrong = read_all_keys()) return TortureVerdict{Verdict::Fail, wrong->message};
+        progress_(disaster == Disaster::AllDisks
+                      ? "all disks were lost, and a backup was restored"
+                      : "all disks but one were lost, and that server was recovered");
+        first_chapter_ = ++chapter_;
+        counts_.keys += plan_.keys;
     }
-    loop->run();
+    load(left_, std::nullopt);
     if (failure_) return *failure_;
     if (plan_.interrupted()) return Error{"interrupted"};
     const Result<ServerStatus> leader = cluster_.await_leader(kHealing);
@@ -64,11 +78,8 @@ Result<TortureVerdict> Torture::run() {
         return TortureVerdict{Verdict::Fail, "after the faults: " + leader.error().message};
     }
     progress_(fmt::format("the faults are over; {} operations are judged", counts_.operations));
-    const uint64_t unknown = counts_.unknown;
-    if (plan_.examples.empty()) read_all_keys();
-    if (counts_.unknown != unknown) {
-        return TortureVerdict{Verdict::Fail, fmt::format("after the faults {} keys cannot be read",
-                                                         counts_.unknown - unknown)};
+    if (plan_.examples.empty()) {
+        if (auto wrong = read_all_keys()) return TortureVerdict{Verdict::Fail, wrong->message};
     }
     const Result<ServerStatus> all = await_equal_servers();
     if (!all.ok()) return TortureVerdict{Verdict::Fail, all.error().message};
@@ -76,6 +87,24 @@ Result<TortureVerdict> Torture::run() {
 }
 
 // --- Load ---
+
+void Torture::load(Duration span, std::optional<Disaster> ending) {
+    over_ = false;
+    left_ = left_ - span;
+    const auto loop = make_loop();
+    loop->add([&](ClientLoop::Lane& lane) {
+        run_faults(*loop, lane, span);
+        if (ending && !failure_ && !plan_.interrupted()) {
+            failure_ =
+                plan_.disasters->strike(*ending, lane, [&] { begin_last_reads(lane.now()); });
+        }
+        over_ = true;
+    });
+    for (uint32_t i = 0; i < plan_.lanes; ++i) {
+        loop->add([&, i](ClientLoop::Lane& lane) { operate(*loop, lane, i); });
+    }
+    loop->run();
+}
 
 void Torture::operate(ClientLoop& loop, ClientLoop::Lane& lane, uint32_t number) {
     KvGenerator generator(workload_, chance_, number);
@@ -126,6 +155,7 @@ std::string Torture::name_of_key(uint64_t chapter, const std::string& key) const
 }
 
 void Torture::turn_to_new_keys(Instant now) {
+    if (!last_reads_.empty()) return;
     if (now < chapter_begun_ + plan_.keys_span &&
         counts_.unknown - chapter_unknown_ < plan_.keys_unknown_max) {
         return;
@@ -138,7 +168,7 @@ void Torture::turn_to_new_keys(Instant now) {
 
 // --- Faults ---
 
-void Torture::run_faults(const ClientLoop& loop, ClientLoop::Lane& lane) {
+void Torture::run_faults(const ClientLoop& loop, ClientLoop::Lane& lane, Duration span) {
     SharedSession shared;
     ClientSession session(lane, shared,
                           {.client = lane.id(),
@@ -146,16 +176,15 @@ void Torture::run_faults(const ClientLoop& loop, ClientLoop::Lane& lane) {
                            .request_timeout = kStatusTimeout,
                            .operation_timeout = kStatusTimeout,
                            .stick = true});
-    const Instant end = lane.now() + plan_.span;
+    const Instant end = lane.now() + span;
     Instant next_report = lane.now() + kReport;
     chapter_begun_ = lane.now();
     while (lane.now() < end && !failure_ && !plan_.interrupted()) {
         failure_ = faults_.strike(lane, session);
         if (lane.now() < next_report) continue;
         next_report = lane.now() + kReport;
-        report(end - lane.now());
+        report(end - lane.now() + left_);
     }
-    over_ = true;
 }
 
 void Torture::report(Duration left) {
@@ -166,21 +195,41 @@ void Torture::report(Duration left) {
 
 // --- Checks ---
 
-void Torture::read_all_keys() {
-    const uint64_t last = chapter_;
+void Torture::begin_last_reads(Instant now) {
+    for (uint64_t chapter = first_chapter_; chapter <= chapter_; ++chapter) {
+        for (uint32_t number = 0; number < plan_.keys; ++number) {
+            const std::string key = name_of_key(chapter, "k" + std::to_string(number));
+            last_reads_[key] =
+                history_.invoke(ClientId(plan_.lanes + 1), ++counts_.operations, read_of(key), now);
+        }
+    }
+}
+
+std::optional<Error> Torture::read_all_keys() {
+    uint64_t unread = 0;
+    std::string changed;
     const auto loop = make_loop();
     loop->add([&](ClientLoop::Lane& lane) {
         SharedSession shared;
         ClientSession session = make_session(*loop, lane, shared);
-        for (uint64_t chapter = 1; chapter <= last; ++chapter) {
-            for (uint32_t key = 0; key < plan_.keys; ++key) {
-                carry_out(session, lane, ClientId(plan_.lanes + 1),
-                          call_of({.function = KvFunction::Get,
-                                   .key = name_of_key(chapter, "k" + std::to_string(key))}));
-            }
+        for (const auto& [key, before] : survived_) {
+            const auto reply = session.call(true, read_of(key).body);
+            unread += reply ? 0U : 1U;
+            if (reply && *reply != before) changed = key;
+        }
+        if (last_reads_.empty()) begin_last_reads(lane.now());
+        for (const auto& [key, place] : std::exchange(last_reads_, {})) {
+            const auto reply = session.call(true, read_of(key).body);
+            unread += reply ? 0U : 1U;
+            if (!reply) continue;
+            history_.complete(place, OperationOutcome::Ok, *reply, lane.now());
+            survived_[key] = *reply;
         }
     });
     loop->run();
+    if (!changed.empty()) return Error{fmt::format("key {} has changed without a write", changed)};
+    if (unread > 0) return Error{fmt::format("after the faults {} keys cannot be read", unread)};
+    return std::nullopt;
 }
 
 Result<ServerStatus> Torture::await_equal_servers() const {
@@ -220,8 +269,12 @@ TortureVerdict Torture::judge_keys() const {
     switch (report.verdict) {
         case Linearizability::Ok:
             return {Verdict::Pass,
-                    "the history is linearizable, no acknowledged write is lost, and all servers "
-                    "are equal"};
+                    fmt::format("the history is linearizable, no acknowledged write is lost{}, and "
+                                "all servers are equal",
+                                plan_.disasters == nullptr
+                                    ? ""
+                                    : " except those after the backup and those that the recovered "
+                                      "server did not have")};
         case Linearizability::Illegal:
             return {Verdict::Fail, fmt::format("the history of key {} is not linearizable:\n{}",
                                                report.key, report.evidence)};

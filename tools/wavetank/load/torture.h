@@ -8,11 +8,16 @@
 // because the checker must consider each of these for the rest of its key's history. So the history
 // of a key does not grow with the length of the run.
 //
+// A disaster (disasters.h) takes back some replies. What survives it must be a state that the
+// cluster has had in a known interval. So it is judged as a read of all keys that took this
+// interval. Afterwards the lanes use new keys, and the old ones must stay as they are.
+//
 // Another application than the key-value store gets the commands of its examples, and the log of a
 // server is the evidence (torture_log.h).
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -24,6 +29,7 @@
 #include "sim/record/run_record.h"
 #include "sim/workload/workload.h"
 #include "tools/wavetank/cluster/local_cluster.h"
+#include "tools/wavetank/load/disasters.h"
 #include "tools/wavetank/load/process_faults.h"
 #include "tools/wavetank/load/torture_log.h"
 
@@ -42,6 +48,7 @@ struct TorturePlan {
     MakeMachine machine = nullptr;
     std::vector<std::string> examples;
     ProcessFaultPlan faults;
+    Disasters* disasters = nullptr;  // null: none; only for the key-value store
     // Checked before each fault, and before the final checks.
     std::function<bool()> interrupted = [] { return false; };
 };
@@ -65,13 +72,14 @@ class Torture {
     const ProcessFaultCounts& fault_counts() const { return faults_.counts(); }
 
  private:
+    void load(Duration span, std::optional<Disaster> ending);
     void operate(ClientLoop& loop, ClientLoop::Lane& lane, uint32_t number);
     // Returns the reply; nothing if the outcome is unknown.
     std::optional<std::string> carry_out(ClientSession& session, ClientLoop::Lane& lane,
                                          ClientId name, const Call& call);
     void wait_for_change(ClientSession& session, ClientLoop::Lane& lane, ClientId name,
                          const Call& call, const std::string& known);
-    void run_faults(const ClientLoop& loop, ClientLoop::Lane& lane);
+    void run_faults(const ClientLoop& loop, ClientLoop::Lane& lane, Duration span);
     void report(Duration left);
     void turn_to_new_keys(Instant now);
     std::string name_of_key(uint64_t chapter, const std::string& key) const;
@@ -79,7 +87,9 @@ class Torture {
     ClientSession make_session(const ClientLoop& loop, ClientLoop::Lane& lane,
                                SharedSession& shared) const;
 
-    void read_all_keys();
+    void begin_last_reads(Instant now);
+    // The error says what is wrong with the cluster.
+    std::optional<Error> read_all_keys();
     // The state that all servers have.
     Result<ServerStatus> await_equal_servers() const;
     TortureVerdict judge(const ServerStatus& all) const;
@@ -98,6 +108,12 @@ class Torture {
     uint64_t chapter_ = 1;
     Instant chapter_begun_;
     uint64_t chapter_unknown_ = 0;
+    uint64_t first_chapter_ = 1;  // since the last disaster
+    // By key: the open reads of these chapters, as places in the history, and the replies for
+    // earlier chapters.
+    std::map<std::string, std::size_t> last_reads_;
+    std::map<std::string, std::string> survived_;
+    Duration left_;  // of the span, after the present load
     History history_;
     TortureCounts counts_;
 };

@@ -11,6 +11,7 @@
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/server_networks.h"
+#include "tools/wavetank/load/skewed_clocks.h"
 #include "tools/wavetank/load/torture.h"
 
 namespace wavetank {
@@ -45,6 +46,15 @@ It cuts off a minority or the leader, cuts links in one direction, all but those
 of one server, or single links; by loss, delay or reset. A server that ends by
 itself is a failure.
 
+more options:
+  --disasters    after a third of the time, make a backup under load, lose all
+                 disks, and restore it. After two thirds, lose all disks but one,
+                 recover that server, and add the others. Needs a new DIR; only
+                 for the key-value store
+  --skew-clocks  give each start of a server a clock that is wrong by up to a
+                 day, and check that the state does not count that as time;
+                 needs libfaketime
+
 The cluster is started with a relay ('wavetank cluster start --cuttable'), and
 stopped at the end. If it was made with --tls, it uses TLS here, too.
 
@@ -57,6 +67,8 @@ struct TortureCall {
     TorturePlan plan;
     LocalCluster::Size size{.servers = 5};
     bool namespaces = false;
+    bool disasters = false;
+    bool skew_clocks = false;
 };
 
 Result<TortureCall> read_call(const Arguments& given) {
@@ -86,6 +98,8 @@ Result<TortureCall> read_call(const Arguments& given) {
             read_option(given, "port", &call.size.first_port, {.min = 1, .max = UINT16_MAX - 99})) {
         return *error;
     }
+    call.disasters = given.has("disasters");
+    call.skew_clocks = given.has("skew-clocks");
     call.namespaces = given.has("namespaces");
     if (call.namespaces && call.size.servers > ServerNetworks::kServersMax) {
         return Error{
@@ -203,12 +217,27 @@ int report(const Program& program, const Torture& torture, const Result<TortureV
     return exit_code(verdict.value().verdict);
 }
 
+// Also compares the time of the state with the true one.
+Result<TortureVerdict> run_with_skew(Torture& torture, const LocalCluster& cluster,
+                                     MakeMachine machine) {
+    const Result<TimeSample> first = sample_time(cluster, machine);
+    if (!first.ok()) return first.error();
+    Result<TortureVerdict> verdict = torture.run();
+    if (!verdict.ok() || verdict.value().verdict != Verdict::Pass) return verdict;
+    const Result<TimeSample> last = sample_time(cluster, machine);
+    if (!last.ok()) return last.error();
+    const Result<std::string> times = compare_times(first.value(), last.value());
+    if (!times.ok()) return TortureVerdict{Verdict::Fail, times.error().message};
+    verdict.value().words += "\n" + times.value();
+    return verdict;
+}
+
 Result<int> torture(const Program& program, const TortureCall& call) {
     const SignalGuard signals(SignalGuard::Second::Ends);
     Result<Stage> stage =
         call.namespaces ? set_stage_in_namespaces(call) : set_stage_with_relay(call);
     if (!stage.ok()) return stage.error();
-    const LocalCluster& cluster = stage.value().cluster;
+    LocalCluster& cluster = stage.value().cluster;
     if (!stage.value().cutter) stage.value().cutter = std::make_unique<RelayCutter>(cluster);
     program.out << fmt::format("seed {}\nbuild {}\n{} servers for {} in {}\n",
                                call.plan.faults.seed, to_string(build_info()),
@@ -219,20 +248,44 @@ Result<int> torture(const Program& program, const TortureCall& call) {
         program.err << "interrupted: no verdict; the servers that it started are stopped\n";
         return kExitSignal + signals.caught();
     };
-    if (const auto problem = start_all(cluster)) {
+    std::optional<Error> problem;
+    if (call.skew_clocks) problem = skew_clocks(cluster, call.plan.faults.seed);
+    if (!problem) problem = start_all(cluster);
+    if (problem) {
         if (signals.caught() != 0) return interrupted();
         take_down(stage.value());
         return *problem;
     }
     TorturePlan plan = call.plan;
     plan.interrupted = [&signals] { return signals.caught() != 0; };
+    Disasters disasters(program, cluster, *stage.value().cutter);
+    if (call.disasters) plan.disasters = &disasters;
     Torture torture(cluster, *stage.value().cutter, plan, [&](const std::string& line) {
         program.err << line << "\n" << std::flush;
     });
-    const Result<TortureVerdict> verdict = torture.run();
+    const Result<TortureVerdict> verdict =
+        call.skew_clocks ? run_with_skew(torture, cluster, program.machine) : torture.run();
     if (signals.caught() != 0) return interrupted();
     take_down(stage.value());
     return report(program, torture, verdict);
+}
+
+std::optional<Error> refuse_disasters(const Program& program, const std::string& directory) {
+    if (!program.examples.empty()) {
+        return Error{
+            "--disasters is for the key-value store; a scenario can restore any application"};
+    }
+    const Result<LocalCluster> cluster = LocalCluster::open(directory);
+    if (!cluster.ok()) return std::nullopt;
+    for (const DeployedServer& server : cluster.value().deployment().servers) {
+        if (std::filesystem::exists(cluster.value().data_of(server.id))) {
+            return Error{"--disasters removes the data of servers, so it needs a new DIR"};
+        }
+        if (server.role != DeployedRole::Voter || cluster.value().deployment().credentials) {
+            return Error{"--disasters needs a cluster of voters only, without TLS"};
+        }
+    }
+    return std::nullopt;
 }
 
 Result<int> run_torture(const Program& program, const Arguments& arguments) {
@@ -241,6 +294,9 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
     }
     Result<TortureCall> call = read_call(arguments);
     if (!call.ok()) return call.error();
+    if (call.value().disasters) {
+        if (auto refusal = refuse_disasters(program, call.value().directory)) return *refusal;
+    }
     call.value().plan.machine = program.machine;
     call.value().plan.examples = program.examples;
     call.value().size.whole_log = !program.examples.empty();  // an application is judged by it
@@ -252,7 +308,8 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
 const Subcommand kTortureCommand{
     .name = "torture",
     .summary = "put load and faults on such a cluster, and check it",
-    .options = "dir= seconds= minutes= seed= lanes= servers= port= namespaces",
+    .options =
+        "dir= seconds= minutes= seed= lanes= servers= port= namespaces disasters skew-clocks",
     .run = run_torture,
     .help = kTortureHelp,
     .more_help = [] { return std::string(kMoreTortureHelp); }};

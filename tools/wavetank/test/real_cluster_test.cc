@@ -263,6 +263,17 @@ TEST_F(RealClusterTest, TortureEndsWithAVerdict) {
     EXPECT_THAT(cluster("status").out, testing::ContainsRegex("\nrelay +not running"));
 }
 
+TEST_F(RealClusterTest, TortureWithDisastersAndSkewedClocks) {
+    const std::string file = read("cluster.textproto");
+    write("cluster.textproto", file.substr(0, file.rfind("servers")));
+    const std::string torture = "torture --seconds 3 --disasters --skew-clocks --dir " + folder_;
+    const Ended ended = wavetank(torture);
+    EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+    EXPECT_THAT(ended.err, HasSubstr("that server was recovered"));
+    EXPECT_THAT(ended.out, HasSubstr("the time of the state has advanced by"));
+    EXPECT_THAT(wavetank(torture).err, HasSubstr("needs a new DIR"));
+}
+
 // If a server ends and `torture` has not killed it, this is a failure.
 TEST_F(RealClusterTest, AServerThatEndsByItselfFailsTheTorture) {
     const pid_t torture =

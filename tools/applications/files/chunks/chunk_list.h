@@ -1,10 +1,11 @@
-// The chunks that the files of a running cluster need, read from its catalogue.
+// The chunks that the files need, read from the catalogue.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "core/application/machine.h"
 #include "core/client/session.h"
 
 namespace wavetank {
@@ -15,5 +16,6 @@ struct ListedChunk {
 };
 // Nothing if the catalogue does not answer. Suspends.
 std::optional<std::vector<ListedChunk>> list_chunks(ClientSession& session);
+std::vector<ListedChunk> list_chunks(const Machine& catalogue);
 
 }  // namespace wavetank

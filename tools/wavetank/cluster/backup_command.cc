@@ -1,0 +1,161 @@
+// `wavetank backup`: saves the state of a running cluster in one file.
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <chrono>
+
+#include "core/backup/download.h"
+#include "tools/wavetank/cluster/backups.h"
+#include "tools/wavetank/cluster/commands.h"
+#include "tools/wavetank/cluster/deployed.h"
+
+namespace wavetank {
+namespace {
+
+constexpr const char* kBackupHelp = R"(usage: wavetank backup --cluster FILE TARGET [OPTIONS]
+
+Saves the state of a running cluster in the file TARGET. Clients go on
+meanwhile. The backup has every command that was answered before it began.
+TARGET gets its name only when it is durable, and was read back and verified; an
+earlier backup of that name stays until then.
+
+  --cluster FILE  the cluster's file
+  --timeout T     how long to wait for each answer; default 60s
+  --tls DIR       the certificates, if FILE does not name them; --as NAME chooses
+                  another one than `client`. It needs the rights read and admin
+
+example:
+  wavetank backup --cluster here/cluster.textproto monday.backup
+
+'wavetank inspect TARGET' verifies it later; 'wavetank restore' uses it.
+
+exit code: 0 done, 1 not done, 64 wrong usage or file, 74 written, but without
+data that the cluster has lost
+)";
+
+// Parts beside the state may be removed while the backup runs. Then it takes a newer state.
+constexpr int kBackupRoundsMax = 10;
+
+int backup_failed(const Program& program, const Error& why) {
+    program.err << fmt::format("{} backup: {}\nno backup was written\n", shown_name(program),
+                               why.message);
+    return kExitFailed;
+}
+
+std::string words_of(const Backup& backup) {
+    const std::string& application = backup.state.application;
+    return fmt::format("cluster {}{} up to entry {} of term {}", backup.cluster,
+                       application.empty() ? "" : " (" + application + ")",
+                       backup.state.last.index.value(), backup.state.last.term.value());
+}
+
+struct Gathered {
+    SavedState state;
+    DataBeside::Names lost;
+};
+
+Result<Gathered> gather(const Program& program, const Deployed& cluster, Duration patience,
+                        const DataBeside& beside, BackupWriter& writer) {
+    DataBeside::Names lost_before;
+    for (int round = 0; round < kBackupRoundsMax; ++round) {
+        Result<SavedState> saved = download_state(cluster, patience);
+        if (!saved.ok()) return saved.error();
+        ReplicatedState state(program.machine());
+        if (auto error = load_saved(saved.value(), state)) return *error;
+        Result<DataBeside::Names> lost = DataBeside::Names();
+        if (beside.save) lost = beside.save(cluster, state.machine(), writer);
+        if (!lost.ok()) return lost.error();
+        // What a newer state still needs has not been removed, but is lost.
+        if (lost.value().empty() || lost.value() == lost_before) {
+            return Gathered{std::move(saved.value()), std::move(lost.value())};
+        }
+        lost_before = std::move(lost.value());
+    }
+    return Error{"clients remove data faster than it can be saved; try again when they are calmer"};
+}
+
+}  // namespace
+
+Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
+    Download download;
+    std::optional<Error> problem;
+    bool silent = false;
+    talk_to(cluster, {.request = std::min(patience, seconds(2)), .operation = patience},
+            [&](ClientSession& session) {
+                while (!download.done() && !problem && !silent) {
+                    const Download::Request request = download.next();
+                    const auto reply = session.administer(request.kind, request.body);
+                    silent = !reply;
+                    if (silent) return;
+                    const bool ok = reply->status == ReplyStatus::Ok;
+                    problem = ok ? download.take(reply->body) : Error{reply->body};
+                }
+            });
+    if (problem) return *problem;
+    if (!silent) return std::move(download.state());
+    return Error{fmt::format(
+        "no answer within {}. A backup needs a leader, and servers of a release that has this "
+        "command; if the majority is gone for good, see the command `recover`\n{}",
+        to_string(patience), complaints_about(cluster))};
+}
+
+Result<int> backup_with(const Program& program, const Arguments& given, const DataBeside& beside) {
+    if (!given.has("cluster")) return Error{"--cluster is missing"};
+    if (given.words.size() != 1)
+        return Error{"give one file for the backup, such as monday.backup"};
+    Duration patience = seconds(60);
+    if (auto error = read_option(given, "timeout", &patience)) return *error;
+    OurCertificate ours{.folder = given.text("tls")};
+    if (given.has("as")) ours.name = given.text("as");
+    const Result<Deployed> cluster = load_deployed(given.text("cluster"), ours);
+    if (!cluster.ok()) return cluster.error();
+
+    const std::string& target = given.words.front();
+    const auto writer = BackupWriter::open(target);
+    if (!writer.ok()) return backup_failed(program, writer.error());
+    const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+    Result<Gathered> gathered = gather(program, cluster.value(), patience, beside, *writer.value());
+    if (!gathered.ok()) return backup_failed(program, gathered.error());
+    const Backup backup{std::move(gathered.value().state), cluster.value().cluster, now};
+    const Result<uint64_t> bytes = writer.value()->finish(backup);
+    if (!bytes.ok()) return backup_failed(program, bytes.error());
+    program.out << fmt::format("{}: {}, {} bytes, verified\n", target, words_of(backup),
+                               bytes.value());
+    const DataBeside::Names& lost = gathered.value().lost;
+    if (lost.empty()) return kExitPassed;
+    program.err << fmt::format("it lacks {} parts that no server has any more, such as {}\n",
+                               lost.size(), lost.front());
+    return kExitNotWritten;
+}
+
+int inspect_backup(const Program& program, const std::string& path) {
+    uint64_t parts = 0;
+    uint64_t bytes = 0;
+    const Result<Backup> backup = read_backup(path, [&](const auto&, std::string_view content) {
+        ++parts;
+        bytes += content.size();
+        return std::optional<Error>();
+    });
+    if (!backup.ok()) {
+        program.out << fmt::format("damage      {}\nverdict     cannot be restored\n",
+                                   backup.error().message);
+        return kExitFailed;
+    }
+    program.out << fmt::format(
+        "backup      of {}\nmade        {:%Y-%m-%dT%H:%M:%S}Z\nstate       {} bytes\n",
+        words_of(backup.value()), fmt::gmtime(static_cast<std::time_t>(backup.value().made_at)),
+        backup.value().state.data.size());
+    if (parts > 0) program.out << fmt::format("beside it   {} parts, {} bytes\n", parts, bytes);
+    program.out << "verdict     intact\n";
+    return kExitPassed;
+}
+
+const Subcommand kBackupCommand{
+    .name = "backup",
+    .summary = "save the state of a running cluster in one file",
+    .options = "cluster= timeout= tls= as=",
+    .run = [](const Program& program,
+              const Arguments& given) { return backup_with(program, given, {}); },
+    .help = kBackupHelp};
+
+}  // namespace wavetank

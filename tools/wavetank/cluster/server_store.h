@@ -1,0 +1,34 @@
+// Opens the data directory of one server, for every command that changes it.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "core/config/deployment.h"
+#include "core/storage/store.h"
+#include "core/tcp/operator_log.h"
+
+namespace wavetank {
+
+struct StoreRequest {
+    enum class Start : uint8_t {
+        Again,   // there must be a database
+        Create,  // there must be none; the server is a first member
+        Join,    // if there is none, the server waits to be added
+    };
+    std::string data;
+    ServerId server;
+    Start start = Start::Again;
+};
+
+struct OpenedStore {
+    std::unique_ptr<Store> store;  // holds the lock of the directory
+    Recovered recovered;
+};
+
+// Verifies the data, and converts that of earlier releases.
+Result<OpenedStore> open_store(const StoreRequest& request, const Deployment& deployment,
+                               const OperatorLog& log);
+
+}  // namespace wavetank
