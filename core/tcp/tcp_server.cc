@@ -2,6 +2,7 @@
 #include "core/tcp/tcp_server.h"
 
 #include <fmt/format.h>
+#include <malloc.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -108,6 +109,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Duration disk_silence() const;
     void show_counts();
     void flush();
+    void return_memory();
     void arm_timer();
     void on_written(WriteId upto);
     void on_write_failed(WriteId id, const Error& why);
@@ -142,9 +144,10 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Instant armed_for_ =
         Instant::never();  // the time for which the timer is set; never: it is not set
 
-    uint64_t group_bytes_ = 0;   // of the requests in this turn
-    std::vector<Write> writes_;  // of this turn
-    WriteId last_write_;         // the newest write given to the worker
+    uint64_t log_bytes_peak_ = 0;  // in memory, since return_memory has acted
+    uint64_t group_bytes_ = 0;     // of the requests in this turn
+    std::vector<Write> writes_;    // of this turn
+    WriteId last_write_;           // the newest write given to the worker
     std::atomic<int64_t> silent_since_ =
         0;  // local clock, see Counts::disk_silence; 0 if no write is pending
     std::optional<Error> failure_;
@@ -188,6 +191,7 @@ RealServer::RealServer(Setup setup)
                            .seed = random_seed(),
                            .sessions = sessions_};
     replica_ = std::make_unique<Replica>(*this, std::move(replica), std::move(setup.machine));
+    log_bytes_peak_ = replica_->raft().log().bytes_in_memory();
     roster_ = std::move(setup.roster);
     open_administration(std::move(setup.members_guard));
 }
@@ -272,6 +276,7 @@ Result<bool> RealServer::run() {
         look_for_refused_snapshot();
         CHECK(failure_ || !replica_->stuck());
         flush();
+        return_memory();
         ++counts_.turns;
         show_counts();
     }
@@ -324,6 +329,18 @@ void RealServer::on_write_failed(WriteId id, const Error& why) {
     handle(WriteFailed{id});
     failure_ = Error{
         fmt::format("server {} cannot write to its disk and stops: {}", id_.value(), why.message)};
+}
+
+// A start reads the whole log, and the allocator would keep that memory for ever.
+void RealServer::return_memory() {
+    constexpr uint64_t kWorthReturning = 64 << 20;
+    const uint64_t held = replica_->raft().log().bytes_in_memory();
+    log_bytes_peak_ = std::max(log_bytes_peak_, held);
+    if (log_bytes_peak_ - held < kWorthReturning) return;
+    log_bytes_peak_ = held;
+#ifdef __GLIBC__
+    ::malloc_trim(0);
+#endif
 }
 
 void RealServer::look_for_damage() {

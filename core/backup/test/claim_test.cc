@@ -14,9 +14,10 @@ namespace {
 class Tally final : public Application {
  public:
     std::string apply(const Command& command) override {
-        return command.body == "count" ? std::to_string(++count_) : refuse("only `count`");
+        return command.text == "count" ? std::to_string(++count_) : refuse("only `count`");
     }
     void state(Archive& archive) override { archive(count_); }
+    std::vector<std::string> examples() const override { return {"1 count"}; }
 
  private:
     uint64_t count_ = 0;

@@ -5,8 +5,7 @@
 #include <vector>
 
 #include "core/tcp/send_queue.h"
-#include "core/wire/frame.h"
-#include "core/wire/raft.pb.h"
+#include "raft.pb.h"
 
 namespace wavetank {
 namespace {

@@ -61,7 +61,7 @@ class Founding : public testing::Test {
     void expect_old_or_new(bool succeeded) {
         if (std::optional<Opened> server = open(kOld)) {
             ASSERT_FALSE(succeeded);
-            server->data.collecting = old_.collecting;
+            server->data.partial = old_.partial;
             EXPECT_EQ(digest_of(server->data), digest_of(old_));
             server.reset();
             ASSERT_TRUE(attempt());

@@ -85,9 +85,10 @@ TEST_F(BackupTest, ADamagedOneIsNotRestored) {
 TEST_F(BackupTest, OneServerIsRecoveredAndTheClusterGrowsAgain) {
     describe(7);
     cluster("start");
-    client("transfer 1");
+    cluster("stop 3");
     client("put a kept");
     cluster("stop 1");
+    cluster("start 3");
     client("put a lost");
     describe(8);
     EXPECT_THAT(here("recover --data 1 --yes").err, HasSubstr("a majority is there"));
