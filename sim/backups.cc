@@ -1,3 +1,4 @@
+// Polls the download, and replaces all disks by those of a new cluster.
 #include "sim/backups.h"
 
 #include <fmt/format.h>
@@ -15,6 +16,10 @@ constexpr Duration kBackupPoll = milliseconds(1);
 
 void Backups::begin(const MakeBackup& backup, const Done& done) {
     making_ = Making{.began = parts_.world.now(), .within = backup.within};
+    for (uint32_t i = 0; i < parts_.world.servers() && !parts_.setup.beyond_limit; ++i) {
+        const Node& node = parts_.world.node(i);
+        if (node.running()) making_->committed = std::max(making_->committed, node.facts().commit);
+    }
     parts_.agenda.at(parts_.world.now(), [this, done] { download(done); });
 }
 
@@ -29,6 +34,10 @@ void Backups::download(const Done& done) {
         }
     }
     if (making.download.done()) {
+        if (const LogIndex last = making.download.state().last.index; last < making.committed) {
+            return done(fmt::format("the backup ends with entry {}, but {} was committed before",
+                                    last.value(), making.committed.value()));
+        }
         backup_ = Made{std::move(making.download.state()), making.began};
         return done("");
     }

@@ -42,6 +42,7 @@ class Backups {
         Duration within;
         uint64_t request = 0;  // that is not answered yet; zero: none
         Instant asked_at;
+        LogIndex committed;  // when it began
     };
     struct Made {
         SavedState state;

@@ -1,3 +1,4 @@
+// Encodes and decodes the figures.
 #include "core/application/figures.h"
 
 #include "core/base/bytes.h"

@@ -1,3 +1,4 @@
+// Writes and reads the parts, each with a check that covers all earlier ones.
 #include "core/backup/backup_file.h"
 
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+// Collects the pieces of one snapshot.
 #include "core/backup/download.h"
 
 #include "core/base/hash.h"

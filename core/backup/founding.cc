@@ -1,3 +1,4 @@
+// Stores the first snapshot as if a leader had sent it.
 #include "core/backup/founding.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Encodes and decodes the bodies.
 #include "core/env/backup_messages.h"
 
 #include "core/base/bytes.h"

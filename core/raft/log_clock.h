@@ -24,7 +24,7 @@ class LogClock {
     // The leader of `term`, which has made our last entry, had this time when it sent a message.
     // The newest message counts, not the quickest, so that drift does not add up during a term.
     void hear(Term term, Instant time) {
-        if (term == term_ && time <= heard_) return;
+        if (term == term_ && time < heard_) return;
         term_ = term;
         heard_ = now_ = time;
     }

@@ -1,3 +1,4 @@
+// Tries the commands of the log on the state machine.
 #include "core/server/own_data.h"
 
 #include <algorithm>

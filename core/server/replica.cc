@@ -203,15 +203,18 @@ Instant Replica::time_due() const {
     const bool rests = applied_ == raft_.log().last_index() &&
                        raft_.log().term_at(applied_) == raft_.current_term();
     if (!rests) return Instant::never();
-    const Instant by_own_clock = saturated(due_, Duration{} - raft_.log_clock_ahead());
-    return std::max(by_own_clock, time_tried_);
+    // An attempt of an earlier term may have had a later time than the log has now.
+    const Instant due = time_tried_in_ == raft_.current_term() ? std::max(due_, time_tried_) : due_;
+    return saturated(due, Duration{} - raft_.log_clock_ahead());
 }
 
 void Replica::advance_time() {
     const Instant now = environment_.now().local;
     if (time_due() > now) return;
     SOMETIMES("a leader advances the time of the log");
-    time_tried_ = now + raft_.options().heartbeat_interval;  // the proposal may be refused
+    // The proposal may be refused.
+    time_tried_ = saturated(now, raft_.log_clock_ahead()) + raft_.options().heartbeat_interval;
+    time_tried_in_ = raft_.current_term();
     const Payload nothing = encode_session_command({.kind = SessionCommandKind::KeepAlive});
     step(Propose{next_ticket_++, {&nothing, 1}});
 }

@@ -159,8 +159,9 @@ class Replica {
         Term term;
         uint64_t ticket = 0;
     } limits_proposal_;
-    Instant due_ = Instant::never();        // state_.entry_due()
-    Instant time_tried_{INT64_MIN};         // when advance_time may propose again
+    Instant due_ = Instant::never();  // state_.entry_due()
+    Instant time_tried_{INT64_MIN};   // log time at which advance_time may propose again
+    Term time_tried_in_;
     LogIndex applied_;                      // the last entry contained in the state
     std::optional<SliceWanted> slice_due_;  // the core waits for this slice
     std::unique_ptr<Snapshot> snapshot_;    // null if none is being taken

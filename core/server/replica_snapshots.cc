@@ -72,7 +72,11 @@ void Replica::read_for_backup(const ClientRequest& request) {
     if (!raft_.taking_snapshot()) {
         piece = size == 0 ? Payload() : environment_.read_snapshot(meta->index(), {offset, size});
     }
-    if (!piece) return reply(request, ReplyStatus::Busy);
+    if (!piece) {
+        reply(request, ReplyStatus::Busy);
+        return step(
+            SnapshotRead{.last = false});  // so that the next snapshot does not begin at once
+    }
     reply(request, ReplyStatus::Ok,
           encode(SnapshotPieceReply{.application = state_.machine().application_name(),
                                     .last = meta->last,

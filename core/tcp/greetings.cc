@@ -1,3 +1,4 @@
+// Makes and recognises greetings.
 #include "core/tcp/greetings.h"
 
 #include <fmt/format.h>

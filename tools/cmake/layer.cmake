@@ -9,7 +9,7 @@
 set(WAVETANK_COLD_LAYERS "^(core/config|reports|scenarios/(hunt|language|reduce|run)|sim/explain|tools/(relay|wavetank))")
 # Layers that work at every event or request.
 set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim(/(check(/(shadow|safety|conformance|clients|library))?|disk|library|network|storage|workload|world))?)$")
-set(WAVETANK_MUTABLE_LAYERS core/client core/quorum core/raft core/server core/storage sim/storage)
+set(WAVETANK_MUTABLE_LAYERS core/backup core/client core/quorum core/raft core/server core/storage sim/storage)
 
 function(wavetank_layer)
     cmake_parse_arguments(ARG "" "NAME" "SOURCES;DEPS;LIBS;PROTOS;TEST_DEPS" ${ARGN})

@@ -1,3 +1,4 @@
+// A backup is whole or refused, and replaces another one only when it is whole.
 #include "core/backup/backup_file.h"
 
 #include <gmock/gmock.h>

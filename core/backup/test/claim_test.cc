@@ -1,3 +1,4 @@
+// A store is used only by the program of its application.
 #include "core/backup/claim.h"
 
 #include <gmock/gmock.h>

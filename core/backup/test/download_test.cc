@@ -1,3 +1,4 @@
+// A download with servers whose snapshots change, or are wrong.
 #include "core/backup/download.h"
 
 #include <gtest/gtest.h>

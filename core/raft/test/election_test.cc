@@ -468,7 +468,7 @@ TEST(PreVote, ChangesNothingAtTheVoter) {
         core.recv(2, pre_vote(8, up_to_date ? 2 : 1, up_to_date ? 3 : 1));
         ASSERT_EQ(core.sent_to<PreVoteReply>(2).size(), 1U);
         const PreVoteReply reply = core.sent_to<PreVoteReply>(2)[0];
-        EXPECT_EQ(reply, (PreVoteReply{Term(3), Term(8), up_to_date}));
+        EXPECT_EQ(reply, (PreVoteReply{Term(3), Term(8), up_to_date, !up_to_date}));
         EXPECT_TRUE(core.raft == before);
         EXPECT_TRUE(core.open_writes.empty());
     }

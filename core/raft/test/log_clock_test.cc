@@ -1,3 +1,4 @@
+// What a new leader counts as time since its last entry.
 #include "core/raft/log_clock.h"
 
 #include <gtest/gtest.h>
@@ -16,6 +17,14 @@ TEST(LogClock, GoesOnFromTheLastMessageOfTheOldLeader) {
     clock.pass(seconds(2));
     clock.lead(Term(2), Term(1), second(10));
     EXPECT_EQ(clock.now(), second(102));
+}
+
+TEST(LogClock, StandsStillWithTheClockOfItsLeader) {
+    LogClock clock;
+    clock.hear(Term(1), second(100));
+    clock.pass(seconds(2));
+    clock.hear(Term(1), second(100));
+    EXPECT_EQ(clock.now(), second(100));
 }
 
 TEST(LogClock, CountsNothingAfterARestart) {

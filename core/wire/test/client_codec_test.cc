@@ -64,8 +64,8 @@ TEST(ClientCodec, ADamagedBodyIsFoundByItsDigest) {
 TEST(ClientCodec, RequestsThatAreNone) {
     wire::ClientRequest head;
     EXPECT_EQ(refusal_of(head), "a client's request is refused: it is of the unknown kind 0");
-    head.set_kind(static_cast<wire::RequestKind>(10));
-    EXPECT_THAT(refusal_of(head), HasSubstr("unknown kind 10"));
+    head.set_kind(static_cast<wire::RequestKind>(13));
+    EXPECT_THAT(refusal_of(head), HasSubstr("unknown kind 13"));
     head.set_kind(wire::REQUEST_KIND_COMMAND);
     EXPECT_EQ(refusal_of(head), "");
     EXPECT_THAT(refusal_of(head, "x"), HasSubstr("1 bytes are left over"));

@@ -344,5 +344,15 @@ TEST(RaftCodec, AHeadThatIsTooLarge) {
     EXPECT_THAT(refusal_of(head), HasSubstr("over the limit of 65536"));
 }
 
+// If this fails, a field was added: clear_newer_fields (core/tcp/greetings.h) must know it.
+TEST(RaftSchema, AllNewerFieldsAreKnown) {
+    const google::protobuf::FileDescriptor& file = *wire::RaftMessage::descriptor()->file();
+    int fields = 0;
+    for (int i = 0; i < file.message_type_count(); ++i)
+        fields += file.message_type(i)->field_count();
+    constexpr int kOfTheRelease = 92;
+    EXPECT_EQ(fields, kOfTheRelease + 2);
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -91,6 +91,8 @@ options {
     apply_entries_max: 15
     log_memory_entries: 16
     catch_up_rounds_max: 17
+    snapshot_trailing_bytes: 18
+    log_memory_bytes: 19
 }
 server_options {
     server: 4
@@ -193,7 +195,7 @@ step { transfer { to { servers: [3] } may_be_nobody: true } }
 step { transfer {} }
 step { take_snapshot { target { followers: true } } }
 step { wipe_disk { target { servers: [4] } } }
-step { wipe_disk { target { servers: [5] } members_too: true } }
+step { wipe_disk { target { servers: [5] } members_too: true create: true } }
 step { stall_disk { target { leader: true } release_after: "1s" } }
 step { release_disk { target { all: true } } }
 step { fail_disk { target { all: true } read: true write: true sync: true mend_after: "1s" } }
@@ -213,6 +215,10 @@ step { clone_disk { target { leader: true } from { servers: [3] } } }
 step { lose_disk { target { all: true } } }
 step { lose_log { target { all: true } part: END } }
 step { swap_disk { target { all: true } older_copy: true } }
+step { swap_disk { target { all: true } create: true } }
+step { backup { within: "9s" } }
+step { restore_backup {} }
+step { recover { target { servers: [1] } } }
 step { replace_server { target { all: true } } }
 step { expect { disk_stops: 1 } }
 step { expect { disks_refused: 2 since_mark: true } }

@@ -1,3 +1,4 @@
+// Follows applied entries, and notes where a new cluster has cut them off.
 #include "sim/check/clients/lineage.h"
 
 namespace wavetank {

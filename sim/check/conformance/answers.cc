@@ -23,11 +23,11 @@ LogIndex may_agree_up_to(const Shadow& shadow, const ServerShadow& server, LogIn
 }  // namespace
 
 void AnswerOracle::unanswered(const ServerStep& step, ServerId from) {
-    // A created server gives up its vote for a leader, and answers only when that is durable.
-    if (step.server.disk.hard_state.unproven &&
-        std::holds_alternative<AppendEntries>(step.recv->message)) {
-        return;
-    }
+    // A server that gives up its vote, or has done so, answers only when its hard state is durable.
+    const HardState& durable = step.server.disk.hard_state;
+    const bool writes_it =
+        durable.unproven || (durable.put_back && durable.current_term != step.now.current_term);
+    if (writes_it && std::holds_alternative<AppendEntries>(step.recv->message)) return;
     findings_.report(kAnswers, "server {} ({}, term {}) does not answer {} of server {}",
                      step.server.id, name_of(step.now.role), step.now.current_term,
                      name_of(step.recv->message), from);

@@ -117,7 +117,9 @@ void LeaderOracle::on_match(const ServerShadow& server, ServerId id, LogIndex ma
     const bool begins_anew =
         !match && (!known->disk.hard_state.joined || known->disk.hard_state.unproven ||
                    known->lost_acknowledged(leader.term, peer.match));
-    if (match < peer.match && !begins_anew) {
+    // A removed peer may have been added again in this turn, whose write is not known yet.
+    const bool removed = !shadow_.tree[leader.configuration].configuration.contains(id);
+    if (match < peer.match && !begins_anew && !(removed && !match)) {
         findings_.report(
             kLeaderWork,
             "server {}, leader of term {}, lowers the match index of server {} from {} to {}",

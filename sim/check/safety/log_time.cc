@@ -1,3 +1,4 @@
+// Notes the true time of each entry and message, and compares the differences.
 #include "sim/check/safety/log_time.h"
 
 #include <algorithm>
@@ -30,7 +31,11 @@ void LogTimeOracle::on_step(const ServerShadow& server, const Observation& now) 
         take_new_entries(server, now);
     } else if (shadow_.depends_on_time() && now.last_applied == now.log->last_index()) {
         // It has tried to append an entry if it refuses a proposal now.
-        made(last).rested_until = now.output->proposed.empty() ? shadow_.now : Instant{};
+        Made& rest = made(last);
+        // A leader has a step at each heartbeat. A longer gap is a pause, and no rest.
+        const Duration gap = shadow_.now - std::max(rest.rested_until, rest.moment.at);
+        if (gap > server.options.election_timeout_max) return;
+        rest.rested_until = now.output->proposed.empty() ? shadow_.now : Instant{};
     }
 }
 
@@ -66,17 +71,22 @@ void LogTimeOracle::on_heartbeat(const ServerShadow& leader, const AppendEntries
 
 void LogTimeOracle::judge(const ServerShadow& leader, Term term, EntryId before, Instant time) {
     const Moment entry = made(before).moment;
-    if (!entry.known()) return;
+    if (!entry.known() || entry.time == Instant{}) return;  // zero stands for no time
     const Duration counted = time - entry.time;
     const Duration passed = shadow_.now - entry.at;
-    if (counted - passed > gained_ - entry.gained) {
+    const Term term_before = shadow_.tree[before].term;
+    const Heard& heard = servers_[leader];
+    // A snapshot brings the entry, but no newer time. So what the old leader's clock has lost
+    // between its last message and the entry may be counted.
+    const bool heard_before = term_before != term && heard.term == term_before;
+    const Duration made_up =
+        heard_before ? std::max(entry.lost - heard.moment.lost, Duration{}) : Duration{};
+    if (counted - passed - made_up > gained_ - entry.gained) {
         findings_.report(
             kLogTime, "server {}, leader of term {}, counts {} since {}, but only {} have passed",
             leader.id, term, rounded(counted), shadow_.tree.describe(before), rounded(passed));
         return;
     }
-    const Term term_before = shadow_.tree[before].term;
-    const Heard& heard = servers_[leader];
     Moment from = entry;
     if (term_before != term) {
         from = heard.term == term_before ? heard.moment : now_with(entry.time);

@@ -416,7 +416,7 @@ TEST(RequiredActions, NewVotersAnswerAndHaveCaughtUp) {
     Liar liar(cluster_with(5, 3), nullptr);
     liar.hides_matches = true;
     const std::string found = found_during_changes(liar);
-    EXPECT_NE(found.find("have a vote and answer"), std::string::npos) << found;
+    EXPECT_NE(found.find("have a vote and have answered"), std::string::npos) << found;
     EXPECT_NE(found.find("which has not caught up: it lacks entry"), std::string::npos) << found;
 }
 

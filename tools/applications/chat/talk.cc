@@ -60,6 +60,7 @@ class Keyboard {
         if (end == std::string::npos) return std::nullopt;
         std::string line = typed_.substr(0, end);
         typed_.erase(0, end + 1);
+        if (line.ends_with('\r')) line.pop_back();
         return line;
     }
     bool ended() const { return ended_ && typed_.empty(); }

@@ -6,19 +6,36 @@
 #include "tools/applications/files/chunks/chunk_list.h"
 #include "tools/applications/files/chunks/chunk_store.h"
 #include "tools/applications/files/commands.h"
-#include "tools/wavetank/cluster/backups.h"
 
 namespace wavetank {
 namespace {
 
-// The chunks that the catalogue takes for stored, and for which `present` is false.
+// The chunks of all files, also those that were reported as lost, and the stored ones of uploads.
+std::set<std::string> needed_chunks(const Machine& catalogue) {
+    std::set<std::string> needed;
+    for (const ListedChunk& chunk : list_chunks(catalogue)) {
+        if (chunk.stored) needed.insert(chunk.name);
+    }
+    for (std::string lines = catalogue.query("list "); !lines.empty();) {
+        std::string name;
+        for (const std::string& line : split(lines, '\n')) {
+            name = line.substr(line.find(' ') + 1);
+            const std::string file = catalogue.query("file " + name);
+            for (std::string& chunk : split(file.substr(file.find(' ') + 1), ',')) {
+                if (is_chunk_name(chunk)) needed.insert(std::move(chunk));
+            }
+        }
+        lines = catalogue.query("list " + name);
+    }
+    return needed;
+}
+
+// Those for which `present` is false.
 template <class Present>
 DataBeside::Names absent_chunks(const Machine& catalogue, const Present& present) {
-    DataBeside::Names absent;
-    for (ListedChunk& chunk : list_chunks(catalogue)) {
-        if (chunk.stored && !present(chunk.name)) absent.push_back(std::move(chunk.name));
-    }
-    return absent;
+    std::set<std::string> absent = needed_chunks(catalogue);
+    std::erase_if(absent, present);
+    return {absent.begin(), absent.end()};
 }
 
 // Goes on until all chunks are saved, or one cannot be fetched. Returns those that no server has.

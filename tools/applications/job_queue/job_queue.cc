@@ -442,7 +442,9 @@ void JobQueue::Job::state(Archive& archive) {
 
 void JobQueue::state(Archive& archive) {
     archive(now_, total_, timeouts_, jobs_, tubes_, paused_);
-    if (archive.loading()) index_ = index_of_jobs();
+    // The snapshot of another application may give any numbers, before it is refused.
+    const auto is_valid = [](const auto& job) { return job.second.status <= Status::Buried; };
+    if (archive.loading() && std::ranges::all_of(jobs_, is_valid)) index_ = index_of_jobs();
 }
 
 std::string JobQueue::complaint() const {

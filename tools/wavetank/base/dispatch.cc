@@ -34,7 +34,7 @@ std::string general_help(const Program& program) {
     const Purpose& purpose = !program.examples.empty()   ? kApplication
                              : program.engine != nullptr ? kTester
                                                          : kServer;
-    std::string out = fmt::format("usage: wavetank COMMAND [OPTIONS]\n{}\n\n", purpose.words);
+    std::string out = fmt::format("usage: wavetank COMMAND [OPTIONS]\n{}\n", purpose.words);
     for (const Subcommand* command : program.commands) {
         out += fmt::format("  {:<13}  {}\n", command->name, command->summary);
     }

@@ -21,7 +21,7 @@ earlier backup of that name stays until then.
 
   --cluster FILE  the cluster's file
   --timeout T     how long to wait for each answer; default 60s
-  --tls DIR       the certificates, if FILE does not name them; --as NAME chooses
+  --tls DIR       the certificates, if FILE does not name them. --as NAME takes
                   another one than `client`. It needs the rights read and admin
 
 example:
@@ -103,6 +103,7 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
     if (!given.has("cluster")) return Error{"--cluster is missing"};
     if (given.words.size() != 1)
         return Error{"give one file for the backup, such as monday.backup"};
+    if (given.words.front() == "-") return Error{"a backup is read back, so it needs a file"};
     Duration patience = seconds(60);
     if (auto error = read_option(given, "timeout", &patience)) return *error;
     OurCertificate ours{.folder = given.text("tls")};
@@ -116,12 +117,19 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
     const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
     Result<Gathered> gathered = gather(program, cluster.value(), patience, beside, *writer.value());
     if (!gathered.ok()) return backup_failed(program, gathered.error());
+    const DataBeside::Names& lost = gathered.value().lost;
+    if (!lost.empty() && is_backup_file(target)) {
+        return backup_failed(program,
+                             Error{fmt::format("no server has {} parts of the data any more, and "
+                                               "the earlier backup {} may have them; "
+                                               "name another file",
+                                               lost.size(), target)});
+    }
     const Backup backup{std::move(gathered.value().state), cluster.value().cluster, now};
     const Result<uint64_t> bytes = writer.value()->finish(backup);
     if (!bytes.ok()) return backup_failed(program, bytes.error());
     program.out << fmt::format("{}: {}, {} bytes, verified\n", target, words_of(backup),
                                bytes.value());
-    const DataBeside::Names& lost = gathered.value().lost;
     if (lost.empty()) return kExitPassed;
     program.err << fmt::format("it lacks {} parts that no server has any more, such as {}\n",
                                lost.size(), lost.front());

@@ -381,6 +381,7 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     if (verb == nullptr) return unknown_verb(arguments.words.front());
     Result<ClusterCall> call = read_cluster_call(arguments);
     if (!call.ok()) return call.error();
+    const bool is_new = !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
     const Result<LocalCluster> cluster = find_cluster(program, *verb, call.value(), arguments);
     if (!cluster.ok()) return cluster.error();
     for (const std::string& notice : cluster.value().deployment().notices) {
@@ -395,7 +396,14 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
                                        call.value().servers[i].value());
         }
     }
-    return verb->run(program, call.value(), cluster.value());
+    const int code = verb->run(program, call.value(), cluster.value());
+    // A backup was refused. Without the new file, the corrected command can make another one.
+    std::error_code ignored;
+    if (is_new && code != kExitPassed && !call.value().restore.empty() &&
+        !std::filesystem::exists(cluster.value().data_of(call.value().servers.front()))) {
+        std::filesystem::remove(cluster.value().file(), ignored);
+    }
+    return code;
 }
 
 }  // namespace

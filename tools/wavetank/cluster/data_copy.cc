@@ -1,3 +1,4 @@
+// Copies and syncs the files, and renames their folder.
 #include "tools/wavetank/cluster/data_copy.h"
 
 #include <fcntl.h>

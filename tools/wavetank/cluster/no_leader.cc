@@ -1,3 +1,4 @@
+// Counts who could vote for whom.
 #include "tools/wavetank/cluster/no_leader.h"
 
 #include <fmt/format.h>
@@ -29,7 +30,8 @@ std::string why_no_leader(const std::vector<ServerStatus>& answers) {
     const Configuration& members = newest.configuration;
     if (!are_majority(members, answers, [](const ServerStatus& status) { return status.joined; })) {
         return fmt::format(
-            "No leader: too few voters of {} answer and have a vote. Start the others. If they are "
+            "No leader: too few voters of {} answer and have a vote. Start those that are down. If "
+            "the others or their data are "
             "gone for good, use the command `recover` (docs/data.md).\n",
             members.to_string());
     }

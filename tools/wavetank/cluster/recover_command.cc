@@ -23,8 +23,8 @@ may be lost. It keeps a copy of the old data in DIR. If it is interrupted, DIR
 is the old server or the new one; give the same command again.
 
   --data DIR      the data of the server that has the newest entries
-  --cluster FILE  the cluster's file, with a new number (`cluster:`), so that the
-                  old servers are refused if they come back
+  --cluster FILE  the cluster's file, with a new number (`cluster:`), so that
+                  the old servers are refused if they come back
   --yes           do it
   --old FILE      the old file, with which the other servers are asked; needed
                   with TLS or other addresses. A leader among them stops this
@@ -82,6 +82,12 @@ std::optional<Error> ask_the_others(const Program& program, const Survivor& surv
         program.out << "The other servers were not asked; with TLS that needs --old FILE.\n";
         return std::nullopt;
     }
+    const Configuration members = survivor.members();
+    for (const ServerId id : members.all()) {
+        if (old->find(id) != nullptr) continue;
+        program.out << fmt::format(
+            "Server {} was NOT ASKED whether it leads; that needs --old FILE.\n", id.value());
+    }
     for (const DeployedServer& server : old->servers) {
         if (server.id == survivor.id()) continue;
         const std::optional<ServerStatus> status = status_of(*old, server.id, seconds(1));
@@ -105,13 +111,20 @@ std::optional<Error> ask_the_others(const Program& program, const Survivor& surv
     return std::nullopt;
 }
 
-void announce_loss(const Program& program, const Survivor& survivor, uint64_t number) {
+void announce_loss(const Program& program, const Survivor& survivor, uint64_t number,
+                   const DataBeside::Names& lacking) {
     const uint64_t last = survivor.end.index.value();
     program.out << fmt::format(
         "\nThe recovery makes it the only member of cluster {}.\n"
         "  Lost: all that the others have committed after entry {}, although clients got replies.\n"
         "  Kept: all entries up to {}, also the last ones, which may never have been committed.\n",
         number, last, last);
+    if (!lacking.empty()) {
+        program.out << fmt::format(
+            "  Lost: {} parts beside the state, such as {}, unless you copy them from another "
+            "server.\n",
+            lacking.size(), lacking.front());
+    }
     const HardState& hard = survivor.disk.state->hard_state;
     if (!hard.joined || !survivor.members().contains(survivor.id())) {
         program.out << "  This server was catching up, or was removed. It may be far behind.\n";
@@ -134,47 +147,87 @@ Result<std::string> snapshot_in(const OpenedStore& opened) {
     return data;
 }
 
-// The copy comes first, because opening may convert the files.
+// A data directory of the old cluster, and the state after its last entry.
+struct ReplayedServer {
+    OpenedStore opened;
+    std::unique_ptr<ReplicatedState> state;
+    SavedState saved;
+};
+
+// Opening may convert the files.
+Result<ReplayedServer> replay_server(const Program& program, const std::string& data,
+                                     const Survivor& survivor, Deployment deployment) {
+    deployment.cluster = survivor.cluster();
+    Result<OpenedStore> opened = open_store({data, survivor.id()}, deployment, [](const auto&) {});
+    if (!opened.ok()) return opened.error();
+    const Recovered& disk = opened.value().recovered;
+    if (auto error = refuse_foreign_data(*opened.value().store, disk, *program.machine())) {
+        return *error;
+    }
+    const Result<std::string> snapshot = snapshot_in(opened.value());
+    if (!snapshot.ok()) return snapshot.error();
+    auto state = std::make_unique<ReplicatedState>(program.machine());
+    Result<SavedState> saved = replay(disk, snapshot.value(), *state);
+    if (!saved.ok()) return saved.error();
+    if (LogEnd{saved.value().last.term, saved.value().last.index} != survivor.end) {
+        return Error{"a server has changed the data meanwhile; stop it first"};
+    }
+    return ReplayedServer{std::move(opened.value()), std::move(state), std::move(saved.value())};
+}
+
+std::string name_of_copy(const Survivor& survivor) {
+    return fmt::format("before-recovery-of-{}", survivor.cluster());
+}
+
+// Looks at a copy, so that the server's own files stay as they are.
+Result<DataBeside::Names> lacking_parts(const Program& program, const std::string& data,
+                                        const Survivor& survivor, const Deployment& next,
+                                        const DataBeside& beside) {
+    if (!beside.lacking) return DataBeside::Names();
+    const DataCopy copy(data, name_of_copy(survivor));
+    if (auto error = copy.make()) return *error;
+    const Result<ReplayedServer> server = replay_server(program, copy.draft(), survivor, next);
+    if (!server.ok()) return server.error();
+    return beside.lacking(data, server.value().state->machine());
+}
+
 std::optional<Error> carry_out(const Program& program, const std::string& data,
-                               const Survivor& survivor, const Deployment& next,
-                               const DataBeside& beside) {
-    const DataCopy copy(data, fmt::format("before-recovery-of-{}", survivor.cluster()));
+                               const Survivor& survivor, const Deployment& next) {
+    const DataCopy copy(data, name_of_copy(survivor));
     if (auto error = copy.make()) return error;
     const Result<Survivor> copied = look_at(copy.draft());
     if (!copied.ok()) return copied.error();
     if (auto error = copy.keep()) return error;
-    Deployment before = next;
-    before.cluster = survivor.cluster();
-    const Result<OpenedStore> opened =
-        open_store({data, survivor.id()}, before, [](const auto&) {});
-    if (!opened.ok()) return opened.error();
-    Store& store = *opened.value().store;
-    const Recovered& disk = opened.value().recovered;
-
-    if (auto error = refuse_foreign_data(store, disk, *program.machine())) return error;
-    const Result<std::string> snapshot = snapshot_in(opened.value());
-    if (!snapshot.ok()) return snapshot.error();
-    ReplicatedState state(program.machine());
-    const Result<SavedState> saved = replay(disk, snapshot.value(), state);
-    if (!saved.ok()) return saved.error();
-    const LogEnd end{saved.value().last.term, saved.value().last.index};
-    if (end != survivor.end || end != copied.value().end) {
-        return Error{"a server has changed the data meanwhile; stop it first"};
-    }
-    const NewCluster cluster{
-        .number = next.cluster,
-        .members = Configuration::of_voters({survivor.id()}),
-        .after_term = Term(disk.hard_state.current_term.value() + kTermsLeftOut)};
-    if (auto error = claim(store, state.machine())) return error;
-    if (auto error = found(store, survivor.id(), cluster, saved.value())) return error;
+    const Result<ReplayedServer> server = replay_server(program, data, copied.value(), next);
+    if (!server.ok()) return server.error();
+    const auto& [opened, state, saved] = server.value();
+    const Term term = opened.recovered.hard_state.current_term;
+    const NewCluster cluster{.number = next.cluster,
+                             .members = Configuration::of_voters({survivor.id()}),
+                             .after_term = Term(term.value() + kTermsLeftOut)};
+    if (auto error = claim(*opened.store, state->machine())) return error;
+    if (auto error = found(*opened.store, survivor.id(), cluster, saved)) return error;
     program.out << fmt::format("\nDone. The old data is in {}.\n", copy.path());
-    const auto lacking =
-        beside.lacking ? beside.lacking(data, state.machine()) : DataBeside::Names();
-    if (!lacking.empty()) {
-        program.out << fmt::format("Only other servers had {} parts of the data, such as {}.\n",
-                                   lacking.size(), lacking.front());
-    }
     return std::nullopt;
+}
+
+// An error if the new file cannot be used for this server.
+std::optional<Error> check_new_file(const Arguments& given, const Deployment& next,
+                                    const Survivor& survivor) {
+    const std::string data = given.text("data");
+    const std::string file = given.text("cluster");
+    const uint32_t id = survivor.id().value();
+    if (next.find(survivor.id()) == nullptr) {
+        return Error{fmt::format("{} is of server {}, which {} does not have", data, id, file)};
+    }
+    if (next.options_of(survivor.id()).priority == 0) {
+        return Error{fmt::format("server {} must lead, so give it a priority in {}", id, file)};
+    }
+    if (next.cluster != survivor.cluster()) return std::nullopt;
+    return Error{fmt::format(
+        "{0} is of cluster {1}, and {2} has the same number. If {0} was recovered before, start "
+        "its server. If not, write a new number into a copy of {2} (`cluster:`)",
+        data, survivor.cluster(), file)};
 }
 
 // How the old cluster can be asked. Nothing if there are no certificates for it.
@@ -215,16 +268,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     if (!looked.ok()) return recovery_failed(program, looked.error());
     const Survivor& survivor = looked.value();
     const uint32_t id = survivor.id().value();
-    if (next.value().find(survivor.id()) == nullptr) {
-        return Error{fmt::format("{} is of server {}, which {} does not have", data, id, file)};
-    }
-    if (next.value().cluster == survivor.cluster()) {
-        return Error{
-            fmt::format("{0} is of cluster {1}, and {2} has the same number. If {0} was recovered "
-                        "before, start "
-                        "its server. If not, write a new number into a copy of {2} (`cluster:`)",
-                        data, survivor.cluster(), file)};
-    }
+    if (auto error = check_new_file(given, next.value(), survivor)) return *error;
     const auto old = old_cluster(given, next.value(), survivor);
     if (!old.ok()) return old.error();
 
@@ -236,13 +280,15 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     if (auto error = ask_the_others(program, survivor, old.value())) {
         return recovery_failed(program, *error);
     }
-    announce_loss(program, survivor, next.value().cluster);
+    const auto lacking = lacking_parts(program, data, survivor, next.value(), beside);
+    if (!lacking.ok()) return recovery_failed(program, lacking.error());
+    announce_loss(program, survivor, next.value().cluster, lacking.value());
     if (!given.has("yes")) {
         program.out << "\nNothing was changed. To recover, add --yes.\n";
         return kExitFailed;
     }
     program.out << std::flush;
-    if (auto error = carry_out(program, data, survivor, next.value(), beside)) {
+    if (auto error = carry_out(program, data, survivor, next.value())) {
         return recovery_failed(program, *error);
     }
     program.out << fmt::format(

@@ -1,3 +1,4 @@
+// Chooses the kind of storage, and what it may find in the directory.
 #include "tools/wavetank/cluster/server_store.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Prepares each disaster, kills the servers, and runs the commands that mend it.
 #include "tools/wavetank/load/disasters.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Finds the library, and reads the time from a downloaded state.
 #include "tools/wavetank/load/skewed_clocks.h"
 
 #include <fmt/format.h>

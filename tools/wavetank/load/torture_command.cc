@@ -48,9 +48,9 @@ itself is a failure.
 
 more options:
   --disasters    after a third of the time, make a backup under load, lose all
-                 disks, and restore it. After two thirds, lose all disks but one,
-                 recover that server, and add the others. Needs a new DIR; only
-                 for the key-value store
+                 disks, and restore it. After two thirds, lose all disks but
+                 one, recover that server, and add the others. Needs a new DIR;
+                 only for the key-value store
   --skew-clocks  give each start of a server a clock that is wrong by up to a
                  day, and check that the state does not count that as time;
                  needs libfaketime

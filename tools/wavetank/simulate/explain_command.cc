@@ -29,8 +29,7 @@ Also prints which faults and settings a failure needs, and what happens without
 the last message.
 
   --as FORMAT   write it for another tool: perfetto, shiviz, jepsen or mermaid
-  --to FILE     the file to write; default: failure.html, run.html for a run
-                that passes, or as --help=all says
+  --to FILE     the file to write; default: failure.html, or as --help=all says
   --timeout T   real time of one run, as for 'run'
   --no-conformance   as for 'run'
 

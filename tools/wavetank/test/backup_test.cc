@@ -100,6 +100,9 @@ TEST_F(BackupTest, OneServerIsRecoveredAndTheClusterGrowsAgain) {
     EXPECT_THAT(told.out, HasSubstr("Lost: all that the others have committed after entry"));
     EXPECT_EQ(read("1/raft.db"), before);
 
+    describe(8, "priority: 0");
+    EXPECT_THAT(here("recover --data 3 --yes").err, HasSubstr("give it a priority"));
+
     done("recover --data 1 --yes");
     EXPECT_THAT(here("recover --data 1 --yes").err, HasSubstr("recovered before"));
     EXPECT_THAT(wavetank("inspect " + folder_ + "/1/before-recovery-of-7").out,

@@ -17,13 +17,17 @@ TEST_F(FilesBackupTest, HasTheChunks) {
 
 TEST_F(FilesBackupTest, SaysWhatIsLost) {
     start({"VOTER"});
-    output("echo lost | f put - lost; rm 1/chunks/*; seq 3000000 > file; f put file");
+    output("echo lost | f put - lost; f backup whole; cp whole copy; rm 1/chunks/*");
+    output("seq 3000000 > file; f put file");
+    EXPECT_THAT(shell("f backup whole").err, testing::HasSubstr("name another file"));
+    output("cmp whole copy; ! f get lost -");
     const Ended backup = shell("f backup saved");
     EXPECT_EQ(backup.code, 74);
     EXPECT_THAT(backup.err, testing::HasSubstr("lacks 1 parts"));
     cluster("kill");
     output("sed -i s/4711/4712/ cluster.textproto");
-    EXPECT_THAT(output("f recover --data 1 --yes"), testing::HasSubstr("had 1 parts"));
+    EXPECT_THAT(shell("f recover --data 1").out, testing::HasSubstr("Lost: 1 parts"));
+    output("f recover --data 1 --yes");
     cluster("start");
     output("f get file - | cmp - file");
 }

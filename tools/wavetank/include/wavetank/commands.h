@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/cluster/deployed.h"
 #include "tools/wavetank/cluster/local_cluster.h"
