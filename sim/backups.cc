@@ -115,6 +115,11 @@ std::string Backups::recover_from(uint32_t position) {
     const Result<SavedState> saved = replay(disk, snapshot.bytes(), state, note);
     if (!saved.ok())
         return fmt::format("cannot recover from {}: {}", server, saved.error().message);
+    const uint64_t last = disk.base.index.value() + disk.entries.size();
+    if (saved.value().last.index.value() != last) {
+        return fmt::format("the recovery ends with entry {}, but {} has entries up to {}",
+                           saved.value().last.index.value(), server, last);
+    }
     backup_.reset();  // the oracles follow one line of clusters only
     begin_cluster(saved.value(), Configuration::of_voters({node.id()}),
                   disk.hard_state.current_term, std::move(successor));

@@ -2,10 +2,12 @@
 // replicated state does not follow these clocks.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
 
+#include "core/application/machine.h"
 #include "tools/wavetank/cluster/local_cluster.h"
 
 namespace wavetank {
