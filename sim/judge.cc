@@ -207,7 +207,9 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
         }
     }
     if (!saw_applied_) return checks.skipped(kCheckOfStates, "no server has shown a state");
-    checks.made_if(compared > 1, kCheckOfStates,
+    // Only servers at the same index were compared. Entries for the time may have left each at
+    // another one.
+    checks.made_if(compared > digests.size(), kCheckOfStates,
                    compared == 1 ? "there is only one member" : "the servers have not caught up");
 }
 

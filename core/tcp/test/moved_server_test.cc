@@ -79,7 +79,7 @@ TEST(MovedServerTest, ACopyOfAServerIsSentNothingWhileTheServerIsThere) {
         asio::read(copy, asio::dynamic_buffer(heard), ended);
         std::string greeted = handshake(leader);
         ASSERT_TRUE(append_frame(Greetings("wavetank", {}).ours(), greeted).ok());
-        ASSERT_TRUE(greeted.starts_with(heard));
+        ASSERT_EQ(heard, greeted);
     }
 }
 
