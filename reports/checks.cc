@@ -109,7 +109,7 @@ std::vector<std::string> checks_never_made(const Session& session) {
         const auto is_made = [&](const CountedCheck& other) { return other.check == made; };
         const bool is_choice = check.missing_because == kConformanceIsOff;
         if (!is_choice && std::any_of(all.begin(), all.end(), is_made)) continue;
-        if (!is_missing_in_a_whole_scenario(check, groups)) continue;
+        if (check.what != kCheckOfReuse && !is_missing_in_a_whole_scenario(check, groups)) continue;
         if (count < runs) check.what += fmt::format(" ({} of {} runs)", count, runs);
         missing.push_back(check);
     }

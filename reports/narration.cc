@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "core/base/text.h"
 
 namespace wavetank {
@@ -15,6 +17,11 @@ std::string sides(const TraceEvent& event) {
     std::string out = event.server ? fmt::to_string(event.server.value()) : "-";
     if (event.peer) out += fmt::format("<-{}", event.peer.value());
     return out;
+}
+
+std::string seconds_of(Instant at) {
+    const int64_t millis = at.nanos / 1'000'000;
+    return fmt::format("{}.{:03} s", millis / 1000, millis % 1000);
 }
 
 }  // namespace
@@ -30,13 +37,85 @@ std::string narration_line(const TraceEvent& event, std::size_t width) {
     return head + fmt::to_string(fmt::join(wrapped(words, width - head.size()), "\n" + indent));
 }
 
-Narrator::Narrator(EventRange range, std::function<void(const std::string&)> write,
+bool TraceFilter::passes(const TraceEvent& event) const {
+    if (event.number < events.first || event.number > events.last) return false;
+    if (event.at < from || event.at > until) return false;
+    const auto takes_part = [&](ServerId id) {
+        return id == event.server || id == event.peer ||
+               std::ranges::count(event.concerned, id) > 0;
+    };
+    if (!servers.empty() && std::ranges::none_of(servers, takes_part)) return false;
+    if (kinds.empty() && !leaders) return true;
+    return std::ranges::count(kinds, event.kind) > 0 ||
+           (leaders && event.topic == TraceTopic::Leadership);
+}
+
+Narrator::Narrator(TraceFilter filter, std::function<void(const std::string&)> write,
                    std::size_t width)
-    : range_(range), write_(std::move(write)), width_(width) {}
+    : filter_(std::move(filter)), write_(std::move(write)), width_(width) {}
 
 void Narrator::on_event(const TraceEvent& event) {
-    if (event.number < range_.first || event.number > range_.last) return;
-    write_(narration_line(event, width_) + "\n");
+    if (filter_.passes(event)) write_(narration_line(event, width_) + "\n");
+}
+
+void Outline::on_event(const TraceEvent& event) {
+    const bool is_leader = event.topic == TraceTopic::Leadership;
+    const bool is_fault = event.kind == TraceKind::Fault;
+    if (!is_leader && !is_fault && event.kind != TraceKind::Check && event.kind != TraceKind::Step)
+        return;
+    if (is_fault && event.server && (event.number == ordered_in_ || event.number == 0)) return;
+    if (is_fault && !event.server) ordered_in_ = event.number;
+    std::string words = printable(is_leader ? event.gist : event.words);
+    if (event.server) words = fmt::format("server {} {}", event.server.value(), words);
+    const bool is_new_step = event.kind == TraceKind::Step;
+    if (!items_.empty() && items_.back().event == event.number && !is_new_step && !is_leader) {
+        items_.back().parts.push_back(std::move(words));
+        return;
+    }
+    const Sort sort = is_leader ? Sort::Leader : is_fault ? Sort::Fault : Sort::Step;
+    items_.push_back({sort, event.number, event.at, {std::move(words)}});
+}
+
+std::vector<Outline::Item> Outline::with_joined_faults(const std::vector<Item>& items) {
+    std::vector<Item> joined;
+    for (const Item& item : items) {
+        if (joined.empty() || joined.back().sort != Sort::Fault || item.sort != Sort::Fault) {
+            joined.push_back(item);
+            continue;
+        }
+        Item& faults = joined.back();
+        faults.parts.insert(faults.parts.end(), item.parts.begin(), item.parts.end());
+        ++faults.count;
+    }
+    return joined;
+}
+
+std::string Outline::line_of(const Item& item) {
+    constexpr std::size_t kWordsMax = kScreenColumns - 22;
+    std::string words = fmt::to_string(fmt::join(item.parts, "; "));
+    if (item.count > 1) words = fmt::format("{} faults: {}", item.count, words);
+    const std::vector<std::string> lines = wrapped(words, kWordsMax - 4);
+    if (words.size() > kWordsMax) words = lines.front() + " ...";
+    return fmt::format("{:>7} {:>11}  {}\n", item.event, seconds_of(item.at), words);
+}
+
+std::string Outline::text() const {
+    constexpr std::size_t kLast = 4;
+    const std::vector<Item> items = items_.size() > kLinesMax ? with_joined_faults(items_) : items_;
+    if (items.empty()) return "";
+    const std::size_t gap_begin = items.size() > kLinesMax ? kLinesMax - kLast - 1 : items.size();
+    std::string text = fmt::format("{:>7} {:>11}\n", "event", "time");
+    for (std::size_t i = 0; i < gap_begin; ++i) text += line_of(items[i]);
+    if (gap_begin == items.size()) return text;
+    uint64_t counts[3] = {};
+    for (std::size_t i = gap_begin; i + kLast < items.size(); ++i) {
+        counts[static_cast<std::size_t>(items[i].sort)] += items[i].count;
+    }
+    text += fmt::format("{:>7} {:>11}  {}, {}, {}\n", "...", "",
+                        counted(counts[0], "step", "steps"), counted(counts[1], "fault", "faults"),
+                        counted(counts[2], "change of a leader", "changes of leaders"));
+    for (std::size_t i = items.size() - kLast; i < items.size(); ++i) text += line_of(items[i]);
+    return text;
 }
 
 }  // namespace wavetank

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "sim/record/trace.h"
 
@@ -22,17 +23,54 @@ struct EventRange {
     uint64_t last = UINT64_MAX;  // inclusive
 };
 
-// Passes the lines of the events in a range to `write`, each with a newline at its end.
+// The lines that a reader wants. A line must pass each of these; an empty list allows all.
+struct TraceFilter {
+    EventRange events = {};
+    Instant from = {};
+    Instant until = Instant::never();    // inclusive
+    std::vector<ServerId> servers = {};  // at which it happens, from which it comes, or concerned
+    std::vector<TraceKind> kinds = {};
+    bool leaders = false;  // like one more kind: a server begins or ends to lead
+
+    bool passes(const TraceEvent& event) const;
+};
+
+// Passes the lines that the filter allows to `write`, each with a newline at its end.
 class Narrator : public TraceSink {
  public:
-    Narrator(EventRange range, std::function<void(const std::string&)> write,
+    Narrator(TraceFilter filter, std::function<void(const std::string&)> write,
              std::size_t width = 0);
     void on_event(const TraceEvent& event) override;
 
  private:
-    EventRange range_;
+    TraceFilter filter_;
     std::function<void(const std::string&)> write_;
     std::size_t width_;
+};
+
+// A run in a dozen lines: its steps, faults and leaders.
+class Outline : public TraceSink {
+ public:
+    static constexpr std::size_t kLinesMax = 12;
+
+    void on_event(const TraceEvent& event) override;
+    // Each with a newline at its end.
+    std::string text() const;
+
+ private:
+    enum class Sort : uint8_t { Step, Fault, Leader };
+    struct Item {
+        Sort sort;
+        uint64_t event;
+        Instant at;
+        std::vector<std::string> parts;
+        uint64_t count = 1;  // of the events that it tells
+    };
+    static std::vector<Item> with_joined_faults(const std::vector<Item>& items);
+    static std::string line_of(const Item& item);
+
+    std::vector<Item> items_;
+    uint64_t ordered_in_ = 0;  // the last event with a fault that names no single server
 };
 
 }  // namespace wavetank

@@ -132,9 +132,10 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
     const std::string replay = replay_command_line(session, entry);
     if (finding != nullptr) {
         const uint64_t event = finding->event;
+        const uint64_t last = finding == death_in(entry.record) ? event + 1 : event;
         const uint64_t from = event > kEventsBeforeFinding ? event - kEventsBeforeFinding : 1;
         const uint32_t server = server_in(*finding).value();
-        out.push_back({"what led to it", fmt::format("{} --narrate {}..{}", replay, from, event)});
+        out.push_back({"what led to it", fmt::format("{} --narrate {}..{}", replay, from, last)});
         if (server != 0) {
             out.push_back({fmt::format("server {} then", server),
                            fmt::format("{} --until {} --server {}", replay, event, server)});

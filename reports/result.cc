@@ -159,7 +159,7 @@ std::string facts_of_many(const Session& session) {
                                        reached, all));
 }
 
-std::string passed_text(const Session& session) {
+std::string passed_text(const Session& session, bool is_outlined) {
     const bool single = session.runs.size() == 1;
     std::string out = paragraph(printable(session.story));
     out += single ? facts_of_run(session.runs[0].record) : facts_of_many(session);
@@ -167,9 +167,11 @@ std::string passed_text(const Session& session) {
     out += fmt::format("{}digest {}\n", kIndent,
                        digest_text(single ? session.runs[0].record.digest : digest_of(session)));
     if (single) {
+        const std::string replay = replay_command_line(session, session.runs[0]);
         return out + "\n" +
-               commands_text({{"what happened", replay_command_line(session, session.runs[0]) +
-                                                    " --narrate 1..40"}});
+               commands_text({is_outlined ? NextCommand{"all of its steps, faults and leaders",
+                                                        replay + " --only step,fault,leader"}
+                                          : NextCommand{"what happened", replay}});
     }
     if (session.selection.empty()) return out;
     return out + "\n" +
@@ -262,7 +264,8 @@ std::string result_text(const Session& session, const ResultStyle& style) {
     const std::string missing = missing_runs(session);
     if (!missing.empty()) out += paragraph(missing);
     if (style.brief) return out + other_causes_text(session, causes);
-    if (causes.empty()) return session.runs.empty() ? out : out + passed_text(session);
+    if (causes.empty())
+        return session.runs.empty() ? out : out + passed_text(session, style.is_outlined);
     const RunEntry& run = *causes[0].runs[0];
     std::vector<NextCommand> commands = explaining_commands(session, run);
     if (style.is_explained) {

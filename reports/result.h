@@ -15,6 +15,7 @@ struct ResultStyle {
     bool brief = false;           // only one line, and more lines for each cause of failures
     bool is_explained = false;    // this is the output of `wavetank explain`
     std::size_t lines_after = 0;  // that the caller prints on the same screen
+    bool is_outlined = false;     // `replay` has told the run before this
 };
 // "PASS", "FAIL" or "UNKNOWN": the first word of every result.
 std::string verdict_word(Verdict verdict, bool colour);

@@ -99,7 +99,9 @@ void Judge::on_apply(ServerId server, const AppliedEntry& application) {
     saw_applied_ = true;
     if (lineage_) lineage_->on_apply(application, world_->now());
     if (replies_) {
-        restored_ ? replies_->on_apply_again(application) : replies_->on_apply(application);
+        const Replies::When when{findings_.event(), world_->now()};
+        restored_ ? replies_->on_apply_again(application, when)
+                  : replies_->on_apply(application, when);
     }
     servers_->on_apply(server, application);
 }
@@ -267,8 +269,12 @@ bool Judge::judge_history() {
     const std::vector<Operation> after_restore =
         has_gaps ? what_counts(history) : std::vector<Operation>();
     const std::vector<Operation>& counted = has_gaps ? after_restore : history;
-    if (setup_.judged_by_log) {
+    const auto judge_by_log = [&] {
         replies_->judge(setup_.machine(), counted, findings_);
+        findings_.now(world_->counts().events, world_->now());
+    };
+    if (setup_.judged_by_log) {
+        judge_by_log();
         return true;
     }
     const LinearizabilityReport report =
@@ -277,7 +283,7 @@ bool Judge::judge_history() {
         report_history(history[*report.operation], report.evidence,
                        missed_write(history, *report.operation, report.counterexample.operations));
     } else if (replies_) {
-        replies_->judge(setup_.machine(), counted, findings_);
+        judge_by_log();
     }
     return report.verdict != Linearizability::Unknown;
 }

@@ -169,6 +169,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
                  setup.beyond_limit, meter_.get()},
                 setup.timeline) {
     findings_.tell(options.on_finding);
+    findings_.count_inputs_with(&world_.inputs());
     if (options.faults != nullptr || setup.nemesis) faults_.log_to(&fault_log_);
     judge_.attach(world_, clients_.history());
     reset_sometimes();
@@ -622,6 +623,10 @@ RunRecord Simulation::finish() {
 
 std::string Simulation::describe(ServerId server) const {
     return impl_->world().node(server.value() - 1).describe();
+}
+
+Instant Simulation::time_of_next_event() {
+    return impl_->world().time_of_next_event();
 }
 
 ServerId Simulation::server_of_next_event() {

@@ -65,6 +65,7 @@ class Simulation {
     std::string describe(ServerId server) const;
     // The server to which the next event happens; zero if there is none.
     ServerId server_of_next_event();
+    Instant time_of_next_event();  // never, if there is none
     const History& history() const;
 
  private:

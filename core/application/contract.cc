@@ -8,6 +8,8 @@
 namespace wavetank {
 namespace {
 
+constexpr int kCallsMax = 10'000;
+
 std::string saved(Machine& machine) {
     std::string out;
     machine.freeze();
@@ -34,6 +36,129 @@ std::string load_damaged(Machine& machine, const std::string& good) {
     return "";
 }
 
+std::string in_quotes(const std::string& text) {
+    constexpr std::size_t kLengthMax = 60;
+    return "'" + text.substr(0, kLengthMax) + (text.size() > kLengthMax ? "...'" : "'");
+}
+
+std::string words_of(Instant time) {
+    return time == Instant::never() ? "never" : to_string(time - Instant{});
+}
+
+// The result of a command. If something is broken, `more` follows the command in the message.
+struct Applied {
+    std::string reply = {};
+    std::string broken = {};
+    std::string more = {};
+};
+
+// State machines that get the same commands, and must stay equal.
+class Machines {
+ public:
+    explicit Machines(MakeMachine make) : make_(make) {
+        // An empty state has nothing to do, so it can only change by keeping the time.
+        const auto empty = make();
+        const std::string before = saved(*empty);
+        empty->pass(Instant{} + seconds(1));
+        keeps_time_ = saved(*empty) != before;
+    }
+
+    // These return what is broken; empty if nothing is.
+    std::string pass(Instant time, const std::vector<std::string>& queries);
+    std::string take_snapshot();
+    Applied apply(const Command& command);
+
+ private:
+    std::string pass_early(Instant time, const std::vector<std::string>& queries);
+    void pass_all(Instant time) {
+        for (Machine* each : {&*first_, &*second_, &*loaded_, &*asked_}) each->pass(time);
+        time_ = time;
+    }
+
+    const MakeMachine make_;
+    const std::unique_ptr<Machine> first_ = make_();
+    const std::unique_ptr<Machine> second_ = make_();
+    std::unique_ptr<Machine> loaded_ = make_();       // from a snapshot of the first one
+    const std::unique_ptr<Machine> asked_ = make_();  // only this one gets queries
+    std::string last_query_;
+    Instant time_;
+    bool keeps_time_ = false;
+};
+
+// An answer may follow the time that the state keeps, as an age does. That needs no timer.
+std::string Machines::pass_early(Instant time, const std::vector<std::string>& queries) {
+    const Instant due = asked_->due();
+    const std::string before = saved(*asked_);
+    std::vector<std::string> answers;
+    for (const std::string& query : queries) answers.push_back(asked_->query(query));
+    pass_all(time);
+    const std::string after = saved(*asked_);
+    if (keeps_time_ ? after.size() == before.size() : after == before) return "";
+    for (std::size_t i = 0; i < queries.size(); ++i) {
+        const std::string answer = asked_->query(queries[i]);
+        if (answer == answers[i]) continue;
+        return "due() is wrong: it says " + words_of(due) + ", but pass(" + words_of(time) +
+               ") changes the state, and the answer to " + in_quotes(queries[i]) + " from " +
+               in_quotes(answers[i]) + " to " + in_quotes(answer);
+    }
+    return "";
+}
+
+std::string Machines::pass(Instant time, const std::vector<std::string>& queries) {
+    if (!queries.empty()) {
+        const std::string before = saved(*asked_);
+        for (const std::string& query : queries) {
+            asked_->query(last_query_ = query);
+            if (saved(*asked_) != before)
+                return "the query " + in_quotes(query) + " changes the state";
+        }
+        const Instant due = asked_->due();
+        const Instant early = due <= time ? due - nanoseconds(1) : time;
+        if (std::string broken = early > time_ ? pass_early(early, queries) : ""; !broken.empty()) {
+            return broken;
+        }
+    }
+    pass_all(time);
+    // It may do its work in parts.
+    for (int calls = 0; calls < kCallsMax && first_->due() <= time; ++calls) pass_all(time);
+    if (first_->due() > time) return "";
+    return "due() is wrong: it still says " + words_of(first_->due()) + " after " +
+           std::to_string(kCallsMax) + " calls of pass(" + words_of(time) +
+           "), so a leader would append entries without end";
+}
+
+Applied Machines::apply(const Command& command) {
+    const std::string reply = first_->apply(command);
+    const auto both = [&](const std::string& other) {
+        return other == reply ? "" : " (" + in_quotes(reply) + " and " + in_quotes(other) + ")";
+    };
+    const std::string second = second_->apply(command);
+    if (second != reply || first_->digest() != second_->digest()) {
+        return {.broken = std::string("it is not deterministic: two state machines ") +
+                          (second != reply ? "give different replies" : "have different states") +
+                          both(second)};
+    }
+    const std::string asked = asked_->apply(command);
+    if (asked != reply || first_->digest() != asked_->digest()) {
+        if (last_query_.empty()) return {.broken = "it is not deterministic: states differ"};
+        return {.broken = "a query changes the state: a state machine that has answered " +
+                          in_quotes(last_query_) + " differs from one that has not" + both(asked)};
+    }
+    const std::string loaded = loaded_->apply(command);
+    if (loaded != reply || first_->digest() != loaded_->digest()) {
+        return {.broken = "after a snapshot the state is another one" + both(loaded),
+                .more = "; does `state` name all members?"};
+    }
+    return {.reply = reply, .broken = first_->complaint()};
+}
+
+std::string Machines::take_snapshot() {
+    const std::string snapshot = saved(*first_);
+    loaded_ = make_();
+    if (!loaded_->load(snapshot)) return "its own snapshot cannot be loaded";
+    return load_damaged(*second_, snapshot);
+}
+
 }  // namespace
 
 std::string broken_contract(MakeMachine make, const std::vector<std::string>& commands) {
@@ -45,9 +170,7 @@ std::string broken_contract(MakeMachine make, const std::vector<std::string>& co
 }
 
 std::string broken_contract(MakeMachine make, const ContractCommands& commands) {
-    const auto first = make();
-    const auto second = make();
-    std::unique_ptr<Machine> loaded = make();
+    Machines machines(make);
     std::string reply;  // to the last command that was not random
     for (uint64_t index = 1;; ++index) {
         const bool random = index % 4 == 0;
@@ -57,36 +180,15 @@ std::string broken_contract(MakeMachine make, const ContractCommands& commands) 
         const std::string& text = *drawn;
         commands.before(text);
         const Instant time = Instant{} + seconds(static_cast<int64_t>(index));
-        const Command command{text, LogIndex(index), time, SessionId(1 + index % 3)};
-        const auto where = [&] {
-            return " after command " + std::to_string(index) + ", '" + text + "'";
-        };
-        std::vector<std::string> replies;
-        for (Machine* machine : {first.get(), second.get(), loaded.get()}) {
-            machine->pass(time);
-            replies.push_back(machine->apply(command));
-        }
-        if (!random) reply = replies[0];
-        if (replies[0] != replies[1]) {
-            return "two state machines give different replies" + where();
-        }
-        if (first->digest() != second->digest()) {
-            return "two state machines have different states" + where();
-        }
-        if (replies[0] != replies[2] || first->digest() != loaded->digest()) {
-            return "after a snapshot the state is another one" + where() +
-                   "; does `state` name all members?";
-        }
-        if (const std::string complaint = first->complaint(); !complaint.empty()) {
-            return complaint + where();
-        }
-        if (index % 5 != 0) continue;
-        const std::string snapshot = saved(*first);
-        loaded = make();
-        if (!loaded->load(snapshot)) return "its own snapshot cannot be loaded" + where();
-        if (const std::string harm = load_damaged(*second, snapshot); !harm.empty()) {
-            return harm + where();
-        }
+        const std::string which = " command " + std::to_string(index) + ", '" + text + "'";
+        std::string broken = machines.pass(time, commands.queries());
+        if (!broken.empty()) return broken + "; this was before" + which;
+        const Applied applied =
+            machines.apply({text, LogIndex(index), time, SessionId(1 + index % 3)});
+        if (!applied.broken.empty()) return applied.broken + " after" + which + applied.more;
+        if (!random) reply = applied.reply;
+        if (index % 5 == 0) broken = machines.take_snapshot();
+        if (!broken.empty()) return broken + " after" + which;
     }
 }
 

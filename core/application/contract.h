@@ -17,6 +17,7 @@ namespace wavetank {
 //   - One that was loaded from a snapshot goes on in the same way.
 //   - Commands of random bytes, and damaged snapshots, do no harm.
 //   - The state is never wrong (Machine::complaint).
+//   - A state machine that stays due gets on with its work.
 std::string broken_contract(MakeMachine make, const std::vector<std::string>& commands);
 
 // The same with commands that depend on the replies.
@@ -25,6 +26,10 @@ struct ContractCommands {
     std::function<std::optional<std::string>(std::string_view reply)> next;
     // Called before each command, also those of random bytes.
     std::function<void(std::string_view command)> before = [](std::string_view) {};
+    // Queries to ask before the next command. With them it also checks:
+    //   - A query changes nothing.
+    //   - `pass` changes no answer before the time that `due` has named.
+    std::function<std::vector<std::string>()> queries = [] { return std::vector<std::string>(); };
 };
 std::string broken_contract(MakeMachine make, const ContractCommands& commands);
 

@@ -133,7 +133,7 @@ TEST(Result, WhatPassedIsAFewFacts) {
               "      digest 000000000000abc1\n"
               "\n"
               "      what happened:\n"
-              "        wavetank replay 1 scenarios/storm.textproto --narrate 1..40\n");
+              "        wavetank replay 1 scenarios/storm.textproto\n");
     EXPECT_THAT(result_text(session, {.colour = true}), StartsWith("\x1b[1;32mPASS\x1b[0m  storm"));
     EXPECT_EQ(lines_of(result_text(session, {.brief = true})).size(), 1u);
 }

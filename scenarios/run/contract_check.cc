@@ -9,6 +9,7 @@
 #include "core/application/contract.h"
 #include "scenarios/run/isolated.h"
 #include "sim/kernel/chance.h"
+#include "sim/library/library_libc.h"
 #include "sim/record/oracles.h"
 #include "sim/workload/generator.h"
 #include "worker.pb.h"
@@ -17,6 +18,21 @@ namespace wavetank {
 namespace {
 
 constexpr uint64_t kCommands = 300;
+constexpr int kQueries = 6;  // before each command
+
+// No two readings are alike, in any unit up to minutes. So two state machines that read it differ.
+struct RestlessClock : wt_host {
+    static constexpr Duration kStep{1'009'007'654'321};
+    int64_t readings = 0;
+
+    RestlessClock() : wt_host() {
+        now = [](wt_host* host) {
+            constexpr int64_t kCycle = 1'000'000;  // against an overflow
+            const int64_t count = ++static_cast<RestlessClock*>(host)->readings % kCycle;
+            return (kLibraryClockStart + kStep * count).nanos;
+        };
+    }
+};
 
 worker::ContractResult run_contract(MakeMachine make, const std::vector<std::string>& examples,
                                     const LiveReport& report) {
@@ -35,9 +51,22 @@ worker::ContractResult run_contract(MakeMachine make, const std::vector<std::str
         report.note(note.SerializeAsString());
         ++report.progress->events;  // a command that does not end is a hang
     };
+    TextGenerator reader(setup, chance, 1, true);
+    const auto queries = [&] {
+        std::vector<std::string> drawn_queries;
+        for (int i = 0; i < kQueries; ++i) drawn_queries.push_back(reader.next().body);
+        return drawn_queries;
+    };
     report.progress->stage = RunStage::Events;
+    RestlessClock clock;
+    redirect_own_clocks();
+    const InsideServer inside(&clock);
+    std::string broken = broken_contract(make, {next, before, queries});
+    if (!broken.empty() && clock.readings > 0) {
+        broken += "; it reads the clock of its host, but only Command::time is the same everywhere";
+    }
     worker::ContractResult result;
-    result.set_broken(broken_contract(make, {next, before}));
+    result.set_broken(std::move(broken));
     return result;
 }
 

@@ -26,6 +26,7 @@ struct StopAt {
     bool keep_history = false;       // the clients' history
     // If set, the run also stops when `progress->stop` is set, and tells when its checks begin.
     RunProgress* progress = nullptr;
+    Instant time = Instant::never();  // the run stops before a later event; not with `progress`
 };
 
 struct StoppedRun {
@@ -35,6 +36,7 @@ struct StoppedRun {
         states;  // one for each server in StopAt::describe, with several lines each
     std::vector<Operation> history;  // if keep_history was set
     bool out_of_time = false;        // StopAt::progress has stopped it
+    bool reached_time = false;       // StopAt::time has
 };
 
 class Engine {

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
+#include <deque>
 #include <set>
 
 #include "core/base/text.h"
@@ -20,6 +22,8 @@ namespace {
 
 // The last events of a long run, and those of its story; a page then has about a megabyte.
 constexpr uint64_t kEventsKept = 50'000;
+// A run with a trace takes less than this many times as long.
+constexpr int64_t kTraceSlowdown = 20;
 
 // The event of the main finding. If the process dies in that event, it is the one before.
 uint64_t last_event_to_show(const RunRecord& record) {
@@ -56,6 +60,79 @@ void locate_death(const OneRun& run, Finding* death) {
          .event = death->event});
 }
 
+// The last inputs that a server began to handle in the event of the death, and then what it did.
+std::vector<ToldLine> last_lines(Runner& runner, const OneRun& run, const Finding& death,
+                                 Duration time_to_get_there) {
+    constexpr std::size_t kEachMax = 3;
+    std::deque<ToldLine> inputs;
+    std::deque<ToldLine> results;
+    const auto keep = [&](const ToldLine& told) {
+        if (told.is_input) {
+            results.clear();
+            if (!inputs.empty() && inputs.back().line.server != told.line.server) inputs.clear();
+        }
+        std::deque<ToldLine>& lines = told.is_input ? inputs : results;
+        if (told.line.kind != TraceKind::Lost) lines.push_back(told);
+        if (lines.size() > kEachMax) lines.pop_front();
+    };
+    RunDisplay display{.told = keep};
+    if (death.oracle == kHangOracle) display.time = time_to_get_there * kTraceSlowdown + seconds(1);
+    // The first starts of the servers belong to no event.
+    const uint64_t from = death.event == 0 ? 0 : death.event + 1;
+    const RunOutcome again =
+        runner.run(run, {.last_event = death.event + 1, .tells_from = from}, display);
+    if (has_digest(again.record)) return {};  // it died in the checks at the end
+    inputs.insert(inputs.end(), results.begin(), results.end());
+    return {inputs.begin(), inputs.end()};
+}
+
+Fact fact_of(const ToldLine& told, uint64_t event) {
+    const TraceEvent& line = told.line;
+    Fact fact{.who = line.server ? fmt::format("server {}", line.server.value()) : "cluster",
+              .what = line.topic == TraceTopic::Log ? "logs \"" + line.words + "\"" : line.words,
+              .event = line.number == 0 ? 0 : event};
+    for (const ServerId server : {line.server, line.peer}) {
+        if (server) fact.subject.add(server);
+    }
+    return fact;
+}
+
+struct ExplainedDeath {
+    RunRecord record;
+    std::vector<ToldLine> lines = {};
+};
+
+ExplainedDeath explained_death(Runner& runner, const OneRun& run, RunRecord record) {
+    const Finding* death = death_in(record);
+    if (death == nullptr || !death->facts.empty()) return {std::move(record)};
+    const auto place = static_cast<std::size_t>(death - record.findings.data());
+    const bool is_main = death == main_finding(record);
+    const uint64_t last_whole = death->event;
+    const auto began = std::chrono::steady_clock::now();
+    if (last_whole > 0) {
+        record = amended(runner, std::move(record),
+                         [&](RunRecord* changed) { locate_death(run, &changed->findings[place]); });
+    }
+    const Duration took{std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()};
+    std::vector<ToldLine> lines = last_lines(runner, run, record.findings[place], took);
+    std::vector<Fact> facts;
+    for (const ToldLine& told : lines) facts.push_back(fact_of(told, last_whole + 1));
+    // The story of a finding in the deadly event would end its process, too. So it stops before.
+    const auto tell = [&](RunRecord* changed) {
+        Finding finding = *main_finding(*changed);
+        if (finding.event > last_whole) finding.subject.input = Subject::kLaterInput;
+        finding.event = std::min(finding.event, last_whole);
+        for (const Fact& fact : is_main ? facts : std::vector<Fact>()) {
+            finding.subject.add(fact.subject);
+        }
+        changed->story = run.engine.story(run.setup, run.seed, finding);
+    };
+    if (last_whole > 0) record = amended(runner, std::move(record), tell);
+    std::vector<Fact>& shown = is_main ? record.findings[place].facts : record.story;
+    shown.insert(shown.end(), facts.begin(), facts.end());
+    return {std::move(record), std::move(lines)};
+}
+
 }  // namespace
 
 std::optional<std::string> write_run(Runner& runner, const std::string& path, const Format& format,
@@ -85,7 +162,8 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
     unjudged.oracles = false;
     run.engine.run(unjudged, run.seed, {.trace = &recorder, .observer = &recorder},
                    {.event = end, .describe = {}});
-    const std::vector<StoryStep> steps = steps_of(recorder.all(), finding);
+    const std::vector<StoryStep> steps =
+        steps_of(recorder.all(), finding, runs_application(run.setup));
     std::vector<Operation> history;
     if (format.shows_clients) {
         history = run.engine
@@ -101,7 +179,16 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
 MadeRun run_to_death(Runner& runner, const OneRun& run, const OneRunOptions& options,
                      const RunDisplay& display) {
     MadeRun made = runner.run(run, options, display);
-    made.record = with_place_of_death(runner, run, std::move(made.record));
+    ExplainedDeath explained = explained_death(runner, run, std::move(made.record));
+    made.record = std::move(explained.record);
+    // A step of our own core is narrated when it is over, which this one never is.
+    if (options.narrate && display.narrated && !explained.lines.empty()) {
+        const ToldLine& last = explained.lines.back();
+        if (last.is_input && options.narrate->passes(last.line)) {
+            display.narrated(last.line.number,
+                             narration_line(last.line, options.narration_width) + "\n");
+        }
+    }
     const Finding* death = death_in(made.record);
     const bool wants_more = options.keeps_event_digests || !options.describe.empty();
     if (death == nullptr || death->event == 0 || !wants_more) return made;
@@ -117,17 +204,20 @@ RunRecord explained_run(Runner& runner, const OneRun& run) {
     return run_to_death(runner, run, {.tells_story = true}).record;
 }
 
+uint64_t last_event_until(Runner& runner, const OneRun& run, Instant time) {
+    const auto sent = runner.isolated<worker::LastEvent>([&] {
+        const StoppedRun stopped =
+            run.engine.run(run.setup, run.seed, {}, {.describe = {}, .time = time});
+        worker::LastEvent last;
+        last.set_event(stopped.reached_time ? stopped.record.events : UINT64_MAX);
+        return last;
+    });
+    const auto* last = std::get_if<worker::LastEvent>(&sent);
+    return last != nullptr ? last->event() : UINT64_MAX;
+}
+
 RunRecord with_place_of_death(Runner& runner, const OneRun& run, RunRecord record) {
-    const Finding* death = death_in(record);
-    if (death == nullptr || death->event == 0 || !death->facts.empty()) return record;
-    const auto place = static_cast<std::size_t>(death - record.findings.data());
-    // The story of a finding in the deadly event would end its process, too.
-    const Finding* first = main_finding(record);
-    const bool has_story = first != nullptr && first->event <= death->event;
-    record = amended(runner, std::move(record),
-                     [&](RunRecord* changed) { locate_death(run, &changed->findings[place]); });
-    if (!has_story) return record;
-    return amended(runner, std::move(record), [&](RunRecord* changed) { add_story(run, changed); });
+    return explained_death(runner, run, std::move(record)).record;
 }
 
 }  // namespace wavetank

@@ -29,8 +29,12 @@ MadeRun run_to_death(Runner& runner, const OneRun& run, const OneRunOptions& opt
 // The record of this run with its story, or with the place of its death.
 RunRecord explained_run(Runner& runner, const OneRun& run);
 
-// Adds to the record of a run that crashed or hung: when this was, which server was next, and the
-// story. Changes nothing in other records, or if the last event is not known.
+// The last event at this time or before it; UINT64_MAX if the run ends earlier.
+uint64_t last_event_until(Runner& runner, const OneRun& run, Instant time);
+
+// Adds to the record of a run that crashed or hung: when this was, which server was next, its input
+// and its last log lines, and the story. Changes nothing in other records, or if the last event is
+// not known.
 RunRecord with_place_of_death(Runner& runner, const OneRun& run, RunRecord record);
 
 }  // namespace wavetank

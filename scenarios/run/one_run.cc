@@ -15,6 +15,7 @@
 #include "reports/record_format.h"
 #include "reports/reproduction.h"
 #include "reports/trace_file.h"
+#include "sim/explain/story.h"
 
 namespace wavetank {
 namespace {
@@ -22,9 +23,9 @@ namespace {
 // Passes the narration on with the number of its event.
 class NumberedNarrator : public TraceSink {
  public:
-    NumberedNarrator(EventRange range, NarrationSink sink, std::size_t width)
+    NumberedNarrator(TraceFilter filter, NarrationSink sink, std::size_t width)
         : narrator_(
-              range,
+              std::move(filter),
               [this, sink = std::move(sink)](const std::string& text) { sink(event_, text); },
               width) {}
     void on_event(const TraceEvent& event) override {
@@ -35,6 +36,24 @@ class NumberedNarrator : public TraceSink {
  private:
     uint64_t event_ = 0;
     Narrator narrator_;
+};
+
+// Passes on all that happens from one event on. An input that has waited counts when it is handled.
+class LineTeller : public TraceSink {
+ public:
+    LineTeller(uint64_t from, const uint64_t* finished, LineSink sink)
+        : from_(from), finished_(finished), sink_(std::move(sink)) {}
+    void on_event(const TraceEvent& event) override {
+        if (event.number >= from_) sink_({event, false});
+    }
+    void on_input(const TraceEvent& input) override {
+        if (*finished_ + 1 >= from_) sink_({input, true});
+    }
+
+ private:
+    const uint64_t from_;
+    const uint64_t* const finished_;
+    const LineSink sink_;
 };
 
 // The run up to `stop`, as the parent of a worker can watch it.
@@ -66,8 +85,7 @@ void add_time_out(const Setup& setup, const RunRecord& partial, std::string_view
 
 std::string event_in_words(const OneRun& run, uint64_t event) {
     std::string words;
-    Narrator narrator({.first = event, .last = event},
-                      [&](const std::string& line) { words += line; });
+    Narrator narrator({.events = {event, event}}, [&](const std::string& line) { words += line; });
     run.engine.run(run.setup, run.seed, {.trace = &narrator}, {.event = event, .describe = {}});
     return words_of_event(event, std::move(words));
 }
@@ -82,6 +100,8 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
         finding.message +=
             "; does the library use addresses, memory that it has not set, threads, files or "
             "globals?";
+    } else if (runs_application(run.setup)) {
+        finding.message += "; the application is not deterministic";
     }
     if (!event) {
         finding.message += "; no event differs, so the records do (what was counted or found)";
@@ -141,19 +161,31 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
         else
             made.problems.push_back(file.error().message);
     }
-    NumberedNarrator narrator(options.narrate.value_or(EventRange()), listener.narrated,
+    NumberedNarrator narrator(options.narrate.value_or(TraceFilter()), listener.narrated,
                               options.narration_width);
-    const bool keeps_digests =
-        options.keeps_event_digests || !options.event_digests_file.empty() || twice;
+    Outline outline;
+    std::optional<LineTeller> teller;
+    TraceSink* sink = trace.get();
+    if (options.narrate) {
+        sink = &narrator;
+    } else if (options.outlines) {
+        sink = &outline;
+    } else if (options.tells_from != UINT64_MAX && listener.progress != nullptr) {
+        sink = &teller.emplace(options.tells_from, &listener.progress->events, listener.told);
+    }
+    // An application that is not deterministic must be told so: its failure would not repeat.
+    const bool repeats_failure = options.tells_story && runs_application(run.setup);
+    const bool keeps_digests = options.keeps_event_digests || !options.event_digests_file.empty() ||
+                               twice || repeats_failure;
     const StopAt stop{
         .event = options.last_event, .describe = options.describe, .progress = listener.progress};
-    StoppedRun first =
-        run_watched(run,
-                    {.trace = options.narrate ? static_cast<TraceSink*>(&narrator) : trace.get(),
-                     .event_digests = keeps_digests ? &made.event_digests : nullptr,
-                     .on_finding = listener.found,
-                     .figures = options.takes_figures ? &made.figures : nullptr},
-                    stop);
+    StoppedRun first = run_watched(run,
+                                   {.trace = sink,
+                                    .event_digests = keeps_digests ? &made.event_digests : nullptr,
+                                    .on_finding = listener.found,
+                                    .figures = options.takes_figures ? &made.figures : nullptr},
+                                   stop);
+    if (sink == &outline) listener.narrated(first.record.events, outline.text());
     made.record = std::move(first.record);
     made.states = std::move(first.states);
     if (trace != nullptr && !trace->ok()) {
@@ -162,7 +194,7 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
     }
     if (first.out_of_time) {
         add_time_out(run.setup, made.record, "the run", &made.record);
-    } else if (twice) {
+    } else if (twice || (repeats_failure && made.record.verdict == Verdict::Fail)) {
         compare_with_second(run, stop, made.record, made.event_digests);
     }
     if (made.record.verdict != Verdict::Pass && has_digest(made.record)) {

@@ -27,9 +27,12 @@ struct OneRunOptions {
     std::string trace_file = {};          // empty: no trace
     std::string event_digests_file = {};  // written if the run does not pass; empty: never
     bool keeps_event_digests = false;
-    std::vector<ServerId> describe = {};     // the servers whose states are wanted at the end
-    std::optional<EventRange> narrate = {};  // instead of a trace file
-    std::size_t narration_width = 0;         // see Narrator
+    std::vector<ServerId> describe = {};  // the servers whose states are wanted at the end
+    // One of these three, instead of a trace file. Narration and outline go to `narrated`.
+    std::optional<TraceFilter> narrate = {};
+    bool outlines = false;
+    uint64_t tells_from = UINT64_MAX;  // the lines and inputs from this event on go to `told`
+    std::size_t narration_width = 0;   // see Narrator
     // Called for a run that does not pass, in the process that has made it. Returns an error
     // message, or nothing on success.
     std::function<std::optional<std::string>(const OneRun&, const RunRecord&)> write_page = {};
@@ -47,12 +50,19 @@ struct MadeRun {
 // Gets the text of an event, with a newline at its end.
 using NarrationSink = std::function<void(uint64_t event, const std::string& text)>;
 
+struct ToldLine {
+    TraceEvent line;
+    bool is_input = false;  // see TraceSink::on_input
+};
+using LineSink = std::function<void(const ToldLine&)>;
+
 // What a run tells at once, because it may end its process. Each may be empty.
 struct RunListener {
     std::function<void(const Finding&)> found = {};
     std::function<void(const RunRecord&)> judged = {};  // only story and files are missing
     NarrationSink narrated = {};
     RunProgress* progress = nullptr;
+    LineSink told = {};
 };
 
 // Makes the run in this process, which it may end; commands use a Runner. `twice`: the run is

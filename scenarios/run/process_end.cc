@@ -29,8 +29,14 @@ std::string_view marked_line(std::string_view output, std::initializer_list<cons
 
 // The line of a CHECK, a sanitizer, an exception, assert(), or a panic of Go or Rust.
 std::string_view line_of_assertion(std::string_view output) {
-    return marked_line(output, {"CHECK failed", "ERROR: ", "runtime error: ", "what(): ",
-                                "Assertion `", "panic: ", "panicked at "});
+    const std::string_view line = marked_line(
+        output, {"CHECK failed", "ERROR: ", "runtime error: ", "what(): ", "Assertion `",
+                 "panic: ", "fatal error: ", "panicked at "});
+    // Since version 1.73, Rust prints the message of a panic below its place.
+    if (line.find("panicked at ") == line.npos || !line.ends_with(':')) return line;
+    const std::vector<std::string_view> rest =
+        lines_of(output.substr(static_cast<std::size_t>(line.data() - output.data())));
+    return rest.size() > 1 ? rest[1] : line;
 }
 
 // The line of an assertion; otherwise the last line.

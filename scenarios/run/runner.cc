@@ -11,6 +11,7 @@
 #include "reports/record_format.h"
 #include "scenarios/run/contract_check.h"
 #include "scenarios/run/process_traces.h"
+#include "sim/record/check_reasons.h"
 #include "worker.pb.h"
 
 namespace wavetank {
@@ -22,6 +23,31 @@ constexpr uint64_t kSampledSeeds = 16;
 // A page or a story takes the time of at most this many runs.
 constexpr int64_t kRunsOfOtherWork = 5;
 constexpr std::chrono::seconds kLongRun(2);
+
+worker::RunNote note_of(const ToldLine& told) {
+    worker::RunNote note;
+    worker::RunNote::Line& line = *note.mutable_line();
+    line.set_event(told.line.number);
+    line.set_at_nanos(told.line.at.nanos);
+    line.set_kind(static_cast<uint32_t>(told.line.kind));
+    line.set_server(told.line.server.value());
+    line.set_peer(told.line.peer.value());
+    line.set_words(told.line.words);
+    line.set_is_input(told.is_input);
+    line.set_is_log(told.line.topic == TraceTopic::Log);
+    return note;
+}
+
+ToldLine told_in(const worker::RunNote::Line& line) {
+    return {{.number = line.event(),
+             .at = Instant{line.at_nanos()},
+             .kind = static_cast<TraceKind>(line.kind()),
+             .server = ServerId(line.server()),
+             .peer = ServerId(line.peer()),
+             .words = line.words(),
+             .topic = line.is_log() ? TraceTopic::Log : TraceTopic::None},
+            line.is_input()};
+}
 
 RunListener listener_of(const LiveReport& report) {
     const auto send = [&report](const worker::RunNote& note) {
@@ -46,7 +72,8 @@ RunListener listener_of(const LiveReport& report) {
                     note.mutable_narration()->set_text(text);
                     send(note);
                 },
-            .progress = report.progress};
+            .progress = report.progress,
+            .told = [send](const ToldLine& told) { send(note_of(told)); }};
 }
 
 Isolated<MadeRun> made_run_in(const Isolated<std::string>& bytes) {
@@ -159,6 +186,12 @@ RunOutcome Runner::outcome_of(TaskResult result) const {
     RunOutcome outcome{std::get<MadeRun>(std::move(made)), result.task, result.wall,
                        std::move(result.output)};
     outcome.record.seed = result.task.seed;
+    if (result.failed_before && outcome.record.verdict == Verdict::Pass) {
+        outcome.record.checks.push_back(
+            {kCheckOfReuse, fmt::format("seed {} failed after other runs, and passed in a new "
+                                        "process",
+                                        result.task.seed)});
+    }
     return outcome;
 }
 
@@ -189,15 +222,19 @@ RunOutcome Runner::run(const OneRun& run, const OneRunOptions& options, const Ru
     };
     const auto narrate = [&](std::string_view bytes) {
         worker::RunNote note;
-        if (!note.ParseFromString(std::string(bytes)) || !note.has_narration()) return false;
+        if (!note.ParseFromString(std::string(bytes))) return false;
+        if (note.has_line() && display.told) display.told(told_in(note.line()));
+        if (!note.has_narration()) return note.has_line();
         if (display.narrated) display.narrated(note.narration().event(), note.narration().text());
         return true;
     };
     const auto make = [&](const RunTask&, const LiveReport& report) {
         return make_in_worker(run, options, report);
     };
+    PoolOptions limits = pool_options();
+    limits.time_for_all = display.time;
     TaskResult result = in_one_worker(
-        pool_options(), {.run = make, .tick = tick, .note = narrate, .printed = display.printed});
+        limits, {.run = make, .tick = tick, .note = narrate, .printed = display.printed});
     result.task.seed = run.seed;
     return outcome_of(std::move(result));
 }

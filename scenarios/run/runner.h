@@ -60,6 +60,8 @@ struct RunBatch {
 struct RunDisplay {
     NarrationSink narrated = {};
     std::function<void(std::string_view)> printed = {};  // by the system under test
+    LineSink told = {};
+    std::optional<Duration> time = {};  // after which the run is abandoned
 };
 
 class Runner {

@@ -137,7 +137,11 @@ StoppedRun SimulationEngine::run(const Setup& setup, uint64_t seed, const RunOpt
                                  const StopAt& stop) const {
     Simulation simulation(setup, seed, options);
     StoppedRun out;
-    if (stop.progress == nullptr) {
+    if (stop.time != Instant::never()) {
+        bool goes_on = true;
+        while (goes_on && simulation.time_of_next_event() <= stop.time) goes_on = simulation.step();
+        out.reached_time = goes_on;
+    } else if (stop.progress == nullptr) {
         simulation.run_until(stop.event);
     } else {
         out.out_of_time = !run_in_time(simulation, stop.event, *stop.progress);

@@ -70,6 +70,7 @@ struct Worker {
     EventWatch watch;
     uint64_t runs = 0;  // that it has finished
     bool used_up = false;
+    bool repeats = false;     // its task has failed in another worker
     bool has_result = false;  // by the last poll; or its pipe has ended
     bool has_output = false;
 };
@@ -152,6 +153,7 @@ std::optional<Error> Pool::assign_tasks() {
     for (; !again_.empty(); again_.pop_back()) {
         if (std::optional<Error> error = add_worker()) return error;
         assign(workers_.back(), again_.back());
+        workers_.back().repeats = true;
     }
     while (true) {
         const auto idle = std::find_if(workers_.begin(), workers_.end(),
@@ -346,7 +348,8 @@ void Pool::finish(Worker& worker, Isolated<std::string> result) {
                      .result = std::move(result),
                      .notes = std::move(worker.notes),
                      .wall = since(worker.started),
-                     .output = worker.output.text()};
+                     .output = worker.output.text(),
+                     .failed_before = std::exchange(worker.repeats, false)};
     worker.task.reset();
     hooks_.done(std::move(ended));
 }

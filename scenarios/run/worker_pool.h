@@ -35,7 +35,7 @@ struct PoolOptions {
     Duration tick = milliseconds(200);
     // A run may leave state in its worker, and says so in its RunProgress. That can be missed, so
     // a run that dies or fails after other runs is made again in a new worker, and only that
-    // counts.
+    // counts; its result tells of the first.
     bool runs_leave_state = false;
 };
 
@@ -44,7 +44,8 @@ struct TaskResult {
     Isolated<std::string> result;    // the bytes that the worker returned
     std::vector<std::string> notes;  // those that PoolHooks::note has not taken
     Duration wall;
-    std::string output;  // what the worker printed during the run, printable; usually empty
+    std::string output;          // what the worker printed during the run, printable; usually empty
+    bool failed_before = false;  // see PoolOptions::runs_leave_state
 };
 
 // The functions that the pool calls. All except `run` are called in the parent.

@@ -31,6 +31,8 @@ std::string words_of(const Moment& m) {
                           m.damaged ? "to damage" : "in a crash");
         case Kind::Installs:
             return phrase("installs a snapshot up to entry {}", m.to);
+        case Kind::Loads:
+            return phrase("loads a snapshot up to entry {}", m.to);
         default:
             return phrase("knows that {} {} committed", entries, m.from == m.to ? "is" : "are");
     }
@@ -152,8 +154,9 @@ void tell_leader_of(Teller& teller, Term term) {
         }
         const std::string elected =
             voters.empty() ? "" : fmt::format(", elected by {}", fmt::join(voters, ", "));
+        const std::string members = m->words.empty() ? "" : ", with the members " + m->words;
         StoryStep& step =
-            teller.choose(Teller::Detail, {m}, phrase("leads term {}{}", term, elected));
+            teller.choose(Teller::Detail, {m}, phrase("leads term {}{}{}", term, elected, members));
         for (const Moment* vote : teller.find(Kind::Votes, of_term)) {
             const bool helped = vote->other == m->server && vote->event < m->event &&
                                 voters.contains(vote->server.value());
@@ -245,17 +248,33 @@ void tell_writes(Teller& teller) {
     }
 }
 
+void tell_snapshots(Teller& teller) {
+    for (const ServerId server : teller.subject().servers) {
+        const auto is_own = [&](const Moment& m) { return m.server == server; };
+        const Found loaded = teller.find(Kind::Loads, is_own);
+        const Found crashes = teller.find(Kind::Down, is_own);
+        if (loaded.empty() || (!crashes.empty() && crashes.back()->event > loaded.back()->event)) {
+            continue;
+        }
+        teller.choose(Teller::Main, {loaded.back()}, words_of(*loaded.back()));
+    }
+}
+
 void tell_server(Teller& teller) {
     const Subject& subject = teller.subject();
-    if (teller.size() > 2 || subject.servers.empty()) return;
+    if (teller.size() > 4 || subject.servers.empty()) return;
     const bool only_of_terms = subject.indexes.empty() && !subject.terms.empty();
     if (only_of_terms && teller.size() > 0) return;
     const ServerId server = teller.subject().servers.front();
     Found did;
     for (const Moment& m : teller.course().moments) {
         const bool is_known = m.kind == Kind::Appends || m.kind == Kind::Removes ||
-                              m.kind == Kind::Installs || m.kind == Kind::Commits;
-        const bool in_time = m.event > 0 && m.event <= teller.end();
+                              m.kind == Kind::Installs || m.kind == Kind::Loads ||
+                              m.kind == Kind::Commits;
+        // The deciding input tells its own results.
+        const bool in_time =
+            m.event > 0 &&
+            (m.event < teller.end() || (m.event == teller.end() && teller.deciding().empty()));
         if (m.server == server && is_known && in_time) did.push_back(&m);
     }
     for (std::size_t i = did.size() - std::min(did.size(), kDeedsMax); i < did.size(); ++i) {

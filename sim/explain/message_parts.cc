@@ -1,5 +1,6 @@
 // The parts of a story about messages between servers, and about the requests of clients.
 #include <algorithm>
+#include <utility>
 
 #include "sim/explain/teller.h"
 #include "sim/observe/findings.h"
@@ -62,9 +63,8 @@ void tell_requests(Teller& teller, const CommandName& name) {
         .said = *first;
 }
 
-}  // namespace
-
-void tell_link(Teller& teller) {
+// `lost_too`: also acknowledgements and entries that have not reached the server of the finding.
+void tell_both_ways(Teller& teller, bool lost_too) {
     std::vector<ServerId> servers = teller.subject().servers;
     if (servers.empty()) return;
     if (const Said* cause = teller.cause()) servers.push_back(cause->from.server);
@@ -74,9 +74,10 @@ void tell_link(Teller& teller) {
     if (other == servers.end()) return;
     for (const auto& [from, to] : {std::pair{one, *other}, std::pair{*other, one}}) {
         const auto wanted = [&, from = from, to = to](const Said& said) {
+            const bool is_unseen = to == one && said.kind == SaidKind::Log && said.came == 0;
             return said.from.server == from && said.to.server == to &&
                    said.kind != SaidKind::Sign && said.kind != SaidKind::Other &&
-                   said.last_came != teller.end();
+                   said.last_came != teller.end() && (lost_too || !is_unseen);
         };
         for (const Said* said : latest(teller, wanted)) {
             if (said->first < teller.end()) teller.choose_sent(Teller::Main, *said);
@@ -84,8 +85,12 @@ void tell_link(Teller& teller) {
     }
 }
 
-// The server may have handled them only later, because it waited for its disk. So it is not known
-// which of them decided.
+}  // namespace
+
+void tell_link(Teller& teller) {
+    tell_both_ways(teller, false);
+}
+
 bool tell_old_messages(Teller& teller) {
     constexpr std::size_t kRecent = 10;
     const Subject& subject = teller.subject();
@@ -107,6 +112,8 @@ bool tell_old_messages(Teller& teller) {
         return said != &last && said->from == last.from && said->term == last.term;
     });
     tell_leader_of(teller, last.term);
+    const auto is_it = [&](const Handled* each) { return each->input.number == last.last_came; };
+    if (std::ranges::any_of(teller.deciding(), is_it)) return true;
     std::string what = phrase("receives from {}: {}", words_of(last.from), last.words);
     if (others > 0) what += phrase(", after {} more of that term", static_cast<uint64_t>(others));
     teller
@@ -164,22 +171,43 @@ void tell_read(Teller& teller) {
 }
 
 void tell_waiting(Teller& teller) {
-    tell_link(teller);
+    tell_both_ways(teller, true);
     for (const ClientId client : teller.subject().clients) {
         const auto asks = [&](const Said& said) {
             return said.kind == SaidKind::Request && said.from.client == client;
         };
-        for (const Said* said : latest(teller, asks)) teller.choose_sent(Teller::Main, *said);
+        for (const Said* said : latest(teller, asks)) {
+            teller.choose_sent(Teller::Main, *said);
+            const auto logged = teller.course().last_logged.find(said->to.server);
+            if (logged == teller.course().last_logged.end() || logged->second.event < said->first) {
+                continue;
+            }
+            teller.choose(Teller::Main, logged->second, {logged->second.event, logged->first});
+        }
         if (const Said* answer = last_answer(teller, client)) {
             teller.choose_sent(Teller::Main, *answer);
         }
     }
-    for (const ServerId server : teller.subject().servers) {
-        const auto installed = teller.find(Moment::Kind::Installs,
-                                           [&](const Moment& m) { return m.server == server; });
-        if (installed.empty()) continue;
-        const Moment* last = installed.back();
-        teller.choose(Teller::Main, {last}, phrase("installs a snapshot up to entry {}", last->to));
+}
+
+void tell_last_commands(Teller& teller) {
+    constexpr std::size_t kCommandsMax = 5;
+    const std::vector<LogIndex>& indexes = teller.subject().indexes;
+    const LogIndex upto = indexes.empty() ? LogIndex(UINT64_MAX) : std::ranges::max(indexes);
+    const auto& entries = teller.course().entries;
+    std::size_t told = 0;
+    LogIndex last_told;
+    for (auto each = entries.rbegin(); each != entries.rend() && told < kCommandsMax; ++each) {
+        const auto& [place, entry] = *each;
+        // At one index, the entry of the latest term has replaced the others.
+        if (place.first > upto || std::exchange(last_told, place.first) == place.first) continue;
+        if (entry.command.sequence == 0 || entry.event == 0) continue;
+        std::string what = phrase("entry {}: {}", place.first, entry.words);
+        if (const Said* answer = teller.course().messages.acknowledgement(entry.command)) {
+            what += phrase("; {} answers: {}", words_of(answer->from), answer->words);
+        }
+        teller.choose(Teller::Main, {"log", std::move(what), entry.event}, {entry.event, {}});
+        ++told;
     }
 }
 

@@ -20,7 +20,12 @@ std::string entries_words(const EntryRange& entries) {
     const LogIndex last = entries.last_index();
     const Term term = entries[entries.size() - 1].term;
     if (entries.size() == 1) return phrase("entry {} of term {}", last, term);
-    return phrase("entries {} to {}, the last one of term {}", entries.first_index(), last, term);
+    return phrase("entries {} to {} (t{})", entries.first_index(), last, term);
+}
+
+template <class Asking>
+std::string log_words(const Asking& m) {
+    return phrase("with a log up to ({}, t{})", m.last_log_index, m.last_log_term);
 }
 
 // What a server sends, as a noun: "server 1 sends server 2: a vote in term 3".
@@ -28,7 +33,7 @@ struct Describe {
     using Words = std::pair<SaidKind, std::string>;
 
     Words operator()(const PreVote& m) const {
-        return {SaidKind::Election, phrase("a question for its pre-vote for term {}", m.term)};
+        return {SaidKind::Election, phrase("PreVote for term {}, {}", m.term, log_words(m))};
     }
     Words operator()(const PreVoteReply& m) const {
         return {
@@ -36,25 +41,28 @@ struct Describe {
             phrase("{} for term {}", m.granted ? "a pre-vote" : "no pre-vote", m.campaign_term)};
     }
     Words operator()(const RequestVote& m) const {
-        return {SaidKind::Election, phrase("a question for its vote in term {}", m.term)};
+        return {SaidKind::Election, phrase("RequestVote in term {}, {}{}", m.term, log_words(m),
+                                           m.transfer ? ", for a leadership transfer" : "")};
     }
     Words operator()(const RequestVoteReply& m) const {
         return {SaidKind::Election,
                 phrase("{} in term {}", m.granted ? "a vote" : "no vote", m.term)};
     }
     Words operator()(const AppendEntries& m) const {
-        const std::string commit = phrase("commit index {}", m.leader_commit);
+        const std::string commit =
+            phrase("after ({}, t{}), commit index {}{}", m.prev_log_index, m.prev_log_term,
+                   m.leader_commit, m.gives_vote != 0 ? ", and its vote back" : "");
         if (m.entries.empty()) {
-            return {SaidKind::Sign, phrase("a heartbeat of term {} with {}", m.term, commit)};
+            return {SaidKind::Sign, phrase("a heartbeat of term {} {}", m.term, commit)};
         }
-        return {SaidKind::Log, entries_words(m.entries) + ", " + commit};
+        return {SaidKind::Log, entries_words(m.entries) + " " + commit};
     }
     Words operator()(const AppendEntriesReply& m) const {
         if (m.only_term()) return {SaidKind::Log, phrase("its newer term {}", m.term)};
         if (m.success && !m.match_index) return {SaidKind::Sign, "an answer to a heartbeat"};
         if (m.success) {
-            return {SaidKind::Log,
-                    phrase("an acknowledgement of its log up to entry {}", m.match_index)};
+            return {SaidKind::Log, phrase("an acknowledgement of its log up to entry {}{}",
+                                          m.match_index, m.no_vote != 0 ? ", without a vote" : "")};
         }
         return {SaidKind::Log, phrase("a rejection of entries after {}, with the hint {}",
                                       m.rejected_index, m.hint_index)};
@@ -75,9 +83,7 @@ struct Describe {
     Words operator()(const TimeoutNow& m) const {
         return {SaidKind::Election, phrase("the request to campaign at once, in term {}", m.term)};
     }
-    Words operator()(const ReadIndex&) const {
-        return {SaidKind::Other, "a question for a read index"};
-    }
+    Words operator()(const ReadIndex&) const { return {SaidKind::Other, "ReadIndex"}; }
     Words operator()(const ReadIndexReply& m) const {
         return {SaidKind::Other, m.ok ? phrase("the read index {}", m.index) : "no read index"};
     }
@@ -150,11 +156,11 @@ void Messages::on_send(uint64_t event, ServerId from, const Send& send) {
     });
 }
 
-void Messages::on_arrival(uint64_t event, ServerId at, const Recv& recv) {
-    arrived(event, {{recv.from, {}}, {at, {}}, wavetank::digest_of(recv.message)});
+const Said* Messages::on_arrival(uint64_t event, ServerId at, const Recv& recv) {
+    return arrived(event, {{recv.from, {}}, {at, {}}, wavetank::digest_of(recv.message)});
 }
 
-void Messages::on_request(uint64_t event, ServerId at, const ClientRequest& request) {
+const Said* Messages::on_request(uint64_t event, ServerId at, const ClientRequest& request) {
     Said& said = sent(event, {{{}, request.client}, {at, {}}, request.request}, [&] {
         return Said{.kind = SaidKind::Request,
                     .words = words_of_wish(request),
@@ -163,6 +169,7 @@ void Messages::on_request(uint64_t event, ServerId at, const ClientRequest& requ
     });
     if (said.came++ == 0) said.first_came = event;
     said.last_came = event;
+    return &said;
 }
 
 void Messages::on_reply(uint64_t event, ServerId from, const ClientReply& reply) {

@@ -31,7 +31,7 @@ struct Said {
         Sign,      // only that its sender is there, for example a heartbeat
         Log,       // entries, or an answer about them
         Snapshot,  // a piece, or an answer about it
-        Election,  // a question for a vote, or the answer
+        Election,  // PreVote, RequestVote, TimeoutNow, or an answer
         Other,     // between servers; all messages of a library
         Request,   // of a client or operator
         Answer,    // to it; `ok` says which
@@ -71,8 +71,9 @@ class Messages {
     const std::deque<Said>& all() const { return all_; }
 
     void on_send(uint64_t event, ServerId from, const Send& send);
-    void on_arrival(uint64_t event, ServerId at, const Recv& recv);
-    void on_request(uint64_t event, ServerId at, const ClientRequest& request);
+    // These two return the item; null if it is forgotten.
+    const Said* on_arrival(uint64_t event, ServerId at, const Recv& recv);
+    const Said* on_request(uint64_t event, ServerId at, const ClientRequest& request);
     void on_reply(uint64_t event, ServerId from, const ClientReply& reply);
 
     // A message of a library, by its name; see Observer::on_library_send.

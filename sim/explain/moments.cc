@@ -8,6 +8,7 @@
 #include "core/quorum/configuration.h"
 #include "core/server/session_command.h"
 #include "sim/observe/findings.h"
+#include "sim/observe/words.h"
 #include "sim/record/history.h"
 
 namespace wavetank {
@@ -27,6 +28,11 @@ const char* words_of(SessionCommandKind kind) {
             break;
     }
     return "a command";
+}
+
+std::string shortened(const std::string& line) {
+    constexpr std::size_t kLengthMax = 120;
+    return line.size() <= kLengthMax ? line : line.substr(0, kLengthMax) + "...";
 }
 
 std::string range_words(LogIndex first, LogIndex last) {
@@ -56,13 +62,6 @@ std::string words_of(const Write& write) {
     return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-const char* words_of_cause(const Input& input) {
-    if (std::holds_alternative<Wake>(input)) return "its timer fires";
-    if (std::holds_alternative<Written>(input)) return "learns that its last write is on its disk";
-    if (std::holds_alternative<WriteFailed>(input)) return "learns that a write has failed";
-    return nullptr;
-}
-
 }  // namespace
 
 void Moments::on_start(const Options& options, const Recovered&) {
@@ -73,6 +72,12 @@ void Moments::on_start(const Options& options, const Recovered&) {
     if (!started_.insert(options.id).second) {
         add({.kind = Moment::Kind::Up, .server = options.id});
     }
+}
+
+void Moments::on_crash(ServerId server) {
+    add({.kind = Moment::Kind::Down, .server = server});
+    course_.inputs.on_crash(server);
+    made_.erase(server);
 }
 
 void Moments::on_wiped(ServerId server) {
@@ -94,33 +99,61 @@ void Moments::on_write(ServerId server, const Write& write) {
     if (write.truncate_from) {
         add({.kind = Moment::Kind::Removes, .server = server, .from = *write.truncate_from});
     }
+    const auto [led, made] = made_[server];
     for (const EntryRange& range : write.append) {
         for (uint32_t i = 0; i < range.size(); ++i) {
             const LogIndex index = range.first_index().plus(i);
-            const Term term = range[i].term;
-            note_entry(index, range[i]);
-            Moment* last = course_.moments.empty() ? nullptr : &course_.moments.back();
-            const bool continues = last != nullptr && last->event == event_ &&
-                                   last->kind == Moment::Kind::Appends && last->server == server &&
-                                   last->term == term;
-            if (continues) {
-                last->to = index;
-            } else {
-                add({.kind = Moment::Kind::Appends,
-                     .server = server,
-                     .term = term,
-                     .from = index,
-                     .to = index});
-            }
+            if (range[i].term != led || index > made) note_append(server, index, range[i]);
         }
     }
 }
 
+void Moments::note_append(ServerId server, LogIndex index, const Entry& entry) {
+    note_entry(index, entry);
+    Moment* last = course_.moments.empty() ? nullptr : &course_.moments.back();
+    const bool continues = last != nullptr && last->event == event_ &&
+                           last->kind == Moment::Kind::Appends && last->server == server &&
+                           last->term == entry.term;
+    if (continues) {
+        last->to = index;
+        return;
+    }
+    add({.kind = Moment::Kind::Appends,
+         .server = server,
+         .term = entry.term,
+         .from = index,
+         .to = index});
+}
+
+// The writes of a leader may wait while its followers write the same entries.
+void Moments::note_new_entries(const Observation& now) {
+    const Term term = now.current_term;
+    const LogIndex last = now.log->last_index();
+    const auto is_new = [&](LogIndex index) {
+        return index > now.log->base().index && now.log->in_memory(index) &&
+               now.log->term_at(index) == term && !course_.entries.contains({index, term});
+    };
+    LogIndex known = last;
+    while (is_new(known)) known = known.previous();
+    for (LogIndex index = known.next(); index <= last; index = index.next()) {
+        note_append(now.server, index, now.log->entry_at(index));
+        made_[now.server] = {term, index};
+    }
+}
+
+void Moments::note_leader(ServerId server, Term term, const Configuration& members) {
+    add({.kind = Moment::Kind::Leads,
+         .server = server,
+         .term = term,
+         .words = members == first_members_ ? "" : members.to_string()});
+}
+
 void Moments::on_step(const Observation& now) {
-    if (now.part != StepPart::Drain)
-        course_.cause = {event_, now.server, words_of_cause(*now.input)};
+    if (!first_members_ && !now.configuration->all().empty()) first_members_ = *now.configuration;
+    course_.inputs.on_step(event_, now);
     if (const auto* recv = std::get_if<Recv>(now.input)) {
-        course_.messages.on_arrival(event_, now.server, *recv);
+        const Said* said = course_.messages.on_arrival(event_, now.server, *recv);
+        course_.inputs.attach(event_, now.server, said);
         const auto* vote = std::get_if<RequestVoteReply>(&recv->message);
         if (vote != nullptr && vote->granted) {
             add({.kind = Moment::Kind::Elected,
@@ -131,22 +164,27 @@ void Moments::on_step(const Observation& now) {
     }
     for (const Event& event : now.output->events) {
         if (const auto* won = std::get_if<BecameLeader>(&event)) {
-            add({.kind = Moment::Kind::Leads, .server = now.server, .term = won->term});
+            note_leader(now.server, won->term, *now.configuration);
         } else if (const auto* left = std::get_if<SteppedDown>(&event)) {
             add({.kind = Moment::Kind::Deposed, .server = now.server, .term = left->term});
         } else if (const auto* asks = std::get_if<BecameCandidate>(&event)) {
             add({.kind = Moment::Kind::Campaigns, .server = now.server, .term = asks->term});
         }
     }
+    if (now.role == Role::Leader) note_new_entries(now);
     note_commit(now.server, now.commit_index);
 }
 
 void Moments::on_library_step(const LibraryStep& now) {
     Seen& seen = seen_[now.server];
     const Term term = now.current_term;
+    const Configuration members = Configuration::of_voters(now.voters);
+    if (!first_members_) first_members_ = members;
+    course_.inputs.on_library_step(event_, now);
     course_.messages.on_term(event_, now.server, term);
     if (now.entry) follow_log(now, seen);
     seen.restarts = false;
+    seen.of_library = true;
     if (seen.role == Role::Leader && (now.role != Role::Leader || now.wins)) {
         add({.kind = Moment::Kind::Deposed, .server = now.server, .term = seen.term});
     }
@@ -163,12 +201,21 @@ void Moments::on_library_step(const LibraryStep& now) {
             if (!helped) continue;
             add({.kind = Moment::Kind::Elected, .server = now.server, .term = term, .other = id});
         }
-        add({.kind = Moment::Kind::Leads, .server = now.server, .term = term});
+        note_leader(now.server, term, members);
     }
     seen.term = term;
     seen.vote = now.vote;
     seen.role = now.role;
     note_commit(now.server, now.commit_index);
+}
+
+void Moments::on_restored(ServerId server, const SnapshotMeta& snapshot, uint64_t) {
+    add({.kind = Moment::Kind::Loads, .server = server, .to = snapshot.index()});
+}
+
+void Moments::on_library_load(ServerId server, LogIndex index) {
+    add({.kind = Moment::Kind::Loads, .server = server, .to = index});
+    course_.inputs.add_result(event_, server, phrase("loads a snapshot up to entry {}", index));
 }
 
 void Moments::on_library_disk_error(ServerId server, DiskError error) {
@@ -178,6 +225,7 @@ void Moments::on_library_disk_error(ServerId server, DiskError error) {
 
 void Moments::on_library_send(ServerId from, ServerId to, uint64_t message) {
     course_.messages.on_send(event_, at_, {from, to, message});
+    course_.inputs.on_library_send(event_, {from, to, message});
 }
 
 void Moments::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
@@ -269,16 +317,29 @@ void Moments::on_send(ServerId from, const Send& send) {
 }
 
 void Moments::on_request(ServerId server, const ClientRequest& request) {
-    course_.messages.on_request(event_, server, request);
+    const Said* said = course_.messages.on_request(event_, server, request);
+    // A library may be busy with another input.
+    if (!seen_[server].of_library) course_.inputs.attach(event_, server, said);
 }
 
 void Moments::on_reply(ServerId server, const ClientReply& reply) {
     course_.messages.on_reply(event_, server, reply);
+    course_.inputs.add_result(
+        event_, server,
+        phrase("answers {}: {}", words_of(Party{{}, reply.client}), words_of_answer(reply)));
 }
 
 // What happens to processes is known already, and the operator's requests are messages. Several
 // lines may tell the same; the first one says most.
 void Moments::on_event(const TraceEvent& event) {
+    if (event.kind == TraceKind::Lost && event.server && event.peer) {
+        course_.losses[{event.peer, event.server}].push_back(event_);
+    }
+    if (event.topic == TraceTopic::Log) {
+        const std::string logs = phrase("logs \"{}\"", shortened(event.words));
+        course_.last_logged[event.server] = {phrase("server {}", event.server), logs, event_};
+        course_.inputs.add_result(event_, event.server, logs);
+    }
     if (event.kind != TraceKind::Fault || event.fault == FaultKind::Request) return;
     if (event.fault == FaultKind::Process) return;
     if (event.words.ends_with("no server")) return;  // a fault without a target

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/explain/inputs.h"
 #include "sim/explain/messages.h"
 #include "sim/observe/observation.h"
 #include "sim/record/trace.h"
@@ -15,15 +16,16 @@ namespace wavetank {
 
 struct Moment {
     enum class Kind : uint8_t {
-        Appends,    // writes the entries `from` to `to` of `term` to its disk
+        Appends,    // a leader makes the entries `from` to `to` of `term`; others write them
         Removes,    // removes the entries from `from` on
         Loses,      // has lost them in a crash, or because its disk is `damaged`
         Installs,   // replaces its log up to `to` by a snapshot
+        Loads,      // replaces its state by the snapshot up to `to`
         Commits,    // knows the entries `from` to `to` to be committed
         Campaigns,  // asks for votes in `term`, or before that for pre-votes
         Votes,      // for `other` in `term`
         Elected,    // receives the vote of `other` in `term`
-        Leads,      // wins `term`
+        Leads,      // wins `term`; `words`: its members, unless they are the first ones
         Deposed,    // leads `term` no more
         Down,
         Up,
@@ -69,12 +71,10 @@ struct Course {
     std::map<std::pair<LogIndex, Term>, KnownEntry> entries;
     // Now, or when the server crashed last.
     std::map<ServerId, std::vector<OpenWrite>> open_writes;
-    // What the last step of a server was about, if no message caused it: "its timer fires".
-    struct Cause {
-        uint64_t event = 0;
-        ServerId server;
-        const char* words = nullptr;
-    } cause;
+    Inputs inputs;
+    // By sender and receiver: the events in which a message between servers was lost.
+    std::map<std::pair<ServerId, ServerId>, std::vector<uint64_t>> losses;
+    std::map<ServerId, Fact> last_logged;  // by servers of a library
 };
 
 class Moments : public Observer, public TraceSink {
@@ -86,7 +86,7 @@ class Moments : public Observer, public TraceSink {
         at_ = at;
     }
     void on_start(const Options& options, const Recovered&) override;
-    void on_crash(ServerId server) override { add({.kind = Moment::Kind::Down, .server = server}); }
+    void on_crash(ServerId server) override;
     void on_pause(ServerId server, bool paused) override {
         add({.kind = Moment::Kind::Fault,
              .server = server,
@@ -97,17 +97,19 @@ class Moments : public Observer, public TraceSink {
     void on_write(ServerId server, const Write& write) override;
     void on_step(const Observation& now) override;
     void on_library_step(const LibraryStep& now) override;
+    void on_library_load(ServerId server, LogIndex index) override;
     void on_library_disk_error(ServerId server, DiskError error) override;
     void on_library_send(ServerId from, ServerId to, uint64_t message) override;
     void on_library_arrival(ServerId at, ServerId from, uint64_t message) override;
     void on_send(ServerId from, const Send& send) override;
-    void on_restored(ServerId, const SnapshotMeta&, uint64_t) override {}
+    void on_restored(ServerId server, const SnapshotMeta& snapshot, uint64_t) override;
     void on_apply(ServerId server, const AppliedEntry& application) override;
     void on_match(ServerId, ServerId, LogIndex) override {}
     void on_durable(ServerId server, WriteId upto) override;
     void on_request(ServerId server, const ClientRequest& request) override;
     void on_reply(ServerId server, const ClientReply& reply) override;
     void on_event(const TraceEvent& event) override;
+    void on_input(const TraceEvent& input) override { course_.inputs.on_input(event_, input); }
 
  protected:
     // The terms of the entries, by index, as a server of a library has last shown them.
@@ -121,11 +123,15 @@ class Moments : public Observer, public TraceSink {
         Term term;
         ServerId vote;
         Role role = Role::Follower;
+        bool of_library = false;
         bool restarts = false;  // no step since its last start
         bool damaged = false;   // it has read a changed byte then
         std::vector<Term> log;
     };
     void follow_log(const LibraryStep& now, Seen& seen);
+    void note_append(ServerId server, LogIndex index, const Entry& entry);
+    void note_new_entries(const Observation& now);
+    void note_leader(ServerId server, Term term, const Configuration& members);
     void note_commit(ServerId server, LogIndex commit);
     void note_entry(LogIndex index, const Entry& entry);
     void add(Moment moment) {
@@ -138,6 +144,9 @@ class Moments : public Observer, public TraceSink {
     Instant at_;
     std::string last_message_;
     std::set<ServerId> started_;
+    std::optional<Configuration> first_members_;
+    // The last entry that a leader has made before it began to write it.
+    std::map<ServerId, std::pair<Term, LogIndex>> made_;
     std::map<ServerId, LogIndex> committed_;
     std::map<ServerId, Seen> seen_;
     std::set<ServerId> old_writes_;  // of these, open_writes are from before their last start

@@ -275,6 +275,7 @@ std::string Reasons::of(const Moment& m) const {
         case Kind::Fault:
             return m.fault == FaultKind::Network ? of_network() : leadership(m.server);
         case Kind::Installs:
+        case Kind::Loads:
             return of_snapshot(m);
         case Kind::Deposed:
             break;

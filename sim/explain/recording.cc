@@ -28,6 +28,7 @@ MarkKind kind_of(const TraceEvent& event) {
         case TraceKind::Check:
             return MarkKind::Check;
         case TraceKind::Lost:
+        case TraceKind::Step:
         case TraceKind::Fault:
             break;
     }
@@ -124,6 +125,7 @@ void Recorder::on_event(uint64_t number, Instant at) {
 void Recorder::on_event(const TraceEvent& event) {
     Moments::on_event(event);
     if (event.kind == TraceKind::Lost) return lose({event.peer, event.server});
+    if (event.kind == TraceKind::Step) return;
     if (event.kind == TraceKind::Client && !event.server) return;  // a client has got a reply
     Recording::Mark* mark = here(event.server);
     if (mark == nullptr) return;

@@ -48,9 +48,9 @@ const Chain& chain_of(About about) {
         {About::Disks, {tell_writes, tell_entry_or_votes, tell_server}, {Disk}},
         {About::Reads, {tell_read, tell_leader, tell_entry}, {Network, Clock, Stall, Disk}},
         {About::Members, {tell_members, tell_leader}, {}},
-        {About::Snapshots, {tell_link, tell_server, tell_leader}, {Disk}},
+        {About::Snapshots, {tell_link, tell_snapshots, tell_server, tell_leader}, {Disk}},
         {About::Commands, {tell_commands, tell_server}, {Network}},
-        {About::Progress, {tell_waiting, tell_leader}, {Network, Disk, Stall}},
+        {About::Progress, {tell_waiting, tell_snapshots, tell_leader}, {Network, Disk, Stall}},
         {About::Messages, {tell_link, tell_entry, tell_leader}, {Network}},
         {About::Timers, {tell_votes, tell_server}, {Network, Clock, Stall, Disk}},
         {About::Run, {tell_last_leaders}, {Network, Disk, Clock, Stall}, true},
@@ -105,8 +105,9 @@ About about(std::string_view oracle) {
         {kSnapshotTruth, About::Snapshots},
         {kVoteTruth, About::Elections},
         {kWriteTruth, About::Disks},
-        {"application", About::Run},
+        {"crash", About::Messages},
         {"equality", About::Run},
+        {"hang", About::Messages},
         {"linearizability", About::Reads},
         {"liveness", About::Progress},
         {"progress", About::Run},
@@ -118,57 +119,80 @@ About about(std::string_view oracle) {
     return found == std::end(kOracles) ? About::Entries : found->second;
 }
 
-// What the server was doing when it was found to be wrong: the message that arrived, or its timer.
-void tell_cause(Teller& teller) {
-    const uint64_t end = teller.end();
-    if (const Said* said = teller.cause()) {
-        if (said->kind == Said::Kind::Request) return teller.choose_sent(Teller::Main, *said);
-        const std::deque<Said>& all = teller.course().messages.all();
-        const bool late = std::any_of(all.begin(), all.end(), [&](const Said& other) {
-            return other.from == said->from && other.to == said->to && other.first > said->last &&
-                   other.first_came > 0 && other.first_came < end;
-        });
-        std::string what = phrase("receives {}from {}: {}", said->came > 1 ? "again " : "",
-                                  words_of(said->from), said->words);
-        if (late) what += phrase(" (late, sent in event {})", said->last);
-        Fact fact{words_of(said->to), std::move(what), end};
-        fact.subject.servers = {said->to.server, said->from.server};
-        teller.choose(Teller::Main, std::move(fact), {end, said->to.server});
-        return;
-    }
-    const Course::Cause& cause = teller.course().cause;
-    if (cause.event != end || cause.words == nullptr) return;
-    teller.choose(Teller::Main, {phrase("server {}", cause.server), cause.words, end},
-                  {end, cause.server});
+// The same commands have given other states or replies.
+bool blames_application(std::string_view oracle) {
+    return oracle == "equality" || oracle == kStateMachineSafety || oracle == kEqualsPrefix ||
+           oracle == kReplies;
 }
 
-std::string deed_of(const Moment& m) {
-    return m.kind == Kind::Down    ? "crashes"
-           : m.kind == Kind::Up    ? "starts again"
-           : m.kind == Kind::Wiped ? "loses its disk"
-                                   : m.words;
+std::string deed_of(const Moment& m, bool of_several) {
+    if (m.kind == Kind::Down) return of_several ? "crash" : "crashes";
+    if (m.kind == Kind::Up) return of_several ? "start again" : "starts again";
+    if (m.kind == Kind::Wiped) return of_several ? "lose their disks" : "loses its disk";
+    return of_several ? "each " + m.words : m.words;
+}
+
+// True if the disk had the entry or the vote that the finding is about.
+bool held_subject(const Teller& teller, const Moment& wiped) {
+    const Subject& subject = teller.subject();
+    const auto is_before = [&](const Moment& m) {
+        return m.server == wiped.server && m.event < wiped.event;
+    };
+    const auto has_entry = [&](const Moment& m) {
+        return is_before(m) && std::ranges::any_of(subject.indexes, [&](LogIndex index) {
+                   return m.from <= index && index <= m.to;
+               });
+    };
+    const auto has_vote = [&](const Moment& m) {
+        return is_before(m) && std::ranges::count(subject.terms, m.term) > 0;
+    };
+    return !teller.find(Kind::Appends, has_entry).empty() ||
+           !teller.find(Kind::Votes, has_vote).empty();
+}
+
+// The faults that a story may tell.
+struct Suspects {
+    std::vector<FaultKind> kinds;
+    uint64_t beginning = 0;
+    bool delays_count = true;     // otherwise a fault of the network must have lost a message
+    bool old_disks_count = true;  // a disk that a server of the finding has lost at any time
+};
+
+bool loses_a_message(const Teller& teller, const Moment& fault) {
+    const auto concerns = [&](ServerId id) { return std::ranges::count(fault.concerned, id) > 0; };
+    return std::ranges::any_of(teller.course().losses, [&](const auto& link) {
+        const auto [from, to] = link.first;
+        return (concerns(from) || concerns(to)) && (teller.names(from) || teller.names(to)) &&
+               link.second.back() >= fault.event;
+    });
 }
 
 // A fault can only explain what follows it, and what it has touched.
-bool may_explain(const Teller& teller, const Moment& m, const std::vector<FaultKind>& kinds,
-                 uint64_t beginning) {
+bool may_explain(const Teller& teller, const Moment& m, const Suspects& suspects) {
     const auto is_kind = [&](FaultKind kind) {
-        return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
+        return std::ranges::count(suspects.kinds, kind) > 0;
     };
     if (m.event == 0 || m.event > teller.end()) return false;
+    const bool is_recent = m.event >= suspects.beginning;
     switch (m.kind) {
         case Kind::Wiped:
+            return (is_recent && teller.names(m.server)) || held_subject(teller, m) ||
+                   (suspects.old_disks_count &&
+                    std::ranges::count(teller.subject().servers, m.server) > 0);
         case Kind::DiskFails:
             return is_kind(FaultKind::Disk) && teller.names(m.server);
         case Kind::Down:
         case Kind::Up:
-            return m.event >= beginning && teller.names(m.server);
+            return is_recent && teller.names(m.server);
         case Kind::Fault:
-            if (m.event < beginning || !is_kind(m.fault)) return false;
+            if (!is_recent || !is_kind(m.fault)) return false;
             if (m.server) return teller.names(m.server);
-            return m.concerned.empty() ||
-                   std::any_of(m.concerned.begin(), m.concerned.end(),
-                               [&](ServerId id) { return teller.names(id); });
+            if (m.concerned.empty()) return true;
+            if (m.fault == FaultKind::Network && !suspects.delays_count &&
+                !loses_a_message(teller, m)) {
+                return false;
+            }
+            return std::ranges::any_of(m.concerned, [&](ServerId id) { return teller.names(id); });
         default:
             return false;
     }
@@ -185,11 +209,10 @@ bool goes_on(const Moment& last, const Moment& next) {
 }
 
 // Groups of moments, each with a fault and its end. Of equal faults, only the last one counts.
-std::vector<Found> faults_of(const Teller& teller, const std::vector<FaultKind>& kinds,
-                             uint64_t beginning) {
+std::vector<Found> faults_of(const Teller& teller, const Suspects& suspects) {
     std::vector<Found> faults;
     for (const Moment& m : teller.course().moments) {
-        if (!may_explain(teller, m, kinds, beginning)) continue;
+        if (!may_explain(teller, m, suspects)) continue;
         if (!faults.empty() && goes_on(*faults.back().back(), m)) {
             // Of the ends of several partitions, the last one is told.
             Found& deeds = faults.back();
@@ -216,26 +239,49 @@ std::vector<Found> faults_of(const Teller& teller, const std::vector<FaultKind>&
     return faults;
 }
 
-// The last ones matter most.
-void tell_faults(Teller& teller, const std::vector<FaultKind>& kinds, uint64_t beginning) {
-    const std::vector<Found> faults = faults_of(teller, kinds, beginning);
+std::string deeds_in_words(const Found& deeds, bool of_several) {
+    const Moment& first = *deeds.front();
+    const bool lasts = deeds.back()->event != first.event;
+    if (!first.server && lasts) {
+        return phrase("{}; {} in event {}", first.words, deeds.back()->words, deeds.back()->event);
+    }
+    std::string what = deed_of(first, of_several);
+    for (std::size_t next = 1; next < deeds.size(); ++next) {
+        what += next + 1 == deeds.size() ? " and " : ", ";
+        what += deed_of(*deeds[next], of_several);
+    }
+    return lasts ? what + phrase(" in event {}", deeds.back()->event) : what;
+}
+
+// The last ones matter most. The same fault of several servers in one event is one step.
+void tell_faults(Teller& teller, const Suspects& suspects) {
+    struct Alike {
+        Found deeds;   // of the first server
+        Found firsts;  // of each server
+    };
+    std::vector<Alike> faults;
+    for (const Found& deeds : faults_of(teller, suspects)) {
+        const auto is_alike = [&](const Alike& known) {
+            return deeds.front()->server && known.deeds.front()->event == deeds.front()->event &&
+                   deeds_in_words(known.deeds, false) == deeds_in_words(deeds, false);
+        };
+        auto found = std::ranges::find_if(faults, is_alike);
+        if (found == faults.end()) found = faults.insert(found, {deeds, {}});
+        found->firsts.push_back(deeds.front());
+    }
+    if (faults.empty()) return;
+    // All faults of an event are told, or none.
+    const auto event_of = [&](std::size_t i) { return faults[i].deeds.front()->event; };
     const std::size_t count = std::min(faults.size(), kFaultsMax);
     const std::size_t from = teller.end() == UINT64_MAX ? 0 : faults.size() - count;
-    for (std::size_t i = from; i < from + count; ++i) {
-        const Found& deeds = faults[i];
-        std::string what = deed_of(*deeds.front());
-        for (std::size_t next = 1; next < deeds.size(); ++next) {
-            what += next + 1 == deeds.size() ? " and " : ", ";
-            what += deed_of(*deeds[next]);
-        }
-        const Moment& first = *deeds.front();
-        if (deeds.back()->event != first.event) what += phrase(" in event {}", deeds.back()->event);
-        if (!first.server && deeds.back()->event != first.event) {
-            what =
-                phrase("{}; {} in event {}", first.words, deeds.back()->words, deeds.back()->event);
-        }
+    for (std::size_t i = 0; i < faults.size(); ++i) {
+        const bool is_told = (i >= from && i < from + count) || event_of(i) == event_of(from);
+        if (!is_told) continue;
+        const Moment& first = *faults[i].deeds.front();
         const bool of_disk = first.kind == Kind::DiskFails || first.kind == Kind::Wiped;
-        StoryStep& step = teller.choose(of_disk ? Teller::Main : Teller::Fault, {&first}, what);
+        StoryStep& step =
+            teller.choose(of_disk ? Teller::Main : Teller::Fault, faults[i].firsts,
+                          deeds_in_words(faults[i].deeds, faults[i].firsts.size() > 1));
         if (!first.server)
             step.fact.who = first.fault == FaultKind::Network ? "network" : "cluster";
     }
@@ -243,7 +289,7 @@ void tell_faults(Teller& teller, const std::vector<FaultKind>& kinds, uint64_t b
 
 }  // namespace
 
-std::vector<StoryStep> steps_of(const Course& course, const Finding* finding) {
+std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bool of_application) {
     Teller teller(course, finding);
     if (finding == nullptr) {
         for (const Moment* m : teller.find(Kind::Leads, [](const Moment&) { return true; })) {
@@ -251,32 +297,50 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding) {
             if (teller.size() + kFaultsMax < kStoryMax) tell_leader_of(teller, m->term);
         }
         tell_faults(teller,
-                    {FaultKind::Network, FaultKind::Clock, FaultKind::Disk, FaultKind::Stall}, 0);
+                    {{FaultKind::Network, FaultKind::Clock, FaultKind::Disk, FaultKind::Stall}});
         return teller.steps();
     }
-    const Chain& chain = chain_of(about(finding->oracle));
+    // The application has been tried alone, and the finding has its commands.
+    if (finding->oracle == kApplicationRule) return {};
+    if (of_application && blames_application(finding->oracle)) {
+        if (finding->oracle != kReplies) tell_last_commands(teller);
+        tell_snapshots(teller);
+        return teller.steps();
+    }
+    const About topic = about(finding->oracle);
+    const Chain& chain = chain_of(topic);
     tell_cause(teller);
+    const std::size_t steps_of_cause = teller.size();
     const bool old_messages = tell_old_messages(teller);
+    if (topic != About::Run) tell_open_requests(teller);
     for (const auto part : chain.parts) part(teller);
-    uint64_t beginning = teller.beginning();
+    Suspects suspects{.kinds = chain.faults, .beginning = teller.beginning()};
     if (chain.explains_elections) {
         const Found led =
             teller.find(Kind::Leads, [&](const Moment& m) { return m.event < teller.beginning(); });
-        beginning = led.empty() ? 0 : led.back()->event;
+        suspects.beginning = led.empty() ? 0 : led.back()->event;
     }
-    std::vector<FaultKind> faults = chain.faults;
     // What may have delayed them.
-    if (old_messages) faults.insert(faults.end(), {FaultKind::Network, FaultKind::Stall});
-    tell_faults(teller, faults, beginning);
+    if (old_messages) {
+        suspects.kinds.insert(suspects.kinds.end(), {FaultKind::Network, FaultKind::Stall});
+    }
+    suspects.delays_count = old_messages || (topic != About::Messages && topic != About::Commands);
+    suspects.old_disks_count = topic == About::Elections || topic == About::Progress;
+    tell_faults(teller, suspects);
     // A short story also says how the cluster came into its state.
     for (const auto part : {tell_members, tell_leader}) {
         if (teller.size() < kStoryMin) part(teller);
     }
-    if (teller.size() == 1) {
+    if (teller.size() == std::max<std::size_t>(steps_of_cause, 1)) {
         tell_server(teller);
-        tell_faults(teller, faults, 0);
+        suspects.beginning = 0;
+        tell_faults(teller, suspects);
     }
     return teller.steps();
+}
+
+bool runs_application(const Setup& setup) {
+    return setup.judged_by_log;
 }
 
 std::vector<Fact> story_of(const Setup& setup, uint64_t seed, const Finding& finding) {
@@ -287,7 +351,7 @@ std::vector<Fact> story_of(const Setup& setup, uint64_t seed, const Finding& fin
     Simulation simulation(unjudged, seed, {.trace = &moments, .observer = &moments});
     simulation.run_until(finding.event);
     std::vector<Fact> facts;
-    for (StoryStep& step : steps_of(moments.all(), &finding)) {
+    for (StoryStep& step : steps_of(moments.all(), &finding, runs_application(setup))) {
         facts.push_back(std::move(step.fact));
     }
     return facts;

@@ -20,7 +20,50 @@ Teller::Teller(const Course& course, const Finding* finding)
     : course_(course),
       subject_(finding == nullptr ? Subject() : finding->subject),
       end_(finding == nullptr || finding->event == 0 ? UINT64_MAX : finding->event),
-      named_(subject_.servers.begin(), subject_.servers.end()) {}
+      named_(subject_.servers.begin(), subject_.servers.end()),
+      has_cause_(finding != nullptr && subject_.input != Subject::kLaterInput &&
+                 finding->oracle != "crash" && finding->oracle != "hang" &&
+                 finding->oracle != "timeline") {
+    if (has_cause_) find_deciding();
+}
+
+void Teller::find_deciding() {
+    constexpr std::size_t kInputsMax = 3;
+    const std::vector<Handled>* of_server = nullptr;
+    for (const auto& [server, handled] : course_.inputs.last()) {
+        if (handled.empty() || handled.back().ended != end_) continue;
+        const bool has_it =
+            handled.front().ordinal <= subject_.input && subject_.input <= handled.back().ordinal;
+        if (of_server == nullptr || names(server) || has_it) of_server = &handled;
+        if (has_it) break;
+    }
+    if (of_server == nullptr) return;
+    for (const Handled& handled : *of_server) {
+        deciding_.push_back(&handled);
+        if (handled.ordinal == subject_.input) break;
+    }
+    if (!deciding_.back()->ends_turn) {
+        deciding_ = {deciding_.back()};
+        return;
+    }
+    // Of a long turn, first those are left out that are from other servers and brought nothing.
+    for (const bool any : {false, true}) {
+        for (std::size_t i = 0; deciding_.size() > kInputsMax + 1 && i + 1 < deciding_.size();) {
+            const Handled& each = *deciding_[i];
+            const bool idle = each.results.empty() && each.input.peer && !names(each.input.peer);
+            if (idle || any) {
+                deciding_.erase(deciding_.begin() + static_cast<std::ptrdiff_t>(i));
+            } else {
+                ++i;
+            }
+        }
+    }
+}
+
+bool Teller::is_deciding(const Said& said) const {
+    return std::any_of(deciding_.begin(), deciding_.end(),
+                       [&](const Handled* handled) { return handled->said == &said; });
+}
 
 uint64_t Teller::beginning() const {
     uint64_t first = end_;
@@ -29,6 +72,10 @@ uint64_t Teller::beginning() const {
 }
 
 const Said* Teller::cause() const {
+    for (auto handled = deciding_.rbegin(); handled != deciding_.rend(); ++handled) {
+        if ((*handled)->said != nullptr) return (*handled)->said;
+    }
+    if (!has_cause_ || !deciding_.empty()) return nullptr;
     for (const Said& said : course_.messages.all()) {
         if (said.last_came == end_) return &said;
     }
@@ -74,7 +121,7 @@ std::vector<StoryStep> Teller::steps() {
     std::stable_sort(chosen_.begin(), chosen_.end(), [](const Chosen& a, const Chosen& b) {
         return a.step.fact.event < b.step.fact.event;
     });
-    for (const Weight weight : {Fault, Detail, Main}) {
+    for (const Weight weight : {Fault, Detail, Main, Cause}) {
         for (std::size_t i = 0; chosen_.size() > kStoryMax && i < chosen_.size();) {
             if (chosen_[i].weight == weight) {
                 chosen_.erase(chosen_.begin() + static_cast<std::ptrdiff_t>(i));

@@ -14,7 +14,7 @@ class Teller {
  public:
     using Found = std::vector<const Moment*>;
     // If there are too many steps, those of low weight are left out first.
-    enum Weight : uint8_t { Fault, Detail, Main };
+    enum Weight : uint8_t { Fault, Detail, Main, Cause };
 
     // Both must outlive this object. Without a finding, the story is about the whole run.
     Teller(const Course& course, const Finding* finding);
@@ -26,7 +26,11 @@ class Teller {
     std::size_t size() const { return chosen_.size(); }
     // The first event that was chosen so far; zero if that is only the last one.
     uint64_t beginning() const;
-    // The message that arrived in the last event; null: something else happened then.
+    // The input that made a server break the rule. If that showed at the end of a turn: some of the
+    // turn's inputs, and its end. Empty if no input did.
+    const std::vector<const Handled*>& deciding() const { return deciding_; }
+    bool is_deciding(const Said& said) const;
+    // The last of them that is a message or request; null if there is none.
     const Said* cause() const;
 
     // True if the finding or a step names this server.
@@ -54,6 +58,8 @@ class Teller {
     std::vector<StoryStep> steps();
 
  private:
+    void find_deciding();
+
     struct Chosen {
         StoryStep step;
         Weight weight;
@@ -63,10 +69,17 @@ class Teller {
     const Subject subject_;
     const uint64_t end_;
     std::set<ServerId> named_;
+    const bool has_cause_;  // the finding's own event may have decided
+    std::vector<const Handled*> deciding_;
     std::vector<Chosen> chosen_;
 };
 
 std::string servers_of(const Teller::Found& moments);  // "servers 1, 3"
+
+// The deciding input, with the server's state before it, and what the server did.
+void tell_cause(Teller& teller);
+// The request that the finding names, and those of the operator that its server has not answered.
+void tell_open_requests(Teller& teller);
 
 // An entry: in which terms there was one at this place, who had it, and who led these terms.
 void tell_entry(Teller& teller);
@@ -83,6 +96,8 @@ void tell_entry_or_votes(Teller& teller);
 void tell_members(Teller& teller);
 // What a server has begun to write, and what is not on its disk.
 void tell_writes(Teller& teller);
+// The last snapshot that each server of the finding has loaded since it started.
+void tell_snapshots(Teller& teller);
 // What a server did last with its log.
 void tell_server(Teller& teller);
 
@@ -93,6 +108,8 @@ void tell_link(Teller& teller);
 bool tell_old_messages(Teller& teller);
 // A command: to whom its client sent it, and where it is in the log.
 void tell_commands(Teller& teller);
+// The last commands of the log that the finding is about, with their replies.
+void tell_last_commands(Teller& teller);
 // Who waits for whom, and since when.
 void tell_waiting(Teller& teller);
 // A read: which write it should have seen, who answered it, and why that server believed it could.

@@ -85,15 +85,16 @@ void* address_of(Function* function) {
 }
 
 // Null if the function is not one of these.
-void* replacement_of(std::string_view name) {
+void* replacement_of(std::string_view name, bool only_clocks) {
     struct Replacement {
         std::string_view name;
         void* function;
+        bool is_clock = false;
     };
     static const Replacement kReplacements[] = {
-        {"clock_gettime", address_of(clock_of_host)},
-        {"gettimeofday", address_of(time_of_day_of_host)},
-        {"time", address_of(time_of_host)},
+        {"clock_gettime", address_of(clock_of_host), true},
+        {"gettimeofday", address_of(time_of_day_of_host), true},
+        {"time", address_of(time_of_host), true},
         {"rand", address_of(random_of_host)},
         {"random", address_of(long_random_of_host)},
         {"srand", address_of(ignore_seed)},
@@ -102,12 +103,12 @@ void* replacement_of(std::string_view name) {
         {"getentropy", address_of(getentropy_of_host)},
         {"arc4random", address_of(word_of_host)},
         {"arc4random_buf", address_of(fill_at_random)},
-        {"_ZNSt6chrono3_V212steady_clock3nowEv", address_of(now)},
-        {"_ZNSt6chrono3_V212system_clock3nowEv", address_of(wall)},
+        {"_ZNSt6chrono3_V212steady_clock3nowEv", address_of(now), true},
+        {"_ZNSt6chrono3_V212system_clock3nowEv", address_of(wall), true},
         {"_ZNSt13random_device9_M_getvalEv", address_of(word_of_device)},
     };
     for (const Replacement& each : kReplacements) {
-        if (each.name == name) return each.function;
+        if (each.name == name && (each.is_clock || !only_clocks)) return each.function;
     }
     return nullptr;
 }
@@ -120,9 +121,7 @@ void replace(void** place, void* function) {
     *place = function;
 }
 
-}  // namespace
-
-void redirect_libc(void* handle) {
+void redirect(void* handle, bool only_clocks) {
     link_map* map = nullptr;
     CHECK(::dlinfo(handle, RTLD_DI_LINKMAP, &map) == 0);
     const ElfW(Sym)* symbols = nullptr;
@@ -147,11 +146,21 @@ void redirect_libc(void* handle) {
             const ElfW(Rela)& entry = table.begin[i];
             const std::size_t symbol = ELF64_R_SYM(entry.r_info);
             if (symbol == 0 || symbols[symbol].st_shndx != SHN_UNDEF) continue;
-            void* function = replacement_of(names + symbols[symbol].st_name);
+            void* function = replacement_of(names + symbols[symbol].st_name, only_clocks);
             if (function == nullptr) continue;
             replace(reinterpret_cast<void**>(map->l_addr + entry.r_offset), function);
         }
     }
+}
+
+}  // namespace
+
+void redirect_libc(void* handle) {
+    redirect(handle, false);
+}
+
+void redirect_own_clocks() {
+    redirect(::dlopen(nullptr, RTLD_NOW), true);
 }
 
 InsideServer::InsideServer(wt_host* host) {

@@ -17,6 +17,8 @@ constexpr Duration kLibraryClockMin = kLibraryClockStart / 2;
 // through other shared libraries are not redirected, except those of std::chrono and
 // std::random_device.
 void redirect_libc(void* handle);
+// The same for this program's own calls, but only for clocks. There is no way back.
+void redirect_own_clocks();
 
 // While this exists, the code of this host's server runs.
 class InsideServer {

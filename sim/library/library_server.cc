@@ -69,7 +69,10 @@ LibraryServer::Host LibraryServer::make_host() {
     };
     host.log = [](wt_host* h, const char* line) {
         World& world = self(h).world_;
-        if (world.tracing()) world.trace({TraceKind::Wake, ServerId(h->id), {}}, line);
+        if (!world.tracing()) return;
+        World::TraceLine logged{TraceKind::Wake, ServerId(h->id), {}};
+        logged.topic = TraceTopic::Log;
+        world.trace(std::move(logged), line);
     };
     host.stop = [](wt_host* h) { self(h).stop(); };
     return host;
@@ -114,6 +117,7 @@ Abilities LibraryServer::abilities() const {
     };
     return {.has_files = true,
             .may_wait_for_write = true,
+            .queues_inputs = true,
             .refuses_old_ids = excludes(WT_NO_OLD_IDS),
             .refuses_transfers = excludes(WT_NO_TRANSFERS),
             .refuses_own_removal = excludes(WT_NO_LEADER_REMOVAL)};
@@ -171,6 +175,7 @@ bool LibraryServer::start(const Recovered&) {
     alarm_.reset();
     disk_has_failed_ = has_ended_ = stops_ = false;
     read_disk();
+    world_.begin_input(world_.given_input());
     {
         const InsideServer inside(&host_);
         server_ = library_->create(&host_);
@@ -215,9 +220,10 @@ void LibraryServer::forget() {
 
 void LibraryServer::call(std::function<void()> what) {
     if (!acts_.empty()) {
-        waiting_.push_back(std::move(what));
+        waiting_.push_back({std::move(what), world_.given_input()});
         return;
     }
+    world_.begin_input(world_.given_input());
     {
         const InsideServer inside(&host_);
         what();
@@ -298,10 +304,11 @@ void LibraryServer::carry_out() {
         look();
         has_sent_ = false;
         if (waiting_.empty()) return;
-        const std::function<void()> next = std::move(waiting_.front());
+        const Waiting next = std::move(waiting_.front());
         waiting_.pop_front();
+        world_.begin_input(next.input);
         const InsideServer inside(&host_);
-        next();
+        next.call();
     }
 }
 
@@ -544,7 +551,7 @@ wt_bytes LibraryServer::save() {
     while (!state_->save_some(answer_, 1 << 20)) {
     }
     state_->thaw();
-    world_.on_library_snapshot(false);
+    world_.on_library_save();
     return bytes_of(answer_);
 }
 
@@ -552,7 +559,7 @@ void LibraryServer::load(LogIndex index, std::string_view saved) {
     if (has_ended_) return;
     if (!state_->load(saved)) broken("loads a state that `save` has not returned");
     applied_ = index;
-    if (running()) world_.on_library_snapshot(true);
+    world_.on_library_load(node_.id(), index, !running());
 }
 
 }  // namespace wavetank

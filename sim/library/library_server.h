@@ -29,6 +29,7 @@
 #include "sim/library/system_library.h"
 #include "sim/network/network.h"
 #include "sim/observe/observation.h"
+#include "sim/record/trace.h"
 #include "sim/world/conditions.h"
 #include "sim/world/hosted_server.h"
 #include "sim/world/node.h"
@@ -175,9 +176,13 @@ class LibraryServer final : public HostedServer {
     // it begins are done together with it.
     Instant next_sync_;
     Instant disk_free_;
-    std::deque<Sync> syncing_;                   // those that have begun
-    std::deque<std::function<void()>> waiting_;  // events that came while it was busy
-    MessageLoad unread_;                         // the messages among them
+    std::deque<Sync> syncing_;  // those that have begun
+    struct Waiting {
+        std::function<void()> call;
+        TraceEvent input;
+    };
+    std::deque<Waiting> waiting_;  // events that came while it was busy
+    MessageLoad unread_;           // the messages among them
     // A call for its files has failed since its last start, or it has read changed bits.
     bool disk_has_failed_ = false;
     bool has_ended_ = false;          // the library has called `stop`

@@ -36,6 +36,7 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
         if (fact.event == 0) fact.event = event_;
         subject.add(fact.subject);
     }
+    if (inputs_ != nullptr) subject.input = *inputs_;
     const auto is_lesser = [](const Finding& f) { return kind_of(f.oracle) != RuleKind::Safety; };
     const auto place = kind == RuleKind::Safety
                            ? std::find_if(kept_.begin(), kept_.end(), is_lesser)

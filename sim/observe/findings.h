@@ -72,6 +72,11 @@ Described described(WordsFormat<Args...> format, const Args&... args) {
     return {phrase(format, args...), subject_of(args...)};
 }
 
+// "server 3", or `none` for the id zero.
+inline Described server_or(ServerId server, const char* none) {
+    return server ? described("server {}", server) : Described{none, {}};
+}
+
 // A fact of the present event.
 template <class... Args>
 Fact fact(ServerId server, WordsFormat<Args...> format, const Args&... args) {
@@ -110,6 +115,8 @@ class Findings {
         at_ = at;
     }
     uint64_t event() const { return event_; }
+    // `inputs` must outlive this object; see Subject::input.
+    void count_inputs_with(const uint64_t* inputs) { inputs_ = inputs; }
 
     // From now on, violations of the rules of conformance are no findings.
     void ignore_conformance() { conformance_ = false; }
@@ -160,6 +167,7 @@ class Findings {
     bool keeps(std::string_view oracle) const;
 
     Listener listener_;
+    const uint64_t* inputs_ = nullptr;
     bool conformance_ = true;
     bool unsafe_ = false;
     std::vector<Finding> kept_;

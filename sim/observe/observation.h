@@ -207,6 +207,8 @@ class Observer {
     // It says that it has not carried out this request for a command, and never will. Each copy of
     // a request has a number of its own.
     virtual void on_library_refusal(ServerId, uint64_t /*request*/) {}
+    // It has replaced its state by a snapshot up to this index.
+    virtual void on_library_load(ServerId, LogIndex) {}
     // The first such error since its start.
     virtual void on_library_disk_error(ServerId, DiskError) {}
 

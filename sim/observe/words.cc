@@ -4,7 +4,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "core/applications/key_value/kv.h"
+#include "core/env/administration.h"
 #include "core/raft/reasons.h"
 #include "sim/record/history.h"
 
@@ -202,6 +205,19 @@ struct InputWords {
     }
 };
 
+std::string words_of_change(std::string_view body) {
+    const auto wanted = decode_members_request(body);
+    return "change the members" +
+           (wanted ? " to " + Configuration(wanted->members).to_string() : std::string());
+}
+
+std::string words_of_transfer(std::string_view body) {
+    const auto wanted = decode_transfer_request(body);
+    const ServerId target = wanted ? wanted->target : ServerId();
+    return "transfer the leadership to " +
+           (target ? fmt::format("server {}", target.value()) : "any server");
+}
+
 // The sender of a request: a client or an operator.
 std::string sender(ClientId client) {
     return client ? fmt::format("client {}", client.value()) : "operator";
@@ -220,9 +236,9 @@ std::string words_of_wish(const ClientRequest& request) {
         case RequestKind::Status:
             return "report the status";
         case RequestKind::ChangeMembers:
-            return "change the members";
+            return words_of_change(request.body.bytes());
         case RequestKind::Transfer:
-            return "transfer the leadership";
+            return words_of_transfer(request.body.bytes());
         case RequestKind::TakeSnapshot:
             return "take a snapshot";
         case RequestKind::ConfirmIndex:
@@ -287,20 +303,6 @@ std::string words_of(const Send& send) {
         text += fmt::format(" + {} bytes from the disk", send.bytes_to_fetch);
     }
     return text;
-}
-
-// The same message to several servers is written once: "to 2 3 4: AppendEntries ...".
-std::vector<std::string> words_of(const std::vector<Send>& sends) {
-    std::vector<std::string> texts;
-    std::string to = "to";
-    for (std::size_t i = 0; i < sends.size(); ++i) {
-        to += fmt::format(" {}", sends[i].to.value());
-        const std::string what = words_of(sends[i]);
-        if (i + 1 < sends.size() && words_of(sends[i + 1]) == what) continue;
-        texts.push_back(to + ": " + what);
-        to = "to";
-    }
-    return texts;
 }
 
 // The disk of a node, which exists whether its server runs or not.
@@ -413,11 +415,15 @@ std::string words_of(const ClientRequest& request) {
                        words_of_wish(request));
 }
 
-std::string words_of_answer(const ClientReply& reply) {
+const char* words_of(ReplyStatus status) {
     static constexpr const char* kAnswerWords[] = {"ok",       "not the leader",          "busy",
                                                    "unknown",  "the session has expired", "refused",
                                                    "forbidden"};
-    return kAnswerWords[static_cast<std::size_t>(reply.status)] + result_words(reply);
+    return kAnswerWords[static_cast<std::size_t>(status)];
+}
+
+std::string words_of_answer(const ClientReply& reply) {
+    return words_of(reply.status) + result_words(reply);
 }
 
 std::string words_of(const ClientReply& reply) {
@@ -425,13 +431,55 @@ std::string words_of(const ClientReply& reply) {
                        words_of_answer(reply));
 }
 
-std::string words_of_step(const Raft& raft, const Input* input, const Output& output) {
-    std::string text = input == nullptr ? "ends its turn" : std::visit(InputWords{}, *input);
-    std::string separator = " -> ";
-    const auto add = [&](const std::string& words) {
-        text += separator + words;
-        separator = "; ";
-    };
+std::string words_of_arrival(const Recv& recv) {
+    return fmt::format("receives from server {}: {}", recv.from.value(), words_of(recv.message));
+}
+
+std::string words_of_bytes(std::string_view message) {
+    constexpr std::size_t kTextMin = 16;
+    constexpr std::size_t kTextMax = 160;
+    constexpr std::size_t kBytesMax = 24;
+    const auto is_binary = [](char c) { return c < ' ' || c > '~'; };
+    // A text may follow a binary head.
+    const std::string_view text(std::find_if(message.rbegin(), message.rend(), is_binary).base(),
+                                message.end());
+    if (text.size() >= kTextMin && text.size() * 2 >= message.size()) {
+        return fmt::format("{}{}", text.substr(0, kTextMax), text.size() > kTextMax ? "..." : "");
+    }
+    std::string words = number_of(message.size(), "byte") + (message.empty() ? "" : ",");
+    for (std::size_t i = 0; i < std::min(message.size(), kBytesMax); ++i) {
+        words += fmt::format("{}{:02x}", i % 4 == 0 ? " " : "", static_cast<uint8_t>(message[i]));
+    }
+    return message.size() > kBytesMax ? words + "..." : words;
+}
+
+std::string words_of_leadership(const Output& output) {
+    std::string words;
+    for (const Event& event : output.events) {
+        if (const auto* won = std::get_if<BecameLeader>(&event)) {
+            words = fmt::format("leads term {}", won->term.value());
+        }
+        if (std::holds_alternative<SteppedDown>(event)) words = words_of(event);
+    }
+    return words;
+}
+
+std::vector<std::string> words_of(const std::vector<Send>& sends) {
+    std::vector<std::string> texts;
+    std::string to = "to";
+    for (std::size_t i = 0; i < sends.size(); ++i) {
+        to += fmt::format(" {}", sends[i].to.value());
+        const std::string what = words_of(sends[i]);
+        if (i + 1 < sends.size() && words_of(sends[i + 1]) == what) continue;
+        texts.push_back(to + ": " + what);
+        to = "to";
+    }
+    return texts;
+}
+
+std::vector<std::string> words_of_results(const Output& output) {
+    std::vector<std::string> results;
+    const auto add = [&](std::string words) { results.push_back(std::move(words)); };
     for (const Event& event : output.events) add(words_of(event));
     if (output.write.id) add(words_of(output.write));
     if (output.restore) add("loads " + snapshot_words(*output.restore));
@@ -451,7 +499,14 @@ std::string words_of_step(const Raft& raft, const Input* input, const Output& ou
         if (!done.by_lease) continue;
         add(fmt::format("read {} at index {}, under the lease", done.ticket, done.index.value()));
     }
-    for (const std::string& sent : words_of(output.sends)) add(sent);
+    return results;
+}
+
+std::string words_of_step(const Raft& raft, const Input* input, const Output& output) {
+    std::string text = input == nullptr ? kEndsTurn : std::visit(InputWords{}, *input);
+    std::vector<std::string> results = words_of_results(output);
+    for (std::string& sent : words_of(output.sends)) results.push_back(std::move(sent));
+    if (!results.empty()) text += fmt::format(" -> {}", fmt::join(results, "; "));
     return fmt::format("[{} t{}] {}", name_of(raft.role()), raft.current_term().value(), text);
 }
 

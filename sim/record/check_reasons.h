@@ -7,5 +7,7 @@ namespace wavetank {
 
 // The user's choice. It is shown even if other runs of a job have made the check.
 constexpr std::string_view kConformanceIsOff = "conformance is turned off";
+// A check that is shown even if only one run lacks it.
+constexpr const char* kCheckOfReuse = "memory that the library damages, or shares between runs";
 
 }  // namespace wavetank

@@ -24,6 +24,11 @@ struct Subject {
     std::vector<Term> terms;
     std::vector<ClientId> clients;
     std::vector<CommandName> commands;
+    uint64_t request = 0;  // of the first client
+    // The number of inputs that servers had begun to handle in the run (TraceSink::on_input), so
+    // the last of them decided. Zero: unknown. kLaterInput: one after the finding's event did.
+    uint64_t input = 0;
+    static constexpr uint64_t kLaterInput = UINT64_MAX;
 
     void add(ServerId server) { servers.push_back(server); }
     void add(LogIndex index) { indexes.push_back(index); }
@@ -36,6 +41,7 @@ struct Subject {
         terms.insert(terms.end(), other.terms.begin(), other.terms.end());
         clients.insert(clients.end(), other.clients.begin(), other.clients.end());
         commands.insert(commands.end(), other.commands.begin(), other.commands.end());
+        if (request == 0) request = other.request;
     }
 };
 

@@ -19,6 +19,8 @@ const char* name_of(TraceKind kind) {
             return "fault";
         case TraceKind::Check:
             return "check";
+        case TraceKind::Step:
+            return "step";
     }
     return "?";
 }

@@ -19,6 +19,7 @@ enum class TraceKind : uint8_t {
     Client,   // a client's fiber continues, after a reply, a timeout or an invocation
     Fault,    // a fault begins or ends: crash, restart, partition, ...
     Check,    // a finding of an oracle, or a check of the timeline
+    Step,     // a step of the timeline begins
 };
 const char* name_of(TraceKind kind);  // "deliver", "lost", ...
 
@@ -31,6 +32,13 @@ enum class FaultKind : uint8_t {
     Request,  // of the operator
 };
 
+// What a reader may look for, besides the kind of the event.
+enum class TraceTopic : uint8_t {
+    None,
+    Leadership,  // `server` begins or ends to lead
+    Log,         // a line that a library has logged
+};
+
 struct TraceEvent {
     uint64_t number = 0;  // number of the event in the run, from 1
     Instant at;           // true time since the beginning of the run
@@ -40,12 +48,17 @@ struct TraceEvent {
     std::string words;  // e.g. "AppendEntries term 3 prev (5, 2) entries 6..8 commit 5 -> success"
     FaultKind fault = FaultKind::Process;
     std::vector<ServerId> concerned = {};  // by a fault of the network
+    TraceTopic topic = TraceTopic::None;
+    std::string gist = {};  // of a Leadership: "leads term 3"
 };
 
 class TraceSink {
  public:
     virtual ~TraceSink() = default;
     virtual void on_event(const TraceEvent& event) = 0;
+    // The server is about to handle an input, which may end the process. The words are "receives
+    // ..." or the like. `number` is the event in which it arrived; a busy server handles it later.
+    virtual void on_input(const TraceEvent& /*input*/) {}
 };
 
 }  // namespace wavetank

@@ -34,6 +34,8 @@ struct Abilities {
     bool keeps_damage = false;
     // A new leader may leave old entries as they are until a client writes (paper figure 2).
     bool may_wait_for_write = false;
+    // It may keep an input until its disk is done, and then calls World::begin_input itself.
+    bool queues_inputs = false;
     // Admin requests that it must never get: to add a server that was removed before, to transfer
     // the leadership, and to remove itself.
     bool refuses_old_ids = false;

@@ -183,11 +183,16 @@ inline void World::offer(Node& node, const EventQueue::What& input) {
 
 void World::deliver(Node& node, const EventQueue::What& input) {
     if (input.kind == EventKind::PeerMessage) {
-        node.on_message({.input = &peer_flights_[input.subject].input});
+        const Input& message = peer_flights_[input.subject].input;
+        const Recv& recv = *std::get_if<Recv>(&message);
+        give(node, TraceKind::Deliver, recv.from, [&] { return words_of_arrival(recv); });
+        node.on_message({.input = &message});
         peer_flights_.give_back(input.subject);
     } else if (input.kind == EventKind::DiskDone) {
+        give(node, TraceKind::Durable, {}, [] { return "learns the result of its last write"; });
         node.on_disk_done();
     } else if (input.kind == EventKind::Deadline) {
+        give(node, TraceKind::Wake, {}, [] { return "its timer fires"; });
         node.on_deadline();
     } else if (input.kind == EventKind::ClientRequest) {
         deliver_request(node, request_flights_[input.subject].request);
@@ -202,6 +207,7 @@ void World::deliver(Node& node, const EventQueue::What& input) {
 
 void World::deliver_request(Node& node, const ClientRequest& request) {
     if (tracing()) trace({TraceKind::Deliver, node.id(), {}}, words_of(request));
+    give(node, TraceKind::Deliver, {}, [&] { return "receives " + words_of(request); });
     node.on_request(request);
 }
 
@@ -226,7 +232,9 @@ void World::take_turn(Node& node, const std::vector<EventQueue::What>& inputs) {
     std::size_t done = 0;
     node.take_turn([&] {
         deliver(node, inputs[done]);
-        return ++done < inputs.size();
+        if (++done < inputs.size()) return true;
+        give(node, TraceKind::Wake, {}, [] { return kEndsTurn; });
+        return false;
     });
     for (; done < inputs.size(); ++done) lose(inputs[done]);
     if (node.running()) begin_turn(node);
@@ -382,6 +390,7 @@ void World::start(uint32_t position) {
     if (node.running()) return;
     digest_.add(position);
     if (tracing()) trace({TraceKind::Fault, node.id(), {}}, "starts");
+    give(node, TraceKind::Fault, {}, [] { return "starts from its disk"; });
     const bool started = node.start();
     ++condition_version_;
     if (started) return;
@@ -490,6 +499,7 @@ bool World::take_snapshot(uint32_t position) {
     if (node.abilities().guards_admin_requests) {
         ask(position, RequestKind::TakeSnapshot, "");
     } else {
+        give(node, TraceKind::Wake, {}, [] { return "is told to take a snapshot"; });
         node.take_snapshot();
     }
     return true;
@@ -502,7 +512,12 @@ void World::release(Network::Direction direction) {
 void World::trace(TraceLine line, std::string words) {
     if (trace_ == nullptr) return;
     trace_->on_event(TraceEvent{counts_.events, now_, line.kind, line.server, line.peer,
-                                std::move(words), line.fault, std::move(line.concerned)});
+                                std::move(words), line.fault, std::move(line.concerned), line.topic,
+                                std::move(line.gist)});
+}
+
+void World::describe_input(const TraceLine& line, std::string words) {
+    given_input_ = {counts_.events, now_, line.kind, line.server, line.peer, std::move(words)};
 }
 
 void World::trace_fault(const Node& node, FaultKind kind, const char* what) {
@@ -526,6 +541,8 @@ void World::trace_step(const Raft& raft, const Input& input, const Output& outpu
     if (std::holds_alternative<Propose>(input) || std::holds_alternative<Read>(input)) {
         line.kind = TraceKind::Client;
     }
+    line.gist = words_of_leadership(output);
+    if (!line.gist.empty()) line.topic = TraceTopic::Leadership;
     trace(line, words_of_step(raft, part == StepPart::Drain ? nullptr : &input, output));
 }
 

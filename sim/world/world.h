@@ -63,6 +63,7 @@ class World {
     Stepped step();
     // The server to which the next event happens; zero if there is none.
     ServerId server_of_next_event();
+    Instant time_of_next_event() { return queue_.empty() ? Instant::never() : queue_.first().at; }
     Instant now() const { return now_; }
     const RunCounts& counts() const { return counts_; }
     uint64_t digest() const { return digest_.value(); }
@@ -132,7 +133,8 @@ class World {
     // For servers of a library: one has handled an event, saved or loaded a snapshot, got the first
     // error of its disk, or transferred its leadership.
     void on_library_step(const LibraryStep& step);
-    void on_library_snapshot(bool loaded);
+    void on_library_save() { ++counts_.snapshots_taken; }
+    void on_library_load(ServerId server, LogIndex index, bool starts);
     void on_library_disk_error(ServerId server, DiskError error, bool first);
     void on_library_transfer() { ++counts_.transfers_done; }
     // Called before a write reaches its disk. Returns true if the server must crash at the end of
@@ -166,8 +168,18 @@ class World {
         ServerId peer;
         FaultKind fault = FaultKind::Process;
         std::vector<ServerId> concerned = {};
+        TraceTopic topic = TraceTopic::None;
+        std::string gist = {};
     };
     void trace(TraceLine line, std::string words);
+    // The input that a server was given last; only described while tracing.
+    const TraceEvent& given_input() const { return given_input_; }
+    // A server begins to handle this input.
+    void begin_input(const TraceEvent& input) {
+        ++inputs_;
+        if (tracing()) trace_->on_input(input);
+    }
+    const uint64_t& inputs() const { return inputs_; }
 
  private:
     struct PeerFlight {
@@ -211,6 +223,13 @@ class World {
     // The node handles this input now, or in a turn.
     void offer(Node& node, const EventQueue::What& input);
     void deliver(Node& node, const EventQueue::What& input);
+    // Call this just before the node gets an input. `words` returns them, if they are needed.
+    template <class Words>
+    void give(const Node& node, TraceKind kind, ServerId from, const Words& words) {
+        if (tracing()) describe_input({kind, node.id(), from}, words());
+        if (!node.abilities().queues_inputs) begin_input(given_input_);
+    }
+    void describe_input(const TraceLine& line, std::string words);
     uint64_t payload_of(const EventQueue::What& input);
     void lose(const EventQueue::What& what);
     void begin_turn(Node& node);
@@ -241,6 +260,8 @@ class World {
     Observer* observer_;
     LogIndex applied_;  // the highest index that any server has applied
     TraceSink* trace_;
+    TraceEvent given_input_;
+    uint64_t inputs_ = 0;
     ClientPort* client_port_ = nullptr;
     Fate fate_;  // empty: no write makes a server crash
     Network network_;

@@ -43,6 +43,10 @@ void World::deliver_bytes(Node& node, uint32_t number) {
     }
     if (observer_ != nullptr) observer_->on_library_arrival(node.id(), sender, flight.name);
     library_traffic_ -= {1, flight.message.size()};
+    give(node, TraceKind::Deliver, sender, [&] {
+        return fmt::format("receives from server {}: {}", sender.value(),
+                           words_of_bytes(flight.message));
+    });
     node.on_message({.from = sender, .bytes = flight.message});
     bytes_flights_.give_back(number);
 }
@@ -52,7 +56,11 @@ void World::on_library_step(const LibraryStep& step) {
     digest_.add(facts.term.value() << 32 ^ facts.commit.value());
     if (step.wins) ++counts_.elections_won;
     if (step.wins && tracing()) {
-        trace({TraceKind::Wake, step.server, {}}, fmt::format("leads term {}", facts.term.value()));
+        const std::string words = fmt::format("leads term {}", facts.term.value());
+        TraceLine line{TraceKind::Wake, step.server, {}};
+        line.topic = TraceTopic::Leadership;
+        line.gist = words;
+        trace(std::move(line), words);
     }
     member_history_.on_step(step.server, facts, now_);
     const LogIndex known = committed_.index;
@@ -61,8 +69,13 @@ void World::on_library_step(const LibraryStep& step) {
     if (observer_ != nullptr) observer_->on_library_step(step);
 }
 
-void World::on_library_snapshot(bool loaded) {
-    ++(loaded ? counts_.snapshots_installed : counts_.snapshots_taken);
+void World::on_library_load(ServerId server, LogIndex index, bool starts) {
+    if (!starts) ++counts_.snapshots_installed;
+    if (tracing()) {
+        trace({TraceKind::Wake, server, {}},
+              fmt::format("loads a snapshot up to entry {}", index.value()));
+    }
+    if (observer_ != nullptr) observer_->on_library_load(server, index);
 }
 
 void World::on_library_disk_error(ServerId server, DiskError error, bool first) {

@@ -4,6 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <ctime>
+#include <map>
+
 #include "core/application/application.h"
 #include "core/base/check.h"
 #include "scenarios/run/runner.h"
@@ -64,6 +67,80 @@ struct Fragile final : Jobs {
 };
 TEST(ContractCheck, ACrashIsReportedWithItsCommand) {
     EXPECT_THAT(check<Fragile>(), AllOf(HasSubstr("with the command '"), HasSubstr("signal 6")));
+}
+
+// A key is there for 1.5 s.
+struct Leases : Application {
+    std::map<std::string, Instant> ends;
+
+    std::string apply(const Command& command) override {
+        ends[std::string(command.text)] = command.time + milliseconds(1500);
+        return "ok";
+    }
+    std::string query(std::string_view key) const override {
+        return ends.contains(std::string(key)) ? "held" : "free";
+    }
+    void pass(Instant now) override {
+        std::erase_if(ends, [&](const auto& each) { return each.second <= now; });
+    }
+    Instant due() const override {
+        Instant first = Instant::never();
+        for (const auto& [key, end] : ends) first = std::min(first, end);
+        return first;
+    }
+    void state(Archive& archive) override { archive(ends); }
+    std::vector<std::string> examples() const override { return {"1 {key}", "1 ?{key}"}; }
+};
+struct NeverDue final : Leases {
+    Instant due() const override { return Instant::never(); }
+};
+struct DueLate final : Leases {
+    Instant due() const override { return saturated(Leases::due(), milliseconds(10)); }
+};
+struct AlwaysDue final : Leases {
+    void pass(Instant) override {}
+};
+// Its answers follow the time, which needs no timer.
+struct WithAge final : Leases {
+    Instant now;
+    void pass(Instant time) override { Leases::pass(now = time); }
+    std::string query(std::string_view) const override { return to_string(now); }
+    void state(Archive& archive) override { archive(ends, now); }
+};
+TEST(ContractCheck, AWrongDueIsNamed) {
+    EXPECT_EQ(check<Leases>(), "");
+    EXPECT_EQ(check<WithAge>(), "");
+    EXPECT_THAT(check<NeverDue>(), AllOf(HasSubstr("due() is wrong: it says never"),
+                                         HasSubstr("from 'held' to 'free'")));
+    EXPECT_THAT(check<DueLate>(), HasSubstr("due() is wrong: it says "));
+    EXPECT_THAT(check<AlwaysDue>(), HasSubstr("due() is wrong: it still says"));
+}
+
+struct WithWallClock final : Leases {
+    std::string apply(const Command& command) override {
+        return Leases::apply(command) + std::to_string(std::time(nullptr) % 7);
+    }
+};
+struct OnlyLooksAtTheClock final : Leases {
+    std::string apply(const Command& command) override {
+        return std::time(nullptr) > 0 ? Leases::apply(command) : "";
+    }
+};
+TEST(ContractCheck, TheClockOfTheHostIsNamed) {
+    EXPECT_THAT(check<WithWallClock>(),
+                AllOf(HasSubstr("not deterministic"), HasSubstr("reads the clock of its host")));
+    EXPECT_EQ(check<OnlyLooksAtTheClock>(), "");
+}
+
+struct CountsQueries final : Leases {
+    mutable uint64_t asked = 0;
+    std::string query(std::string_view key) const override { return ++asked, Leases::query(key); }
+    std::string apply(const Command& command) override {
+        return Leases::apply(command) + std::to_string(asked);
+    }
+};
+TEST(ContractCheck, AQueryChangesTheState) {
+    EXPECT_THAT(check<CountsQueries>(), HasSubstr("a query changes the state"));
 }
 
 struct Misspelt final : Jobs {

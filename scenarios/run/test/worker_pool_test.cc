@@ -155,7 +155,10 @@ std::string earlier_runs(const std::function<void(uint64_t, int, RunProgress&)>&
                 act(task.seed, earlier, *report.progress);
                 return std::to_string(earlier++);
             },
-        .done = [&](const TaskResult& ended) { counts += std::get<std::string>(ended.result); }};
+        .done =
+            [&](const TaskResult& ended) {
+                counts += std::get<std::string>(ended.result) + (ended.failed_before ? "!" : "");
+            }};
     EXPECT_TRUE(run_in_workers({.runs_leave_state = true}, hooks).ok());
     return counts;
 }
@@ -169,9 +172,9 @@ TEST(WorkerPool, AWorkerIsKeptUntilARunLeavesState) {
 TEST(WorkerPool, OnlyAFailureOfANewWorkerCounts) {
     EXPECT_EQ(earlier_runs(
                   [](uint64_t seed, int, RunProgress& run) { run.needs_new_worker = seed == 3; }),
-              "010012");
+              "010!012");
     EXPECT_EQ(earlier_runs([](uint64_t, int earlier, RunProgress&) { CHECK(earlier < 2); }),
-              "010101");
+              "010!10!1");
 }
 
 TEST(WorkerPool, AnAbortFailsOneSeedAndReportsItsOutput) {

@@ -1,7 +1,7 @@
 if(NOT wavetank_IS_TOP_LEVEL)
     return()
 endif()
-set(maelstrom_sources adapter.cc clients.h trial.h node_time.c node_time.h node_threads.c node_threads.h)
+set(maelstrom_sources adapter.cc clients.h complaints.h trial.h node_time.c node_time.h node_threads.c node_threads.h)
 # A program in this folder as systems/NAME.so.
 function(maelstrom_system name program)
     set(library ${PROJECT_BINARY_DIR}/systems/${name}.so)
@@ -50,6 +50,18 @@ foreach(case error_13 error_20 error_21 error_22 error_30)
     maelstrom_case(${case} one_client)
 endforeach()
 maelstrom_case(steady_clock odd_clocks)
+
+# Nodes whose output is not understood are told why.
+function(maelstrom_mistake case message)
+    maelstrom_case(${case} several_clients)
+    set_tests_properties(maelstrom_${case} PROPERTIES PASS_REGULAR_EXPRESSION "${message}")
+endfunction()
+maelstrom_mistake(no_in_reply_to "has no[ \n]+in_reply_to")
+maelstrom_mistake(other_in_reply_to "has not[ \n]+sent that")
+maelstrom_mistake(no_ok "must[ \n]+be[ \n]+(read|write|cas)_ok")
+maelstrom_mistake(no_newline "no[ \n]+newline")
+maelstrom_mistake(no_flush "flush")
+maelstrom_mistake(log_on_stdout "standard[ \n]+error")
 
 # Nodes with threads.
 function(maelstrom_repeats name)

@@ -28,6 +28,7 @@
 #include <vector>
 
 #include "clients.h"
+#include "complaints.h"
 #include "node_time.h"
 #include "trial.h"
 
@@ -93,6 +94,10 @@ Pipe open_pipe() {
 constexpr int64_t kDay = 86'400'000'000'000;
 constexpr int64_t kDecade = 3650 * kDay;
 
+// Maelstrom waits as long for the answers to `init`.
+constexpr int64_t kInitTime = 10'000'000'000;
+constexpr std::size_t kShownMax = 200;
+
 class Node;
 
 // What the nodes of a run share.
@@ -101,6 +106,8 @@ struct Cluster {
     int64_t first_time = 0;     // on the clock of the first server, when the run began
     Numbers numbers = {};
     MaelstromClients clients = {};
+    wavetank::Complaints complaints = {};
+    bool has_answered = false;  // any node, even `init`
     // That has last answered a client. Most nodes answer only when they lead.
     const Node* leader = nullptr;
 
@@ -138,7 +145,9 @@ class Node {
     void pass_on(const std::string& line);
     void pass_on_message(const std::string& line);
     void ask(MaelstromClients::Request request, json body);
-    void answer(const std::string& client, const json& body);
+    void answer(const std::string& client, const json& body, const std::string& line);
+    void drop(const std::string& type, const std::string& why);
+    void check_silence();
 
     wt_host* host_;
     Cluster* cluster_;
@@ -154,6 +163,9 @@ class Node {
     std::string written_;  // both have an incomplete line at the end
     std::string logged_;
     int64_t waits_until_ = 0;
+    const int64_t started_ = now_;
+    bool has_written_ = false;
+    bool logs_messages_ = false;
     std::set<uint64_t> received_;
 };
 
@@ -265,14 +277,45 @@ void Node::go_on() {
         const struct turn next = {now_, wt_random(host_)};
         if (::write(turn_, &next, sizeof next) != sizeof next) has_ended();
         wait();
-        for (const std::string& line : take_lines(&logged_)) wt_log(host_, line.c_str());
+        for (const std::string& line : take_lines(&logged_)) {
+            logs_messages_ |= line.find("init_ok") != std::string::npos;
+            wt_log(host_, line.c_str());
+        }
         for (const std::string& line : take_lines(&written_)) pass_on(line);
     } while (!input_lines_.empty());
+    check_silence();
     if (waits_until_ == INT64_MAX) return;
     wt_wake_at(host_, wt_now(host_) + std::clamp<int64_t>(waits_until_ - now_, 1000, kDecade));
 }
 
+// The message has no effect.
+void Node::drop(const std::string& type, const std::string& why) {
+    if (cluster_->complaints.is_one_too_many(type)) give_up(why);
+    wt_log(host_, ("the adapter drops this: the node " + why).c_str());
+}
+
+void Node::check_silence() {
+    if (written_.ends_with('}')) {
+        drop("", "writes a message with no newline after it: " + written_.substr(0, kShownMax));
+    }
+    if (cluster_->has_answered || now_ - started_ < kInitTime) return;
+    const std::string what = "has not answered init with init_ok for 10 s";
+    if (has_written_) give_up(what);
+    if (logs_messages_)
+        give_up(what + ": it writes that to standard error, not to standard output");
+    give_up(what + ", and has written no line; it must flush standard output after each message");
+}
+
 void Node::pass_on(const std::string& line) {
+    has_written_ = true;
+    cluster_->complaints.understood("");
+    const std::size_t begin = line.find_first_not_of(" \t\r");
+    if (begin == std::string::npos || line[begin] != '{') {
+        give_up("writes what is no message; a log belongs on standard error: " + line);
+    }
+    if (line.find('}') == std::string::npos) {
+        give_up("writes what is no message; each must be on one line: " + line);
+    }
     try {
         pass_on_message(line);
     } catch (const json::exception& error) {
@@ -282,8 +325,12 @@ void Node::pass_on(const std::string& line) {
 
 void Node::pass_on_message(const std::string& line) {
     const json message = json::parse(line);
-    const std::string to = message.value("dest", "");
-    if (to[0] == 'c') return answer(to, message.at("body"));
+    for (const char* field : {"dest", "body"}) {
+        if (!message.contains(field))
+            give_up("writes a message without " + std::string(field) + ": " + line);
+    }
+    const std::string to = message.at("dest");
+    if (to[0] == 'c') return answer(to, message.at("body"), line);
     uint32_t id = host_->servers;
     while (id > 0 && cluster_->name_of(id) != to) --id;
     if (id == 0) {
@@ -342,22 +389,42 @@ bool is_result(int code, int kind) {
     return (code == 20 && kind != WT_WRITE) || (code == 22 && kind == WT_CAS);
 }
 
-void Node::answer(const std::string& client, const json& body) {
-    const auto request =
-        cluster_->clients.close({.name = client, .msg_id = body.value("in_reply_to", uint64_t{0})});
+const char* type_of_success(int kind) {
+    return kind == WT_READ ? "read_ok" : kind == WT_WRITE ? "write_ok" : "cas_ok";
+}
+
+void Node::answer(const std::string& client, const json& body, const std::string& line) {
+    const std::string type = body.value("type", "");
+    const MaelstromClients::Sender asker{client, body.value("in_reply_to", uint64_t{0})};
+    if (!body.contains("in_reply_to")) {
+        return drop(type, "writes an answer whose body has no in_reply_to: " + line);
+    }
+    if (!cluster_->clients.has_sent(asker)) {
+        return drop(type, "answers msg_id " + std::to_string(asker.msg_id) + ", but " + client +
+                              " has not sent that: " + line);
+    }
+    cluster_->complaints.understood(type);
+    cluster_->has_answered = true;
+    const auto request = cluster_->clients.close(asker);
     if (!request || request->kind == MaelstromClients::kInit) return;
+    if (type != "error" && type != type_of_success(request->kind)) {
+        give_up("answers with the type '" + type + "'; it must be " +
+                type_of_success(request->kind) + " or error: " + line);
+    }
     const auto reply = [&](const std::optional<std::string>& value) {
         cluster_->leader = this;
         wt_reply(host_, request->number,
                  value ? wt_of(value->data(), value->size()) : wt_of(nullptr, 0));
     };
-    if (body.value("type", "") == "error") {
+    if (type == "error") {
         const int code = body.value("code", 0);
         if (is_result(code, request->kind)) return reply(std::nullopt);
+        wt_log(host_, ("answers with " + body.dump()).c_str());
         if (is_definite(code)) wt_refuse(host_, request->number, 0);
         return;
     }
     if (request->kind != WT_READ) return reply("");
+    if (!body.contains("value")) give_up("answers with a read_ok that has no value: " + line);
     const json& value = body.at("value");
     if (value.is_null()) return reply(std::nullopt);
     reply(cluster_->numbers.text(value));

@@ -36,6 +36,15 @@ class MaelstromClients {
         return {.name = client.name, .msg_id = ++client.msg_id};
     }
 
+    // True if this client has ever sent this request.
+    bool has_sent(const Sender& asker) const {
+        for (const Client& client : clients_) {
+            if (client.name == asker.name)
+                return asker.msg_id >= 1 && asker.msg_id <= client.msg_id;
+        }
+        return false;
+    }
+
     // Returns the request that a message answers, or nothing if no client waits for this message.
     std::optional<Request> close(const Sender& asker) {
         for (Client& client : clients_) {

@@ -2,7 +2,9 @@
 #include "sim/check/clients/replies.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
+#include <sstream>
 #include <utility>
 
 #include "core/server/session_command.h"
@@ -22,6 +24,39 @@ std::string shortened(const std::string& text) {
     return text.size() <= kLengthMax ? text : text.substr(0, kLengthMax) + "...";
 }
 
+constexpr std::size_t kCommandsShown = 5;
+constexpr std::size_t kPassesShown = 2;
+
+std::string shown_reply(const std::string& reply) {
+    return reply.empty() ? "" : words_of_command(reply);
+}
+
+std::string seconds_of(Instant time) {
+    const std::string exact = to_string(time);
+    return exact.substr(0, exact.size() - 3);
+}
+
+std::vector<std::string> words_in(const std::string& text) {
+    std::istringstream words(text);
+    return {std::istream_iterator<std::string>(words), {}};
+}
+
+struct Wrong {
+    std::string_view command;
+    std::string_view complaint;
+};
+
+// What a command is about: its first argument that the complaint names, or else its first one.
+// Empty if it has none.
+std::string key_of(const Wrong& wrong) {
+    const std::vector<std::string> words = words_in(words_of_command(wrong.command));
+    if (words.size() < 2) return "";
+    const std::vector<std::string> named = words_in(std::string(wrong.complaint));
+    const auto found =
+        std::find_first_of(words.begin() + 1, words.end(), named.begin(), named.end());
+    return found != words.end() ? *found : words[1];
+}
+
 // Where each operation may stand.
 struct Window {
     std::size_t from = 0;
@@ -37,7 +72,8 @@ class Replay {
           history_(history),
           findings_(findings),
           windows_(history.size()),
-          operation_at_(log.size() + 1, kNowhere) {}
+          operation_at_(log.size() + 1, kNowhere),
+          replies_(log.size() + 1) {}
 
     // `name` says in findings which state machine this is.
     void run(Machine& fresh, const char* name) {
@@ -57,6 +93,55 @@ class Replay {
     }
     std::string who(std::size_t operation) const {
         return phrase("client {}", history_[operation].client);
+    }
+
+    std::string_view body_at(std::size_t place) const {
+        return decode_session_command(log_[place - 1].payload.bytes())->body;
+    }
+
+    // The last commands up to this place that name the same thing as the wrong one, with the calls
+    // of `pass` among them that had something to do. Findings get the event of this place.
+    std::vector<Fact> lead_up(std::size_t place, const Wrong& wrong) {
+        if (place == 0) return {};
+        const Replies::When when = log_[place - 1].first;
+        if (when.event != 0) findings_.now(when.event, when.at);
+        const std::string key = shared_key(place, key_of(wrong));
+        std::map<std::pair<std::size_t, bool>, Fact> facts;
+        std::size_t first = place;
+        for (std::size_t at = place; at > 0 && facts.size() < kCommandsShown; --at) {
+            if (!log_[at - 1].executed) continue;
+            const std::string words = words_of_command(body_at(at));
+            if (!key.empty() && std::ranges::count(words_in(words), key) == 0) continue;
+            first = at;
+            facts[{at, true}] =
+                at_place(at, phrase("'{}' -> '{}'", words, shown_reply(replies_[at])));
+        }
+        std::size_t passes = 0;
+        for (auto pass = passes_.rbegin(); pass != passes_.rend() && passes < kPassesShown;
+             ++pass) {
+            if (pass->first <= first) break;
+            facts[{pass->first, false}] =
+                at_place(pass->first, phrase("pass(), due since {} s", seconds_of(pass->second)));
+            ++passes;
+        }
+        std::vector<Fact> in_order;
+        for (auto& [order, fact] : facts) in_order.push_back(std::move(fact));
+        return in_order;
+    }
+
+    // Empty if no earlier command has this word, as with a value that is unique.
+    std::string shared_key(std::size_t place, const std::string& key) const {
+        for (std::size_t at = place - 1; at > 0; --at) {
+            if (!log_[at - 1].executed) continue;
+            if (std::ranges::count(words_in(words_of_command(body_at(at))), key) > 0) return key;
+        }
+        return "";
+    }
+
+    Fact at_place(std::size_t place, const std::string& what) const {
+        const Replies::Applied& entry = log_[place - 1];
+        return {phrase("entry {}", entry.index), phrase("{} s: {}", seconds_of(entry.time), what),
+                entry.first.event};
     }
 
     // Finds the command of each operation in the log.
@@ -125,27 +210,30 @@ class Replay {
 
     void apply(Machine& fresh, std::size_t place) {
         const Replies::Applied& entry = log_[place - 1];
+        if (const Instant due = fresh.due(); due <= entry.time) passes_.emplace_back(place, due);
         fresh.pass(entry.time);
         if (!entry.executed) return;
         const auto command = decode_session_command(entry.payload.bytes());
-        const std::string reply =
+        const std::string& reply = replies_[place] =
             fresh.apply({command->body, entry.index, entry.time, command->session});
         // This may take as long as the state is large. So it is asked less often for a long log.
         const bool asks = place % (1 + log_.size() / kComplaintsMax) == 0;
         if (const std::string complaint = asks ? fresh.complaint() : ""; !complaint.empty()) {
-            findings_.report(kApplicationRule, "after '{}' at index {}: {}",
-                             words_of_command(command->body), entry.index, complaint);
+            findings_.report(kApplicationRule, lead_up(place, {command->body, complaint}),
+                             "after '{}' at index {}: {}", words_of_command(command->body),
+                             entry.index, complaint);
             return;
         }
         const std::size_t operation = operation_at_[place];
         if (operation == kNowhere || !answered(operation)) return;
         if (history_[operation].result == reply) return;
-        findings_.report(kReplies,
-                         {{who(operation), phrase("gets the reply '{}' to '{}'",
-                                                  shortened(history_[operation].result),
-                                                  shortened(history_[operation].command.body))},
-                          {name_, phrase("replies '{}' at that place, index {}", shortened(reply),
-                                         entry.index)}},
+        std::vector<Fact> facts = lead_up(place, {command->body, ""});
+        facts.push_back({who(operation), phrase("gets the reply '{}' to '{}'",
+                                                shortened(history_[operation].result),
+                                                shortened(history_[operation].command.body))});
+        facts.push_back(
+            {name_, phrase("replies '{}' at that place, index {}", shortened(reply), entry.index)});
+        findings_.report(kReplies, std::move(facts),
                          "a reply does not fit the order of the commands");
     }
 
@@ -173,14 +261,16 @@ class Replay {
             return at == 0 ? LogIndex() : log_[at - 1].index;
         };
         const Operation& query = history_[operation];
-        findings_.report(
-            kReplies,
-            {{who(operation), phrase("gets the answer '{}' to the query '{}'",
-                                     shortened(query.result), shortened(query.command.body))},
-             {name_, phrase("answers that nowhere from index {} to {}; there it answers '{}'",
-                            index(windows_[operation].from), index(place),
-                            shortened(fresh.query(query.command.body)))}},
-            "an answer to a query is out of date, or was never right");
+        std::vector<Fact> facts = lead_up(place, {query.command.body, ""});
+        facts.push_back(
+            {who(operation), phrase("gets the answer '{}' to the query '{}'",
+                                    shortened(query.result), shortened(query.command.body))});
+        facts.push_back(
+            {name_, phrase("answers that nowhere from index {} to {}; there it answers '{}'",
+                           index(windows_[operation].from), index(place),
+                           shortened(fresh.query(query.command.body)))});
+        findings_.report(kReplies, std::move(facts),
+                         "an answer to a query was not true at any time while the query was open");
     }
 
     const char* name_ = "";
@@ -190,19 +280,22 @@ class Replay {
     Findings& findings_;
     std::vector<Window> windows_;            // by operation
     std::vector<std::size_t> operation_at_;  // by place
-    std::vector<std::size_t> queries_;       // answered ones, in the order in which they were sent
-    std::size_t next_ = 0;                   // the first query that may only stand later
-    std::vector<std::size_t> open_;          // may stand here or later
+    std::vector<std::string> replies_;       // of the fresh state machine, by place
+    std::vector<std::pair<std::size_t, Instant>>
+        passes_;                        // places at which it was due, and since when
+    std::vector<std::size_t> queries_;  // answered ones, in the order in which they were sent
+    std::size_t next_ = 0;              // the first query that may only stand later
+    std::vector<std::size_t> open_;     // may stand here or later
 };
 
 }  // namespace
 
-void Replies::on_apply(const AppliedEntry& entry) {
+void Replies::on_apply(const AppliedEntry& entry, When when) {
     if (!log_.empty() && entry.index != log_.back().index.next()) return;
-    log_.push_back({entry.index, entry.entry.payload, entry.time, entry.executed});
+    log_.push_back({entry.index, entry.entry.payload, entry.time, entry.executed, when});
 }
 
-void Replies::on_apply_again(const AppliedEntry& entry) {
+void Replies::on_apply_again(const AppliedEntry& entry, When when) {
     if (!log_.empty() && entry.index <= log_.back().index && entry.index >= log_.front().index) {
         const std::size_t place = entry.index.value() - log_.front().index.value();
         const Applied& known = log_[place];
@@ -211,7 +304,7 @@ void Replies::on_apply_again(const AppliedEntry& entry) {
         if (same) return;
         log_.resize(place);
     }
-    on_apply(entry);
+    on_apply(entry, when);
 }
 
 void Replies::judge(std::unique_ptr<Machine> fresh, const std::vector<Operation>& history,

@@ -31,20 +31,26 @@ namespace wavetank {
 
 class Replies {
  public:
+    struct When {
+        uint64_t event;
+        Instant at;
+    };
     // A committed entry, as the first server applied it.
     struct Applied {
         LogIndex index;
         Payload payload;
         Instant time;  // of the log
         bool executed = false;
+        When first;
     };
     // Entries that are not the next ones are ignored. The first one may have any index.
-    void on_apply(const AppliedEntry& entry);
+    void on_apply(const AppliedEntry& entry, When when = {});
     // The same after disks were restored from copies. The servers apply entries again, and others
     // take the place of those that were lost.
-    void on_apply_again(const AppliedEntry& entry);
+    void on_apply_again(const AppliedEntry& entry, When when = {});
     Watches& watches() { return watches_; }
-    // Called at the end. `fresh` has applied nothing.
+    // Called at the end. `fresh` has applied nothing. A finding has the event in which its entry
+    // was first applied, and the commands that led to it.
     void judge(std::unique_ptr<Machine> fresh, const std::vector<Operation>& history,
                Findings& findings) const;
 

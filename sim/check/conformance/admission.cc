@@ -123,19 +123,19 @@ void AdmissionOracle::judge_passed_on(const ServerStep& step, std::vector<Passed
 }
 
 void AdmissionOracle::report_read(const ServerStep& step, uint64_t ticket) {
-    findings_.report(kAnswers,
-                     "server {} ({}, term {}) does not answer read {}, although a majority has "
-                     "confirmed its round or its leadership has ended",
-                     step.server.id, name_of(step.now.role), step.now.current_term, ticket);
+    findings_.report(
+        kAnswers, "server {} ({}, term {}) does not answer read {}, although {}", step.server.id,
+        name_of(step.now.role), step.now.current_term, ticket,
+        step.leads_on ? "a majority has confirmed its round" : "its leadership has ended");
 }
 
 void AdmissionOracle::judge_failed(const Observation& now) {
     if (!now.output->write.id && now.output->sends.empty() && now.role != Role::Leader) return;
     findings_.report(kAnswers,
                      "the disk of server {} has failed, but the server continues as {} of term {}: "
-                     "it sends {} messages and write {} (0: none)",
+                     "it sends {} messages and begins {} write",
                      now.server, name_of(now.role), now.current_term,
-                     uint64_t{now.output->sends.size()}, now.output->write.id);
+                     uint64_t{now.output->sends.size()}, now.output->write.id ? "a" : "no");
 }
 
 void AdmissionOracle::judge_removed(const ServerStep& step, std::size_t open) {
@@ -172,30 +172,39 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
     const ServerShadow& server = step.server;
     const auto* propose = std::get_if<Propose>(step.now.input);
     if (propose == nullptr || propose->ticket != done.ticket) return;
-    bool has_reason = true;
     if (done.status == ProposeStatus::Accepted && leaders_.transfers(step)) {
         findings_.report(kRefusals,
                          "server {}, leader of term {}, accepts proposal {} during a leadership "
                          "transfer, which delays the next leader",
                          server.id, step.now.current_term, done.ticket);
     }
+    const Options& options = server.options;
+    std::string facts;
     if (done.status == ProposeStatus::Busy) {
         uint64_t bytes = 0;
         for (const Payload& command : propose->commands) bytes += command.size();
-        has_reason = open >= server.options.open_proposals_max ||
-                     (step.leads_on && leaders_.may_refuse_commands(step, bytes));
-    } else if (done.status == ProposeStatus::NotLeader) {
-        has_reason = step.now.role != Role::Leader &&
-                     !(hears_a_leader(step) && server.options.forward_proposals &&
-                       !propose->commands.empty());
+        if (open >= options.open_proposals_max) return;
+        if (step.leads_on && leaders_.may_refuse_commands(step, bytes)) return;
+        facts = phrase("{} proposals are open, and the limit is {}", uint64_t{open},
+                       uint64_t{options.open_proposals_max});
+        if (step.leads_on) {
+            facts += phrase(
+                "; {} bytes are uncommitted, it has {} more, and the limit is {}; no transfer is "
+                "under way",
+                step.now.uncommitted_bytes, bytes, uint64_t{options.uncommitted_bytes_max});
+        }
+    } else if (done.status == ProposeStatus::NotLeader && step.now.role == Role::Leader) {
+        facts = "it leads";
+    } else if (done.status == ProposeStatus::NotLeader && hears_a_leader(step) &&
+               options.forward_proposals && !propose->commands.empty()) {
+        facts = "it hears a leader, and must forward proposals";
+    } else {
+        return;
     }
-    if (has_reason) return;
     findings_.report(kRefusals,
-                     "server {} ({}, term {}) answers proposal {} with \"{}\" without a reason; "
-                     "{} proposals are open, and the limit is {}",
+                     "server {} ({}, term {}) answers proposal {} with \"{}\" without a reason; {}",
                      server.id, name_of(step.now.role), step.now.current_term, done.ticket,
-                     done.status == ProposeStatus::Busy ? "busy" : "not the leader", uint64_t{open},
-                     uint64_t{server.options.open_proposals_max});
+                     done.status == ProposeStatus::Busy ? "busy" : "not the leader", facts);
 }
 
 void AdmissionOracle::judge_read(const ServerStep& step, const ReadDone& done,

@@ -7,6 +7,7 @@
 #include "core/base/text.h"
 #include "core/env/administration.h"
 #include "core/env/request_id.h"
+#include "sim/observe/words.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -34,27 +35,25 @@ ReplyStatus reply_to_operator(Status status) {
     return status == Status::Unknown ? ReplyStatus::Unknown : ReplyStatus::Refused;
 }
 
-const char* name_of(ReplyStatus status) {
-    switch (status) {
-        case ReplyStatus::Ok:
-            return "ok";
-        case ReplyStatus::NotLeader:
-            return "not the leader";
-        case ReplyStatus::Busy:
-            return "busy";
-        case ReplyStatus::Unknown:
-            return "unknown";
-        case ReplyStatus::SessionExpired:
-            return "session expired";
-        case ReplyStatus::Refused:
-            return "refused";
-        case ReplyStatus::Forbidden:
-            return "forbidden";
-    }
-    return "?";
+Described request_of(ClientId client, uint64_t request) {
+    Described words = client ? described("request {} of client {}", request, client)
+                             : described("request {} of the operator", request);
+    words.subject.request = request;
+    return words;
 }
 
 }  // namespace
+
+Described RequestOracle::name_of(const Request& request) {
+    Described name = request_of(request.client, request.request);
+    const ClientRequest sent{.kind = request.kind,
+                             .session = request.session,
+                             .sequence = request.sequence,
+                             .body = request.body};
+    name.words += phrase(" ({})", words_of_wish(sent));
+    if (request.sequence != 0) name.subject.add(CommandName{request.session, request.sequence});
+    return name;
+}
 
 bool RequestOracle::was_given_up(const Request& request) const {
     if (request.kind != RequestKind::Command) return false;
@@ -64,11 +63,16 @@ bool RequestOracle::was_given_up(const Request& request) const {
 
 void RequestOracle::unanswered(const ServerShadow& server, const Request& request) {
     if (was_given_up(request)) return;
-    findings_.report(kRequests,
-                     "server {} ({}, term {}) does not answer request {} of client {}, although it "
-                     "knows the result",
-                     server.id, wavetank::name_of(server.memory.role), server.memory.term,
-                     request.request, request.client);
+    std::string why = "and does not pass it to its core";
+    if (request.due == ReplyStatus::Ok && request.index) {
+        why =
+            phrase("although it has applied entry {}, for which the request waited", request.index);
+    } else if (request.due) {
+        why = phrase("although its core has reported the result \"{}\"", words_of(*request.due));
+    }
+    findings_.report(kRequests, "server {} ({}, term {}) does not answer {}, {}", server.id,
+                     wavetank::name_of(server.memory.role), server.memory.term, name_of(request),
+                     why);
 }
 
 void RequestOracle::judge_handled(const ServerShadow& server, Requests& requests) {
@@ -103,7 +107,7 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
                                .kind = request.kind,
                                .session = request.session,
                                .sequence = request.sequence,
-                               .body = is_for_operators(request.kind) ? request.body : Payload(),
+                               .body = request.body,
                                .members_since = leads ? shadow_.tree.index_of(members) : LogIndex(),
                                .arrived = shadow_.now,
                                .watches = request.known_answer != 0,
@@ -173,8 +177,8 @@ void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& r
         }
     }
     if (as_asked) return;
-    findings_.report(kRequests, "server {} executes something else than the operator's request {}",
-                     server.id, request.request);
+    findings_.report(kRequests, "server {} passes something else to its core than {}", server.id,
+                     name_of(request));
 }
 
 void RequestOracle::become_due(Requests& requests, uint64_t ticket, ReplyStatus status,
@@ -229,12 +233,9 @@ void RequestOracle::finish() {
             // The outcome of a write is known only when the commit index reaches its place again.
             if (shadow_.now - request.arrived <= most || is_write(request.kind)) continue;
             if (request.watches && request.due) continue;
-            findings_.report(kRequests,
-                             "server {} ({}, term {}) has not answered request {} of client {} (0: "
-                             "an operator) for {}",
+            findings_.report(kRequests, "server {} ({}, term {}) has not answered {} for {}",
                              server.id, wavetank::name_of(server.memory.role), server.memory.term,
-                             request.request, request.client,
-                             rounded(shadow_.now - request.arrived));
+                             name_of(request), rounded(shadow_.now - request.arrived));
         }
     }
 }
@@ -274,49 +275,70 @@ void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
     if (found == requests.waiting.end()) {
         found = std::find_if(requests.waiting.begin(), requests.waiting.end(), is_due);
     }
-    if (found == requests.waiting.end()) {
-        findings_.report(kRequests,
-                         "server {} answers request {} of client {} with \"{}\", but does not know "
-                         "the result yet, or has answered before",
-                         id, reply.request, reply.client, name_of(reply.status));
-        return;
-    }
+    if (found == requests.waiting.end()) return report_early(server, requests, reply);
     if (!is_given_up(server, *found, reply)) judge_status(server, *found, reply);
     requests.waiting.erase(found);
     --requests.due;
 }
 
+// No request is due for this reply.
+void RequestOracle::report_early(const ServerShadow& server, const Requests& requests,
+                                 const ClientReply& reply) {
+    const auto open = std::ranges::find_if(requests.waiting, [&](const Request& request) {
+        return request.client == reply.client && request.request == reply.request;
+    });
+    const bool is_open = open != requests.waiting.end();
+    std::string why = "but that request is not open there";
+    if (is_open && open->due) {
+        why = phrase("but that must wait for entry {}, and it has applied only up to {}",
+                     open->index, server.memory.applied);
+    } else if (is_open) {
+        why = "before its core has reported the result";
+    }
+    findings_.report(kRequests, "server {} answers {} with \"{}\", {}", server.id,
+                     is_open ? name_of(*open) : request_of(reply.client, reply.request),
+                     words_of(reply.status), why);
+}
+
+// Why the server must not give this answer at once; empty if it may.
+std::string RequestOracle::no_reason(const ServerShadow& server, const Requests& requests,
+                                     const Request& request, ReplyStatus status) const {
+    const RequestKind kind = request.kind;
+    if (status == ReplyStatus::Busy) {
+        if (!is_read(kind) && !is_write(kind)) return "its core has not seen it";
+        const auto waiting =
+            static_cast<uint64_t>(std::ranges::count_if(requests.waiting, [&](const Request& r) {
+                return is_read(kind) ? is_read(r.kind) : is_write(r.kind);
+            }));
+        const uint64_t limit = is_read(kind) ? server.options.pending_reads_max + uint64_t{1}
+                                             : server.options.open_proposals_max;
+        if (waiting >= limit) return "";
+        return phrase("{} such requests wait, and the limit is {}", waiting, limit);
+    }
+    bool has_reason = true;
+    if (status == ReplyStatus::SessionExpired) {
+        has_reason = !request.session && kind != RequestKind::OpenSession;
+    } else if (status == ReplyStatus::Ok) {  // a repeated request
+        has_reason =
+            kind == RequestKind::Command || kind == RequestKind::Status || request.begins_snapshot;
+    } else if (status == ReplyStatus::Refused) {
+        has_reason = kind == RequestKind::ChangeMembers ||
+                     (kind == RequestKind::TakeSnapshot && !request.begins_snapshot);
+    } else if (status == ReplyStatus::NotLeader || status == ReplyStatus::Unknown) {
+        has_reason = false;
+    }
+    return has_reason ? "" : "its core has not seen it";
+}
+
 void RequestOracle::judge_at_once(const ServerShadow& server, const Requests& requests,
                                   const Request& request, const ClientReply& reply) {
-    const auto waiting = [&](bool reads) {
-        return static_cast<std::size_t>(std::count_if(
-            requests.waiting.begin(), requests.waiting.end(),
-            [&](const Request& r) { return reads ? is_read(r.kind) : is_write(r.kind); }));
-    };
     if (request.kind == RequestKind::ReadSnapshot) return;  // it never needs the core's answer
-    bool has_reason = true;
-    if (reply.status == ReplyStatus::Busy) {
-        has_reason =
-            is_read(request.kind)
-                ? waiting(true) > server.options.pending_reads_max
-                : is_write(request.kind) && waiting(false) >= server.options.open_proposals_max;
-    } else if (reply.status == ReplyStatus::SessionExpired) {
-        has_reason = !request.session && request.kind != RequestKind::OpenSession;
-    } else if (reply.status == ReplyStatus::Ok) {  // a repeated request
-        has_reason = request.kind == RequestKind::Command || request.kind == RequestKind::Status ||
-                     request.begins_snapshot;
-    } else if (reply.status == ReplyStatus::Refused) {
-        has_reason = request.kind == RequestKind::ChangeMembers ||
-                     (request.kind == RequestKind::TakeSnapshot && !request.begins_snapshot);
-    } else if (reply.status == ReplyStatus::NotLeader || reply.status == ReplyStatus::Unknown) {
-        has_reason = false;  // the server has not asked its core
-    }
-    if (has_reason) return;
+    const std::string why_not = no_reason(server, requests, request, reply.status);
+    if (why_not.empty()) return;
     findings_.report(kRequests,
-                     "server {} ({}, term {}) answers request {} of client {} at once with \"{}\" "
-                     "without a reason",
+                     "server {} ({}, term {}) answers {} at once with \"{}\" without a reason; {}",
                      server.id, wavetank::name_of(server.memory.role), server.memory.term,
-                     request.request, request.client, name_of(reply.status));
+                     name_of(request), words_of(reply.status), why_not);
 }
 
 // The status that a request must get when its outcome is known. Returns `given` if that is allowed.
@@ -348,9 +370,8 @@ void RequestOracle::judge_status(const ServerShadow& server, const Request& requ
                                  const ClientReply& reply) {
     const ReplyStatus fitting = fitting_status(server, request, reply.status);
     if (reply.status != fitting) {
-        findings_.report(
-            kRequests, "server {} answers request {} of client {} with \"{}\"; it should be \"{}\"",
-            server.id, request.request, request.client, name_of(reply.status), name_of(fitting));
+        findings_.report(kRequests, "server {} answers {} with \"{}\"; it should be \"{}\"",
+                         server.id, name_of(request), words_of(reply.status), words_of(fitting));
     }
     const bool opened = request.kind == RequestKind::OpenSession && fitting == ReplyStatus::Ok;
     if (!opened || reply.session == SessionId(request.index.value())) return;
@@ -367,10 +388,11 @@ void RequestOracle::judge_hint(const ServerShadow& server, const ClientReply& re
         leadership == nullptr)
         return;
     if (reply.leader == leadership->server) return;
-    findings_.report(kRequests,
-                     "server {} refers client {} to server {} (0: none), but it hears server {}, "
-                     "the leader of term {}",
-                     server.id, reply.client, reply.leader, leadership->server, server.memory.term);
+    findings_.report(
+        kRequests,
+        "server {} refers client {} to {}, but it hears server {}, the leader of term {}",
+        server.id, reply.client, server_or(reply.leader, "no server"), leadership->server,
+        server.memory.term);
 }
 
 }  // namespace wavetank

@@ -55,7 +55,7 @@ class RequestOracle {
         RequestKind kind = RequestKind::Query;
         SessionId session;
         uint64_t sequence = 0;
-        Payload body;                  // of an operator's request
+        Payload body;
         LogIndex members_since;        // at a leader: index of the configuration in force when the
                                        // request came
         Instant arrived;               // true time
@@ -73,6 +73,13 @@ class RequestOracle {
         std::size_t due = 0;             // the number of them whose outcome is known
         bool dying = false;
     };
+
+    // "request 3 of client 4 (get k1)"
+    static Described name_of(const Request& request);
+    void report_early(const ServerShadow& server, const Requests& requests,
+                      const ClientReply& reply);
+    std::string no_reason(const ServerShadow& server, const Requests& requests,
+                          const Request& request, ReplyStatus status) const;
 
     Requests& at(ServerId id) { return servers_[shadow_.server(id)]; }
     void follow(const ServerShadow& server, Requests& requests, const Observation& now);

@@ -23,6 +23,35 @@ bool is_possible(const Configuration::Members& members) {
            !contains(members.voters, ServerId()) && !learns(ServerId());
 }
 
+// What was so, if a leader had no reason for this result.
+std::string fact_against(TransferStatus status, const Options& options) {
+    switch (status) {
+        case TransferStatus::Done:
+            return "it has sent no TimeoutNow";
+        case TransferStatus::NotLeader:
+            return "it leads";
+        case TransferStatus::Busy:
+            return "no other transfer is under way, and it has committed an entry of its term";
+        case TransferStatus::Invalid:
+            return "the target is a voter that may lead";
+        case TransferStatus::TimedOut:
+            return "the target may still lead, and has " + rounded(options.election_timeout_max);
+        case TransferStatus::Unknown:
+            break;
+    }
+    return "it has sent TimeoutNow";
+}
+
+std::string fact_against(ChangeStatus status, const Options& options) {
+    if (status == ChangeStatus::Invalid) return "a cluster can have these members";
+    if (status == ChangeStatus::NotLeader) return "it leads";
+    if (status == ChangeStatus::Busy) {
+        return "no change and no transfer is under way, and it has committed an entry of its term";
+    }
+    return phrase("the new voters have {} rounds of {}", uint64_t{options.catch_up_rounds_max},
+                  rounded(options.election_timeout_min));
+}
+
 }  // namespace
 
 LeaderOracle::Request LeaderOracle::request_of(const Transfer& asked, Instant now) {
@@ -89,10 +118,9 @@ void LeaderOracle::judge_second(const ServerStep& step, const Leader& leader) {
     const uint64_t ticket =
         changes ? std::max(leader.transfer.ticket, leader.change.ticket) : leader.transfer.ticket;
     if (ticket == 0) return;
-    findings_.report(kRefusals,
-                     "server {}, leader of term {}, starts another transfer or membership change "
-                     "before request {} has ended",
-                     step.server.id, leader.term, ticket);
+    findings_.report(kRefusals, "server {}, leader of term {}, starts a {} while a {} is under way",
+                     step.server.id, leader.term, changes ? "membership change" : "transfer",
+                     ticket == leader.transfer.ticket ? "transfer" : "membership change");
 }
 
 void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
@@ -141,11 +169,11 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
     if (has_reason) return;
     findings_.report(
         kRefusals,
-        "server {}, leader of term {}, ends a transfer to server {} (0: any) after {} "
-        "with \"{}\" without a reason",
-        own, leader.term, input != nullptr ? input->target : open.target,
+        "server {}, leader of term {}, ends a transfer to {} after {} with \"{}\" without a "
+        "reason; {}",
+        own, leader.term, server_or(input != nullptr ? input->target : open.target, "any server"),
         rounded(input != nullptr ? Duration{} : step.server.memory.local_time - open.since),
-        words_of(status));
+        words_of(status), fact_against(status, step.server.options));
 }
 
 // The leader itself has chosen whom it asks to campaign. It prefers a server that answers, because
@@ -218,9 +246,9 @@ void LeaderOracle::judge_asked_target(const ServerStep& step, Leader& leader) {
     // asked at once.
     if (ready && (open.asked_with < last || again)) {
         findings_.report(kLeaderWork,
-                         "server {}, leader of term {}, does not ask server {} (0: any) to "
-                         "campaign, although that server has the whole log",
-                         step.server.id, leader.term, open.target);
+                         "server {}, leader of term {}, does not ask {} to campaign, although "
+                         "that server has the whole log",
+                         step.server.id, leader.term, server_or(open.target, "the best voter"));
         open.asked_with = last;
         open.asked_at = step.server.memory.local_time;
     }
@@ -392,8 +420,10 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader, Ch
     if (has_reason) return;
     findings_.report(
         kRefusals,
-        "server {}, leader of term {}, ends a membership change with \"{}\" without a reason",
-        step.server.id, leader.term, words_of(status));
+        "server {}, leader of term {}, ends a membership change with \"{}\" without a reason; {}",
+        step.server.id, leader.term, words_of(status),
+        input == nullptr && status != ChangeStatus::CatchUpFailed ? "it had accepted the change"
+                                                                  : fact_against(status, options));
 }
 
 }  // namespace wavetank

@@ -57,12 +57,25 @@ void LocalWorkOracle::judge_unwritten(const ServerStep& step, Server& known) {
                            known.written.voted_for == step.now.voted_for;
     const bool has_log = (known.issued == last && !known.has_removed) || is_full(write);
     if (has_state && has_log && server.disk.issued_snapshot() == step.now.snapshot) return;
-    findings_.report(kDiskWork,
-                     "server {} has term {}, a log up to index {} and a snapshot up to {}, but its "
-                     "writes have term {}, index {} and a snapshot up to {}, although there was "
-                     "room for a write",
-                     server.id, step.now.current_term, last, step.now.snapshot,
-                     known.written.current_term, known.issued, server.disk.issued_snapshot());
+    const HardState& written = known.written;
+    Described missing;
+    if (written.current_term != step.now.current_term) {
+        missing = described("its term {}; its writes have term {}", step.now.current_term,
+                            written.current_term);
+    } else if (!has_state) {
+        missing = described("its vote for {} in term {}; its writes have a vote for {}",
+                            server_or(step.now.voted_for, "nobody"), step.now.current_term,
+                            server_or(written.voted_for, "nobody"));
+    } else if (!has_log && known.issued != last) {
+        missing = described("its log up to index {}; its writes go up to {}", last, known.issued);
+    } else if (!has_log) {
+        missing = described("the entries that have replaced others up to index {}", last);
+    } else {
+        missing = described("its snapshot up to index {}; its writes have one up to {}",
+                            step.now.snapshot, server.disk.issued_snapshot());
+    }
+    findings_.report(kDiskWork, "server {} has room for a write, but does not write {}", server.id,
+                     missing);
 }
 
 void LocalWorkOracle::judge_applying(const ServerStep& step, const Server& known) {

@@ -46,7 +46,10 @@ void StatusOracle::judge_numbers(const ServerShadow& server, const ServerStatus&
                          server.id, name_of(memory.role), memory.term, what, value, known);
     };
     compare("id", said.server.value(), server.id.value());
-    compare("role", static_cast<uint64_t>(said.role), static_cast<uint64_t>(memory.role));
+    if (said.role != memory.role) {
+        findings_.report(kStatus, "server {} ({}, term {}) reports that its role is {}", server.id,
+                         name_of(memory.role), memory.term, name_of(said.role));
+    }
     compare("term", said.term.value(), memory.term.value());
     compare("leader", said.leader.value(), leader_known_to(server, said.leader).value());
     compare("log's beginning", said.base.value(), memory.base.value());

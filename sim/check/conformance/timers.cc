@@ -31,13 +31,14 @@ bool TimerOracle::must_campaign(const ServerShadow& server) const {
     return server.options.priority > 0 && may_vote(server) && shadow_.may_win(server);
 }
 
-void TimerOracle::begin_timeout(const ServerStep& step, Timers& timers) {
+void TimerOracle::begin_timeout(const ServerStep& step, Timers& timers, const char* with) {
     const Options& options = step.server.options;
     // A server of low priority waits longer. The extra time is halved after each timeout without a
     // leader.
     const int64_t levels = Options::kPriorityMax - options.priority;
     const Duration handicap{(options.election_timeout_min * levels).nanos >>
                             std::min(timers.fruitless, 62U)};
+    timers.began_with = with;
     timers.since = step.server.memory.local_time;
     timers.least = options.election_timeout_min + handicap;
     timers.most = options.election_timeout_max + handicap;
@@ -69,23 +70,23 @@ void TimerOracle::follow_events(const ServerStep& step, Timers& timers) {
             const Duration waited = server.memory.local_time - timers.since;
             if (waited < timers.least) {
                 findings_.report(kElectionTimeout,
-                                 "server {} (term {}) campaigns {} after it has heard its leader, "
-                                 "voted or campaigned; it must wait at least {}",
+                                 "server {} (term {}) campaigns {} after it has {}; it must wait "
+                                 "at least {}",
                                  server.id, step.now.current_term, rounded(waited),
-                                 rounded(timers.least));
+                                 timers.began_with, rounded(timers.least));
             }
             ++timers.fruitless;
             timers.votes.clear();
-            begin_timeout(step, timers);
+            begin_timeout(step, timers, "asked for pre-votes");
         } else if (std::holds_alternative<BecameCandidate>(event)) {
             timers.votes.clear();
-            begin_timeout(step, timers);
+            begin_timeout(step, timers, "become a candidate");
         } else if (std::holds_alternative<BecameLeader>(event)) {
             timers.fruitless = 0;
             timers.heartbeat = timers.disk_moved = server.memory.local_time;
             timers.heartbeat_due = true;
         } else if (std::holds_alternative<SteppedDown>(event)) {
-            begin_timeout(step, timers);
+            begin_timeout(step, timers, "stepped down");
         }
     }
 }
@@ -170,7 +171,11 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
     if (timers.leader_is_silent) judge_without_leader(step);
     if (hears || restarts_timeout(step)) {
         const bool later = timers.since < server.memory.local_time;
-        begin_timeout(step, timers);
+        const bool votes = step.received<RequestVote>() != nullptr;
+        begin_timeout(step, timers,
+                      hears   ? "heard its leader"
+                      : votes ? "granted its vote"
+                              : "sent RequestVote");
         timers.has_drawn |= hears && later;
     }
     // The timer of a forwarded request may come first.
@@ -182,16 +187,17 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
     if (!late && step.deadline <= latest) return;
     if (!must_campaign(server)) {
         if (!step.woken()) return;
-        begin_timeout(step, timers);
+        begin_timeout(step, timers, "let a timeout pass");
         timers.leader_is_silent = true;
         return;
     }
     findings_.report(
         kElectionTimeout,
-        "server {} ({}, term {}) has heard no leader for {}, and its timer is {}; it must "
-        "campaign after {} at the latest",
+        "server {} ({}, term {}) has heard no leader for {}, since it has {}, and its timer is "
+        "{}; it must campaign after {} at the latest",
         server.id, name_of(step.now.role), step.now.current_term,
-        rounded(server.memory.local_time - timers.since), timer_of(step), rounded(timers.most));
+        rounded(server.memory.local_time - timers.since), timers.began_with, timer_of(step),
+        rounded(timers.most));
 }
 
 void TimerOracle::judge_heartbeat(const ServerStep& step) {
@@ -247,7 +253,7 @@ void TimerOracle::on_step(const ServerStep& step, bool forwards) {
     Timers& timers = timers_[step.server];
     if (!timers.running) {
         timers.running = true;
-        begin_timeout(step, timers);
+        begin_timeout(step, timers, "started");
     }
     if (step.before.role == Role::Candidate || step.before.role == Role::PreCandidate) {
         count_votes(step, timers);

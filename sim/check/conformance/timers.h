@@ -46,6 +46,7 @@ class TimerOracle {
         bool running = false;
         // The election timeout began at `since`. Its duration is between `least` and `most`.
         Instant since;
+        const char* began_with = "";  // "voted"
         Duration least;
         Duration most;
         uint32_t fruitless = 0;         // timeouts since the server last heard from a leader
@@ -60,7 +61,7 @@ class TimerOracle {
         Instant disk_moved;           // a write was done, or the first one was issued
     };
 
-    void begin_timeout(const ServerStep& step, Timers& timers);
+    void begin_timeout(const ServerStep& step, Timers& timers, const char* with);
     bool restarts_timeout(const ServerStep& step) const;
     void follow_events(const ServerStep& step, Timers& timers);
     // Requires that the server was a candidate or pre-candidate before the step.

@@ -82,9 +82,9 @@ void TransferOracle::judge_message(const ServerShadow& from, const Send& send,
         if (silence >= options.heartbeat_interval * 2) return;
         findings_.report(kTransfers,
                          "server {}, leader of term {}, interrupts the transfer of its snapshot to "
-                         "server {} and asks how much has arrived, {} after the last progress or "
-                         "question",
-                         from.id, from.memory.term, send.to, rounded(silence));
+                         "server {} and asks how much has arrived, {} after the last {}",
+                         from.id, from.memory.term, send.to, rounded(silence),
+                         known.moved > known.asked ? "progress" : "question");
         return;
     }
     const uint64_t size = std::max<uint64_t>(install.data.size(), send.bytes_to_fetch);

@@ -108,9 +108,8 @@ void ReadOracle::answered(const ServerShadow& server, const Answer& answer) {
     if (found == nullptr) {
         if (!answer.ok) return;
         findings_.report(kReadIndex,
-                         "server {} answers read {} of server {} (0: its own) with index {}, but "
-                         "there was no such request, or it has answered before",
-                         server.id, answer.ticket, answer.to, answer.index);
+                         "server {} answers read {} of {} with index {}, but no such read is open",
+                         server.id, answer.ticket, server_or(answer.to, "its own"), answer.index);
         return;
     }
     const Waiting read = *found;
@@ -173,9 +172,8 @@ void ReadOracle::judge_lease(const ServerShadow& leader, const Answer& answer) {
                          "server {}, leader of term {}, answers a read under its lease with index "
                          "{}, but {}",
                          leader.id, leader.memory.term, answer.index,
-                         clock.bounded()
-                             ? "it has committed no entry since it was elected or its clock was set"
-                             : "the error of its clock is unknown");
+                         clock.bounded() ? "none of its committed entries gives it a lease"
+                                         : "the error of its clock is unknown");
     } else if (clock.latest() >= leader.memory.lease.until) {
         const Duration lease = leader.options.lease_duration;
         findings_.report(kLeaseExclusivity,

@@ -153,10 +153,13 @@ void snapshot_synced(Shadow& shadow, Findings& findings, ServerShadow& server,
     if (write.snapshot && !(disk.partial && is_complete(*disk.partial, *write.snapshot))) {
         findings.report(kSnapshotTruth,
                         "server {} installs the snapshot up to index {} of {} bytes, but its disk "
-                        "has {} bytes of the one up to {}, or damaged ones",
+                        "has {} bytes of the one up to {}{}",
                         server.id, write.snapshot->index(), write.snapshot->bytes,
                         disk.partial ? disk.partial->bytes : 0,
-                        disk.partial ? disk.partial->meta.index() : LogIndex());
+                        disk.partial ? disk.partial->meta.index() : LogIndex(),
+                        disk.partial && disk.partial->bytes == write.snapshot->bytes
+                            ? ", with other content"
+                            : "");
     }
     disk.take_snapshot(write, shadow.chosen);
 }

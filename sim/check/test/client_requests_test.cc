@@ -94,7 +94,8 @@ TEST(ClientRequests, AreAnsweredWhenTheIndexIsApplied) {
     silent.read(7);
     silent.server.memory.applied = LogIndex(1);
     silent.step(Wake{});
-    EXPECT_NE(silent.words().find("does not answer request 1 of client 1"), std::string::npos);
+    EXPECT_NE(silent.words().find("does not answer request 1 of client 1 ("), std::string::npos);
+    EXPECT_NE(silent.words().find("although it has applied entry 1"), std::string::npos);
 }
 
 TEST(ClientRequests, AreAnsweredOnce) {
@@ -105,7 +106,7 @@ TEST(ClientRequests, AreAnsweredOnce) {
     twice.reply(1, ReplyStatus::Ok);
     EXPECT_EQ(twice.words(), "");
     twice.reply(1, ReplyStatus::Ok);
-    EXPECT_NE(twice.words().find("or has answered before"), std::string::npos);
+    EXPECT_NE(twice.words().find("that request is not open there"), std::string::npos);
 }
 
 TEST(ClientRequests, OnlySoManyWait) {
@@ -240,8 +241,7 @@ TEST(ClientRequests, AreSentToTheLeaderThatIsHeard) {
     output.reads.push_back({7, false, LogIndex(), false});
     story.step(Read{7}, output);
     story.reply(1, ReplyStatus::NotLeader);
-    EXPECT_NE(story.words().find("to server 0 (0: none), but it hears server 2"),
-              std::string::npos);
+    EXPECT_NE(story.words().find("to no server, but it hears server 2"), std::string::npos);
 }
 
 // Applies commands to a session table. Each function returns whether the command must be executed.

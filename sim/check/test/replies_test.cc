@@ -47,7 +47,9 @@ class RepliesTest : public testing::Test {
     void apply(uint64_t sequence) {
         SessionCommand command{.session = SessionId(1), .sequence = sequence, .body = "add"};
         const Entry entry{Term(1), EntryKind::Command, encode_session_command(command)};
-        replies_.on_apply({.index = LogIndex(++index_), .entry = entry, .executed = true});
+        ++index_;
+        replies_.on_apply({.index = LogIndex(index_), .entry = entry, .executed = true},
+                          {index_ * 10, Instant()});
     }
     // Each operation has a client of its own, so it is sent when the test says so.
     std::size_t send(uint64_t sequence) {
@@ -118,7 +120,7 @@ TEST_F(RepliesTest, FindsAnAnswerFromTheFuture) {
     apply(1);
     hear(send(0), "1");
     hear(send(1), "1");
-    EXPECT_THAT(found(), HasSubstr("out of date, or was never right"));
+    EXPECT_THAT(found(), HasSubstr("not true at any time while the query was open"));
 }
 
 TEST_F(RepliesTest, FindsQueriesThatGoBack) {
@@ -145,6 +147,13 @@ TEST_F(RepliesTest, ComparesWithAModelIfThereIsOne) {
 TEST_F(RepliesTest, AsksTheStateMachineForComplaints) {
     for (uint64_t sequence = 1; sequence <= 6; ++sequence) apply(sequence);
     EXPECT_THAT(found(), HasSubstr("more than five"));
+    Findings findings;
+    replies_.judge(std::make_unique<Counter>(), history_.operations(), findings);
+    const Finding& finding = findings.kept().front();
+    EXPECT_EQ(finding.event, 60U) << "in which the sixth command was applied";
+    ASSERT_EQ(finding.facts.size(), 5U);
+    EXPECT_EQ(finding.facts.front().who, "entry 2");
+    EXPECT_EQ(finding.facts.back().what, "0.000 s: 'add' -> '6'");
 }
 
 TEST_F(RepliesTest, AppliesAgainAfterDisksWereRestored) {

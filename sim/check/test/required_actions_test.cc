@@ -485,8 +485,7 @@ TEST(RequiredActions, TimersAreKept) {
         now.role = Role::PreCandidate;
         return true;
     };
-    expect_found(campaign, "election timeout",
-                 "after it has heard its leader, voted or campaigned");
+    expect_found(campaign, "election timeout", "; it must wait at least ");
     const auto always_the_same = [](Observation& now, Output& said) {
         const auto* recv = std::get_if<Recv>(now.input);
         const bool heard = recv != nullptr && now.role == Role::Follower &&

@@ -2,13 +2,18 @@
 #include "sim/explain/story.h"
 
 #include <fmt/format.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/env/administration.h"
 #include "sim/record/oracles.h"
 #include "sim/simulation.h"
 
 namespace wavetank {
 namespace {
+
+using testing::ContainsRegex;
+using testing::Not;
 
 std::string told(const std::vector<Fact>& story) {
     std::string text;
@@ -245,6 +250,114 @@ TEST(Story, TellsWhoWaitsSinceWhen) {
                         "event 19)"),
               std::string::npos)
         << text;
+}
+
+// The number of the first event with these words in its trace; zero if there is none.
+uint64_t event_with(const Setup& setup, const std::string& words) {
+    struct Search : TraceSink {
+        std::string words;
+        uint64_t found = 0;
+        void on_event(const TraceEvent& event) override {
+            if (found == 0 && event.words.find(words) != std::string::npos) found = event.number;
+        }
+    } search;
+    search.words = words;
+    run_simulation(setup, 1, {.trace = &search});
+    return search.found;
+}
+
+TEST(Story, EndsWithTheStateTheInputAndWhatTheServerDid) {
+    const Setup setup = setup_with_a_crash();
+    const std::string story = told(story_of(setup, 1, {.event = event_with(setup, "BECOMES")}));
+    EXPECT_THAT(story, ContainsRegex("is candidate in term 1; last index 0, commit 0, members "
+                                     "\\{1,2,3.*receives from server .: a vote in term 1.*then "
+                                     "BECOMES LEADER of term 1; writes"));
+}
+
+TEST(Story, TellsWhichMessageALateReplyAnswers) {
+    const Setup setup = setup_with_a_crash();
+    const uint64_t event = event_with(setup, ": RequestVoteReply term 1: granted");
+    EXPECT_THAT(told(story_of(setup, 1, {.event = event})),
+                ContainsRegex("receives from server .: RequestVote in term 1.*learns that its last "
+                              "write is on its disk.*then sends to .: RequestVoteReply"));
+}
+
+TEST(Story, TellsAllFaultsOfOneEventTogether) {
+    using What = Moment::Kind;
+    std::vector<Moment> moments;
+    for (uint32_t server = 1; server <= 5; ++server) {
+        moments.push_back(vote(What::Down, 7, server, 0));
+    }
+    EXPECT_EQ(told(moments, {.oracle = "timeline", .event = 20}), "servers 1, 2, 3, 4, 5 crash\n");
+}
+
+TEST(Story, NamesALostDiskOnlyIfItHeldWhatIsMissing) {
+    using What = Moment::Kind;
+    Finding finding{.oracle = std::string(kLeaderCompleteness), .event = 20};
+    finding.subject.add(LogIndex(4));
+    const std::string story = told({vote(What::Wiped, 1, 2, 0), deed(What::Appends, 2, 4, 4),
+                                    vote(What::Wiped, 3, 3, 0), vote(What::Wiped, 4, 2, 0)},
+                                   finding);
+    EXPECT_EQ(story, "server 2 appends entry 4 of term 1\nserver 2 loses its disk\n");
+}
+
+TEST(Story, LeavesOutAPartitionThatHasLostNoMessageOfItsServers) {
+    Finding finding{.oracle = std::string(kFlow), .event = 20};
+    finding.subject.add(ServerId(2));
+    Course course;
+    course.moments = {{.kind = Moment::Kind::Fault,
+                       .event = 12,
+                       .words = "isolate 2",
+                       .fault = FaultKind::Network,
+                       .concerned = {ServerId(2)}}};
+    EXPECT_TRUE(steps_of(course, &finding).empty());
+    course.losses[{ServerId(1), ServerId(2)}] = {13};
+    EXPECT_EQ(steps_of(course, &finding).size(), 1U);
+}
+
+TEST(Story, NamesTheTransferThatIsUnderWay) {
+    Course course;
+    course.messages.on_request(5, ServerId(2),
+                               {.request = 1,
+                                .kind = RequestKind::Transfer,
+                                .body = Payload::copy_of(encode(TransferRequest{ServerId(3)}))});
+    Finding finding{.oracle = std::string(kLeaderWork), .event = 20};
+    finding.subject.add(ServerId(2));
+    const std::vector<StoryStep> steps = steps_of(course, &finding);
+    ASSERT_EQ(steps.size(), 1U);
+    EXPECT_EQ(steps[0].fact.what, "asks server 2: transfer the leadership to server 3");
+}
+
+// Its disk is so slow that the followers write most entries first.
+TEST(Story, TheAuthorOfAnEntryIsTheLeader) {
+    Setup setup;
+    setup.duration = seconds(2);
+    setup.oracles = false;
+    setup.options.writes_in_flight_max = 1;
+    setup.timeline = {{.at = seconds(1), .action = StallDisk{{.kind = TargetKind::Leader}}}};
+    Moments moments;
+    run_simulation(setup, 1, {.trace = &moments, .observer = &moments});
+    std::map<Term, ServerId> leaders;
+    std::map<Term, LogIndex> known;
+    for (const Moment& m : moments.all().moments) {
+        if (m.kind == Moment::Kind::Leads) leaders[m.term] = m.server;
+        if (m.kind != Moment::Kind::Appends || m.to <= known[m.term]) continue;
+        known[m.term] = m.to;
+        if (m.to > LogIndex(1) && leaders.contains(m.term)) {
+            EXPECT_EQ(m.server, leaders[m.term]) << "event " << m.event;
+        }
+    }
+    EXPECT_GT(known[Term(1)], LogIndex(10));
+}
+
+TEST(Story, OfAnApplicationTellsCommandsAndNoElections) {
+    Setup setup = setup_with_a_crash();
+    setup.judged_by_log = true;
+    Finding finding{.oracle = "equality", .event = 1000};
+    finding.subject.add(LogIndex(20));
+    const std::string story = told(story_of(setup, 1, finding));
+    EXPECT_THAT(story, ContainsRegex("log entry [0-9]+: .* answers: ok"));
+    EXPECT_THAT(story, Not(ContainsRegex("leads term")));
 }
 
 TEST(Story, IsShortAndInOrder) {

@@ -207,7 +207,7 @@ int compare(const Program& program, Runner& runner, const Selected& scenario, co
     };
     const uint64_t last = died(record) ? death_in(record)->event : UINT64_MAX;
     if (last > 0)
-        runner.run(run, {.last_event = std::min(last, range.last), .narrate = range},
+        runner.run(run, {.last_event = std::min(last, range.last), .narrate = TraceFilter{range}},
                    {.narrated = keep});
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     const uint64_t event = print_difference(program, old.value(), now, *different);

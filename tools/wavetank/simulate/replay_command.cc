@@ -29,19 +29,22 @@ constexpr const char* kReplayHelp = R"(usage: wavetank replay SEED SCENARIO [OPT
        wavetank replay SEED --swarm [OPTIONS]
        wavetank replay FAILURE_FOLDER [OPTIONS]
 
-Repeats one run exactly, and shows what happened in it. FAILURE_FOLDER is a
-folder that 'run --out' wrote: it has the scenario and the seed.
+Repeats one run exactly, and tells its steps, faults and leaders in a dozen
+lines. FAILURE_FOLDER is a folder that 'run --out' wrote.
 
-  --narrate A..B  describe events A to B
-  --until N       stop after event N
-  --server ID     show the state of this server at the end, or at --until;
-                  several servers: --server 1 --server 2
-  --digest HEX    compare the run with an earlier one that had this digest
+  --narrate RANGE  describe each event: 500..560, 1s..1.2s, 670.., or all
+  --only LIST      only events of these servers and kinds: step, fault, leader,
+                   check, client, deliver, lost, wake, durable
+  --until N|TIME   stop after event N, or at a time such as 1.5s
+  --server ID      show the state of this server at the end, or at --until;
+                   several servers: --server 1 --server 2
+  --digest HEX     compare the run with an earlier one that had this digest
 
 examples:
-  wavetank replay 7 leader_crash --narrate 1..40
+  wavetank replay 7 leader_crash
+  wavetank replay 7 leader_crash --narrate 1s..1.5s --only 2,deliver
   wavetank replay 7 leader_crash --until 553 --server 1 --server 2
-  wavetank replay 17 --swarm --narrate 500..560
+  wavetank replay 17 --swarm --only fault,leader
   wavetank replay out/leader_crash-seed-7
 )";
 
@@ -76,8 +79,9 @@ struct ReplayRequest {
     std::string record_path;
     std::string compare_file;
     std::string write_file;
-    std::optional<EventRange> narrate;
+    std::optional<TraceFilter> narrate;
     uint64_t until = UINT64_MAX;
+    std::optional<Instant> until_time;  // `until` is then found by a run
     std::vector<ServerId> servers;
     bool details = false;
     bool quiet = false;
@@ -85,12 +89,83 @@ struct ReplayRequest {
     bool compares = false;  // the user asked for a comparison
 };
 
-std::optional<Error> read_place(const Arguments& given, ReplayRequest& request) {
-    SeedRange events;
-    if (auto error = read_option(given, "narrate", &events)) return error;
-    if (given.has("narrate"))
-        request.narrate = EventRange{.first = events.first, .last = events.last};
-    if (auto error = read_option(given, "until", &request.until)) return error;
+// A number is an event, and a time has a unit.
+struct Place {
+    std::optional<uint64_t> event = {};
+    std::optional<Instant> time = {};
+};
+Result<Place> read_place(const std::string& option, const std::string& text) {
+    if (const Result<uint64_t> event = read_number("", text); event.ok()) {
+        return Place{.event = event.value()};
+    }
+    if (const std::optional<Duration> time = parse_duration(text)) {
+        return Place{.time = Instant{} + *time};
+    }
+    return Error{fmt::format("{}: '{}' is neither an event, such as 553, nor a time, such as 1.5s",
+                             option, text)};
+}
+
+std::optional<Error> read_narrated_range(const std::string& text, TraceFilter& filter) {
+    if (text == "all" || text.empty()) return std::nullopt;
+    const std::size_t dots = text.find("..");
+    const std::string ends[] = {text.substr(0, dots),
+                                dots == text.npos ? text : text.substr(dots + 2)};
+    for (const bool is_last : {false, true}) {
+        if (ends[is_last ? 1 : 0].empty()) continue;
+        const Result<Place> place = read_place("--narrate", ends[is_last ? 1 : 0]);
+        if (!place.ok()) return place.error();
+        const auto& [event, time] = place.value();
+        if (event) (is_last ? filter.events.last : filter.events.first) = *event;
+        if (time) (is_last ? filter.until : filter.from) = *time;
+        if (time && dots == text.npos) {
+            return Error{fmt::format("--narrate needs a range of time, such as {}..", text)};
+        }
+    }
+    if (filter.events.first <= filter.events.last && filter.from <= filter.until)
+        return std::nullopt;
+    return Error{fmt::format("--narrate {}: the range ends before it begins", text)};
+}
+
+std::optional<Error> read_only(const std::string& word, TraceFilter& filter) {
+    if (const auto server = read_number("", word, {.min = 1, .max = UINT32_MAX}); server.ok()) {
+        filter.servers.emplace_back(static_cast<uint32_t>(server.value()));
+        return std::nullopt;
+    }
+    const auto is = [&](const std::string& name) { return word == name || word == name + "s"; };
+    std::string known = "leader";
+    for (uint8_t i = 0; i <= static_cast<uint8_t>(TraceKind::Step); ++i) {
+        const auto kind = static_cast<TraceKind>(i);
+        known += fmt::format(", {}", name_of(kind));
+        if (!is(name_of(kind))) continue;
+        filter.kinds.push_back(kind);
+        return std::nullopt;
+    }
+    filter.leaders |= is("leader");
+    if (is("leader")) return std::nullopt;
+    return Error{
+        fmt::format("--only: '{}' is neither the number of a server nor one of {}", word, known)};
+}
+
+std::optional<Error> read_narration(const Arguments& given, ReplayRequest& request) {
+    if (!given.has("narrate") && !given.has("only")) return std::nullopt;
+    TraceFilter& filter = request.narrate.emplace();
+    if (auto error = read_narrated_range(given.text("narrate"), filter)) return error;
+    for (const std::string& list : all_values(given, "only")) {
+        std::istringstream words(list + ",");
+        for (std::string word; std::getline(words, word, ',');) {
+            if (auto error = read_only(word, filter)) return error;
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<Error> read_stop(const Arguments& given, ReplayRequest& request) {
+    if (given.has("until")) {
+        const Result<Place> place = read_place("--until", given.text("until"));
+        if (!place.ok()) return place.error();
+        request.until = place.value().event.value_or(UINT64_MAX);
+        request.until_time = place.value().time;
+    }
     if (!given.has("server")) return std::nullopt;
     for (const std::string& text : given.options.at("server")) {
         const auto server = read_number("--server", text, {.min = 1, .max = UINT32_MAX});
@@ -130,7 +205,8 @@ Result<ReplayRequest> read_request(const Arguments& given) {
     }
     request.compares =
         given.has("digest") || given.has("record") || given.has("compare-event-digests");
-    if (const auto error = read_place(given, request)) return *error;
+    if (const auto error = read_narration(given, request)) return *error;
+    if (const auto error = read_stop(given, request)) return *error;
     return request;
 }
 
@@ -198,17 +274,25 @@ Result<Expectation> read_expectation(const ReplayRequest& request) {
 // The run, with the server's states and the event digests up to its last event, also if it dies.
 MadeRun replayed(const Program& program, Runner& runner, const OneRun& run,
                  const OneRunOptions& options, bool here) {
+    bool any = false;
     const auto narrated = [&](uint64_t, const std::string& text) {
+        any = true;
         program.out << text << std::flush;
     };
-    if (here) return make_run(run, options, {.narrated = narrated}, false);
     const auto printed = [&](std::string_view text) { program.err << text << std::flush; };
-    return run_to_death(runner, run, options, {.narrated = narrated, .printed = printed});
+    MadeRun made =
+        here ? make_run(run, options, {.narrated = narrated}, false)
+             : run_to_death(runner, run, options, {.narrated = narrated, .printed = printed});
+    if (options.narrate && !any && has_digest(made.record)) {
+        program.out << fmt::format("nothing to narrate: the run has {} events in {}\n",
+                                   made.record.events, rounded(made.record.ended - Instant()));
+    }
+    return made;
 }
 
 std::string told_event(Runner& runner, const OneRun& run, uint64_t event) {
     std::string narration;
-    runner.run(run, {.last_event = event, .narrate = EventRange{.first = event, .last = event}},
+    runner.run(run, {.last_event = event, .narrate = TraceFilter{{event, event}}},
                {.narrated = [&](uint64_t, const std::string& text) { narration += text; }});
     return words_of_event(event, std::move(narration));
 }
@@ -278,6 +362,12 @@ int tell_stop(const Program& program, const ReplayRequest& request, const RunRec
     return kExitUnknown;
 }
 
+// Options that ask for something else get only that.
+bool wants_outline(const ReplayRequest& request) {
+    return !request.narrate && !request.details && !request.quiet && !request.compares &&
+           request.servers.empty() && request.write_file.empty();
+}
+
 Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& request,
                    const SelectedScenarios& selected, const Expectation& expected) {
     const Selected& scenario = selected.scenarios[0];
@@ -293,6 +383,7 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         .keeps_event_digests = expected.event_digests || !request.write_file.empty(),
         .describe = request.servers,
         .narrate = request.narrate,
+        .outlines = wants_outline(request),
         .narration_width = program.out_width};
     const OneRun run{.engine = *program.engine, .setup = setup, .seed = *request.run.seed};
     const MadeRun made = replayed(program, runner, run, options, request.debugger);
@@ -300,9 +391,6 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
     print_states(program, request, made);
     const RunRecord& record = made.record;
     const std::vector<uint64_t>& events = made.event_digests;
-    if (has_digest(record) && request.narrate && request.narrate->first > record.events) {
-        program.out << fmt::format("nothing to narrate: the run has {} events\n", record.events);
-    }
     if (!request.write_file.empty()) {
         const auto problem =
             write_event_digests(request.write_file, {.seed = *request.run.seed, .digests = events});
@@ -328,7 +416,9 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         // failure.
         const bool told = request.narrate || compares || !request.servers.empty();
         const bool brief = request.quiet || (told && record.verdict == Verdict::Pass);
-        program.out << result_text(session, {.colour = program.out_has_colour, .brief = brief});
+        program.out << result_text(
+            session,
+            {.colour = program.out_has_colour, .brief = brief, .is_outlined = options.outlines});
     }
     if (request.compares) return same ? kExitPassed : kExitFailed;
     return exit_code(record.verdict);
@@ -339,6 +429,16 @@ void compare_with_folder(const Selected& scenario, ReplayRequest& request) {
     if (request.compares || !scenario.recorded_seed) return;
     request.record_path = std::filesystem::path(scenario.file).parent_path().string();
     if (request.record_path.empty()) request.record_path = ".";
+}
+
+std::optional<Error> unknown_server(const char* option, const std::vector<ServerId>& servers,
+                                    const Setup& setup) {
+    for (const ServerId server : servers) {
+        if (server.value() <= setup.servers) continue;
+        return Error{fmt::format("{} {}: the scenario has servers 1 to {}", option, server.value(),
+                                 setup.servers)};
+    }
+    return std::nullopt;
 }
 
 Result<int> run_replay(const Program& program, const Arguments& arguments, Runner& runner) {
@@ -353,12 +453,14 @@ Result<int> run_replay(const Program& program, const Arguments& arguments, Runne
     const Result<Selected> scenario = the_scenario(selected.value(), &request.value().run);
     if (!scenario.ok()) return scenario.error();
     if (!has_seed) compare_with_folder(scenario.value(), request.value());
-    const uint32_t servers =
-        setup_of(*program.engine, scenario.value(), *request.value().run.seed).servers;
-    for (const ServerId server : request.value().servers) {
-        if (server.value() <= servers) continue;
-        return Error{
-            fmt::format("--server {}: the scenario has servers 1 to {}", server.value(), servers)};
+    const uint64_t seed = *request.value().run.seed;
+    const Setup setup = setup_of(*program.engine, scenario.value(), seed);
+    if (auto error = unknown_server("--server", request.value().servers, setup)) return *error;
+    if (const std::optional<TraceFilter>& filter = request.value().narrate) {
+        if (auto error = unknown_server("--only", filter->servers, setup)) return *error;
+    }
+    if (const std::optional<Instant> time = request.value().until_time) {
+        request.value().until = last_event_until(runner, {*program.engine, setup, seed}, *time);
     }
     const Result<Expectation> expected = read_expectation(request.value());
     if (!expected.ok()) return expected.error();
@@ -373,7 +475,7 @@ const Subcommand kReplayCommand{
     .options =
         "system= upgrade= no-conformance swarm matrix row= set=+ digest= record= "
         "compare-event-digests= write-event-digests= "
-        "narrate= until= server=+ details quiet debugger timeout=",
+        "narrate= only=+ until= server=+ details quiet debugger timeout=",
     .run =
         [](const Program& program, const Arguments& arguments) {
             return show_with_runner(program, arguments, run_replay);

@@ -68,7 +68,7 @@ TEST_F(ProgramTest, TheResultComesFirst) {
     const Ended passed = wavetank("run good.textproto --seed 9");
     EXPECT_EQ(passed.code, 0);
     EXPECT_THAT(passed.out, StartsWith("PASS  good, seed 9: "));
-    EXPECT_THAT(passed.out, HasSubstr("  wavetank replay 9 good.textproto --narrate 1..40\n"));
+    EXPECT_THAT(passed.out, HasSubstr("  wavetank replay 9 good.textproto\n"));
     EXPECT_THAT(passed.out, Not(HasSubstr("nobody asks for this")));
     EXPECT_EQ(passed.err, "");
     const Ended failed = wavetank("run bad.textproto --seeds 1..4");
@@ -462,6 +462,17 @@ TEST_F(ProgramTest, ReplayComparesNarratesAndStops) {
     EXPECT_THAT(narrated.out, HasSubstr("      6    0.006000 deliver 2<-1  value 6\n"
                                         "      7    0.007000 deliver 2<-1  value 7\n"));
     EXPECT_THAT(narrated.out, Not(HasSubstr("value 8")));
+    for (const char* same : {"6ms..7ms", "6..7ms", "6.. --until 7", "6..7 --only 1,deliver"}) {
+        const Ended ended = wavetank(std::string("replay 3 bad.textproto --narrate ") + same);
+        EXPECT_THAT(ended.out, StartsWith("      6    0.006000 deliver 2<-1  value 6\n")) << same;
+        EXPECT_THAT(ended.out, Not(HasSubstr("value 8"))) << same;
+    }
+    EXPECT_THAT(wavetank("replay 3 bad.textproto --narrate all").out, HasSubstr("value 8"));
+    EXPECT_THAT(wavetank("replay 3 bad.textproto --only fault").out, HasSubstr("nothing to"));
+    EXPECT_THAT(wavetank("replay 3 bad.textproto --only 3").out, HasSubstr("nothing to"));
+    for (const char* wrong : {"--only falt", "--only 9", "--narrate 2s..1s", "--until soon"}) {
+        EXPECT_EQ(wavetank(std::string("replay 3 bad.textproto ") + wrong).code, 64) << wrong;
+    }
     EXPECT_THAT(wavetank("replay 3 bad.textproto --narrate 900..901").out,
                 HasSubstr("nothing to narrate: the run has "));
 

@@ -8,6 +8,7 @@
 namespace wavetank {
 namespace {
 
+using testing::ContainsRegex;
 using testing::HasSubstr;
 
 class SystemTest : public ProgramFolder {
@@ -84,6 +85,8 @@ TEST_F(SystemTest, CrashIsReportedByEveryCommand) {
     const Ended run_once = wavetank("run short.textproto --seed 3", library);
     EXPECT_EQ(run_once.code, 1);
     EXPECT_THAT(run_once.out, HasSubstr(crash));
+    EXPECT_THAT(run_once.out,
+                ContainsRegex("crashes in the next event.*\n *server 2  (receives|its timer)"));
     EXPECT_THAT(run_once.out, HasSubstr("gdb -batch -ex run -ex bt --args "));
     const Ended replayed = wavetank("replay 3 short.textproto --narrate 1..2 --server 2", library);
     EXPECT_EQ(replayed.code, 1);

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A correct node that relies on one thing that Maelstrom does, which its argument names.
+"""A node that relies on one thing that Maelstrom does, or has one mistake in its output.
 
 The first node has the store. The others pass requests on to it, and it answers the clients.
 """
@@ -24,7 +24,17 @@ class Node:
         self.times: list[float] = []  # of the requests
 
     def send(self, to: str, body: Body) -> None:
-        print(json.dumps({"src": self.me, "dest": to, "body": body}), flush=True)
+        if to.startswith("c") and body["type"] != "init_ok":
+            if CASE == "no_in_reply_to":
+                body["reply_to"] = body.pop("in_reply_to")
+            if CASE == "other_in_reply_to":
+                body["in_reply_to"] += 100
+            if CASE == "no_ok":
+                body["type"] = body["type"].removesuffix("_ok")
+        if CASE == "log_on_stdout":
+            print("sending")
+        print(json.dumps({"src": self.me, "dest": to, "body": body}),
+              end="" if CASE == "no_newline" else "\n", flush=CASE != "no_flush")
 
     def handle(self, sender: str, body: Body) -> None:
         if body["type"] == "init":

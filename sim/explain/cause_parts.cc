@@ -1,0 +1,126 @@
+// The end of a story: the input that decided, the state in which it found the server, and what the
+// server did with it.
+#include <algorithm>
+
+#include "sim/explain/teller.h"
+#include "sim/observe/findings.h"
+
+namespace wavetank {
+namespace {
+
+constexpr std::size_t kResultsLengthMax = 170;
+
+std::string words_of_arrival(const Teller& teller, const Said& said, uint64_t event) {
+    const std::deque<Said>& all = teller.course().messages.all();
+    const bool late = std::any_of(all.begin(), all.end(), [&](const Said& other) {
+        return other.from == said.from && other.to == said.to && other.first > said.last &&
+               other.first_came > 0 && other.first_came < event;
+    });
+    std::string what = phrase("receives {}from {}: {}", said.came > 1 ? "again " : "",
+                              words_of(said.from), said.words);
+    if (late) what += phrase(" (late, sent in event {})", said.last);
+    return what;
+}
+
+void tell_arrival(Teller& teller, const Said& said, uint64_t event) {
+    if (said.kind == Said::Kind::Request) {
+        Fact fact{words_of(said.from), phrase("asks {}: {}", words_of(said.to), said.words), event};
+        if (said.times > 1) fact.what += phrase(" (again; first in event {})", said.first);
+        teller.choose(Teller::Cause, std::move(fact), {event, said.to.server}).said = said;
+        return;
+    }
+    Fact fact{words_of(said.to), words_of_arrival(teller, said, event), event};
+    fact.subject.servers = {said.to.server, said.from.server};
+    teller.choose(Teller::Cause, std::move(fact), {event, said.to.server});
+}
+
+// The message that has arrived last on this link, up to `event`; null if there is none.
+const Said* last_arrival(const Teller& teller, ServerId from, ServerId to, uint64_t event) {
+    const Said* found = nullptr;
+    for (const Said& said : teller.course().messages.all()) {
+        const bool here = said.from.server == from && said.to.server == to;
+        if (!here || said.came == 0 || said.last_came > event) continue;
+        if (found == nullptr || said.last_came >= found->last_came) found = &said;
+    }
+    return found;
+}
+
+void tell_input(Teller& teller, const Handled& handled) {
+    const TraceEvent& input = handled.input;
+    if (handled.said != nullptr) return tell_arrival(teller, *handled.said, handled.began);
+    Fact fact{phrase("server {}", input.server), input.words, handled.began};
+    const Said* said = last_arrival(teller, input.peer, input.server, input.number);
+    if (input.peer && said != nullptr && said->last_came == input.number) {
+        fact.what += phrase(" ({})", said->words);
+        fact.subject.servers = {input.server, input.peer};
+    }
+    if (input.number < handled.began) fact.what += phrase(", which came in event {}", input.number);
+    teller.choose(Teller::Cause, std::move(fact), {handled.began, input.server});
+}
+
+std::string words_of_results(const std::vector<const Handled*>& all) {
+    std::string words;
+    for (const Handled* handled : all) {
+        for (const std::string& result : handled->results) {
+            if (words.size() > kResultsLengthMax) return words + "; ...";
+            words += (words.empty() ? "" : "; ") + result;
+        }
+    }
+    return words.empty() ? "changes nothing and sends nothing" : words;
+}
+
+}  // namespace
+
+void tell_cause(Teller& teller) {
+    const std::vector<const Handled*>& deciding = teller.deciding();
+    if (deciding.empty()) {
+        if (const Said* said = teller.cause()) tell_arrival(teller, *said, teller.end());
+        return;
+    }
+    const Handled& first = *deciding.front();
+    const Handled& last = *deciding.back();
+    const ServerId server = first.input.server;
+    const std::string who = phrase("server {}", server);
+    if (!first.state.empty()) {
+        teller.choose(Teller::Cause, {who, first.state, first.began}, {first.began, server});
+    }
+    for (const Handled* handled : deciding) {
+        if (!handled->ends_turn) tell_input(teller, *handled);
+        // A reply that had to wait for the disk answers an earlier message.
+        if (handled->input.kind == TraceKind::Deliver || first.said != nullptr) continue;
+        if (handled->answered.empty()) continue;
+        const Said* asked = last_arrival(teller, handled->answered.back(), server, teller.end());
+        if (asked != nullptr) tell_arrival(teller, *asked, asked->last_came);
+    }
+    const char* then = last.ended > last.began ? "waits for its disk, and " : "then ";
+    teller.choose(Teller::Cause, {who, then + words_of_results(deciding), last.ended},
+                  {last.ended, server});
+}
+
+void tell_open_requests(Teller& teller) {
+    if (teller.subject().servers.empty()) return;
+    const Party server{teller.subject().servers.front(), {}};
+    const std::deque<Said>& all = teller.course().messages.all();
+    const ClientId client =
+        teller.subject().clients.empty() ? ClientId() : teller.subject().clients.front();
+    const Teller::Found crashes =
+        teller.find(Moment::Kind::Down, [&](const Moment& m) { return m.server == server.server; });
+    const uint64_t started = crashes.empty() ? 0 : crashes.back()->event;
+    for (const Said& said : all) {
+        if (said.kind != Said::Kind::Request || said.to != server || teller.is_deciding(said)) {
+            continue;
+        }
+        const bool is_named =
+            said.from.client == client && said.request == teller.subject().request;
+        const auto answers = [&](const Said& other) {
+            return other.kind == Said::Kind::Answer && other.to == said.from &&
+                   other.request == said.request && other.first < teller.end();
+        };
+        const bool of_operator = !said.from.client && said.first > started;
+        if (is_named || (of_operator && std::none_of(all.begin(), all.end(), answers))) {
+            teller.choose_sent(Teller::Main, said);
+        }
+    }
+}
+
+}  // namespace wavetank

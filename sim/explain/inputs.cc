@@ -1,0 +1,133 @@
+// A library only shows its state, so its results are the differences between two states.
+#include "sim/explain/inputs.h"
+
+#include <utility>
+
+#include "sim/observe/findings.h"
+#include "sim/observe/words.h"
+
+namespace wavetank {
+namespace {
+
+std::string words_of(const ShownState& state) {
+    std::string words = phrase("is {} in term {}", name_of(state.role), state.term);
+    if (state.vote && state.role == Role::Follower) words += phrase(", voted for {}", state.vote);
+    words += phrase("; last index {}", state.last);
+    if (state.last_term) words += phrase(" (t{})", state.last_term);
+    return words + phrase(", commit {}, members {}", state.commit, state.members.to_string());
+}
+
+std::vector<std::string> changes_between(const ShownState& before, const ShownState& now) {
+    std::vector<std::string> changes;
+    if (now.term != before.term) {
+        changes.push_back(phrase("goes from term {} to term {}", before.term, now.term));
+    }
+    if (now.role != before.role) changes.push_back(phrase("becomes {}", name_of(now.role)));
+    if (now.vote && (now.vote != before.vote || now.term != before.term)) {
+        changes.push_back(phrase("votes for server {}", now.vote));
+    }
+    if (now.last != before.last || now.last_term != before.last_term) {
+        changes.push_back(phrase("ends its log at entry {}", now.last));
+    }
+    if (now.commit != before.commit) changes.push_back(phrase("commits up to {}", now.commit));
+    if (now.members != before.members) changes.push_back("has members " + now.members.to_string());
+    return changes;
+}
+
+bool is_reply(const Message& message) {
+    return std::holds_alternative<AppendEntriesReply>(message) ||
+           std::holds_alternative<RequestVoteReply>(message) ||
+           std::holds_alternative<InstallSnapshotReply>(message);
+}
+
+}  // namespace
+
+void Inputs::on_input(uint64_t event, const TraceEvent& input) {
+    std::vector<Handled>& handled = last_[input.server];
+    if (!handled.empty() && handled.back().ended < event) handled.clear();
+    const auto state = states_.find(input.server);
+    handled.push_back({.ordinal = ++count_,
+                       .input = input,
+                       .began = event,
+                       .ended = event,
+                       .state = state == states_.end() ? "" : words_of(state->second)});
+}
+
+// Null before the first input of the server.
+Handled* Inputs::present(uint64_t event, ServerId server) {
+    std::vector<Handled>& handled = last_[server];
+    if (handled.empty()) return nullptr;
+    handled.back().ended = event;
+    return &handled.back();
+}
+
+void Inputs::attach(uint64_t event, ServerId server, const Said* said) {
+    std::vector<Handled>& handled = last_[server];
+    if (!handled.empty() && handled.back().began == event) handled.back().said = said;
+}
+
+void Inputs::add_result(uint64_t event, ServerId server, std::string words) {
+    if (Handled* handled = present(event, server)) handled->results.push_back(std::move(words));
+}
+
+void Inputs::on_step(uint64_t event, const Observation& now) {
+    states_[now.server] = {now.role,
+                           now.current_term,
+                           now.voted_for,
+                           now.log->last_index(),
+                           now.log->last_term(),
+                           now.commit_index,
+                           *now.configuration};
+    Handled* handled = present(event, now.server);
+    if (handled == nullptr) return;
+    if (now.part == StepPart::Drain) handled->ends_turn = true;
+    if (std::holds_alternative<Written>(*now.input)) {
+        handled->input.words = "learns that its last write is on its disk";
+    } else if (std::holds_alternative<WriteFailed>(*now.input)) {
+        handled->input.words = "learns that a write has failed";
+    }
+    std::vector<std::string>& results = handled->results;
+    for (std::string& words : words_of_results(*now.output)) results.push_back(std::move(words));
+    for (const std::string& words : words_of(now.output->sends))
+        results.push_back("sends " + words);
+    for (const Send& send : now.output->sends) {
+        if (is_reply(send.message)) handled->answered.push_back(send.to);
+    }
+}
+
+void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
+    const bool shows_last = now.entry && now.last_index >= now.first_index;
+    const ShownState state{now.role,
+                           now.current_term,
+                           now.vote,
+                           now.last_index,
+                           shows_last ? now.entry(now.last_index).term : Term(),
+                           now.commit_index,
+                           Configuration::of_voters(now.voters)};
+    present(event, now.server);
+    // A store that shows no term shows nothing at all.
+    if (!now.current_term && !states_.contains(now.server)) return;
+    const auto before = states_.find(now.server);
+    if (before == states_.end()) {
+        add_result(event, now.server, words_of(state));
+    } else {
+        for (std::string& change : changes_between(before->second, state)) {
+            add_result(event, now.server, std::move(change));
+        }
+    }
+    states_[now.server] = state;
+}
+
+void Inputs::on_library_send(uint64_t event, const Messages::Bytes& message) {
+    Handled* handled = present(event, message.from);
+    if (handled == nullptr) return;
+    std::vector<std::string>& results = handled->results;
+    if (handled->sends_at == results.size() && !results.empty()) {
+        results.back() += phrase(", {}", message.to);
+    } else {
+        results.push_back(phrase("sends to {}", message.to));
+    }
+    handled->sends_at = results.size();
+}
+
+}  // namespace wavetank
