@@ -19,6 +19,10 @@ std::string sides(const TraceEvent& event) {
     return out;
 }
 
+bool is_of_leadership(const TraceEvent& event) {
+    return event.topic == TraceTopic::Elected || event.topic == TraceTopic::StepsDown;
+}
+
 std::string seconds_of(Instant at) {
     const int64_t millis = at.nanos / 1'000'000;
     return fmt::format("{}.{:03} s", millis / 1000, millis % 1000);
@@ -46,8 +50,7 @@ bool TraceFilter::passes(const TraceEvent& event) const {
     };
     if (!servers.empty() && std::ranges::none_of(servers, takes_part)) return false;
     if (kinds.empty() && !leaders) return true;
-    return std::ranges::count(kinds, event.kind) > 0 ||
-           (leaders && event.topic == TraceTopic::Leadership);
+    return std::ranges::count(kinds, event.kind) > 0 || (leaders && is_of_leadership(event));
 }
 
 Narrator::Narrator(TraceFilter filter, std::function<void(const std::string&)> write,
@@ -59,10 +62,13 @@ void Narrator::on_event(const TraceEvent& event) {
 }
 
 void Outline::on_event(const TraceEvent& event) {
-    const bool is_leader = event.topic == TraceTopic::Leadership;
+    const bool is_leader = is_of_leadership(event);
     const bool is_fault = event.kind == TraceKind::Fault;
     if (!is_leader && !is_fault && event.kind != TraceKind::Check && event.kind != TraceKind::Step)
         return;
+    is_complete_ |= recovers_ && is_fault && event.fault == FaultKind::Request;
+    if (is_complete_ || (recovers_ && !is_leader)) return;
+    recovers_ |= event.topic == TraceTopic::Recovery;
     if (is_fault && event.server && (event.number == ordered_in_ || event.number == 0)) return;
     if (is_fault && !event.server) ordered_in_ = event.number;
     std::string words = printable(is_leader ? event.gist : event.words);
@@ -72,13 +78,16 @@ void Outline::on_event(const TraceEvent& event) {
         items_.back().parts.push_back(std::move(words));
         return;
     }
-    const Sort sort = is_leader ? Sort::Leader : is_fault ? Sort::Fault : Sort::Step;
+    Sort sort = is_fault && event.topic != TraceTopic::Recovery ? Sort::Fault : Sort::Step;
+    if (is_leader) sort = event.topic == TraceTopic::Elected ? Sort::Leader : Sort::StepDown;
     items_.push_back({sort, event.number, event.at, {std::move(words)}});
 }
 
-std::vector<Outline::Item> Outline::with_joined_faults(const std::vector<Item>& items) {
+// Without the ends of leaderships, and with one item for all faults between two others.
+std::vector<Outline::Item> Outline::condensed(const std::vector<Item>& items) {
     std::vector<Item> joined;
     for (const Item& item : items) {
+        if (item.sort == Sort::StepDown) continue;
         if (joined.empty() || joined.back().sort != Sort::Fault || item.sort != Sort::Fault) {
             joined.push_back(item);
             continue;
@@ -101,19 +110,19 @@ std::string Outline::line_of(const Item& item) {
 
 std::string Outline::text() const {
     constexpr std::size_t kLast = 4;
-    const std::vector<Item> items = items_.size() > kLinesMax ? with_joined_faults(items_) : items_;
+    const std::vector<Item> items = items_.size() > kLinesMax ? condensed(items_) : items_;
     if (items.empty()) return "";
     const std::size_t gap_begin = items.size() > kLinesMax ? kLinesMax - kLast - 1 : items.size();
     std::string text = fmt::format("{:>7} {:>11}\n", "event", "time");
     for (std::size_t i = 0; i < gap_begin; ++i) text += line_of(items[i]);
     if (gap_begin == items.size()) return text;
-    uint64_t counts[3] = {};
+    uint64_t counts[4] = {};
     for (std::size_t i = gap_begin; i + kLast < items.size(); ++i) {
         counts[static_cast<std::size_t>(items[i].sort)] += items[i].count;
     }
-    text += fmt::format("{:>7} {:>11}  {}, {}, {}\n", "...", "",
-                        counted(counts[0], "step", "steps"), counted(counts[1], "fault", "faults"),
-                        counted(counts[2], "change of a leader", "changes of leaders"));
+    text +=
+        fmt::format("{:>7} {:>11}  {}, {}, {}\n", "...", "", counted(counts[0], "step", "steps"),
+                    counted(counts[1], "fault", "faults"), counted(counts[2], "leader", "leaders"));
     for (std::size_t i = items.size() - kLast; i < items.size(); ++i) text += line_of(items[i]);
     return text;
 }

@@ -58,7 +58,7 @@ class Outline : public TraceSink {
     std::string text() const;
 
  private:
-    enum class Sort : uint8_t { Step, Fault, Leader };
+    enum class Sort : uint8_t { Step, Fault, Leader, StepDown };
     struct Item {
         Sort sort;
         uint64_t event;
@@ -66,11 +66,13 @@ class Outline : public TraceSink {
         std::vector<std::string> parts;
         uint64_t count = 1;  // of the events that it tells
     };
-    static std::vector<Item> with_joined_faults(const std::vector<Item>& items);
+    static std::vector<Item> condensed(const std::vector<Item>& items);
     static std::string line_of(const Item& item);
 
     std::vector<Item> items_;
     uint64_t ordered_in_ = 0;  // the last event with a fault that names no single server
+    bool recovers_ = false;
+    bool is_complete_ = false;  // what follows is only the test of the recovery
 };
 
 }  // namespace wavetank

@@ -309,8 +309,9 @@ void Simulation::Impl::heal() {
         phase_ = Phase::Over;
         return;
     }
-    if (world_.tracing())
-        world_.trace({TraceKind::Fault, {}, {}}, "the faults end, and everything is repaired");
+    World::TraceLine line{TraceKind::Fault, {}, {}};
+    line.topic = TraceTopic::Recovery;
+    world_.trace(std::move(line), "the faults end, and everything is repaired");
     faults_.log_to(nullptr);
     faults_.end_all();
     if (setup_.beyond_limit) {

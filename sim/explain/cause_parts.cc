@@ -97,6 +97,15 @@ void tell_cause(Teller& teller) {
                   {last.ended, server});
 }
 
+void tell_state(Teller& teller) {
+    if (teller.subject().servers.empty()) return;
+    const ServerId server = teller.subject().servers.front();
+    const std::string state = teller.course().inputs.state_of(server);
+    if (state.empty()) return;
+    teller.choose(Teller::Cause, {phrase("server {}", server), state, teller.end()},
+                  {teller.end(), server});
+}
+
 void tell_open_requests(Teller& teller) {
     if (teller.subject().servers.empty()) return;
     const Party server{teller.subject().servers.front(), {}};

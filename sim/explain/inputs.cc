@@ -45,12 +45,19 @@ bool is_reply(const Message& message) {
 void Inputs::on_input(uint64_t event, const TraceEvent& input) {
     std::vector<Handled>& handled = last_[input.server];
     if (!handled.empty() && handled.back().ended < event) handled.clear();
-    const auto state = states_.find(input.server);
     handled.push_back({.ordinal = ++count_,
                        .input = input,
                        .began = event,
                        .ended = event,
-                       .state = state == states_.end() ? "" : words_of(state->second)});
+                       .state = state_of(input.server)});
+}
+
+std::string Inputs::state_of(ServerId server) const {
+    const auto state = states_.find(server);
+    if (state == states_.end()) return "";
+    const auto restart = restarts_.find(server);
+    return words_of(state->second) +
+           (restart == restarts_.end() ? "" : phrase("; restarted in event {}", restart->second));
 }
 
 // Null before the first input of the server.

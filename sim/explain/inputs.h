@@ -50,12 +50,16 @@ class Inputs {
     void on_library_step(uint64_t event, const LibraryStep& now);
     void on_library_send(uint64_t event, const Messages::Bytes& message);
     void on_crash(ServerId server) { states_.erase(server); }
+    void on_restart(uint64_t event, ServerId server) { restarts_[server] = event; }
+    // After its last step, in words; empty if it has not shown it since it started.
+    std::string state_of(ServerId server) const;
 
  private:
     Handled* present(uint64_t event, ServerId server);
 
     std::map<ServerId, std::vector<Handled>> last_;
     std::map<ServerId, ShownState> states_;
+    std::map<ServerId, uint64_t> restarts_;  // the event of the last one
     uint64_t count_ = 0;
 };
 

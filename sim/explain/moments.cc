@@ -71,6 +71,7 @@ void Moments::on_start(const Options& options, const Recovered&) {
     seen_[options.id].damaged = false;
     if (!started_.insert(options.id).second) {
         add({.kind = Moment::Kind::Up, .server = options.id});
+        course_.inputs.on_restart(event_, options.id);
     }
 }
 

@@ -309,7 +309,8 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     }
     const About topic = about(finding->oracle);
     const Chain& chain = chain_of(topic);
-    tell_cause(teller);
+    const bool dies = finding->oracle == "crash" || finding->oracle == "hang";
+    dies ? tell_state(teller) : tell_cause(teller);
     const std::size_t steps_of_cause = teller.size();
     const bool old_messages = tell_old_messages(teller);
     if (topic != About::Run) tell_open_requests(teller);
@@ -320,6 +321,9 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
             teller.find(Kind::Leads, [&](const Moment& m) { return m.event < teller.beginning(); });
         suspects.beginning = led.empty() ? 0 : led.back()->event;
     }
+    // These rules are about what a server does with its inputs, however they came about.
+    if (kind_of(finding->oracle) == RuleKind::Conformance)
+        std::erase(suspects.kinds, FaultKind::Network);
     // What may have delayed them.
     if (old_messages) {
         suspects.kinds.insert(suspects.kinds.end(), {FaultKind::Network, FaultKind::Stall});

@@ -78,6 +78,8 @@ std::string servers_of(const Teller::Found& moments);  // "servers 1, 3"
 
 // The deciding input, with the server's state before it, and what the server did.
 void tell_cause(Teller& teller);
+// The state of the finding's first server at the end.
+void tell_state(Teller& teller);
 // The request that the finding names, and those of the operator that its server has not answered.
 void tell_open_requests(Teller& teller);
 

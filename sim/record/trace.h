@@ -35,8 +35,10 @@ enum class FaultKind : uint8_t {
 // What a reader may look for, besides the kind of the event.
 enum class TraceTopic : uint8_t {
     None,
-    Leadership,  // `server` begins or ends to lead
-    Log,         // a line that a library has logged
+    Elected,  // `server` begins to lead
+    StepsDown,
+    Log,       // a line that a library has logged
+    Recovery,  // the faults of the run end
 };
 
 struct TraceEvent {
@@ -49,7 +51,7 @@ struct TraceEvent {
     FaultKind fault = FaultKind::Process;
     std::vector<ServerId> concerned = {};  // by a fault of the network
     TraceTopic topic = TraceTopic::None;
-    std::string gist = {};  // of a Leadership: "leads term 3"
+    std::string gist = {};  // of Elected and StepsDown: "leads term 3"
 };
 
 class TraceSink {

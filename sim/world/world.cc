@@ -542,7 +542,9 @@ void World::trace_step(const Raft& raft, const Input& input, const Output& outpu
         line.kind = TraceKind::Client;
     }
     line.gist = words_of_leadership(output);
-    if (!line.gist.empty()) line.topic = TraceTopic::Leadership;
+    if (!line.gist.empty()) {
+        line.topic = raft.role() == Role::Leader ? TraceTopic::Elected : TraceTopic::StepsDown;
+    }
     trace(line, words_of_step(raft, part == StepPart::Drain ? nullptr : &input, output));
 }
 

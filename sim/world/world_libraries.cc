@@ -58,7 +58,7 @@ void World::on_library_step(const LibraryStep& step) {
     if (step.wins && tracing()) {
         const std::string words = fmt::format("leads term {}", facts.term.value());
         TraceLine line{TraceKind::Wake, step.server, {}};
-        line.topic = TraceTopic::Leadership;
+        line.topic = TraceTopic::Elected;
         line.gist = words;
         trace(std::move(line), words);
     }

@@ -1,14 +1,21 @@
 if(NOT wavetank_IS_TOP_LEVEL)
     return()
 endif()
-set(maelstrom_sources adapter.cc clients.h complaints.h trial.h node_time.c node_time.h node_threads.c node_threads.h)
+set(adapter ${CMAKE_CURRENT_BINARY_DIR}/adapter.o)
+add_custom_command(OUTPUT ${adapter} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build.sh --adapter ${adapter}
+    DEPENDS build.sh adapter.cc clients.h complaints.h settings.h trial.h node_time.h
+            ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
+    COMMENT "Building the adapter for Maelstrom nodes" VERBATIM)
+add_custom_target(maelstrom_adapter DEPENDS ${adapter})
+set(maelstrom_sources maelstrom_adapter ${adapter} node_time.c node_time.h node_threads.c node_threads.h)
+set(with_adapter ${CMAKE_COMMAND} -E env WAVETANK_MAELSTROM_ADAPTER=${adapter})
 # A program in this folder as systems/NAME.so.
 function(maelstrom_system name program)
     set(library ${PROJECT_BINARY_DIR}/systems/${name}.so)
     set(build ${CMAKE_CURRENT_SOURCE_DIR}/build.sh)
     add_custom_command(OUTPUT ${library}
-        COMMAND ${build} ${library} ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN}
-        DEPENDS ${build} ${maelstrom_sources} ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
+        COMMAND ${with_adapter} ${build} ${library} ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN}
+        DEPENDS ${build} ${maelstrom_sources}
         COMMENT "Building ${name}.so" VERBATIM)
     add_custom_target(${name}_system ALL DEPENDS ${library})
 endfunction()
@@ -34,7 +41,7 @@ set_tests_properties(maelstrom_wrong_type PROPERTIES PASS_REGULAR_EXPRESSION "wr
 # Correct nodes that rely on what Maelstrom does. All cases share one library, which finds its node in PATH.
 set(library ${PROJECT_BINARY_DIR}/systems/maelstrom_from_path.so)
 add_custom_command(OUTPUT ${library}
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build.sh ${library} env node_under_test
+    COMMAND ${with_adapter} ${CMAKE_CURRENT_SOURCE_DIR}/build.sh ${library} env node_under_test
     DEPENDS build.sh ${maelstrom_sources} ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
     COMMENT "Building maelstrom_from_path.so" VERBATIM)
 add_custom_target(maelstrom_from_path_system ALL DEPENDS ${library})
@@ -78,7 +85,7 @@ if(JAVA_COMPILER)
     set(library ${PROJECT_BINARY_DIR}/systems/maelstrom_java.so)
     add_custom_command(OUTPUT ${library}
         COMMAND ${JAVA_COMPILER} -d ${library}.classes ${CMAKE_CURRENT_SOURCE_DIR}/test/WithThreads.java
-        COMMAND ${CMAKE_COMMAND} -E env WAVETANK_FIRST_NODE=n1
+        COMMAND ${with_adapter} WAVETANK_FIRST_NODE=n1
                 ${CMAKE_CURRENT_SOURCE_DIR}/build.sh ${library} java -cp ${library}.classes WithThreads
         DEPENDS test/WithThreads.java build.sh ${maelstrom_sources} ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
         COMMENT "Building maelstrom_java.so" VERBATIM)
@@ -89,7 +96,7 @@ endif()
 if(go_packages)
     set(library ${PROJECT_BINARY_DIR}/systems/maelstrom_go.so)
     add_custom_command(OUTPUT ${library}
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_go.sh ${library} ${CMAKE_CURRENT_SOURCE_DIR}/example
+        COMMAND ${with_adapter} ${CMAKE_CURRENT_SOURCE_DIR}/build_go.sh ${library} ${CMAKE_CURRENT_SOURCE_DIR}/example
         DEPENDS build_go.sh build.sh ${maelstrom_sources} example/main.go ../go/overlay/main.go
                 ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
         COMMENT "Building maelstrom_go.so with Go" VERBATIM)

@@ -1,6 +1,6 @@
 // A Maelstrom node as a server of Wavetank. Maelstrom's protocol is JSON on standard input and
 // output (https://github.com/jepsen-io/maelstrom, doc/protocol.md); the clients use the workload
-// lin-kv. Each server is a process of the program NODE, which build.sh has compiled in. node_time.c
+// lin-kv. Each server is a process of the program that settings.h names. node_time.c
 // gives it virtual time, and tells when it waits.
 //
 // A Maelstrom node keeps nothing on disk, so it would forget its log in a crash. Instead of this,
@@ -30,6 +30,7 @@
 #include "clients.h"
 #include "complaints.h"
 #include "node_time.h"
+#include "settings.h"
 #include "trial.h"
 
 using nlohmann::json;
@@ -173,7 +174,7 @@ class Node {
 // else could change a run. PYTHONDONTWRITEBYTECODE: the first run must not leave files for the
 // next.
 std::vector<std::string> environment_of_node(uint64_t seed, int64_t now) {
-    std::vector<std::string> out = {"LD_PRELOAD=" NODE_TIME,
+    std::vector<std::string> out = {std::string("LD_PRELOAD=") + maelstrom_node_time,
                                     "WAVETANK_SEED=" + std::to_string(seed),
                                     "WAVETANK_NOW=" + std::to_string(now),
                                     "LC_ALL=C.UTF-8",
@@ -197,6 +198,7 @@ Node::Node(wt_host* host, Cluster* cluster)
     std::vector<char*> environment;
     for (std::string& variable : variables) environment.push_back(variable.data());
     environment.push_back(nullptr);
+    const std::string command = std::string("exec ") + maelstrom_node;
     process_ = ::fork();
     if (process_ < 0) give_up("cannot start a process");
     if (process_ == 0) {
@@ -206,7 +208,7 @@ Node::Node(wt_host* host, Cluster* cluster)
         ::dup2(log.write, 2);
         ::dup2(turn.read, GET_TURN);
         ::dup2(idle.write, TELL_IDLE);
-        ::execle("/bin/sh", "sh", "-c", "exec " NODE, nullptr, environment.data());
+        ::execle("/bin/sh", "sh", "-c", command.c_str(), nullptr, environment.data());
         ::_exit(127);
     }
     for (const int pipe : {input.read, output.write, log.write, turn.read, idle.write}) {
@@ -261,7 +263,7 @@ void Node::wait() {
 
 void Node::has_ended() {
     while (logged_.ends_with('\n')) logged_.pop_back();
-    give_up("the program has ended: " NODE "\n" + logged_);
+    give_up(std::string("the program has ended: ") + maelstrom_node + "\n" + logged_);
 }
 
 void Node::go_on() {
@@ -284,6 +286,7 @@ void Node::go_on() {
         for (const std::string& line : take_lines(&written_)) pass_on(line);
     } while (!input_lines_.empty());
     check_silence();
+    if (!cluster_->has_answered) waits_until_ = std::min(waits_until_, started_ + kInitTime);
     if (waits_until_ == INT64_MAX) return;
     wt_wake_at(host_, wt_now(host_) + std::clamp<int64_t>(waits_until_ - now_, 1000, kDecade));
 }
@@ -442,7 +445,7 @@ bool works_with(uint32_t first_number, uint32_t servers) {
 // Maelstrom names its nodes from n0, but its documentation from n1, and there are nodes that need
 // either. If a node works with neither, the run shows why.
 uint32_t choose_first_number(uint32_t servers) {
-    const std::string_view chosen = FIRST_NODE;
+    const std::string_view chosen = maelstrom_first_node;
     if (!chosen.empty()) return chosen == "n1" ? 1 : 0;
     return !works_with(0, servers) && works_with(1, servers) ? 1 : 0;
 }

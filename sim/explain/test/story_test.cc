@@ -302,7 +302,7 @@ TEST(Story, NamesALostDiskOnlyIfItHeldWhatIsMissing) {
 }
 
 TEST(Story, LeavesOutAPartitionThatHasLostNoMessageOfItsServers) {
-    Finding finding{.oracle = std::string(kFlow), .event = 20};
+    Finding finding{.oracle = std::string(kAckTruth), .event = 20};
     finding.subject.add(ServerId(2));
     Course course;
     course.moments = {{.kind = Moment::Kind::Fault,
