@@ -5,6 +5,8 @@
 
 #include <array>
 
+#include "core/base/units.h"
+
 namespace wavetank {
 namespace {
 
@@ -22,40 +24,12 @@ constexpr std::array<Unit, 6> kUnits = {{
     {"ns", 1},
 }};
 
-const Unit* find_unit(std::string_view name) {
-    for (const Unit& unit : kUnits) {
-        if (unit.name == name) return &unit;
-    }
-    return nullptr;
-}
-
 }  // namespace
 
 std::optional<Duration> parse_duration(std::string_view text) {
-    __extension__ using Wide = __int128;
-    std::size_t at = 0;
-    Wide whole = 0;
-    Wide fraction = 0;
-    Wide fraction_scale = 1;
-    bool digits = false;
-    for (; at < text.size() && text[at] >= '0' && text[at] <= '9'; ++at, digits = true) {
-        whole = whole * 10 + (text[at] - '0');
-        if (whole > std::numeric_limits<int64_t>::max()) return std::nullopt;
-    }
-    if (at < text.size() && text[at] == '.') {
-        ++at;
-        for (; at < text.size() && text[at] >= '0' && text[at] <= '9'; ++at, digits = true) {
-            fraction = fraction * 10 + (text[at] - '0');
-            fraction_scale *= 10;
-            if (fraction_scale > 1'000'000'000) return std::nullopt;
-        }
-    }
-    const Unit* unit = find_unit(text.substr(at));
-    if (!digits || unit == nullptr) return std::nullopt;
-    if ((fraction * unit->nanos) % fraction_scale != 0) return std::nullopt;  // finer than 1 ns
-    const Wide nanos = whole * unit->nanos + fraction * unit->nanos / fraction_scale;
-    if (nanos > std::numeric_limits<int64_t>::max()) return std::nullopt;
-    return Duration{static_cast<int64_t>(nanos)};
+    const std::optional<uint64_t> nanos = nanoseconds_in(text);
+    if (!nanos || *nanos > std::numeric_limits<int64_t>::max()) return std::nullopt;
+    return Duration{static_cast<int64_t>(*nanos)};
 }
 
 std::string to_string(Duration span) {

@@ -82,9 +82,9 @@ constexpr Duration seconds(int64_t count) {
     return {count * 1'000'000'000};
 }
 
-// Parses "250ms", "1.5s", "100us", "20ns", "2m", "1h". Exact: at most nine decimals, no floating
-// point. Returns nothing for any other text, including negative durations and durations over 292
-// years.
+// Parses "250ms", "1.5s", "100us", "1m30s" and the other spellings of units.h. Exact: at most nine
+// decimals, no floating point. Returns nothing for any other text, including negative durations and
+// durations over 292 years.
 std::optional<Duration> parse_duration(std::string_view text);
 
 // The shortest exact text: "250ms", "1.5s", "0s".

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/letters.h"
 #include "core/base/time.h"
 
 namespace wavetank {
@@ -16,11 +17,6 @@ struct NamedStatistic {
 };
 constexpr NamedStatistic kStatistics[] = {
     {"median", {kMillion / 2}}, {"mean", {std::nullopt}}, {"min", {0}}, {"max", {kMillion}}};
-
-std::string_view without_blanks(std::string_view text) {
-    text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-    return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
 
 // "2.5" in millionths.
 std::optional<uint64_t> parse_millionths(std::string_view text) {
@@ -76,7 +72,7 @@ std::string to_string(const Statistic& statistic) {
 }
 
 Result<FigureChoice> parse_figure_choice(std::string_view text) {
-    text = without_blanks(text);
+    text = trimmed(text);
     const std::size_t dot = text.find('.');
     FigureChoice choice{.figure = std::string(text.substr(0, dot))};
     if (dot == std::string_view::npos) return choice;
@@ -105,7 +101,7 @@ Result<FigureLimit> parse_figure_limit(std::string_view text) {
     }
     const bool allows_equal = text.substr(sign + 1).starts_with('=');
     const Result<uint64_t> bound =
-        parse_bound(figure, without_blanks(text.substr(sign + (allows_equal ? 2 : 1))));
+        parse_bound(figure, trimmed(text.substr(sign + (allows_equal ? 2 : 1))));
     if (!bound.ok()) return bound.error();
     return FigureLimit{.figure = figure,
                        .statistic = *statistic,

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/base/units.h"
+
 namespace wavetank {
 namespace {
 
@@ -17,8 +19,8 @@ TEST(Duration, ReadsEveryUnit) {
 }
 
 TEST(Duration, RefusesWhatIsNotExact) {
-    for (const char* bad : {"", "5", "ms", "-1s", "1 s", "1.5ns", "1e3s", "0x5s", ".s", "5sec",
-                            "9999999999999999999s", "300000000000s"}) {
+    for (const char* bad : {"", "5", "ms", "-1s", "1s1m", "1m30", "1.5ns", "1e3s", "0x5s", ".s",
+                            "5sec", "9999999999999999999s", "300000000000s"}) {
         EXPECT_EQ(parse_duration(bad), std::nullopt) << bad;
     }
 }
@@ -30,6 +32,26 @@ TEST(Duration, PrintsTheShortestExactForm) {
         EXPECT_EQ(to_string(*span), text);
     }
     EXPECT_EQ(to_string(Instant{12'345'678'901}), "12.345678");
+}
+
+TEST(Duration, ReadsWhatPeopleWrite) {
+    for (const char* text : {"500\u00b5s", "500\u03bcs", "500\xb5s", "0.5 ms", "500\u00a0us"}) {
+        EXPECT_EQ(parse_duration(text), microseconds(500)) << text;
+    }
+    EXPECT_EQ(parse_duration("1m30s"), seconds(90));
+    EXPECT_EQ(parse_duration("1 h 1 m 0.5 s"), milliseconds(3'660'500));
+    EXPECT_EQ(nanoseconds_in("99999999999999999999999h1s"), kAmountTooLarge);
+}
+
+TEST(Size, HasBinaryAndDecimalUnits) {
+    for (const char* text : {"4k", "4K", "4 KiB", "4kib", "4096 B", "4.096kB"}) {
+        EXPECT_EQ(bytes_in(text), 4096U) << text;
+    }
+    EXPECT_EQ(bytes_in("10 MB"), 10'000'000U);
+    EXPECT_EQ(bytes_in("1.5GiB"), 3U << 29);
+    for (const char* bad : {"", "4", "k", "-4k", "10 Mb", "0.1 KiB", "4k1", "4 KiBs", "1,5k"}) {
+        EXPECT_EQ(bytes_in(bad), std::nullopt) << bad;
+    }
 }
 
 }  // namespace
