@@ -1,4 +1,5 @@
 add_subdirectory(base)
+add_subdirectory(text)
 add_subdirectory(fiber)
 add_subdirectory(process)
 add_subdirectory(quorum)
