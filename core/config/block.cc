@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "core/base/check.h"
+#include "core/base/units.h"
 #include "rules.pb.h"
 
 namespace wavetank {
@@ -26,6 +27,10 @@ Number number_of(const std::string& written) {
 
 bool is_required(const google::protobuf::FieldDescriptor& field) {
     return field.options().HasExtension(config::required);
+}
+
+std::string example_of(const google::protobuf::FieldDescriptor& field) {
+    return std::string(field.options().GetExtension(config::required));
 }
 
 bool Block::knows(const char* field) const {
@@ -97,10 +102,12 @@ void Block::missing(std::string message) const {
 
 bool Block::given(const char* field) const {
     if (has(field)) return true;
-    const auto& rules = source_.type->FindFieldByName(field)->options();
-    if (rules.HasExtension(config::required)) {
-        missing(fmt::format("{} needs \"{}\"; add for example {}", name_, field,
-                            rules.GetExtension(config::required)));
+    const auto& known = *source_.type->FindFieldByName(field);
+    if (is_required(known) && !damaged()) {
+        const Place inside = source_.tree->inside;
+        notes_->mistakes.push_back({source_.place,
+                                    fmt::format("{} needs \"{}\"", name_, field),
+                                    {inside, inside, {{example_of(known), true}}}});
     }
     return false;
 }
@@ -170,7 +177,7 @@ bool Block::convert(const TextTree::Field& given, std::string* value) const {
 bool Block::convert(const TextTree::Field& given, Duration* value) const {
     const std::string text = without_quotes(given.value);
     const bool negative = text.starts_with('-');
-    const auto span = parse_duration(std::string_view(text).substr(negative ? 1 : 0));
+    const auto span = nanoseconds_in(std::string_view(text).substr(negative ? 1 : 0));
     const char* wrong = nullptr;
     if (!span) {
         wrong =
@@ -178,15 +185,15 @@ bool Block::convert(const TextTree::Field& given, Duration* value) const {
             "\"1h\"";
     } else if (negative && !rules_of(given).GetExtension(config::may_be_negative)) {
         wrong = "it must not be negative";
-    } else if (span->nanos == 0 && rules_of(given).GetExtension(config::above_zero)) {
+    } else if (*span == 0 && rules_of(given).GetExtension(config::above_zero)) {
         wrong = "it must be longer than that";
-    } else if (*span > kDurationMax) {
+    } else if (*span > static_cast<uint64_t>(kDurationMax.nanos)) {
         wrong = "it must be at most \"1000h\"";
     }
     if (wrong != nullptr) {
         return refuse(given, fmt::format("is \"{}\"{} {}", text, span ? ";" : ",", wrong));
     }
-    *value = negative ? Duration{-span->nanos} : *span;
+    *value = Duration{static_cast<int64_t>(*span) * (negative ? -1 : 1)};
     return true;
 }
 

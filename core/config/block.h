@@ -34,6 +34,8 @@ struct Range {
 };
 
 bool is_required(const google::protobuf::FieldDescriptor& field);  // see rules.proto
+// The field with a value, such as "port: 7001". Requires is_required(field).
+std::string example_of(const google::protobuf::FieldDescriptor& field);
 
 // A view of a part of the file; the tree and the notes must outlive it. It is a bug of the caller
 // to name a field that the type does not have.

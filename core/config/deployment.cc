@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/base/text.h"
 #include "core/config/fields.h"
 #include "core/config/host.h"
 #include "core/config/server_options.h"
 #include "core/config/text_format.h"
+#include "core/text/text_file.h"
 #include "deployment.pb.h"
 
 namespace wavetank {
@@ -46,6 +46,9 @@ void list_fields(const Fields& f, const Deployment&) {
 }
 
 namespace {
+
+constexpr TextKind kClusterFile{
+    .name = "a cluster file", .bytes_max = 1 << 20, .may_be_standard_input = false};
 
 void check_servers(const Block& file, Deployment& deployment) {
     const std::vector<Block> blocks = file.children("servers");
@@ -176,7 +179,7 @@ Options Deployment::options_of(ServerId id) const {
 
 Result<Deployment> parse_deployment(std::string_view text, std::string_view file_name) {
     return read_text_format<Deployment>(
-        {text, file_name, *config::Deployment::descriptor(), "the cluster", "a cluster file"},
+        {text, file_name, *config::Deployment::descriptor(), "the cluster", kClusterFile},
         [&](const Block& file) {
             Deployment deployment = read_deployment(file);
             deployment.notices = notices_of(file, file_name);
@@ -188,11 +191,9 @@ Result<Deployment> load_deployment(const std::string& given) {
     // `cluster start` writes the file into the folder of the cluster.
     const std::string path =
         std::filesystem::is_directory(given) ? given + "/cluster.textproto" : given;
-    const std::optional<std::string> text = read_file(path);
-    if (!text) {
-        return Error{fmt::format("{}: cannot be opened; it should describe the cluster", path)};
-    }
-    Result<Deployment> deployment = parse_deployment(*text, path);
+    const Result<std::string> text = read_text_file(path, kClusterFile);
+    if (!text.ok()) return text.error();
+    Result<Deployment> deployment = parse_deployment(text.value(), path);
     if (deployment.ok() && !deployment.value().tls.empty()) {
         std::string& tls = deployment.value().tls;
         tls = std::filesystem::path(path).parent_path() / tls;

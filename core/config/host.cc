@@ -4,11 +4,16 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 
+#include "core/text/characters.h"
+
 namespace wavetank {
 
 Result<std::string> read_host(const std::string& text) {
     if (text.empty()) return Error{"host is empty; write a name or an address"};
-    if (text.find_first_of(": \t/[]") == std::string::npos) return text;
+    if (const auto found = find_misleading(text)) {
+        return Error{fmt::format("the host \"{}\" has {}", text, found->name)};
+    }
+    if (text.find_first_of(": \t/[],@\\\"") == std::string::npos) return text;
     const bool brackets = text.starts_with('[') && text.ends_with(']');
     const std::string host = brackets ? text.substr(1, text.size() - 2) : text;
     in6_addr number{};

@@ -38,6 +38,7 @@ std::string nearest(std::string_view name, const std::vector<std::string>& candi
     // One letter in three may be wrong; in short names only one.
     std::size_t best_distance = std::max<std::size_t>(1, name.size() / 3) + 1;
     for (const std::string& candidate : candidates) {
+        if (name.size() >= candidate.size() + best_distance) continue;  // it may have megabytes
         const std::size_t distance = edit_distance(name, candidate);
         if (distance < best_distance) {
             best = candidate;

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "core/base/units.h"
+
 namespace wavetank {
 namespace {
 
@@ -26,6 +28,20 @@ std::size_t quoted(std::string_view rest, TokenKind* kind) {
     return std::min(rest.find('\n'), rest.size());
 }
 
+// The length of the number at the beginning of `rest`, with the unit of a size: "4 KiB", "1MB/s".
+std::size_t number_length(std::string_view rest) {
+    const auto end_of = [&](std::string_view letters, std::size_t from) {
+        return std::min(rest.find_first_not_of(letters, from), rest.size());
+    };
+    std::size_t length = end_of(kWord, 0);
+    const std::size_t unit = end_of(" \t", length);
+    const std::size_t after_unit = end_of(kWord, unit);
+    const bool is_field = rest.substr(end_of(" \t", after_unit)).starts_with(':');
+    if (after_unit > unit && !is_field && bytes_in(rest.substr(0, after_unit))) length = after_unit;
+    const bool is_rate = rest.substr(length).starts_with("/s") && bytes_in(rest.substr(0, length));
+    return is_rate ? length + 2 : length;
+}
+
 Mistake never_closed(const std::vector<Token>& tokens, std::size_t open) {
     for (const Token& token : tokens) {  // it may contain the bracket
         if (token.kind == TokenKind::OpenText) return {token.place, kTextNotClosed};
@@ -45,7 +61,6 @@ Mistake never_closed(const std::vector<Token>& tokens, std::size_t open) {
 }  // namespace
 
 std::vector<Token> tokenize(std::string_view text) {
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // a byte order mark
     std::vector<Token> tokens;
     int line = 1;
     std::size_t line_start = 0;
@@ -69,8 +84,11 @@ std::vector<Token> tokenize(std::string_view text) {
             at = std::min(text.find('\n', at), text.size());
             continue;
         }
-        if (kWord.find(rest[0]) != kWord.npos) {
-            kind = kDigits.find(rest[0]) != kDigits.npos ? TokenKind::Number : TokenKind::Name;
+        if (kDigits.find(rest[0]) != kDigits.npos) {
+            kind = TokenKind::Number;
+            length = number_length(rest);
+        } else if (kWord.find(rest[0]) != kWord.npos) {
+            kind = TokenKind::Name;
             length = std::min(rest.find_first_not_of(kWord), rest.size());
         } else if (rest[0] == '"' || rest[0] == '\'') {
             length = quoted(rest, &kind);

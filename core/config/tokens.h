@@ -21,13 +21,25 @@ struct Place {
 };
 
 struct Mistake {
+    struct Correction {
+        std::string text;
+        bool is_example = false;  // its value is not the one that the file has
+    };
+    // What may replace the text from `from` to before `to`; see corrections.h.
+    struct Repair {
+        Place from;
+        Place to;
+        std::vector<Correction> corrections;
+    };
+
     Place place;
     std::string message;  // "what is wrong; what would be right"
+    Repair repair = {};
 };
 
 enum class TokenKind : unsigned char {
     Name,      // begins with a letter or _
-    Number,    // begins with a digit; includes mistakes such as "5ms" and "2.5%"
+    Number,    // begins with a digit; includes "4 KiB", and mistakes such as "5ms" and "2.5%"
     Text,      // in quotes, on one line
     OpenText,  // a text without a closing quote; it ends with the line
     Symbol,    // any other single character
@@ -42,10 +54,12 @@ struct Token {
     bool is(char symbol) const { return kind == TokenKind::Symbol && text[0] == symbol; }
     bool opens() const { return is('{') || is('[') || is('<'); }
     bool closes() const { return is('}') || is(']') || is('>'); }
+    // The place after it.
+    Place end() const { return {place.line, place.column + static_cast<int>(text.size())}; }
 };
 
-// Divides `text` into tokens; the last one is End. Comments (from # to the end of the line) and
-// blanks are dropped. The tokens refer to `text`, which must outlive them.
+// Divides plain text (core/text/text_file.h) into tokens; the last one is End. Comments (from # to
+// the end of the line) and blanks are dropped. The tokens refer to `text`, which must outlive them.
 std::vector<Token> tokenize(std::string_view text);
 
 // The first bracket that is never closed, that closes nothing, or that is too deep inside others.

@@ -63,13 +63,14 @@ std::string written(const std::vector<Value>& values) {
 struct TextTree {
     struct Field {
         std::string name;
-        std::string value;             // as written; empty for a block
+        std::string value;             // in its usual spelling (literals.h); empty for a block
         std::vector<TextTree> blocks;  // exactly one element for a block; otherwise none
         Place place;                   // of the name in the file
     };
     std::vector<Field> fields;  // a field for each element of a list [a, b] in a file
     // Something in this block was wrong and is left out. Do not report that something is missing.
     bool damaged = false;
+    Place inside = {};  // in the file, after the opening bracket
 
     // These add one field to the block.
     template <class Value>

@@ -9,6 +9,7 @@
 #include <set>
 #include <system_error>
 
+#include "core/base/letters.h"
 #include "core/config/suggest.h"
 
 namespace wavetank {
@@ -18,11 +19,11 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view kEnding = ".textproto";
 
-// The usual endings of Protobuf's text format, in any letter case. Files that begin with "._" are
-// the attributes that macOS puts into archives.
+// The usual endings of Protobuf's text format, in any letter case, also before ".gz". Files that
+// begin with "._" are the attributes that macOS puts into archives.
 bool names_a_scenario(const fs::path& path) {
-    std::string ending = path.extension().string();
-    for (char& c : ending) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    const fs::path unpacked = lower_case(path.extension().string()) == ".gz" ? path.stem() : path;
+    const std::string ending = lower_case(unpacked.extension().string());
     const bool is_text_format =
         ending == kEnding || ending == ".txtpb" || ending == ".pbtxt" || ending == ".textpb";
     return is_text_format && !path.filename().string().starts_with("._");
@@ -93,17 +94,20 @@ std::string meant(const std::string& name, const std::vector<std::string>& files
 Result<std::string> find_by_name(const std::string& name,
                                  const std::vector<std::string>& libraries) {
     const std::string missing = fmt::format("there is no file or folder {}", name);
-    if (name.empty() || name[0] == '.' || name[0] == '/') {
-        return Error{missing + "; name a scenario file or a folder that holds some"};
-    }
     std::error_code failed;
+    const std::string with_ending = name + std::string(kEnding);
+    const std::string own =
+        fs::is_regular_file(with_ending, failed) ? "; did you mean " + with_ending + "?" : "";
+    const std::string advice =
+        own.empty() ? "; name a scenario file or a folder that holds some" : own;
+    if (name.empty() || name[0] == '.' || name[0] == '/') return Error{missing + advice};
     const auto library = std::find_if(libraries.begin(), libraries.end(), [&](const auto& folder) {
         return fs::is_directory(folder, failed);
     });
     if (library == libraries.end()) {
         std::string looked;
         for (const std::string& each : libraries) looked += "\n  " + each;
-        return Error{missing + "; name a scenario file or a folder that holds some" +
+        return Error{missing + advice +
                      (looked.empty() ? "" : "\nno scenario library was found in" + looked)};
     }
     const auto files = scenarios_below(*library);
@@ -120,7 +124,7 @@ Result<std::string> find_by_name(const std::string& name,
                                  list_of(found))};
     }
     return Error{fmt::format("{}, and no scenario of that name in {}{}", missing, shown(*library),
-                             meant(name, files.value()))};
+                             own.empty() ? meant(name, files.value()) : own)};
 }
 
 }  // namespace
@@ -134,7 +138,12 @@ Result<std::vector<std::string>> find_scenarios(const std::vector<std::string>& 
     };
     for (const std::string& given : paths) {
         std::error_code failed;
-        std::string path = given;
+        if (given == "-") {
+            add(given);
+            continue;
+        }
+        // The path is printed in commands, where it must not look like an option.
+        std::string path = given.starts_with('-') ? "./" + given : given;
         if (!fs::exists(path, failed)) {
             const auto named = find_by_name(given, libraries);
             if (!named.ok()) return named.error();

@@ -8,11 +8,11 @@
 
 namespace wavetank {
 
-// Returns the scenario files for `paths`. A file is taken as given, whatever its name. For a
-// folder, all *.textproto, *.txtpb, *.textpb and *.pbtxt files in it and in its subfolders are
-// taken, also through links, sorted by path. A file that is given twice is returned once, at its
-// first position. An error if a path does not exist, if a folder contains no scenario, or if a link
-// with the name of a scenario leads nowhere.
+// Returns the scenario files for `paths`. A file is taken as given, whatever its name. So is
+// "-", for standard input. For a folder, all *.textproto, *.txtpb, *.textpb and *.pbtxt files in it
+// and in its subfolders are taken, also with .gz and through links, sorted by path. A file that is
+// given twice is returned once, at its first position. An error if a path does not exist, if a
+// folder contains no scenario, or if a link with the name of a scenario leads nowhere.
 //
 // A path that does not exist may be the name of a scenario or folder in the first of `libraries`
 // that exists: "leader_crash", "elections/leader_crash" or "elections".

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/base/letters.h"
 #include "core/config/deployment.h"
 #include "core/config/text_format.h"
 #include "scenario.pb.h"
@@ -20,9 +21,17 @@ namespace wavetank {
 namespace {
 
 constexpr uint32_t kServersMax = 1001;
+constexpr std::size_t kStoryBytesMax = 1000;
+constexpr TextKind kScenarioText{.name = "a scenario", .bytes_max = 8 << 20};
+
+TextFile scenario_file(std::string_view text, std::string_view file_name) {
+    return {text, file_name, *scenario::Scenario::descriptor(), "the scenario", kScenarioText};
+}
 
 // The file's name without folder and extension.
 std::string stem_of(std::string_view file_name) {
+    if (file_name == kStandardInput) return "stdin";
+    if (file_name.ends_with(".gz") && file_name.size() > 3) file_name.remove_suffix(3);
     const std::size_t slash = file_name.find_last_of('/');
     if (slash != std::string_view::npos) file_name.remove_prefix(slash + 1);
     const std::size_t dot = file_name.find_last_of('.');
@@ -40,6 +49,10 @@ void read_story(const Block& file, Setup* setup) {
     if (setup->story.find('\n') != std::string::npos) {
         file.error("story", "story has several lines; say it in one, and the rest in comments");
     }
+    if (setup->story.size() <= kStoryBytesMax) return;
+    setup->story = cut_to(setup->story, kStoryBytesMax);
+    file.notice("story", fmt::format("story is cut after {} bytes; put the rest in comments",
+                                     kStoryBytesMax));
 }
 
 void read_name(const Block& file, std::string_view file_name, Setup* setup) {
@@ -91,14 +104,35 @@ Setup read_setup(const Block& file, std::string_view file_name) {
 }  // namespace
 
 Result<Setup> parse_scenario(std::string_view text, std::string_view file_name) {
-    Result<Setup> setup = read_text_format<Setup>(
-        {text, file_name, *scenario::Scenario::descriptor(), "the scenario", "a scenario"},
-        [&](const Block& file) { return read_setup(file, file_name); });
+    Result<Setup> setup =
+        read_text_format<Setup>(scenario_file(text, file_name),
+                                [&](const Block& file) { return read_setup(file, file_name); });
     if (setup.ok() || !parse_deployment(text, file_name).ok()) return setup;
     return Error{
         fmt::format("{}:1:1: error: this is not a scenario: it describes a real cluster, "
                     "for wavetank serve and client",
                     file_name)};
+}
+
+Result<std::string> read_scenario_file(const std::string& path) {
+    return read_text_file(path, kScenarioText);
+}
+
+std::string standard_scenario_text(std::string_view text) {
+    return standard_text_format(scenario_file(text, ""));
+}
+
+FileKind kind_of_file(std::string_view text) {
+    const std::vector<Token> tokens = tokenize(text);
+    FileKind kind = FileKind::Unknown;
+    for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
+        if (!tokens[i + 1].is(':') && !tokens[i + 1].is('=')) continue;
+        const std::string_view name = tokens[i].text;
+        if (name == "story") return FileKind::Scenario;
+        if (name == "cluster" || name == "host") kind = FileKind::Cluster;
+        if (name == "payload_bytes" || name == "concurrency") kind = FileKind::Plan;
+    }
+    return kind;
 }
 
 }  // namespace wavetank

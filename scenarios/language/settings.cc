@@ -8,6 +8,9 @@
 #include <optional>
 #include <span>
 
+#include "core/base/letters.h"
+#include "core/base/text.h"
+#include "core/config/text_format.h"
 #include "core/config/tokens.h"
 #include "core/config/tree.h"
 #include "scenario.pb.h"
@@ -18,6 +21,9 @@ namespace {
 
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
+
+constexpr TextKind kSettingsFile{
+    .name = "a file of settings", .bytes_max = 1 << 20, .may_be_standard_input = false};
 
 // Splits at the separators that are outside of brackets and quotes.
 std::vector<std::string_view> split(std::string_view text, char separator) {
@@ -38,11 +44,6 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
     }
     parts.push_back(text.substr(begin));
     return parts;
-}
-
-std::string_view trimmed(std::string_view text) {
-    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-    return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
 }
 
 // "step[3]".
@@ -136,11 +137,13 @@ std::string in_file(const FieldDescriptor* field, std::string_view value) {
                         std::none_of(tokens.begin(), tokens.end(), [](const Token& token) {
                             return token.kind == TokenKind::OpenText;
                         });
-    if (!is_one) return in_quotes(value);
-    if (field == nullptr || first.kind == TokenKind::Text) return std::string(value);
-    if (field->message_type() == scenario::Latency::descriptor() && !first.opens()) {
+    const bool is_latency =
+        field != nullptr && field->message_type() == scenario::Latency::descriptor();
+    if (is_latency && first.kind != TokenKind::Text && !first.opens()) {
         return fmt::format("{{ constant: {} }}", in_quotes(value));
     }
+    if (!is_one) return in_quotes(value);
+    if (field == nullptr || first.kind == TokenKind::Text) return std::string(value);
     const bool is_list = field->is_repeated() && first.is('[');
     const bool is_text = field->type() == FieldDescriptor::TYPE_STRING;
     return is_text && !is_list ? in_quotes(value) : std::string(value);
@@ -300,6 +303,17 @@ Result<std::string> with_setting(const std::string& text, std::string_view setti
     const Result<std::vector<PathPart>> path = parse_path(trimmed(setting.substr(0, sign)));
     if (!path.ok()) return path.error();
     return Editor(text, trimmed(setting.substr(sign + 1))).edited(path.value());
+}
+
+Result<std::vector<std::string>> read_settings_file(const std::string& path) {
+    const Result<std::string> text = read_text_file(path, setting_text::kSettingsFile);
+    if (!text.ok()) return text.error();
+    std::vector<std::string> settings;
+    for (const std::string_view line : lines_of(text.value())) {
+        if (!trimmed(line).empty() && !trimmed(line).starts_with('#')) settings.emplace_back(line);
+    }
+    if (settings.empty()) return Error{"the file has no line PATH=VALUE"};
+    return settings;
 }
 
 Result<Variation> parse_variation(std::string_view text) {

@@ -21,8 +21,13 @@
 
 namespace wavetank {
 
-// Requires a text that parse_scenario accepts, or that this function has made from one.
+// Requires a plain text (core/text/text_file.h) that parse_scenario accepts, or that this function
+// has made from one.
 Result<std::string> with_setting(const std::string& text, std::string_view setting);
+
+// The settings in a file, such as one of `wavetank calibrate`: one on each line that is neither
+// empty nor a comment.
+Result<std::vector<std::string>> read_settings_file(const std::string& path);
 
 // The argument of --vary: PATH=VALUE,VALUE,... Paths that change together are joined by colons, and
 // so are their values: A:B=1:2,3:4.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/letters.h"
 #include "core/config/deployment.h"
 #include "scenarios/language/names.h"
 
@@ -83,7 +84,10 @@ void require_true(const Block& block, const char* field) {
 void read_value(const Block& block, const char* field, Ratio* value) {
     std::string written;
     block.read(field, &written);
-    const auto read = parse_ratio(written);
+    std::string_view number = trimmed(written);
+    const bool is_percent = number.ends_with('%');
+    if (is_percent) number = trimmed(number.substr(0, number.size() - 1));
+    const auto read = parse_ratio(std::string(number) + (is_percent ? "%" : ""));
     if (read) {
         *value = *read;
         return;

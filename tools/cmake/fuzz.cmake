@@ -1,10 +1,11 @@
-# wavetank_fuzz(wire_fuzz_frame frame_fuzz.cc corpus/frame LIBS lib... [BYTES_MAX 4096]): adds a
-# libFuzzer program, and a test that runs it for a minute (label slow; tools/fuzz runs them). It
-# starts with the corpus in the source tree. New inputs are saved in the build folder, so that the
-# next run continues from there.
+# wavetank_fuzz(wire_fuzz_frame frame_fuzz.cc corpus/frame LIBS lib... [BYTES_MAX 4096]
+# [MORE_CORPUS folder...]): adds a libFuzzer program, and a test that runs it for a minute (label
+# slow; tools/fuzz runs them). It starts with the corpus in the source tree. New inputs are saved in
+# the build folder, so that the next run continues from there.
 add_custom_target(fuzzers)
 function(wavetank_fuzz target source corpus)
-    cmake_parse_arguments(ARG "" "BYTES_MAX" "LIBS" ${ARGN})
+    cmake_parse_arguments(ARG "" "BYTES_MAX" "LIBS;MORE_CORPUS" ${ARGN})
+    list(TRANSFORM ARG_MORE_CORPUS PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
     if(NOT ARG_BYTES_MAX)
         set(ARG_BYTES_MAX 4096)
     endif()
@@ -17,7 +18,7 @@ function(wavetank_fuzz target source corpus)
         COMMAND ${target} -max_total_time=60 -max_len=${ARG_BYTES_MAX} -timeout=10
                 -rss_limit_mb=2048 -print_final_stats=1
                 -artifact_prefix=${CMAKE_CURRENT_BINARY_DIR}/${target}_
-                ${found} ${CMAKE_CURRENT_SOURCE_DIR}/${corpus})
+                ${found} ${CMAKE_CURRENT_SOURCE_DIR}/${corpus} ${ARG_MORE_CORPUS})
     set_tests_properties(${target} PROPERTIES LABELS slow TIMEOUT 300)
     add_dependencies(fuzzers ${target})
 endfunction()

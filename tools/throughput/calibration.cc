@@ -16,6 +16,7 @@
 #include <cstring>
 #include <thread>
 
+#include "core/tcp/connection.h"
 #include "tools/throughput/child_process.h"
 #include "tools/throughput/delayed_links.h"
 #include "tools/throughput/machine.h"
@@ -31,7 +32,6 @@ constexpr int64_t kManyLarge = 128;
 constexpr int64_t kTurnsOfWrite = 4;
 constexpr Duration kRoundTripsTime = seconds(1);
 constexpr Duration kPause = milliseconds(1);  // between two of them
-constexpr uint64_t kTurnBytes = 120 << 10;    // kGroupBytes of core/tcp/connection.h
 
 class Socket {
  public:
@@ -184,7 +184,8 @@ std::string settings_for(const MachineTimes& times) {
         "disk.write={}\nnetwork.latency={}\nclient_network.latency={}\nprocessor.turn={}\n"
         "processor.input={}\nprocessor.bytes_per_second={}\nprocessor.turn_bytes_max={}\n",
         log_normal(sync), log_normal(times.round_trip, 2), log_normal(times.round_trip, 2),
-        to_string(turn), to_string(input), seconds(kLargeBytes).nanos / of_bytes.nanos, kTurnBytes);
+        to_string(turn), to_string(input), seconds(kLargeBytes).nanos / of_bytes.nanos,
+        kGroupBytes);
 }
 
 }  // namespace wavetank::bench

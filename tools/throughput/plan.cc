@@ -8,12 +8,14 @@
 #include <set>
 
 #include "bench.pb.h"
-#include "core/base/text.h"
 #include "core/config/block.h"
 #include "core/config/text_format.h"
+#include "core/text/text_file.h"
 
 namespace wavetank::bench {
 namespace {
+
+constexpr TextKind kPlanFile{.name = "a plan", .bytes_max = 1 << 20};
 
 struct ListRule {
     const char* field;
@@ -71,6 +73,7 @@ void read_table(const Block& block, Plan* plan) {
         if (other.title != table.title) continue;
         block.error(
             fmt::format("two tables have the title \"{}\"; give each its own", table.title));
+        break;
     }
     using Limits = PlanLimits;
     read_list(block, {"servers", Limits::kServers}, &table.servers);
@@ -153,7 +156,9 @@ Plan read_plan(const Block& file) {
             "the plan has no table; add for example "
             "table { payload_bytes: 4 concurrency: [1, 64] }");
     }
-    for (const Block& table : file.children("table")) read_table(table, &plan);
+    for (const Block& table : file.children("table")) {
+        if (plan.tables.size() <= PlanLimits::kCells) read_table(table, &plan);
+    }
     for (const Block& bar : file.children("bar")) read_bar(bar, &plan);
     uint64_t cells = 0;
     for (const PlanTable& table : plan.tables) {
@@ -171,14 +176,17 @@ Plan read_plan(const Block& file) {
 
 Result<Plan> parse_plan(std::string_view text, std::string_view file_name) {
     return read_text_format<Plan>(
-        {text, file_name, *bench_plan::Plan::descriptor(), "the plan", "a benchmark plan"},
-        read_plan);
+        {text, file_name, *bench_plan::Plan::descriptor(), "the plan", kPlanFile},
+        [&](const Block& file) {
+            Plan plan = read_plan(file);
+            plan.notices = notices_of(file, file_name);
+            return plan;
+        });
 }
 
 Result<Plan> load_plan(const std::string& path) {
-    const std::string text = read_file(path).value_or("");
-    if (!text.empty()) return parse_plan(text, path);
-    return Error{fmt::format("cannot read a plan from '{}': no such file, or nothing in it", path)};
+    const Result<std::string> text = read_text_file(path, kPlanFile);
+    return text.ok() ? parse_plan(text.value(), path) : text.error();
 }
 
 bool has_counted_table(const Plan& plan) {

@@ -35,6 +35,8 @@ struct Plan {
     std::optional<uint64_t> warmup_messages = 1'000;
     Duration time_limit = seconds(60);
     uint32_t reads_percent = 0;  // see Load
+    // For the user, a line each: what the file may not mean as it is read.
+    std::vector<std::string> notices;
 };
 
 struct PlanLimits {
@@ -50,7 +52,7 @@ struct PlanLimits {
 // Parses the text of a file. The error has a line "file:line:column: error: ..." for each mistake.
 Result<Plan> parse_plan(std::string_view text, std::string_view file_name);
 
-// Reads the file and parses it.
+// Reads the file and parses it; "-" is standard input.
 Result<Plan> load_plan(const std::string& path);
 
 // True if the plan has a table with numbers of messages, or one that is measured for a time.

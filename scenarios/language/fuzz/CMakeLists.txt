@@ -1,1 +1,2 @@
-wavetank_fuzz(scenario_fuzz_text scenario_fuzz.cc ../library BYTES_MAX 4096 LIBS wavetank_scenarios)
+wavetank_fuzz(scenario_fuzz_text scenario_fuzz.cc ../../library MORE_CORPUS corpus BYTES_MAX 4096
+              LIBS wavetank_scenarios_language)

@@ -2,10 +2,12 @@
 // starts with the same files.
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 
 #include "core/base/hash.h"
+#include "core/text/test/saved_forms.h"
 #include "scenarios/language/files.h"
 #include "scenarios/language/test/scenario_properties.h"
 
@@ -36,6 +38,29 @@ TEST(DamagedFiles, AreRefusedOrUnderstood) {
     }
     EXPECT_GT(understood, 0U);
     EXPECT_LT(understood, tried);
+}
+
+TEST(SavedFiles, GiveTheSameScenario) {
+    const auto files = find_scenarios({WAVETANK_SOURCE_DIR "/scenarios/library"}).value();
+    for (std::size_t i = 0; i < files.size(); i += 7) {
+        const std::string text = read_scenario_file(files[i]).value();
+        const auto saved = parse_scenario(saved_form(text, i), "f");
+        ASSERT_TRUE(saved.ok()) << files[i] << ", seed " << i << ": " << saved.error().message;
+        EXPECT_EQ(print_scenario(saved.value()), print_scenario(parse_scenario(text, "f").value()))
+            << files[i] << ", seed " << i;
+    }
+}
+
+TEST(SavedFiles, TheCorpusOfTheFuzzerHasGoodAndBadOnes) {
+    int files = 0;
+    for (const auto& file : std::filesystem::directory_iterator(
+             WAVETANK_SOURCE_DIR "/scenarios/language/fuzz/corpus")) {
+        EXPECT_EQ(try_as_scenario(read_file(file.path()).value_or("")),
+                  file.path().filename().string().starts_with("good_"))
+            << file.path();
+        ++files;
+    }
+    EXPECT_GE(files, 7);
 }
 
 }  // namespace

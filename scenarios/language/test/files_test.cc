@@ -89,5 +89,19 @@ TEST_F(Files, NoScenarioOfAFolderIsLeftOut) {
                 testing::HasSubstr("gone.textproto is no file"));
 }
 
+TEST_F(Files, PackedFilesAndOddNames) {
+    std::ofstream(root_ / "empty/-a.textproto.gz") << "";
+    std::ofstream(root_ / "empty/b.tar.gz") << "";
+    EXPECT_THAT(find_scenarios({path("empty"), "-"}).value(),
+                testing::ElementsAre(path("empty/-a.textproto.gz"), "-"));
+    EXPECT_THAT(find_scenarios({path("z")}).error().message,
+                testing::HasSubstr("did you mean " + path("z.textproto")));
+    const fs::path before = fs::current_path();
+    fs::current_path(root_ / "empty");
+    const auto found = find_scenarios({"-a.textproto.gz"});
+    fs::current_path(before);
+    EXPECT_THAT(found.value(), testing::ElementsAre("./-a.textproto.gz"));
+}
+
 }  // namespace
 }  // namespace wavetank

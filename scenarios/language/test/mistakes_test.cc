@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <string>
 
+#include "core/base/hash.h"
 #include "scenarios/language/parse.h"
+#include "scenarios/language/print.h"
 
 namespace wavetank {
 namespace {
@@ -61,9 +63,9 @@ TEST(Mistakes, WhatEditorsAndOtherProgramsWrite) {
     EXPECT_EQ(errors_of("\xEF\xBB\xBFstory: \"\\x41\\u00e4\""), "no error");
     const Example examples[] = {
         {"clock [[ drift_ppm: 1 ]]", "found ["},
-        {"clock { drift_ppm: -010 }", "leading zeros"},
+        {"clock { drift_ppm: -019 }", "write drift_ppm: -19"},
         {"clock { offset: \"1s }", "closing quote"},
-        {"duration: “1s”", "found “"},
+        {"duration: “1s”", "a curly quote"},
     };
     for (const auto& [text, part] : examples) {
         EXPECT_NE(errors_of("story: 's' " + text).find(part), std::string::npos) << text;
@@ -162,21 +164,21 @@ TEST(Mistakes, WrongKindsOfValues) {
          "f:2:18: error: \"count\" takes a whole number from 0 to 4294967295, found 1.5"},
         {"clients { count: 5000000000 }",
          "f:2:18: error: \"count\" takes a whole number from 0 to 4294967295, found 5000000000"},
-        {"clients { count: 010 }",
-         "f:2:18: error: \"count\" is 010; write a decimal number without leading zeros"},
-        {"oracles: 1", "f:2:10: error: \"oracles\" is true or false, not 1"},
-        {"clients: 3", "f:2:1: error: \"clients\" is a block; write clients { ... }"},
+        {"clients { count: 08 }",
+         "f:2:18: error: \"count\" is 08, but leading zeros mean an octal number; write count: 8"},
+        {"oracles: 2", "f:2:10: error: \"oracles\" is true or false, not 2"},
+        {"clients: 3",
+         "f:2:1: error: \"clients\" is a block; write for example clients { count: 3 }"},
         {"duration { seconds: 3 }",
-         "f:2:1: error: \"duration\" is not a block; write duration: \"...\""},
-        {"duration \"3s\"",
-         "f:2:1: error: a colon is missing after \"duration\"; write duration: \"...\""},
+         "f:2:1: error: \"duration\" is not a block; write for example duration: \"1s\""},
+        {"duration \"3s\"", "f:2:1: error: \"duration\" needs a colon; write duration: \"3s\""},
         {"duration: [\"3s\"]",
-         "f:2:11: error: \"duration\" takes one value, not a list; write duration: \"...\""},
+         "f:2:11: error: \"duration\" takes one value, not a list; write duration: \"3s\""},
         {"duration: \"3s",
          "f:2:11: error: this text is not closed on its line; add the closing quote"},
         {"= 5", "f:2:1: error: expected the name of a field in the scenario, found ="},
-        {"initial { server: 1 log: [1 2] }",
-         "f:2:29: error: expected \",\" or \"]\" in the list log, found 2"},
+        {"initial { server: 1 log: [1 1] }",
+         "f:2:29: error: expected \",\" or \"]\" in the list log, found 1; write log: [1, 1]"},
         {"step [ { mark {} }, mark ]",
          "f:2:21: error: expected a block { ... } in the list step, found mark"},
     });
@@ -558,6 +560,137 @@ TEST(Mistakes, AnyTextIsAnswered) {
             EXPECT_FALSE(errors_of(bad).empty()) << bad;
         }
     }
+}
+
+TEST(Mistakes, AForeignMarkIsOneMessageWithItsCause) {
+    const Example examples[] = {
+        {"story: “It's a {story}.”\nstep { label: “a” mark {} }",
+         "f:1:8: error: this is a curly quote (U+201C); use straight quotes (\"), here and in 1 "
+         "more line"},
+        {"story: \"s”", "f:1:10: error: this is a curly quote (U+201D); use straight quotes (\")"},
+        {"story: \x93s\x94",
+         "f:1:8: error: this is a curly quote (U+201C); use straight quotes (\")"},
+        {"// It's “short”.\nstory: 's'", "f:1:1: error: comments begin with #; replace // with #"},
+        {"story: 's'\n\u00a0\u00a0servers: 3",
+         "f:2:1: error: this is a no-break space (U+00A0); replace it with a plain space"},
+        {"s\u200btory: 's'", "f:1:2: error: this is an invisible space (U+200B); remove it"},
+        {"story: 's' clock { drift_ppm: \u22125 }",
+         "f:1:31: error: this is a typographic minus (U+2212); replace it with -"},
+        {"story: '“a” // b\u00a0' # “c” //", "no error"}};
+    for (const auto& [text, message] : examples) EXPECT_EQ(errors_of(text), message);
+    EXPECT_NE(errors_of("story: 's' duration: '\x1b[31m1\u200bs'").find("<U+001B>[31m1<U+200B>s"),
+              std::string::npos);
+}
+
+struct Slip {
+    std::string before;
+    std::string wrong;
+    std::string after;
+};
+
+// The correction at the end of the only message; empty if there is none.
+std::string correction_for(const Slip& slip) {
+    const std::string message = errors_of(slip.before + slip.wrong + slip.after);
+    const std::size_t write = message.rfind("; write ");
+    if (write == std::string::npos || message.find(" error: ") != message.rfind(" error: "))
+        return "";
+    std::string text = message.substr(write + 8);
+    if (text.starts_with("for example ")) text.erase(0, 12);
+    return text.starts_with("it as") ? "" : text;  // these show the form of a value
+}
+
+TEST(Mistakes, CorrectionsKeepWhatWasMeant) {
+    const std::string s = "story: 's' ";
+    const std::pair<Slip, const char*> cases[] = {
+        {{s, "servers = 3", ""}, "servers: 3"},
+        {{s, "servers: \"3\"", ""}, "servers: 3"},
+        {{s, "duration: 1", ""}, "duration: \"1s\""},
+        {{s, "duration: 500\u00b5s", ""}, "duration: \"500\u00b5s\""},
+        {{s, "duration:", "\nservers: 3"}, "duration: \"1s\""},
+        {{s, "oracles: yes", ""}, "oracles: true"},
+        {{"", "story: It's short, and true.", "\nservers: 3"}, "story: \"It's short, and true.\""},
+        {{s + "network { ", "loss: 0.015", " }"}, "loss: \"1.5%\""},
+        {{s + "network { ", "latency: 2ms", " }"}, "latency { constant: \"2ms\" }"},
+        {{s + "options { ", "heartbeat_interval: 50", " }"}, "heartbeat_interval: \"50ms\""},
+        {{s + "clients { ", "value_bytes: 65,536", " }"}, "value_bytes: 65536"},
+        {{s + "clients { ", "keys: 1e3", " }"}, "keys: 1000"},
+        {{s + "step { crash { ", "target: leader", " } }"}, "target { leader: true }"},
+        {{s + "network { latency { table { ", "quantile: [1ms, 2 ms]", " } } }"},
+         "quantile: [\"1ms\", \"2 ms\"]"}};
+    for (const auto& [slip, correction] : cases) {
+        EXPECT_EQ(correction_for(slip), correction)
+            << errors_of(slip.before + slip.wrong + slip.after);
+    }
+    // The example of the schema is below this min.
+    EXPECT_EQ(errors_of(s + "network { latency { uniform { min: '9ms' } } }"),
+              "f:1:32: error: uniform needs \"max\"");
+}
+
+TEST(Mistakes, EveryCorrectionIsValid) {
+    const Slip fields[] = {{"", "servers", ""},
+                           {"", "duration", ""},
+                           {"", "oracles", ""},
+                           {"", "name", ""},
+                           {"", "seed", ""},
+                           {"", "clients", ""},
+                           {"network { ", "loss", " }"},
+                           {"network { ", "latency", " }"},
+                           {"disk { ", "on_crash", " }"},
+                           {"options { ", "election_timeout_max", " }"},
+                           {"options { ", "heartbeat_interval", " }"},
+                           {"clients { ", "value_bytes", " }"},
+                           {"members { ", "voters", " }"},
+                           {"step { restart { ", "target", " } }"}};
+    const char* const signs[] = {": ", ": ", " = ", " ", ":= "};
+    const char* const values[] = {"0",     "3",   "500",      "0.015", "-1",    "08",   "1,000",
+                                  "'2'",   "1 s", "5 sec",    "2.5%",  "yes",   "torn", "leader",
+                                  "[1 2]", "[3]", "{ a: 1 }", "",      "4 KiB", "9e9"};
+    int offered = 0;
+    for (uint64_t seed = 0; seed < 1500; ++seed) {
+        Slip slip = fields[below(mix(seed, 1), std::size(fields))];
+        slip.before.insert(0, "story: 's' ");
+        slip.wrong += signs[below(mix(seed, 2), std::size(signs))];
+        slip.wrong += values[below(mix(seed, 3), std::size(values))];
+        const std::string correction = correction_for(slip);
+        if (correction.empty()) continue;
+        ++offered;
+        EXPECT_EQ(errors_of(slip.before + correction + slip.after), "no error")
+            << "seed " << seed << ": " << slip.wrong << " -> " << correction;
+    }
+    EXPECT_GT(offered, 750);
+}
+
+TEST(Mistakes, OtherSpellingsAreNone) {
+    const Example spellings[] = {
+        {"servers: 0x10", "servers: 16"},
+        {"servers: 010", "servers: 8"},
+        {"oracles: False", "oracles: false"},
+        {"oracles: f", "oracles: false"},
+        {"oracles: 0x0", "oracles: false"},
+        {"beyond_limit: 1", "beyond_limit: true"},
+        {"clock { drift_ppm: - 0x10 }", "clock { drift_ppm: -16 }"},
+        {"members: < voters: [1, 2,]; learners: [] >,", "members { voters: [1, 2] }"},
+        {"step [ { mark {} }, ]", "step { mark {} }"},
+        {"duration: '1m 30 s'", "duration: '90s'"},
+        {"network { loss: '1.5 %' }", "network { loss: '1.5%' }"},
+        {"clients { value_bytes: 4 KiB count: 2 }", "clients { value_bytes: 4096 count: 2 }"},
+        {"disk { bytes_per_second: 10 MB/s }", "disk { bytes_per_second: 10000000 }"}};
+    const auto printed = [](const std::string& text) {
+        const auto setup = parse_scenario("story: 's' " + text, "f");
+        return setup.ok() ? print_scenario(setup.value()) : text + ": " + setup.error().message;
+    };
+    for (const auto& [other, usual] : spellings) EXPECT_EQ(printed(other), printed(usual));
+    EXPECT_NE(errors_of("story: 's' servers: 1k").find("found 1k"), std::string::npos);
+    EXPECT_NE(errors_of("story: 's' duration: '100000000h'").find("at most"), std::string::npos);
+}
+
+TEST(Mistakes, LongTextsAreCut) {
+    const std::string word(100'000, 'x');
+    const auto setup = parse_scenario("story: '" + word + "'", "f.textproto.gz").value();
+    EXPECT_EQ(setup.story.size(), 1000U);
+    EXPECT_EQ(setup.notices.size(), 1U);
+    EXPECT_EQ(setup.name, "f");
+    EXPECT_LT(errors_of("story: 's' " + word + ": 1 duration: '" + word + "'").size(), 4000U);
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include <string_view>
 
 #include "core/base/check.h"
+#include "core/base/text.h"
+#include "core/text/text_file.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/print.h"
 #include "scenarios/language/schema.h"
@@ -19,13 +21,18 @@ namespace wavetank {
 inline bool try_as_scenario(std::string_view text) {
     const auto read = parse_scenario(text, "fuzz");
     if (!read.ok()) {
-        const auto lines = 1 + std::count(text.begin(), text.end(), '\n');
+        std::string plain(text);
+        const auto problem = make_plain(plain, {.name = "a scenario", .bytes_max = 8 << 20});
+        const auto lines = problem ? static_cast<int64_t>(problem->line)
+                                   : 1 + std::count(plain.begin(), plain.end(), '\n');
         int line = 0;
         CHECK(std::sscanf(read.error().message.c_str(), "fuzz:%d:", &line) == 1);
         CHECK(line >= 1);
         CHECK(line <= lines);
+        CHECK(printable(read.error().message) == read.error().message);
         return false;
     }
+    message_of(standard_scenario_text(text));
     const std::string printed = print_scenario(read.value());
     message_of(printed);  // Protobuf's own parser reads it, too
     const auto again = parse_scenario(printed, "fuzz.textproto");

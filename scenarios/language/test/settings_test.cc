@@ -4,6 +4,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
+#include "core/base/text.h"
+#include "core/text/test/saved_forms.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/print.h"
 
@@ -33,6 +37,8 @@ TEST(Settings, EachFormHasItsEffect) {
         {" options.heartbeat_interval = 20ms ", R"(options { heartbeat_interval: "20ms" })"},
         {"story=a \"b\" # c", R"(story: "a \"b\" # c")"},
         {"network.latency=2ms", R"(network { latency { constant: "2ms" } loss: "1%" })"},
+        {"network.latency=500\u00b5s", R"(latency { constant: "500us" })"},
+        {"clients.value_bytes=4 KiB", "clients { value_bytes: 4096 }"},
         {"network.latency.constant=3ms", R"(network { latency { constant: "3ms" } loss: "1%" })"},
         {"network.latency.uniform.min=1us", R"(uniform { min: "1us" max: "1ms" })"},
         {"network={ duplicate: \"2%\" }", R"(network { duplicate: "2%" })"},
@@ -90,6 +96,17 @@ TEST(Settings, VariationsSplitOutsideOfBrackets) {
     for (const char* wrong : {"a", "a=", "a=1,,2", "a=1,1", "a:b=1:2,3"}) {
         EXPECT_FALSE(parse_variation(wrong).ok()) << wrong;
     }
+}
+
+TEST(Settings, AFileMayHaveAnySavedForm) {
+    const std::string path = testing::TempDir() + "/settings_in_saved_forms";
+    for (uint64_t seed = 0; seed < 20; ++seed) {
+        ASSERT_FALSE(write_file(path, saved_form("# times\n\nservers=5\n  # end\na=b", seed)));
+        EXPECT_THAT(read_settings_file(path).value(), testing::ElementsAre("servers=5", "a=b"))
+            << "seed " << seed;
+    }
+    std::filesystem::remove(path);
+    EXPECT_THAT(read_settings_file("/dev/zero").error().message, testing::HasSubstr("1 MiB"));
 }
 
 }  // namespace

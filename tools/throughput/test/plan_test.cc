@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/text/test/saved_forms.h"
+
 namespace wavetank::bench {
 namespace {
 
@@ -148,6 +150,30 @@ TEST(Plan, FieldsForMessagesAndForATimeAreNotMixedUp) {
     EXPECT_THAT(mistakes_of(table + "messages: 5 reference { system: 's' messages: 6 "
                                     "payload_bytes: 4 figure: '1' } }"),
                 HasSubstr("no cell with 6 messages"));
+}
+
+TEST(Plan, IsTheSameInEverySavedForm) {
+    const std::string text =
+        "# sizes\nduration: '1 s'\ntable { payload_bytes: [4 KiB, 0x10,] concurrency: 1 }\n";
+    for (uint64_t seed = 0; seed < 30; ++seed) {
+        const Result<Plan> plan = parse_plan(saved_form(text, seed), "p");
+        ASSERT_TRUE(plan.ok()) << "seed " << seed << ": " << plan.error().message;
+        EXPECT_THAT(plan.value().tables.at(0).payload_bytes, testing::ElementsAre(4096, 16));
+        EXPECT_EQ(plan.value().duration, seconds(1));
+        EXPECT_TRUE(plan.value().notices.empty());
+    }
+    EXPECT_THAT(load_plan("/dev/zero").error().message, testing::HasSubstr("the limit for a plan"));
+}
+
+TEST(Plan, ACommaBetweenThousandsIsNotTakenInSilence) {
+    const auto with = [](const std::string& list) {
+        return "table { concurrency: 1 payload_bytes: " + list + " }";
+    };
+    EXPECT_THAT(parse_plan(with("[65,536]"), "p").value().notices,
+                testing::ElementsAre(testing::HasSubstr("65,536, which is two numbers")));
+    EXPECT_TRUE(parse_plan(with("[65, 536,4]"), "p").value().notices.empty());
+    EXPECT_THAT(mistakes_of(with("[1,024]")), testing::HasSubstr("1,024, which is two numbers"));
+    EXPECT_THAT(mistakes_of(with("65,536")), testing::HasSubstr("write payload_bytes: 65536"));
 }
 
 }  // namespace
