@@ -7,14 +7,15 @@
 #include <algorithm>
 #include <charconv>
 
+#include "core/text/characters.h"
 #include "sim/histories/edn_number.h"
-#include "sim/histories/history_text.h"
 
 namespace wavetank {
 namespace {
 
 constexpr std::string_view kEdnBlanks = " ,\t\r\n";
 constexpr std::string_view kEndsAtom = " ,\t\r\n()[]{}\";";
+constexpr std::string_view kEndsJsonAtom = " ,\t\r\n[]{}\":";
 
 char closing_of(char opening) {
     return opening == '(' ? ')' : opening == '[' ? ']' : '}';
@@ -51,25 +52,13 @@ std::size_t append_escape(std::string& out, std::string_view text) {
     return 2;
 }
 
-// Word processors put these in the place of quotes, spaces and signs. As part of a name they would
-// silently give another key or value.
-const char* misleading_character(std::string_view atom) {
-    static constexpr std::pair<std::string_view, const char*> kCharacters[] = {
-        {"\u00a0", "a no-break space"},   {"\u202f", "a no-break space"},
-        {"\u200b", "an invisible space"}, {kByteOrderMark, "a byte order mark"},
-        {"\u2018", "a curly quote"},      {"\u2019", "a curly quote"},
-        {"\u201c", "a curly quote"},      {"\u201d", "a curly quote"},
-        {"\u201e", "a curly quote"},      {"\u2013", "a dash"},
-        {"\u2212", "a typographic minus"}};
-    if (std::all_of(atom.begin(), atom.end(), [](char c) { return c > ' ' && c <= '~'; })) {
-        return nullptr;
-    }
-    for (const auto& [bytes, name] : kCharacters) {
-        if (atom.find(bytes) != std::string_view::npos) return name;
-    }
-    const bool control =
-        std::any_of(atom.begin(), atom.end(), [](unsigned char c) { return c < ' '; });
-    return control ? "a control character" : nullptr;
+// An atom of JSON in the spelling of EDN.
+std::optional<std::string> json_atom(std::string_view atom) {
+    if (atom == "null") return "nil";
+    const bool is_number =
+        atom.find_first_not_of("0123456789+-.eE") == std::string_view::npos && numeric_value(atom);
+    if (!is_number && atom != "true" && atom != "false") return std::nullopt;
+    return with_usual_spelling(atom);
 }
 
 std::string collection_text(const Edn& value, std::string (*item_text)(const Edn&)) {
@@ -135,9 +124,7 @@ Error EdnReader::error(const std::string& what) const {
 
 void EdnReader::take(std::size_t bytes) {
     const std::string_view taken = rest_.substr(0, bytes);
-    for (std::size_t at = 0; at < taken.size(); ++at) {
-        if (ends_line(rest_, at)) ++line_;
-    }
+    line_ += static_cast<uint64_t>(std::count(taken.begin(), taken.end(), '\n'));
     rest_.remove_prefix(taken.size());
 }
 
@@ -148,13 +135,13 @@ void EdnReader::skip_blanks() {
             take(kByteOrderMark.size());
             continue;
         }
-        if (rest_.empty() || rest_.front() != ';') return;
-        take(std::min(rest_.find_first_of("\r\n"), rest_.size()));
+        if (rest_.empty() || rest_.front() != ';' || is_json_) return;
+        take(std::min(rest_.find('\n'), rest_.size()));
     }
 }
 
 std::optional<Error> EdnReader::skip_discarded(int depth) {
-    for (skip_blanks(); rest_.starts_with("#_"); skip_blanks()) {
+    for (skip_blanks(); !is_json_ && rest_.starts_with("#_"); skip_blanks()) {
         take(2);
         Edn discarded;
         if (auto problem = read(discarded, depth + 1)) return problem;
@@ -197,7 +184,7 @@ std::optional<Error> EdnReader::read(Edn& value, int depth) {
     if (++parts_ > kPartsMax) {
         return error(fmt::format("a value has more than {} parts", kPartsMax));
     }
-    if (rest_.starts_with("#{")) {
+    if (!is_json_ && rest_.starts_with("#{")) {
         take(1);
         return read_items(value, Edn::Type::Set, depth);
     }
@@ -211,13 +198,24 @@ std::optional<Error> EdnReader::read(Edn& value, int depth) {
 
 std::optional<Error> EdnReader::read_atom(Edn& value, int depth) {
     // In a character such as \( the second byte is part of the name.
-    const std::string_view atom =
-        rest_.substr(0, rest_.find_first_of(kEndsAtom, rest_.front() == '\\' ? 2 : 1));
-    if (const char* character = misleading_character(atom)) {
-        return error(fmt::format("'{}' has {}; write plain quotes, spaces and signs",
-                                 atom.substr(0, 40), character));
+    const std::string_view atom = rest_.substr(
+        0,
+        rest_.find_first_of(is_json_ ? kEndsJsonAtom : kEndsAtom, rest_.front() == '\\' ? 2 : 1));
+    // As part of a name, such a character would silently give another key or value.
+    if (const auto found = find_misleading(atom)) {
+        return error(fmt::format("'{}' has {}; {}", visible_line(atom.substr(0, 40)), found->name,
+                                 found->remedy));
     }
     take(atom.size());
+    if (is_json_) {
+        const std::optional<std::string> text = json_atom(atom);
+        value.text = text.value_or("");
+        if (text) return std::nullopt;
+        return error(
+            fmt::format("'{}' is no value of JSON; write a number, true, false, null, or a text in "
+                        "double quotes",
+                        atom.substr(0, 40)));
+    }
     // After a tag comes the value that it describes. ##NaN and #'name are no tags.
     if (atom.starts_with('#') && !atom.starts_with("##") && !atom.starts_with("#'")) {
         value.tag += atom;
@@ -237,6 +235,12 @@ std::optional<Error> EdnReader::read_items(Edn& value, Edn::Type type, int depth
         if (rest_.empty()) return error(fmt::format("a '{}' is missing", closing));
         if (rest_.front() == closing) break;
         if (const auto problem = read(value.items.emplace_back(), depth + 1)) return problem;
+        if (!is_json_ || type != Edn::Type::Map || value.items.size() % 2 == 0) continue;
+        skip_blanks();
+        if (value.items.back().type != Edn::Type::String || !rest_.starts_with(':')) {
+            return error("expected a name in quotes and a colon, or '}'");
+        }
+        take(1);
     }
     if (type == Edn::Type::Map && value.items.size() % 2 != 0) {
         return error("a map has an odd number of parts; each key needs exactly one value");
@@ -249,7 +253,7 @@ std::optional<Error> EdnReader::read_string(Edn& value) {
     value.type = Edn::Type::String;
     value.text.clear();
     std::size_t at = 1;
-    while (at < rest_.size() && rest_[at] != '"') {
+    while (at < rest_.size() && rest_[at] != '"' && !(is_json_ && rest_[at] == '\n')) {
         if (rest_[at] != '\\') {
             value.text.push_back(rest_[at++]);
             continue;

@@ -1,7 +1,7 @@
 // EDN is the text format of Jepsen's histories. It has numbers, names, strings, vectors, lists,
 // sets, maps, tagged values, comments and values that #_ discards. Values are read one by one, so a
 // long history need not be in memory as a whole. The input may come from any source, so the size of
-// a value is limited.
+// a value is limited. JSON has a part of these values, so the same reader serves it.
 #pragma once
 
 #include <cstdint>
@@ -39,8 +39,11 @@ class EdnReader {
     static constexpr int kDepthMax = 32;
     static constexpr uint32_t kPartsMax = 10'000;  // in one value
 
-    // `text` must outlive the reader.
-    explicit EdnReader(std::string_view text) : rest_(text) {}
+    enum class Syntax : uint8_t { Edn, Json };  // null of JSON becomes nil
+
+    // `text` must outlive the reader. Its lines end with "\n".
+    explicit EdnReader(std::string_view text, Syntax syntax = Syntax::Edn)
+        : rest_(text), is_json_(syntax == Syntax::Json) {}
 
     // If the text is a single vector or list, next() then reads its elements. Must be called first.
     void enter();
@@ -63,6 +66,7 @@ class EdnReader {
     std::optional<Error> read_string(Edn& value);
 
     std::string_view rest_;
+    bool is_json_;
     uint64_t line_ = 1;
     uint64_t value_line_ = 1;
     char closing_ = 0;  // of the vector or list that enter() has opened

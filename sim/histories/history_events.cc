@@ -10,7 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/histories/history_text.h"
+#include "core/base/letters.h"
+#include "sim/histories/json_event.h"
 #include "sim/histories/log_line.h"
 
 namespace wavetank {
@@ -48,12 +49,10 @@ bool looks_like_edn(std::string_view text) {
     return !text.empty() && std::string_view("[({#").find(text.front()) != std::string_view::npos;
 }
 
-std::string no_process_in(const Edn& map) {
-    const bool is_json = !map.items.empty() && map.items[0].type == Edn::Type::String;
-    return fmt::format("an event has a :process{}",
-                       is_json ? "; this looks like JSON, but a history is read as EDN, such as "
-                                 "{:process 0, :type :invoke, :f :read}"
-                               : "");
+// For an event that lacks a field. Python prints its dictionaries with single quotes.
+std::string form_of_event(const Edn& map, bool is_json) {
+    if (!is_json && (map.items.empty() || !map.items[0].text.starts_with('\''))) return "";
+    return R"(; in JSON an event is {"process": 0, "type": "invoke", "f": "read"})";
 }
 
 std::vector<std::string_view> words_of(std::string_view line) {
@@ -117,7 +116,10 @@ std::string to_string(const UnreadParts& unread) {
 }
 
 HistoryEvents::HistoryEvents(std::string_view text)
-    : is_edn_(looks_like_edn(text)), edn_(text), log_(text) {
+    : is_json_(looks_like_json(text)),
+      is_edn_(looks_like_edn(text)),
+      edn_(text, is_json_ ? EdnReader::Syntax::Json : EdnReader::Syntax::Edn),
+      log_(text) {
     edn_.enter();
 }
 
@@ -142,7 +144,8 @@ std::optional<std::string> HistoryEvents::check_fields(const Edn& map, HistoryEv
         }
         const std::string meant = ":" + lower_case(without_type(map.items[i]));
         if (std::find(kEventFields.begin(), kEventFields.end(), meant) != kEventFields.end()) {
-            return fmt::format("write {} instead of {}", meant, name);
+            if (!is_json_) return fmt::format("write {} instead of {}", meant, name);
+            return fmt::format(R"(write "{}" instead of "{}")", meant.substr(1), name.substr(1));
         }
         const bool counts = type == HistoryEventType::Invoke || type == HistoryEventType::Ok;
         if (counts && unread_.fields.size() < UnreadParts::kNamedMax) {
@@ -154,16 +157,20 @@ std::optional<std::string> HistoryEvents::check_fields(const Edn& map, HistoryEv
 
 Result<std::optional<HistoryEvent>> HistoryEvents::next_of_edn() {
     while (true) {
-        const Result<std::optional<Edn>> read = edn_.next();
+        Result<std::optional<Edn>> read = edn_.next();
         if (!read.ok()) return read.error();
         if (!read.value()) return std::optional<HistoryEvent>();
-        const Edn& map = *read.value();
+        Edn& map = *read.value();
         const auto wrong = [&](const std::string& what) {
             return Error{fmt::format("line {}: {}", edn_.line(), what)};
         };
-        if (map.type != Edn::Type::Map) return wrong("an event of a history is a map { ... }");
+        const auto lacks = [&](const char* what) {
+            return wrong(what + form_of_event(map, is_json_));
+        };
+        if (map.type != Edn::Type::Map) return lacks("an event of a history is a map { ... }");
+        if (is_json_) add_keywords(map);
         const Edn* process = map.find(":process");
-        if (process == nullptr) return wrong(no_process_in(map));
+        if (process == nullptr) return lacks("an event has a :process");
         HistoryEvent event;
         event.line = edn_.line();
         event.process = to_string(*process);
@@ -173,10 +180,10 @@ Result<std::optional<HistoryEvent>> HistoryEvents::next_of_edn() {
         }
         const Edn* type = map.find(":type");
         const auto known = type_of(type == nullptr ? "" : type->text);
-        if (!known) return wrong("an event has a :type, which is :invoke, :ok, :fail or :info");
+        if (!known) return lacks("an event has a :type, which is :invoke, :ok, :fail or :info");
         event.type = *known;
         const Edn* function = map.find(":f");
-        if (function == nullptr) return wrong("an event has an :f, such as :read");
+        if (function == nullptr) return lacks("an event has an :f, such as :read");
         event.function = function->text;
         if (const auto problem = check_fields(map, event.type)) return wrong(*problem);
         if (const Edn* key = map.find(":key")) event.key = *key;
@@ -193,10 +200,10 @@ Result<std::optional<HistoryEvent>> HistoryEvents::next_of_edn() {
 // Skips lines that are not events, such as messages of the tested program.
 Result<std::optional<HistoryEvent>> HistoryEvents::next_of_log() {
     while (!log_.empty()) {
-        const std::size_t length = std::min(log_.find_first_of("\r\n"), log_.size());
+        const std::size_t length = std::min(log_.find('\n'), log_.size());
         const std::string line = without_colours(log_.substr(0, length));
         const bool has_end = length < log_.size();
-        log_.remove_prefix(length + (!has_end ? 0 : ends_line(log_, length) ? 1 : 2));
+        log_.remove_prefix(length + (has_end ? 1 : 0));
         ++line_;
         const std::vector<std::string_view> words = words_of(line);
         const std::optional<std::size_t> at = place_of_type(words);
@@ -229,15 +236,16 @@ Result<std::optional<HistoryEvent>> HistoryEvents::next_of_log() {
         return std::optional(std::move(event));
     }
     if (!any_ && unread_.events > 0) {
-        return Error{fmt::format(
-            "line {}: this looks like an event, but not like one of a log, such as "
-            "'0 :invoke :read nil'. EDN has no text before the first event, except after ';'",
-            unread_.lines.front())};
+        return Error{
+            fmt::format("line {}: this looks like an event, but not like one of a log, such as "
+                        "'0 :invoke :read nil'. EDN and JSON have no text before the first event, "
+                        "except in EDN after ';'",
+                        unread_.lines.front())};
     }
     if (!any_ && line_ > 0) {
         return Error{
-            "line 1: this is neither a history in EDN nor a log of Jepsen: no line is an event "
-            "such as '0 :invoke :read nil'"};
+            "line 1: this is neither a history in EDN nor a log of Jepsen nor JSON: no line is an "
+            "event such as '0 :invoke :read nil'. EDN and JSON begin with a bracket"};
     }
     return std::optional<HistoryEvent>();
 }

@@ -1,6 +1,6 @@
-// Reads the events of a recorded history one by one, in one of two formats. In EDN (Jepsen,
+// Reads the events of a recorded history one by one, in one of three formats. In EDN (Jepsen,
 // Knossos, and Porcupine's key-value files) the file is a vector or list of maps, or a sequence of
-// maps. In a Jepsen log, an event is a line such as
+// maps. JSON is the same (json_event.h). In a Jepsen log, an event is a line such as
 //   INFO  jepsen.util - 3  :invoke  :cas  [0 2]
 // The events come in the order of the lines.
 #pragma once
@@ -48,13 +48,13 @@ std::string to_string(const UnreadParts& unread);
 
 class HistoryEvents {
  public:
-    // `text` must outlive this.
+    // `text` is plain (core/text/text_file.h), and must outlive this.
     explicit HistoryEvents(std::string_view text);
 
     // Returns the next event, or nothing at the end. Skips events of the process :nemesis. An error
     // begins with its line.
     Result<std::optional<HistoryEvent>> next();
-    // True for EDN, and false for a log.
+    // True for EDN and JSON, and false for a log.
     bool is_edn() const { return is_edn_; }
     const UnreadParts& unread() const { return unread_; }
 
@@ -64,6 +64,7 @@ class HistoryEvents {
     std::optional<std::string> check_fields(const Edn& map, HistoryEventType type);
     void skip_event(uint64_t line);
 
+    bool is_json_;
     bool is_edn_;
     EdnReader edn_;
     std::string_view log_;

@@ -5,7 +5,7 @@
 #include <array>
 #include <vector>
 
-#include "sim/histories/history_text.h"
+#include "core/base/letters.h"
 
 namespace wavetank {
 namespace {
@@ -66,7 +66,6 @@ bool is_in_place_of_type(const std::vector<LogWord>& words, std::size_t at) {
 }  // namespace
 
 std::string without_colours(std::string_view line) {
-    if (line.starts_with(kByteOrderMark)) line.remove_prefix(kByteOrderMark.size());
     std::string plain;
     for (std::size_t at = line.find("\x1b["); at != std::string_view::npos;
          at = line.find("\x1b[")) {

@@ -9,7 +9,7 @@
 
 namespace wavetank {
 
-// Removes the colour codes of terminals, and the byte order mark of a file that was appended.
+// Removes the colour codes of terminals.
 std::string without_colours(std::string_view line);
 
 // True if the text seems to have an event of a client, or the beginning of one: in capitals,

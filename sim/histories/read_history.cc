@@ -9,9 +9,9 @@
 #include <map>
 #include <set>
 
+#include "core/base/letters.h"
 #include "sim/histories/edn_number.h"
 #include "sim/histories/history_events.h"
-#include "sim/histories/history_text.h"
 
 namespace wavetank {
 namespace {
@@ -209,7 +209,10 @@ Result<KvCommand> HistoryReader::command_of(const HistoryEvent& event) const {
         values = {*event.value};
         command.value = text_of(values[0]);
     } else if (*function == KvFunction::CompareAndSet) {
-        if (!is_pair(event.value)) return error_at(event, "the :value of a :cas is [old new]");
+        if (!is_pair(event.value)) {
+            return error_at(event,
+                            "the :value of a :cas is [old new], or with a key [key [old new]]");
+        }
         values = event.value->items;
         command.expected = text_of(values[0]);
         command.value = text_of(values[1]);
@@ -489,10 +492,12 @@ Result<RecordedHistory> HistoryReader::read(std::string_view text) {
 }  // namespace
 
 Result<RecordedHistory> read_history(std::string_view text, const HistoryReading& reading) {
-    std::string converted;
-    const Result<std::string_view> utf8 = utf8_text(text, converted);
-    if (!utf8.ok()) return utf8.error();
-    return HistoryReader(reading).read(utf8.value());
+    if (is_plain(text)) return HistoryReader(reading).read(text);
+    std::string plain(text);
+    if (const std::optional<TextProblem> problem = make_plain(plain, kHistoryFile)) {
+        return Error{fmt::format("line {}: {}", problem->line, problem->what)};
+    }
+    return HistoryReader(reading).read(plain);
 }
 
 }  // namespace wavetank

@@ -17,10 +17,13 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "core/text/text_file.h"
 #include "sim/histories/stamp.h"
 #include "sim/record/history.h"
 
 namespace wavetank {
+
+inline constexpr TextKind kHistoryFile{.name = "a history", .bytes_max = 512 << 20};
 
 enum class HistoryModel : uint8_t { Register, KeyValue };
 
@@ -64,7 +67,8 @@ struct RecordedHistory {
     std::vector<std::pair<ClientId, std::string>> names;
 };
 
-// An error begins with the line, for example "line 7: ...".
+// `text` may have any form that make_plain accepts. An error begins with the line, for example
+// "line 7: ...".
 Result<RecordedHistory> read_history(std::string_view text, const HistoryReading& reading = {});
 
 }  // namespace wavetank

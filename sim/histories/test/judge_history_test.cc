@@ -7,8 +7,11 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 
 #include "core/base/hash.h"
+#include "core/base/text.h"
+#include "core/text/test/saved_forms.h"
 
 namespace wavetank {
 namespace {
@@ -382,7 +385,7 @@ TEST(JudgeHistory, Encodings) {
         EXPECT_THAT(judged(stale + little), refused("a zero byte"));
     }
     EXPECT_THAT(judged("\x1f\x8b\x08"), refused("gzip"));
-    EXPECT_THAT(judged(std::string("\xff\xfe\0\0{\0\0\0", 8)), refused("UTF-32"));
+    EXPECT_THAT(judged(std::string("\xff\xfe\0\0{\0\0\0", 8)), refused("a '}' is missing"));
 }
 
 TEST(JudgeHistory, ACorrectHistoryNeverFailsWhereverItIsCut) {
@@ -393,6 +396,74 @@ TEST(JudgeHistory, ACorrectHistoryNeverFailsWhereverItIsCut) {
             EXPECT_THAT(judged(whole.substr(0, size)), testing::Not(StartsWith("illegal"))) << size;
         }
     }
+}
+
+std::string json_event(int process, const char* type, const char* function,
+                       std::string_view value) {
+    return fmt::format(R"({{"process":{},"type":"{}", "f" : "{}","value":{}}})", process, type,
+                       function, value);
+}
+
+// Writes, changes the value with a cas, and reads.
+std::string json_history(std::string_view seen, std::string_view separator = "\n") {
+    const std::array<std::string, 7> events = {
+        json_event(0, "invoke", "write", "1"),
+        json_event(0, "ok", "write", "1"),
+        json_event(0, "invoke", "cas", "[1, 2]"),
+        json_event(0, "ok", "cas", "[1,2]"),
+        R"({"process": "nemesis", "type": "info", "f": "start", "value": {"n1": ["n2"]}})",
+        json_event(1, "invoke", "read", "null"),
+        json_event(1, "ok", "read", seen)};
+    std::string text;
+    for (const std::string& event : events) text.append(event).append(separator);
+    return text;
+}
+
+TEST(JudgeHistory, EachFormatInEachSavedFormHasTheSameVerdict) {
+    for (const auto& [seen, verdict] : {std::pair("2", "ok"), std::pair("1", "illegal")}) {
+        const std::string samples[] = {
+            json_history(seen), "[\n" + json_history(seen, ",\n") + "]",
+            write_then_read("1", "1") + write_then_read("2", seen),
+            log_ending_with(fmt::format("1 :ok :read 12\n1 :invoke :write 2\n1 :ok :write 2\n"
+                                        "1 :invoke :read nil\n1 :ok :read {}\n",
+                                        seen))};
+        for (const std::string& sample : samples) {
+            for (uint64_t seed = 0; seed < 30; ++seed) {
+                EXPECT_EQ(judged(saved_form(sample, seed)), verdict) << "seed " << seed << sample;
+            }
+        }
+    }
+}
+
+TEST(JudgeHistory, JsonIsJudgedOnlyIfItIsClear) {
+    EXPECT_THAT(judged(json_history("null")), no_verdict("reads of nil"));
+    EXPECT_THAT(judged(json_history("\"2\"")), no_verdict("types of values"));
+    for (const char* wrong : {"None", "nil", "'2'", "NaN", ":a", "2N", "(2)"}) {
+        EXPECT_THAT(judged(json_history(wrong)), refused("line 7")) << wrong;
+    }
+    EXPECT_THAT(judged(json_history("2,5")), refused("a name in quotes"));
+    EXPECT_THAT(judged(json_history("2,\"value\":1")), refused(":value twice"));
+    EXPECT_THAT(judged(json_history("2,\"Time\":1")), refused(R"(write "time" instead of "Time")"));
+    EXPECT_THAT(judged(json_history("\u201c2\u201d")), refused("a curly quote"));
+    EXPECT_THAT(judged("{'process': 0, 'type': 'invoke'}"), refused("in JSON an event is"));
+    EXPECT_THAT(judged(json_event(0, "invoke", "cas", "[\"k\", 1, 2]")),
+                refused("[key [old new]]"));
+    EXPECT_EQ(judged(json_history("2,\"key\":null")), "ok");
+    EXPECT_THAT(judged("{\"note\" :slow :process :nemesis}" + write_then_read("1", "1")), "ok");
+    const std::string whole = json_history("2");
+    for (std::size_t size = 0; size < whole.size(); ++size) {
+        EXPECT_THAT(judged(whole.substr(0, size)), testing::Not(StartsWith("illegal"))) << size;
+    }
+}
+
+TEST(JudgeHistory, ReadsTheCorpusOfTheFuzzer) {
+    int files = 0;
+    for (const auto& file :
+         std::filesystem::directory_iterator(WAVETANK_SOURCE_DIR "/sim/histories/fuzz/corpus")) {
+        EXPECT_TRUE(judge_history(read_file(file.path()).value_or("?")).ok()) << file.path();
+        ++files;
+    }
+    EXPECT_GE(files, 7);
 }
 
 }  // namespace

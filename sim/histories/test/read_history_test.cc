@@ -196,7 +196,7 @@ TEST(ReadHistory, WhatIsWrongIsSaidWithItsLine) {
          "line 1: :txn is a transaction; Elle judges"},
         {"{:process 0 :type :invoke :f :push}",
          "line 1: :push is not an operation of the register"},
-        {"{\"process\": 0, \"type\": \"invoke\"}", "this looks like JSON"},
+        {"{\"process\": 0, \"type\": \"invoke\"}", "an event has an :f, such as :read; in JSON"},
         {"{:type :invoke :f :read}", "line 1: an event has a :process"},
         {"{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :read :value 7}",
          "line 2: process 0 answers :read, but it invoked :write in line 1"},
