@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/base/text.h"
+#include "core/text/quoting.h"
 #include "reports/causes.h"
 #include "reports/export/formats.h"
 #include "reports/reproduction.h"
@@ -18,8 +19,8 @@ constexpr std::size_t kNoteColumns = 44;
 // Characters that have a meaning in Mermaid or HTML become the codes that Mermaid decodes.
 std::string escaped(std::string_view text) {
     std::string out;
-    for (const char c : printable(text)) {
-        const bool special = std::string_view("#;<>&\"%\\`{}").find(c) != std::string_view::npos;
+    for (const char c : single_line(text)) {
+        const bool special = std::string_view("#;<>&\"%\\`{}$").find(c) != std::string_view::npos;
         out += special ? fmt::format("#{};", static_cast<int>(c)) : std::string(1, c);
     }
     return out;
@@ -92,10 +93,10 @@ std::string mermaid_of(const RecordedRun& run) {
         std::replace(result.begin(), result.end(), '`', '\'');
         result = fmt::format("{}: `{}`", finding->oracle, result);
     }
-    return fmt::format("{}, seed {}: {}\n\n```mermaid\n{}```\n\nTo repeat this run:\n\n    {}\n",
-                       printable(record.scenario), record.seed, printable(result),
+    return fmt::format("{}, seed {}: {}\n\n```mermaid\n{}```\n\nTo repeat this run:\n\n{}",
+                       markdown_word(record.scenario), record.seed, printable(result),
                        diagram(run.recording, shown_steps(run.recording, run.story, finding)),
-                       reproduction_command(run.session, run.entry));
+                       indented(printable(reproduction_command(run.session, run.entry)), "    "));
 }
 
 }  // namespace wavetank

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/text.h"
-#include "reports/throughput/throughput_table.h"
+#include "core/text/quoting.h"
 
 namespace wavetank {
 namespace {

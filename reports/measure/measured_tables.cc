@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "core/base/text.h"
+#include "core/text/quoting.h"
 #include "reports/result.h"
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_table.h"
@@ -213,7 +214,7 @@ std::vector<std::string> explanations(const Measured& measured) {
 std::string paragraph(const std::string& text, std::string_view further_indent = "") {
     std::string out;
     for (const std::string& line :
-         wrapped(printable(text), kScreenColumns - further_indent.size())) {
+         wrapped(single_line(text), kScreenColumns - further_indent.size())) {
         out += fmt::format("{}{}\n", out.empty() ? "" : further_indent, line);
     }
     return out;
@@ -232,8 +233,11 @@ std::string measured_text(const Measured& measured) {
     for (const ThroughputGrid& grid : grids_of(measured, kScreenColumns)) {
         std::vector<std::vector<std::string>> rows = {grid.header};
         rows.insert(rows.end(), grid.lines.begin(), grid.lines.end());
+        for (std::vector<std::string>& row : rows) {
+            for (std::string& word : row) word = single_line(word);
+        }
         out += paragraph(grid.title);
-        for (const std::string& line : table_lines(rows)) out += "  " + printable(line) + "\n";
+        for (const std::string& line : table_lines(rows)) out += "  " + line + "\n";
         out += "\n";
     }
     for (const std::string& line : explanations(measured)) out += paragraph(line);
@@ -286,7 +290,7 @@ std::string measured_verdict(const Measured& measured, bool colour) {
     if (limits.passed + limits.failed + limits.unknown > 0) out += "; limits: " + to_string(limits);
     if (worst == nullptr || !worst->problem) return out + "\n";
     return out + fmt::format("\nto see why:\n  {} run {} --seed {}\n",
-                             shell_quoted(measured.program), worst->selection,
+                             shell_quoted(measured.program), printable(worst->selection),
                              worst->problem->seed);
 }
 

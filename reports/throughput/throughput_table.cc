@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "core/base/text.h"
+#include "core/text/quoting.h"
 #include "reports/throughput/throughput_grid.h"
 
 namespace wavetank {
@@ -17,15 +18,6 @@ std::string with_commas(const std::string& digits) {
     for (std::size_t i = 0; i < digits.size(); ++i) {
         if (i > 0 && (digits.size() - i) % 3 == 0) out += ',';
         out += digits[i];
-    }
-    return out;
-}
-
-// Text for a table: a single line without control characters.
-std::string one_line(const std::string& text) {
-    std::string out = printable(text);
-    for (char& c : out) {
-        if (c == '\n' || c == '\t') c = ' ';
     }
     return out;
 }
@@ -49,7 +41,7 @@ std::string text_grid(const ThroughputGrid& grid) {
     std::vector<std::vector<std::string>> rows = {grid.header};
     rows.insert(rows.end(), grid.lines.begin(), grid.lines.end());
     for (auto& row : rows) {
-        for (std::string& word : row) word = one_line(word);
+        for (std::string& word : row) word = single_line(word);
     }
     const std::vector<std::string> remarks = take_remarks(rows);
     std::string left_out;
@@ -61,8 +53,8 @@ std::string text_grid(const ThroughputGrid& grid) {
         lines = table_lines(rows);
     }
     std::string out;
-    if (!grid.title.empty()) out += one_line(grid.title) + "\n";
-    if (!grid.caption.empty()) out += one_line(grid.caption) + "\n";
+    if (!grid.title.empty()) out += single_line(grid.title) + "\n";
+    if (!grid.caption.empty()) out += single_line(grid.caption) + "\n";
     for (std::size_t i = 0; i < lines.size(); ++i) {
         out += "  " + lines[i] + "\n";
         if (!remarks[i].empty()) out += "    " + remarks[i] + "\n";
@@ -81,15 +73,6 @@ std::string told(const std::optional<Value>& value) {
 }
 
 }  // namespace
-
-std::string markdown_word(const std::string& text) {
-    std::string out;
-    for (const char c : one_line(text)) {
-        if (c == '|' || c == '\\') out += '\\';
-        out += c;
-    }
-    return out;
-}
 
 std::string markdown_grid(const ThroughputGrid& grid) {
     const auto add = [](std::string& out, const std::vector<std::string>& words) {
@@ -113,16 +96,6 @@ std::string markdown_grid(const ThroughputGrid& grid) {
     return out;
 }
 
-std::string csv_word(const std::string& text) {
-    if (text.find_first_of(",\"\r\n") == std::string::npos) return text;
-    std::string out = "\"";
-    for (const char c : text) {
-        if (c == '"') out += '"';
-        out += c;
-    }
-    return out + "\"";
-}
-
 std::string figure_text(double value) {
     if (value >= 99.95) return with_commas(fmt::format("{:.0f}", value));
     if (value == std::floor(value)) return fmt::format("{:.0f}", value);
@@ -143,12 +116,13 @@ std::string span_text(Duration span) {
 std::string throughput_text(const ThroughputSession& session) {
     std::string out;
     const auto add = [&](const std::string& name, const std::string& text) {
-        const auto lines = wrapped(one_line(name) + ": " + one_line(text), kScreenColumns - 2);
+        const auto lines =
+            wrapped(single_line(name) + ": " + single_line(text), kScreenColumns - 2);
         for (std::size_t i = 0; i < lines.size(); ++i) out += (i > 0 ? "  " : "") + lines[i] + "\n";
     };
     for (const ThroughputGrid& grid : grids_of(session)) out += text_grid(grid) + "\n";
     for (const std::string& warning : warnings_of(session)) add("warning", warning);
-    out += fmt::format("measured {}\n", one_line(session.started));
+    out += fmt::format("measured {}\n", single_line(session.started));
     for (const auto& [name, text] : conditions_of(session)) add(name, text);
     return out;
 }

@@ -18,10 +18,8 @@ std::string throughput_markdown(const ThroughputSession& session);
 // empty if the system does not report the value. Times are in nanoseconds, and sizes in bytes.
 std::string throughput_csv(const ThroughputSession& session);
 
-// The parts of these, also for other results.
+// A part of the Markdown, also for other results.
 std::string markdown_grid(const ThroughputGrid& grid);
-std::string markdown_word(const std::string& text);
-std::string csv_word(const std::string& text);
 
 // For example "1,234,567", "12.3" or "0.07". Numbers below 100 have three digits.
 std::string figure_text(double value);

@@ -19,7 +19,7 @@ using nlohmann::json;
 using testing::HasSubstr;
 
 // The leader is paused after a second, and crashes after two.
-std::string written(const char* format, const Finding& finding = {}) {
+std::string written(const char* format, const Finding& finding = {}, const char* name = "paused") {
     const Target leader{.kind = TargetKind::Leader};
     Setup setup;
     setup.duration = seconds(4);
@@ -32,7 +32,7 @@ std::string written(const char* format, const Finding& finding = {}) {
     setup.oracles = false;
     run_simulation(setup, 1, {.trace = &recorder, .observer = &recorder});
     RunEntry entry{.file = "paused.textproto", .selection = "", .record = {}, .wall = {}};
-    entry.record.scenario = "paused";
+    entry.record.scenario = name;
     if (finding.event > 0) {
         entry.record.verdict = Verdict::Fail;
         entry.record.findings = {finding};
@@ -129,6 +129,10 @@ TEST(Mermaid, ShowsTheStoryAndEndsWithTheFinding) {
         "mermaid", {.oracle = "durable quorum", .message = "entry #5; <lost>", .event = 500});
     EXPECT_THAT(failed, HasSubstr("durable quorum: `entry #5; <lost>`\n"));
     EXPECT_THAT(failed, HasSubstr("entry #35;5#59; #60;lost#62;\n```\n"));
+}
+
+TEST(Mermaid, TheNameOfTheScenarioStaysText) {
+    EXPECT_THAT(written("mermaid", {}, "<b>*a*"), testing::StartsWith("&lt;b>\\*a\\*, seed 0"));
 }
 
 }  // namespace

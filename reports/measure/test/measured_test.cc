@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "core/base/hash.h"
+#include "reports/measure/measured_data.h"
+#include "reports/measure/measured_tables.h"
 
 namespace wavetank {
 namespace {
@@ -94,6 +96,19 @@ TEST(Measured, NumbersHaveThreeDigits) {
     EXPECT_EQ(number_text(99.96), "100");
     EXPECT_EQ(number_text(12345.6), "12,346");
     EXPECT_EQ(number_text(2), "2");
+}
+
+TEST(Measured, NamesStayText) {
+    Measured measured{.title = "<b>",
+                      .story = "*s*",
+                      .dimensions = {"variant"},
+                      .figures = {{"failover", std::nullopt}},
+                      .cells = {thousand_runs()}};
+    measured.cells[0].coordinates = {"=a\n\x1b[0m"};
+    EXPECT_NE(measured_csv(measured).find("\n\"'=a\n\ufffd[0m\","), std::string::npos);
+    EXPECT_TRUE(measured_markdown(measured).starts_with("&lt;b>"));
+    EXPECT_NE(measured_markdown(measured).find("\\*s\\*"), std::string::npos);
+    EXPECT_NE(measured_text(measured).find("=a \ufffd[0m"), std::string::npos);
 }
 
 }  // namespace

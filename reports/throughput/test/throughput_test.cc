@@ -353,5 +353,12 @@ TEST(ThroughputSvg, HasALineForEachSystemAndADotForEachRow) {
     EXPECT_THAT(throughput_svg({}), HasSubstr("nothing was measured"));
 }
 
+TEST(ThroughputTable, ATitleStaysText) {
+    ThroughputSession session = one_system();
+    for (ThroughputSample& sample : session.samples) sample.cell.table = "=1+1 <b> *em*";
+    EXPECT_THAT(throughput_csv(session), HasSubstr("\n'=1+1 <b> *em*,wavetank"));
+    EXPECT_THAT(throughput_markdown(session), HasSubstr("### =1+1 &lt;b> \\*em\\*\n"));
+}
+
 }  // namespace
 }  // namespace wavetank
