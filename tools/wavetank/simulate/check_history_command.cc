@@ -1,13 +1,15 @@
 // `wavetank check-history`: the linearizability checker for histories of other systems.
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
-#include <fstream>
-#include <iostream>
 #include <set>
 
 #include "core/base/text.h"
+#include "reports/export/judged_histories.h"
+#include "reports/failure_folder.h"
 #include "reports/result.h"
 #include "reports/session.h"
 #include "sim/check/linearizability/check.h"
@@ -17,17 +19,17 @@
 namespace wavetank {
 namespace {
 
-constexpr std::size_t kBytesMax = std::size_t{512} << 20;
 constexpr uint64_t kEffort = 10'000'000;
 constexpr uint64_t kMemoryBytes = uint64_t{1} << 30;
 constexpr std::string_view kIndent = "      ";
 constexpr std::size_t kTextWidth = kScreenColumns - kIndent.size();
 
-constexpr const char* kCheckHistoryHelp = R"(usage: wavetank check-history FILE [OPTIONS]
+constexpr const char* kCheckHistoryHelp = R"(usage: wavetank check-history FILE... [OPTIONS]
 
 Checks whether a recorded history is linearizable. If not, it prints the answer
 that no order of the operations can explain. FILE is a history in EDN (Jepsen,
-Knossos, Porcupine) or a log of Jepsen; - is standard input.
+Knossos, Porcupine), in JSON, or a log of Jepsen; - is standard input. Each file
+is judged alone.
 
   --model register|kv  register: read, write and cas; kv: get, put, append, cas
                        and delete with a :key. The default depends on the file
@@ -36,6 +38,7 @@ Knossos, Porcupine) or a log of Jepsen; - is standard input.
                        default is lines, unless :time or :index contradicts it
   --effort N           steps of the search, after which the result is unknown;
                        default 10000000, about ten seconds
+  --junit FILE, --json FILE  also write the results as JUnit XML or JSON
 
 example:
   wavetank check-history store.edn --initial 0
@@ -55,7 +58,11 @@ more options:
         as in Porcupine
 
 The result is also unknown if a line that looks like an event was not read, or
-if no read was judged.
+if no read was judged. With several files, the exit code is 64 if one is
+refused; otherwise it is 1 if one fails, and 2 if one is unknown.
+
+JSON is an array of events, or an event on each line:
+  {"process": 0, "type": "invoke", "f": "write", "value": 1}
 
 A register has a value for each key if the values are [key value]. In the kv
 model the initial value is "" if a get returned "" and no get found nothing.
@@ -73,27 +80,6 @@ example:
   END
   wavetank check-history lost.edn
 )";
-
-Result<std::string> text_of(const std::string& path) {
-    std::error_code unused;
-    if (path != "-" && std::filesystem::is_directory(path, unused)) {
-        return Error{"cannot be read: it is a folder; give one file, such as history.edn"};
-    }
-    std::ifstream file;
-    if (path != "-") file.open(path, std::ios::binary);
-    std::istream& in = path == "-" ? std::cin : file;
-    std::string text;
-    char part[1 << 16];
-    while (in.read(part, sizeof(part)) || in.gcount() > 0) {
-        text.append(part, static_cast<std::size_t>(in.gcount()));
-        if (text.size() > kBytesMax) {
-            return Error{fmt::format("more than {} bytes; judge a part of it", kBytesMax)};
-        }
-    }
-    const bool opened = path == "-" || file.is_open();
-    if (!opened || in.bad()) return Error{"cannot be read"};
-    return text;
-}
 
 // Leaves `value` unchanged if the option is not given.
 template <class Value, class Target>
@@ -266,45 +252,117 @@ std::string HistoryResult::contradiction() const {
     return paragraph(head) + "\n" + table() + "\n" + paragraph(end) + hint();
 }
 
-int print_judgement(const Program& program, const std::string& name,
-                    const HistoryJudgement& judgement) {
-    const HistoryResult result(judgement.history, judgement.report);
-    Verdict verdict = Verdict::Unknown;
-    std::string head = judgement.reason;
-    std::string text = result.counts();
-    for (const std::string& remark : judgement.remarks) text += paragraph(remark);
-    if (judgement.verdict == Linearizability::Ok) {
-        verdict = Verdict::Pass;
-        head = "linearizable";
-    } else if (judgement.verdict == Linearizability::Illegal) {
-        verdict = Verdict::Fail;
-        head = "not linearizable";
-        text += "\n" + result.contradiction();
+JudgedHistory judge_file(const std::string& path, const HistoryJudging& judging) {
+    JudgedHistory judged{.file = path == kStandardInput ? "standard input" : path};
+    const Result<std::string> text = read_text_file(path, kHistoryFile);
+    if (!text.ok()) {
+        judged.message = text.error().message;
+        return judged;
     }
-    program.out << fmt::format("{}  {}: {}\n", verdict_word(verdict, program.out_has_colour),
-                               printable(name), head)
-                << indented(printable(text), kIndent);
-    return exit_code(verdict);
+    const Result<HistoryJudgement> read = judge_history(text.value(), judging);
+    if (!read.ok()) {
+        judged.message = judged.file + ": " + read.error().message;
+        return judged;
+    }
+    const HistoryJudgement& judgement = read.value();
+    const HistoryResult result(judgement.history, judgement.report);
+    judged.verdict = Verdict::Unknown;
+    judged.message = judgement.reason;
+    judged.operations = judgement.history.operations.size() - judgement.history.initial;
+    judged.details = result.counts();
+    for (const std::string& remark : judgement.remarks) judged.details += paragraph(remark);
+    if (judgement.verdict == Linearizability::Ok) {
+        judged.verdict = Verdict::Pass;
+        judged.message = "linearizable";
+    } else if (judgement.verdict == Linearizability::Illegal) {
+        judged.verdict = Verdict::Fail;
+        judged.message = "not linearizable";
+        judged.line = judgement.history.operations[*judgement.report.operation].number;
+        judged.details += "\n" + result.contradiction();
+    }
+    return judged;
+}
+
+void print_judged(const Program& program, const JudgedHistory& judged) {
+    if (!judged.verdict) {
+        program.err << printable(judged.message) << "\n";
+        return;
+    }
+    program.out << fmt::format("{}  {}: {}\n",
+                               verdict_word(*judged.verdict, program.out_has_colour),
+                               printable(judged.file), judged.message)
+                << indented(printable(judged.details), kIndent) << std::flush;
+}
+
+// In `--json *.json`, the first history would be taken for the report, and be lost.
+std::optional<Error> check_report_path(const Arguments& given, const std::string& option) {
+    const std::string path = given.text(option);
+    std::error_code failed;
+    if (path == kStandardInput)
+        return Error{
+            fmt::format("--{} needs a file; for standard output write /dev/stdout", option)};
+    if (!std::filesystem::is_regular_file(path, failed)) return std::nullopt;
+    const bool is_given = std::ranges::any_of(given.words, [&](const std::string& word) {
+        return std::filesystem::equivalent(word, path, failed);
+    });
+    const Result<std::string> text = read_text_file(path, kHistoryFile);
+    if (!is_given && text.ok()) {
+        // A history with a mistake is still one. Earlier reports only quote its events.
+        const bool is_report =
+            text.value().starts_with("<?xml") || text.value().starts_with("{\n \"histories\": [");
+        if (is_report || text.value().find("invoke") == std::string::npos) return std::nullopt;
+    }
+    return Error{
+        fmt::format("--{} would replace '{}', which may be a history; name another file "
+                    "for the results",
+                    option, path)};
+}
+
+// Returns false if a report could not be written.
+bool write_history_reports(const Program& program, const Arguments& given,
+                           const std::vector<JudgedHistory>& all, const std::string& started) {
+    bool written = true;
+    for (const std::string option : {"json", "junit"}) {
+        if (!given.has(option)) continue;
+        const std::string folder = std::filesystem::path(given.text(option)).parent_path().string();
+        std::optional<std::string> problem = folder.empty() ? std::nullopt : make_folder(folder);
+        if (!problem) {
+            problem =
+                write_file(given.text(option),
+                           option == "json" ? histories_json(all) : histories_junit(all, started));
+        }
+        if (problem) program.err << *problem << "\n";
+        written = written && !problem;
+    }
+    return written;
 }
 
 Result<int> run_check_history(const Program& program, const Arguments& given) {
-    if (given.words.size() != 1) {
-        return Error{fmt::format("give one history, or - for standard input; there are {} words",
-                                 given.words.size())};
-    }
+    if (given.words.empty()) return Error{"which history? Give a file, or - for standard input"};
     const Result<HistoryJudging> judging = read_options(given);
     if (!judging.ok()) return judging.error();
-    const std::string& path = given.words[0];
-    const std::string name = path == "-" ? "standard input" : path;
-    const Result<std::string> content = text_of(path);
-    const Result<HistoryJudgement> judgement = content.ok()
-                                                   ? judge_history(content.value(), judging.value())
-                                                   : Result<HistoryJudgement>(content.error());
-    if (!judgement.ok()) {
-        program.err << fmt::format("{}: {}\n", name, printable(judgement.error().message));
-        return kExitUsage;
+    for (const char* option : {"json", "junit"}) {
+        if (auto error = check_report_path(given, option)) return *error;
     }
-    return print_judgement(program, name, judgement.value());
+    const std::string started =
+        fmt::format("{:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(std::time(nullptr)));
+    std::vector<JudgedHistory> all;
+    VerdictCounts counts;
+    uint64_t refused = 0;
+    for (const std::string& path : given.words) {
+        const JudgedHistory& judged = all.emplace_back(judge_file(path, judging.value()));
+        print_judged(program, judged);
+        if (judged.verdict) add(counts, *judged.verdict);
+        if (!judged.verdict) ++refused;
+    }
+    if (all.size() > 1) {
+        program.out << fmt::format(
+            "\n{} files, each judged alone: {} passed, {} failed, {} unknown, {} refused\n",
+            all.size(), counts.passed, counts.failed, counts.unknown, refused);
+    }
+    const bool written = write_history_reports(program, given, all, started);
+    const int code = refused > 0 ? kExitUsage : exit_code(verdict_of(counts));
+    return code == kExitPassed && !written ? kExitNotWritten : code;
 }
 
 }  // namespace
@@ -312,7 +370,7 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
 const Subcommand kCheckHistoryCommand{
     .name = "check-history",
     .summary = "check whether a recorded history is linearizable",
-    .options = "model= initial= effort= order= nil-reads= failed-cas=",
+    .options = "model= initial= effort= order= nil-reads= failed-cas= json= junit=",
     .run = run_check_history,
     .help = kCheckHistoryHelp,
     .more_help = [] { return std::string(kMoreCheckHistoryHelp); }};

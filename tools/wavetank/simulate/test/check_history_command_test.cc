@@ -58,5 +58,28 @@ TEST(CheckHistoryCommand, TheMeaningsOfNilAndOfAFailedCasCanBeChosen) {
                 history_result("1 FAIL", "did not match"));
 }
 
+TEST(CheckHistoryCommand, SeveralFilesAreJudgedAloneAndReported) {
+    const std::string folder = testing::TempDir() + "/histories_" + std::to_string(::getpid());
+    std::filesystem::create_directories(folder);
+    const std::string good =
+        "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read 1\n";
+    const std::string bad = folder + "/bad<1>.log";
+    const std::string json = folder + "/new/all.json";
+    const std::string junit = folder + "/all.xml";
+    ASSERT_FALSE(write_file(bad, "0 :invoke :read nil\n0 :ok :read 2\n"));
+    EXPECT_THAT(check_history_with(good, {bad, "--json", json, "--junit", junit}),
+                history_result("1 FAIL", "1 passed, 1 failed"));
+    EXPECT_THAT(read_file(json).value_or(""), history_result("{", "\n \"verdict\": \"fail\""));
+    EXPECT_THAT(read_file(junit).value_or(""), history_result("<?xml", "bad&lt;1"));
+    EXPECT_THAT(
+        check_history_with(good, {folder + "/gone", folder, "--json", json, "--junit", junit}),
+        testing::AllOf(history_result("64 ", "no such file"), testing::HasSubstr("a folder")));
+    EXPECT_THAT(read_file(junit).value_or(""),
+                testing::HasSubstr(R"(tests="3" failures="0" errors="2")"));
+    EXPECT_THAT(check_history_with(good, {"--json", bad}), history_result("64 ", "would replace"));
+    EXPECT_THAT(check_history_with(good, {"--json", "/dev/full"}), testing::StartsWith("74 PASS"));
+    std::filesystem::remove_all(folder);
+}
+
 }  // namespace
 }  // namespace wavetank
