@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "core/base/units.h"
 #include "core/config/suggest.h"
 
 namespace wavetank {
@@ -122,12 +123,27 @@ Result<uint64_t> read_number(const std::string& what, const std::string& text,
     return value;
 }
 
+Result<uint64_t> read_size(const std::string& what, const std::string& text,
+                           const NumberRange& range) {
+    const std::optional<uint64_t> bytes = bytes_in(text);
+    const bool has_unit = bytes && *bytes != kAmountTooLarge;
+    Result<uint64_t> size = read_number(what, has_unit ? std::to_string(*bytes) : text, range);
+    if (size.ok()) return size;
+    return Error{
+        fmt::format("{} must be a size from {} to {} bytes, such as 4096 or 4KiB, but it is '{}'",
+                    what, range.min, range.max, text)};
+}
+
 Result<Duration> read_time(const std::string& what, const std::string& text, const char* unit) {
     // A process that runs for longer needs no limit.
     constexpr Duration kLongest = seconds(1'000'000'000);
     const bool has_unit = text.find_first_not_of("0123456789.") != std::string::npos;
-    const auto time = parse_duration(has_unit ? text : text + unit);
-    if (time && *time > Duration() && *time <= kLongest) return *time;
+    const std::optional<uint64_t> nanos = nanoseconds_in(has_unit ? text : text + unit);
+    if (nanos > static_cast<uint64_t>(kLongest.nanos)) {
+        return Error{fmt::format("{} is '{}', which is too long; it must be at most {} (31 years)",
+                                 what, text, to_string(kLongest))};
+    }
+    if (nanos && *nanos > 0) return nanoseconds(static_cast<int64_t>(*nanos));
     return Error{
         fmt::format("{} must be a time such as 500ms, 10s or 2m, but it is '{}'", what, text)};
 }

@@ -95,7 +95,11 @@ struct NumberRange {
 Result<uint64_t> read_number(const std::string& what, const std::string& text,
                              const NumberRange& range = {});
 
-// Parses a time longer than zero, such as 10s, 500ms or 2m. A number without a unit has this
+// The same for a number of bytes, which may have a unit: 4096, 4k or "4 KiB".
+Result<uint64_t> read_size(const std::string& what, const std::string& text,
+                           const NumberRange& range = {});
+
+// Parses a time longer than zero, such as 10s, 500ms or 1m30s. A number without a unit has this
 // `unit`.
 Result<Duration> read_time(const std::string& what, const std::string& text,
                            const char* unit = "s");

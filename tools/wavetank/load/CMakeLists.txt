@@ -3,7 +3,7 @@ wavetank_layer(NAME tools/wavetank/load
     SOURCES bench_command.cc bench_output.cc calibrate_command.cc disasters.cc prediction.cc
             process_faults.cc server_networks.cc skewed_clocks.cc torture.cc torture_command.cc torture_log.cc
     DEPS core/application core/backup core/base core/client core/config core/env core/process core/raft
-         core/server core/storage core/tcp/client reports reports/throughput scenarios/run sim
+         core/server core/storage core/tcp/client core/text reports reports/throughput scenarios/run sim
          sim/check/clients
          sim/check/linearizability sim/kernel sim/record sim/workload tools/relay tools/throughput
          tools/wavetank/base tools/wavetank/cluster

@@ -1,14 +1,17 @@
 // `wavetank bench cluster` and `wavetank bench show`: throughput over real TCP and real disks.
 #include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <sstream>
 
+#include "core/base/letters.h"
 #include "core/base/text.h"
 #include "core/config/suggest.h"
+#include "core/text/quoting.h"
 #include "reports/throughput/throughput_comparison.h"
 #include "tools/throughput/calibration.h"
 #include "tools/throughput/plan.h"
@@ -34,7 +37,7 @@ several times with new servers. Clients put keys, or send the examples of your
 application (Application::examples), whose {unique} is as long as the payload.
 `show` prints result files again; several files are compared.
 
-  --payload LIST      sizes of a message in bytes; default 4,200,640
+  --payload LIST      sizes of a message, such as 64 or 4KiB; default 4,200,640
   --concurrency LIST  numbers of messages in flight; default 1,64,256
   --rate LIST         messages per second to send, whether or not the cluster
                       keeps up; latencies count from the intended times
@@ -62,6 +65,7 @@ more options:
   --plan FILE         the tables to measure (tools/throughput/bench.proto; there
                       are examples in bench/plans). Lists on the command line
                       replace the lists of all its tables
+  --dry-run           list what would be measured, and start nothing
   --warmup TIME       the same load before each measurement; default 1s. A
                       number without a unit means seconds, but with --messages
                       or --time-limit it means messages
@@ -107,12 +111,27 @@ exit code: 0 everything was measured, 1 something could not be measured,
 
 // --- What to measure ---
 
-Result<std::vector<uint64_t>> read_list(const std::string& what, const std::string& text,
-                                        const NumberRange& range) {
+struct ListOption {
+    const char* name;
+    std::vector<uint64_t> bench::PlanTable::*list;
+    uint64_t max;
+    decltype(&read_number) read = read_number;
+};
+constexpr ListOption kLists[] = {
+    {"messages", &bench::PlanTable::messages, bench::PlanLimits::kMessages},
+    {"payload", &bench::PlanTable::payload_bytes, bench::PlanLimits::kPayloadBytes, read_size},
+    {"concurrency", &bench::PlanTable::concurrency, bench::PlanLimits::kConcurrency},
+    {"rate", &bench::PlanTable::rate, bench::PlanLimits::kRate},
+    {"servers", &bench::PlanTable::servers, bench::PlanLimits::kServers},
+};
+
+Result<std::vector<uint64_t>> read_list(const ListOption& option, const std::string& text) {
+    const std::string what = fmt::format("--{}", option.name);
     std::vector<uint64_t> numbers;
     std::istringstream stream(text);
     for (std::string word; std::getline(stream, word, ',');) {
-        const Result<uint64_t> number = read_number("each number of " + what, word, range);
+        const Result<uint64_t> number = option.read(
+            "each number of " + what, std::string(trimmed(word)), {.min = 1, .max = option.max});
         if (!number.ok()) return number.error();
         if (std::find(numbers.begin(), numbers.end(), number.value()) != numbers.end()) {
             return Error{fmt::format("{} has {} twice; once is enough", what, number.value())};
@@ -122,19 +141,6 @@ Result<std::vector<uint64_t>> read_list(const std::string& what, const std::stri
     if (numbers.empty()) return Error{what + " is empty; give numbers such as 4,200"};
     return numbers;
 }
-
-struct ListOption {
-    const char* name;
-    std::vector<uint64_t> bench::PlanTable::*list;
-    uint64_t max;
-};
-constexpr ListOption kLists[] = {
-    {"messages", &bench::PlanTable::messages, bench::PlanLimits::kMessages},
-    {"payload", &bench::PlanTable::payload_bytes, bench::PlanLimits::kPayloadBytes},
-    {"concurrency", &bench::PlanTable::concurrency, bench::PlanLimits::kConcurrency},
-    {"rate", &bench::PlanTable::rate, bench::PlanLimits::kRate},
-    {"servers", &bench::PlanTable::servers, bench::PlanLimits::kServers},
-};
 
 bench::Plan default_plan(bool has_rate) {
     bench::PlanTable table{.title = "Throughput", .payload_bytes = {4, 200, 640}};
@@ -167,7 +173,7 @@ std::optional<Error> choose_length(const Arguments& arguments, bench::Plan* plan
         return Error{
             fmt::format("the table \"{}\" has a rate, so it is measured for a time and not "
                         "by a number of messages; use --duration",
-                        table.title)};
+                        single_line(table.title))};
     }
     return std::nullopt;
 }
@@ -230,14 +236,31 @@ Result<bench::Plan> read_plan(const Arguments& arguments) {
     if (!plan.ok()) return plan;
     for (const ListOption& option : kLists) {
         if (!arguments.has(option.name)) continue;
-        const auto list = read_list(fmt::format("--{}", option.name), arguments.text(option.name),
-                                    {.min = 1, .max = option.max});
+        const auto list = read_list(option, arguments.text(option.name));
         if (!list.ok()) return list.error();
         for (bench::PlanTable& table : plan.value().tables) table.*option.list = list.value();
     }
     if (auto error = choose_length(arguments, &plan.value())) return *error;
     if (auto error = read_numbers(arguments, &plan.value())) return *error;
     return plan;
+}
+
+std::string plan_text(const bench::Plan& plan) {
+    std::string text = fmt::format("A plan with {}, each measured {}.\n",
+                                   counted(bench::cells_of(plan).size(), "cell", "cells"),
+                                   counted(plan.repeats, "time", "times"));
+    for (const bench::PlanTable& table : plan.tables) {
+        text +=
+            fmt::format("\n{}\n", table.title.empty() ? "(no title)" : single_line(table.title));
+        for (const ListOption& option : kLists) {
+            if ((table.*option.list).empty()) continue;
+            text += fmt::format("  {:<12} {}\n", option.name, fmt::join(table.*option.list, ", "));
+        }
+        const bool is_timed = table.messages.empty();
+        text += fmt::format("  {:<12} {}\n", is_timed ? "duration" : "time limit",
+                            to_string(is_timed ? plan.duration : plan.time_limit));
+    }
+    return text;
 }
 
 // --- The system to measure ---
@@ -258,7 +281,7 @@ Result<std::string> result_file(const Arguments& arguments) {
 Result<uint32_t> read_page_bytes(const Arguments& arguments) {
     if (!arguments.has("page-bytes")) return Deployment().page_bytes;
     const auto number =
-        read_number("--page-bytes", arguments.text("page-bytes"), {.min = 512, .max = 65'536});
+        read_size("--page-bytes", arguments.text("page-bytes"), {.min = 512, .max = 65'536});
     if (!number.ok()) return number.error();
     if ((number.value() & (number.value() - 1)) != 0) {
         return Error{fmt::format("--page-bytes is {}; it must be a power of two", number.value())};
@@ -359,9 +382,14 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
     }
     Result<bench::Plan> plan = read_plan(arguments);
     if (!plan.ok()) return plan.error();
+    for (const std::string& notice : plan.value().notices) program.err << notice << "\n";
     program.err << warmup_notice(arguments, plan.value());
     const bool local = !arguments.has("cluster");
     if (!local) use_size_of(arguments.text("cluster"), &plan.value());
+    if (arguments.has("dry-run")) {
+        program.out << plan_text(plan.value());
+        return kExitPassed;
+    }
     const Result<bench::ScratchFolder> folder = bench::ScratchFolder::make(
         arguments.has("data") ? arguments.text("data") : std::string("."));
     if (!folder.ok()) return folder.error();
@@ -432,7 +460,7 @@ const Subcommand kBenchCommand{
     .options =
         "plan= payload= concurrency= rate= servers= repeats= warmup= duration= data= page-bytes= "
         "log-in-database tls= cluster= out= format= plot= messages= warmup-messages= time-limit= "
-        "reads= delay= predict calibration=",
+        "reads= delay= predict calibration= dry-run",
     .run = run_bench,
     .help = kBenchHelp,
     .more_help = [] { return std::string(kMoreBenchHelp); }};

@@ -1,7 +1,14 @@
-// `wavetank check`: parses and explains scenarios without running them.
-#include <algorithm>
+// `wavetank check`: parses and explains scenarios, cluster files and plans without running them.
+#include <fmt/format.h>
 
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include "core/base/letters.h"
 #include "core/base/text.h"
+#include "core/config/deployment.h"
+#include "scenarios/language/parse.h"
 #include "scenarios/language/warnings.h"
 #include "scenarios/run/varied_scenarios.h"
 #include "tools/wavetank/simulate/commands.h"
@@ -10,19 +17,23 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kCheckHelp = R"(usage: wavetank check SCENARIO... [OPTIONS]
+constexpr std::size_t kExplainedLineBytesMax = 2000;
 
-Reads scenario files and explains them in words, without running them. SCENARIO
-is the name of a scenario or folder of the library, or a path. All mistakes are
-listed with their line and column. Settings that cannot work together get a
-warning, such as an election timeout below the round trip.
+constexpr const char* kCheckHelp = R"(usage: wavetank check FILE... [OPTIONS]
 
-  --set PATH=VALUE   as for 'run'
+Reads scenarios, cluster files and plans of 'bench', and explains them in words,
+without running them. FILE is a path, the name of a scenario or folder of the
+library, or - for standard input. All mistakes are listed with their line and
+column. Settings of a scenario that cannot work together get a warning, such as
+an election timeout below the round trip.
+
+  --quiet            print only mistakes, notices and warnings
+  --set PATH=VALUE   for scenarios, as for 'run'
 
 examples:
   wavetank check leader_crash
-  wavetank check my.textproto
-  wavetank check scenarios/library
+  wavetank check my.textproto cluster.textproto
+  wavetank check scenarios/library --quiet
 
 exit code: 0 all files are correct, 64 a file has mistakes, or wrong usage
 )";
@@ -37,7 +48,8 @@ std::string wrapped_page(const std::string& page) {
         if (!number.empty() && number.find_first_not_of("0123456789") == std::string::npos) {
             indent = after_number + 2;
         }
-        const std::string_view text = line.substr(indent);
+        indent = std::min(indent, kScreenColumns / 2);
+        const std::string text = cut_to(line.substr(indent), kExplainedLineBytesMax);
         const std::vector<std::string> parts = wrapped(text, kScreenColumns - indent);
         out += line.substr(0, indent);
         for (std::size_t i = 0; i < parts.size(); ++i) {
@@ -45,51 +57,159 @@ std::string wrapped_page(const std::string& page) {
         }
         out += "\n";
     }
-    return out;
+    return printable(out);
 }
 
-// The settings of their variants must be right, too.
-Result<std::vector<LoadedScenario>> scenarios_to_check(const Engine& engine,
-                                                       const Arguments& arguments) {
-    const auto loaded = load_scenarios(engine, arguments.words);
-    if (!loaded.ok()) return loaded.error();
-    ScenarioChanges changes = read_changes(arguments);
-    auto scenarios = varied(engine, loaded.value().scenarios, changes);
-    changes.with_variants = true;
-    for (const LoadedScenario& scenario : loaded.value().scenarios) {
-        if (!scenarios.ok() || scenario.setup.measure.variants.empty()) continue;
-        if (auto variants = varied(engine, {scenario}, changes); !variants.ok()) return variants;
+std::string cluster_page(const Deployment& cluster) {
+    std::vector<std::vector<std::string>> rows = {{"server", "host", "port", "role", "priority"}};
+    for (const DeployedServer& server : cluster.servers) {
+        const bool is_learner = server.role == DeployedRole::Learner;
+        rows.push_back({std::to_string(server.id.value()), server.host, std::to_string(server.port),
+                        server.role == DeployedRole::Voter ? "voter"
+                        : is_learner                       ? "learner"
+                                                           : "spare",
+                        std::to_string(server.priority)});
     }
-    return scenarios;
+    const std::size_t voters = cluster.configuration().voters().size();
+    std::string page = fmt::format(
+        "Cluster {} has {}; {} can fail without losing the majority.\nConnections {}.\n\n",
+        cluster.cluster, counted(voters, "voter", "voters"), (voters - 1) / 2,
+        cluster.tls.empty() ? "are not encrypted"
+                            : "use TLS with the certificates in " + cluster.tls);
+    for (const std::string& line : table_lines(rows)) page += "  " + line + "\n";
+    return page;
 }
+
+// Checks files one by one, and goes on after a mistake.
+class FileChecks {
+ public:
+    FileChecks(const Program& program, const Arguments& arguments)
+        : program_(program), arguments_(arguments) {}
+
+    int run() {
+        std::vector<std::string> scenario_paths;
+        for (const std::string& word : arguments_.words) sort_out(word, &scenario_paths);
+        if (!scenario_paths.empty()) {
+            const auto loaded = load_scenarios(*program_.engine, scenario_paths);
+            if (is_good(loaded)) check_scenarios(loaded.value().scenarios);
+        }
+        return has_mistakes_ ? kExitUsage : kExitPassed;
+    }
+
+ private:
+    template <class Value>
+    bool is_good(const Result<Value>& result) {
+        if (!result.ok()) refuse(result.error().message);
+        return result.ok();
+    }
+    void refuse(const std::string& message) {
+        program_.err << printable(message) << "\n";
+        has_mistakes_ = true;
+    }
+    void explain(const std::string& file, const std::string& page) {
+        if (arguments_.has("quiet")) return;
+        program_.out << (is_first_ ? "" : "\n") << printable(file) << "\n"
+                     << wrapped_page(page) << std::flush;
+        is_first_ = false;
+    }
+
+    // Leaves the scenarios to load_scenarios, which also knows what else a folder may hold.
+    void sort_out(const std::string& word, std::vector<std::string>* scenario_paths) {
+        const Result<std::vector<std::string>> files = program_.engine->find({word});
+        if (!is_good(files)) return;
+        std::vector<std::string> rest = files.value();
+        std::erase_if(rest, [&](const std::string& file) { return check_at_once(file); });
+        if (rest.size() == files.value().size()) rest = {word};
+        scenario_paths->insert(scenario_paths->end(), rest.begin(), rest.end());
+    }
+
+    // Returns false for a scenario in a file that can be read again.
+    bool check_at_once(const std::string& file) {
+        const Result<std::string> text = read_scenario_file(file);
+        if (!is_good(text)) return true;
+        std::error_code failed;
+        const bool is_pipe = file == "-" || !std::filesystem::is_regular_file(file, failed);
+        const FileKind kind = kind_of_file(text.value());
+        const bool is_scenario = kind != FileKind::Cluster && kind != FileKind::Plan;
+        if (is_scenario && !is_pipe) return false;
+        if (is_scenario) {
+            check_piped_scenario(file, text.value());
+        } else if (arguments_.has("set")) {
+            refuse(file + ": --set is for scenarios, and this is none");
+        } else if (kind == FileKind::Cluster) {
+            check_cluster(file,
+                          is_pipe ? parse_deployment(text.value(), file) : load_deployment(file));
+        } else if (is_pipe) {
+            refuse(file + ": for a plan in a pipe, use bench cluster --dry-run --plan -");
+        } else {
+            check_plan(file);
+        }
+        return true;
+    }
+
+    void check_cluster(const std::string& file, const Result<Deployment>& cluster) {
+        if (!is_good(cluster)) return;
+        for (const std::string& notice : cluster.value().notices) program_.err << notice << "\n";
+        explain(file, cluster_page(cluster.value()));
+    }
+
+    // `bench` reads plans, so that a program with only the simulator needs none of its parts.
+    void check_plan(const std::string& file) {
+        const auto bench =
+            std::ranges::find(program_.commands, std::string_view("bench"), &Subcommand::name);
+        if (bench == program_.commands.end()) {
+            return refuse(file + ": this is a plan, and this program has no command 'bench'");
+        }
+        std::ostringstream page;
+        const Result<int> code =
+            (*bench)->run({.name = program_.name, .out = page, .err = program_.err},
+                          {.options = {{"plan", {file}}, {"dry-run", {""}}}, .words = {"cluster"}});
+        if (is_good(code)) explain(file, page.str());
+    }
+
+    void check_piped_scenario(const std::string& file, const std::string& text) {
+        const Result<Setup> setup = program_.engine->parse(text, file);
+        if (!is_good(setup)) return;
+        for (const std::string& notice : setup.value().notices) program_.err << notice << "\n";
+        check_scenarios({{.file = file, .text = text, .setup = setup.value()}});
+    }
+
+    // The settings of their variants must be right, too.
+    void check_scenarios(const std::vector<LoadedScenario>& loaded) {
+        ScenarioChanges changes = read_changes(arguments_);
+        const auto scenarios = varied(*program_.engine, loaded, changes);
+        if (!is_good(scenarios)) return;
+        changes.with_variants = true;
+        for (const LoadedScenario& scenario : loaded) {
+            if (scenario.setup.measure.variants.empty()) continue;
+            if (!is_good(varied(*program_.engine, {scenario}, changes))) return;
+        }
+        for (const LoadedScenario& scenario : scenarios.value()) {
+            explain(scenario.file, program_.engine->explain(scenario.setup));
+            for (const std::string& warning : setup_warnings(scenario.setup)) {
+                program_.err << printable(scenario.file + ": warning: " + warning) << "\n";
+            }
+        }
+    }
+
+    const Program& program_;
+    const Arguments& arguments_;
+    bool is_first_ = true;
+    bool has_mistakes_ = false;
+};
 
 Result<int> run_check(const Program& program, const Arguments& arguments) {
     if (arguments.words.empty()) {
         return Error{"which scenario? Give a file or a folder"};
     }
-    const auto scenarios = scenarios_to_check(*program.engine, arguments);
-    if (!scenarios.ok()) {
-        program.err << scenarios.error().message << "\n";
-        return kExitUsage;
-    }
-    bool first = true;
-    for (const LoadedScenario& scenario : scenarios.value()) {
-        if (!first) program.out << "\n";
-        first = false;
-        program.out << scenario.file << "\n"
-                    << wrapped_page(program.engine->explain(scenario.setup)) << std::flush;
-        for (const std::string& warning : setup_warnings(scenario.setup)) {
-            program.err << scenario.file << ": warning: " << warning << "\n";
-        }
-    }
-    return kExitPassed;
+    return FileChecks(program, arguments).run();
 }
 
 }  // namespace
 
 const Subcommand kCheckCommand{.name = "check",
-                               .summary = "read scenario files and explain them",
-                               .options = "set=+",
+                               .summary = "check and explain scenarios, cluster files and plans",
+                               .options = "set=+ quiet",
                                .run = run_check,
                                .help = kCheckHelp};
 
