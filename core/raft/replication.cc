@@ -48,6 +48,7 @@ void Raft::on_message(ServerId from, const AppendEntriesReply& reply) {
     }
     if (!reply.success) {
         on_rejection(progress, reply);
+        if (gets_vote) maybe_commit();
         return;
     }
     const bool at_probe = progress.state == ProgressState::Probe &&
@@ -68,7 +69,8 @@ void Raft::on_message(ServerId from, const AppendEntriesReply& reply) {
     }
     moved(progress);
     if (!vote_was_due && vote_for_peer(progress) != 0) send_heartbeat(from, progress);
-    if ((news || gets_vote) && reply.match_index > commit_index_) maybe_commit();
+    // With its vote, all that the peer has acknowledged before counts, whatever this reply says.
+    if ((news || gets_vote) && progress.match_index > commit_index_) maybe_commit();
     if ((news || gets_vote || confirms) && lead_->change) continue_change();
     if (news && lead_->transfer) continue_transfer(from == lead_->transfer->target);
 }

@@ -168,5 +168,23 @@ TEST_F(VotelessPeerTest, GetsItsVoteWhenOthersHaveCommittedAnEntry) {
     EXPECT_EQ(leader_.commit(), 5U);
 }
 
+// The first answer with a vote may be one that acknowledges nothing new. No other one need follow.
+TEST_F(VotelessPeerTest, WhatItHasAcknowledgedCountsWithItsVote) {
+    leader_.recv(2, acknowledges_to(4, 7));
+    leader_.acknowledge_all(3);
+    leader_.acknowledge_all(4);
+    leader_.propose({"y"});
+    leader_.acknowledge_all(3);
+    leader_.recv(2, acknowledges_to(5, 7));
+    ASSERT_EQ(leader_.commit(), 4U);
+    AppendEntriesReply late_rejection = rejects({.term = 2, .rejected = 3});
+    late_rejection.epoch = progress().epoch;
+    for (const AppendEntriesReply& reply : {acknowledges_to(0, 0), late_rejection}) {
+        OneCore leader = leader_;
+        leader.recv(2, reply);
+        EXPECT_EQ(leader.commit(), 5U) << reply.success;
+    }
+}
+
 }  // namespace
 }  // namespace wavetank

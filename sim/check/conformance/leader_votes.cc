@@ -20,9 +20,7 @@ bool LeaderOracle::take_vote(const ServerStep& step, Leader& leader,
     if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return false;
     peer.heard = step.server.memory.local_time;
     if (reply.no_vote != 0 && reply.no_vote == peer.no_vote) return peer.votes;  // an old answer
-    if (!peer.votes && reply.no_vote == 0 && reply.success) {
-        leader.news = leader.news || reply.match_index > step.before.commit;
-    }
+    if (!peer.votes && reply.no_vote == 0 && peer.match > step.before.commit) leader.news = true;
     peer.votes = reply.no_vote == 0;
     if (peer.votes) return false;
     leader.lacks_votes = leader.hears_of_loss = true;
