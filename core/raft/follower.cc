@@ -45,8 +45,12 @@ void Raft::on_message(ServerId from, const AppendEntries& request) {
 // The times of other leaders than that of our last entry say nothing about the time since it.
 void Raft::hear_time(const AppendEntries& request) {
     if (log_.last_term() != request.term) return;
-    log_clock_.hear(request.term,
-                    request.time == Instant{} ? log_.last_clock().local : request.time);
+    if (request.time != Instant{}) return log_clock_.hear(request.term, request.time);
+    // The sender does not say its time, or that time was zero. The time of our last entry takes its
+    // place, unless the message may be older than this entry.
+    if (request.prev_log_index.plus(request.entries.size()) == log_.last_index()) {
+        log_clock_.hear(request.term, log_.last_clock().local);
+    }
 }
 
 // Acknowledges `verified` when it is durable. A heartbeat is answered at once, with the part of it

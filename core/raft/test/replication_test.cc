@@ -25,6 +25,25 @@ void talk(OneCore& one, OneCore& two) {
     ASSERT_LT(flying.size(), 1000U) << "they never stop";
 }
 
+// After a log without times, the first message of a leader has the time zero, which also stands for
+// no time. It must not set the time of the log back if it arrives late.
+TEST(TimeOfTheLog, ALateMessageWithTheTimeZeroChangesNothing) {
+    OneCore core({.term = 1, .log = {1}});
+    const AppendEntries first =
+        append_entries({.term = 2, .prev = 1, .prev_term = 1, .terms = {2}});
+    core.recv(2, first);
+    AppendEntries second = append_entries({.term = 2, .prev = 2, .prev_term = 2, .terms = {}});
+    Entry entry = command(2);
+    entry.time = second.time = Instant{} + seconds(1);
+    second.entries = EntryRange::of(LogIndex(3), std::vector<Entry>{entry});
+    core.recv(2, second);
+    const Instant heard = core.now;
+    core.wake_after(milliseconds(50));
+    core.recv(2, first);
+    core.become_leader();
+    EXPECT_EQ(core.raft.log().last_clock().local, entry.time + (core.now - heard));
+}
+
 // --- The leader ---
 
 // Paper 5.2: upon election "it then sends heartbeat messages to all of the other servers"; 5.4.2

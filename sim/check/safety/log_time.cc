@@ -49,8 +49,15 @@ void LogTimeOracle::hear(const ServerShadow& server, const Observation& now,
     const bool fits =
         (asks_nothing || now.log->matches(message.prev_log_index, message.prev_log_term)) &&
         std::ranges::none_of(now.output->events, is_refusal);
-    if (!fits || server.memory.write_failed || message.time == Instant{}) return;
-    servers_[server] = {message.term, now_with(message.time)};
+    if (!fits || server.memory.write_failed) return;
+    Heard& heard = servers_[server];
+    // The receiver cannot tell the time zero from none. So it only learns something from such a
+    // message if it has heard no other time, and the message is not older than its last entry.
+    const bool knows_more =
+        (heard.term == message.term && heard.moment.time != Instant{}) ||
+        message.prev_log_index.plus(message.entries.size()) != now.log->last_index();
+    if (message.time == Instant{} && knows_more) return;
+    heard = {message.term, now_with(message.time)};
 }
 
 void LogTimeOracle::take_new_entries(const ServerShadow& leader, const Observation& now) {
@@ -64,14 +71,13 @@ void LogTimeOracle::take_new_entries(const ServerShadow& leader, const Observati
 
 void LogTimeOracle::on_heartbeat(const ServerShadow& leader, const AppendEntries& heartbeat) {
     const EntryId last = leader.memory.log.last();
-    if (shadow_.tree[last].term == heartbeat.term && heartbeat.time != Instant{}) {
-        judge(leader, heartbeat.term, last, heartbeat.time);
-    }
+    if (shadow_.tree[last].term != heartbeat.term) return;
+    judge(leader, heartbeat.term, last, heartbeat.time);
 }
 
 void LogTimeOracle::judge(const ServerShadow& leader, Term term, EntryId before, Instant time) {
     const Moment entry = made(before).moment;
-    if (!entry.known() || entry.time == Instant{}) return;  // zero stands for no time
+    if (!entry.known() || !has_times_) return;
     const Duration counted = time - entry.time;
     const Duration passed = shadow_.now - entry.at;
     const Term term_before = shadow_.tree[before].term;

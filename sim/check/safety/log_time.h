@@ -37,6 +37,8 @@ class LogTimeOracle {
     void on_heartbeat(const ServerShadow& leader, const AppendEntries& heartbeat);
     // The first server has applied this entry.
     void on_apply(const ServerShadow& server, const AppliedEntry& application);
+    // False for observations that no core has made, whose entries and messages have no times.
+    void expect_times(bool expected) { has_times_ = expected; }
 
  private:
     // The log had this time, at this true time, when all clocks had gained and lost so much.
@@ -74,6 +76,7 @@ class LogTimeOracle {
     Instant gained_;          // sums over all servers
     Instant lost_;
     std::optional<Seen> seen_;
+    bool has_times_ = true;
 };
 
 }  // namespace wavetank

@@ -64,6 +64,7 @@ class SafetyOracles final : public Observer {
         return reads_.waiting_copies(server);
     }
     ReadOracle& reads() { return reads_; }
+    LogTimeOracle& log_time() { return log_time_; }
     // A committed proposal that this server has not reported; zero if there is none.
     uint64_t overdue_proposal(const ServerShadow& server) const {
         return outcomes_.overdue(server);

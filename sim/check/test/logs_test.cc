@@ -22,6 +22,14 @@ TEST(Logs, AConflictingSuffixMayBeReplaced) {
     story.expect_clean();
 }
 
+TEST(LogTime, PassesAfterAnEntryWithTheTimeZero) {
+    Story story(3);
+    begin(story);
+    story.oracles.safety().log_time().expect_times(true);
+    story.append(1, Story::entry(1, "still at zero"));
+    story.expect("log time", "too little");
+}
+
 TEST(LogMatching, IndexAndTermDetermineAnEntry) {
     Story story(3);
     begin(story);

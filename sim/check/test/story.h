@@ -43,6 +43,7 @@ class Story {
     Story(uint32_t count, const Configuration& initial, bool beyond_limit = false)
         : oracles(Cluster{members(count).all(), initial, beyond_limit}, findings,
                   {.required_actions = false}) {
+        oracles.safety().log_time().expect_times(false);
         for (uint32_t id = 1; id <= count; ++id) {
             options_[id].id = ServerId(id);
             if (initial.contains(ServerId(id))) server(id).initial = initial;
