@@ -162,11 +162,10 @@ std::optional<std::string> Replica::read_snapshot(const SnapshotMeta& meta) {
             std::min<uint64_t>(raft_.options().snapshot_piece_bytes, meta.bytes - data.size());
         const std::optional<Payload> piece =
             environment_.read_snapshot(meta.index(), {data.size(), size});
-        if (!piece) return std::nullopt;
-        CHECK(piece->size() == size);
+        if (!piece || piece->size() != size) return std::nullopt;
         data.append(piece->bytes());
     }
-    CHECK(hash_bytes(data) == meta.digest);
+    if (hash_bytes(data) != meta.digest) return std::nullopt;
     return data;
 }
 

@@ -119,6 +119,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     void look_for_damage();
     void look_for_fork();
     void look_for_refused_snapshot();
+    void look_for_unreadable_data();
     void look_at_session_limits();
     void begin_to_stop();
     bool may_end() const;
@@ -319,7 +320,7 @@ void RealServer::take_turn(std::optional<WriteId> written) {
     replica_->release();
     look_for_fork();
     look_for_refused_snapshot();
-    CHECK(failure_ || !replica_->stuck());
+    look_for_unreadable_data();
     flush();
     return_memory();
     ++counts_.turns;
@@ -406,6 +407,17 @@ void RealServer::look_for_refused_snapshot() {
                           "(docs/own-service.md). Start the release "
                           "that wrote the snapshot, or replace the server (docs/real-hosts.md)",
                           id_.value(), replica_->raft().snapshot()->index().value())};
+}
+
+// The remaining reason for a replica to be stuck: the store has noticed no damage, but has returned
+// nothing, or other data than it was given.
+void RealServer::look_for_unreadable_data() {
+    if (!replica_->stuck() || failure_) return;
+    failure_ = Error{
+        fmt::format("server {} cannot read its disk and stops: an entry or its snapshot is missing "
+                    "there, or differs from what was written. Check the disk, and replace the "
+                    "server (docs/real-hosts.md)",
+                    id_.value())};
 }
 
 void RealServer::begin_to_stop() {

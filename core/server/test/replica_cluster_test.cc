@@ -334,7 +334,7 @@ TEST_F(ReplicaClusterTest, ASnapshotThatCannotBeLoadedIsSaid) {
     EXPECT_TRUE(cluster_->replica(2).snapshot_refused());
 }
 
-// A snapshot was verified when it arrived. If it is wrong now, our own code has a bug.
+// A snapshot was verified when it arrived. If it is wrong now, the disk has changed it.
 TEST_F(ReplicaClusterTest, AWrongSnapshotStopsTheServer) {
     SmallCluster::Setup with = setup();
     with.options.snapshot_entries = 10;
@@ -344,7 +344,10 @@ TEST_F(ReplicaClusterTest, AWrongSnapshotStopsTheServer) {
     FakeDisk& wrong = disk(2);
     const FakeDisk right = wrong;
     wrong.snapshot_bytes[20] = static_cast<char>(wrong.snapshot_bytes[20] ^ 1);
-    EXPECT_DEATH(cluster_->start(2), "CHECK failed");
+    cluster_->start(2);
+    EXPECT_TRUE(cluster_->replica(2).stuck());
+    EXPECT_FALSE(cluster_->replica(2).snapshot_refused());
+    cluster_->crash(2);
     wrong = right;
     cluster_->start(2);
     cluster_->run_for(milliseconds(200));

@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 
+#include "core/raft/payload_budget.h"
 #include "core/storage/store.h"
 #include "sim/storage/memory_storage.h"
 
@@ -18,11 +19,19 @@ class MemoryDisk {
     Recovered recover() {
         const std::lock_guard lock(mutex_);
         storage_.crash({});
-        return storage_.recover().value();
+        Recovered found = storage_.recover().value();
+        PayloadBudget budget(hides_entries_ ? 1 : 0);
+        for (Entry& entry : found.entries) budget.charge(entry);
+        return found;
     }
     void fail() {
         const std::lock_guard lock(mutex_);
         fails_ = true;
+    }
+    // From now on a start leaves commands on the disk, and reads find none but report no damage.
+    void hide_entries() {
+        const std::lock_guard lock(mutex_);
+        hides_entries_ = true;
     }
     void stall(bool stalls) {
         const std::lock_guard lock(mutex_);
@@ -42,7 +51,7 @@ class MemoryDisk {
     }
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) {
         const std::lock_guard lock(mutex_);
-        return storage_.read_entries(first, count);
+        return hides_entries_ ? std::nullopt : storage_.read_entries(first, count);
     }
     std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) {
         const std::lock_guard lock(mutex_);
@@ -60,6 +69,7 @@ class MemoryDisk {
     std::condition_variable changed_;
     bool fails_ = false;
     bool stalls_ = false;
+    bool hides_entries_ = false;
 };
 
 // The Store interface of this disk for one server.

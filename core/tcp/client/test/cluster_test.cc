@@ -113,6 +113,23 @@ TEST_F(ClusterTest, ABrokenDiskEndsItsServerAndNoOther) {
     expect_all_there(10);
 }
 
+TEST_F(ClusterTest, AnEntryThatCannotBeReadBackEndsItsServerWithAMessage) {
+    const uint32_t leader = cluster_.await_leader();
+    auto loop = client();
+    SharedSession shared;
+    loop->add([&](ClientLoop::Lane& lane) {
+        ClientSession mine = session(*loop, lane, shared);
+        for (const char* key : {"a", "b"}) EXPECT_TRUE(put(mine, key, std::string(100, 'x')));
+    });
+    loop->run();
+    ASSERT_TRUE(cluster_.stop(leader).ok());
+    cluster_.disk(leader).hide_entries();
+    cluster_.restart(leader);
+    const Result<bool> ended = cluster_.join(leader);
+    ASSERT_FALSE(ended.ok());
+    EXPECT_NE(ended.error().message.find("cannot read its disk and stops"), std::string::npos);
+}
+
 // Its loop commits by itself, because this disk is fast.
 TEST_F(ClusterTest, AStalledDiskDoesNotSilenceItsServer) {
     EXPECT_EQ(put_from_lanes(1, 5), 5U);
