@@ -311,6 +311,7 @@ void SimDisk::replace(const Image& image) {
         names_[name] = file;
     }
     durable_names_ = names_;
+    misplace_.reset();
 }
 
 }  // namespace wavetank

@@ -36,10 +36,8 @@ std::size_t survivors(const Result<Recovered>& found, const MemoryStorage& shado
     return same(found.value(), with.recover().value()) ? writes : 0;
 }
 
-// Bytes 16 to 23 of the header (https://www.sqlite.org/fileformat2.html#wal_file_format).
-std::string salts_of_wal(const SimDisk::Image& image) {
-    const auto wal = image.files.find(kWalFile);
-    return wal == image.files.end() || wal->second.size() < 24 ? "" : wal->second.substr(16, 8);
+std::string wal_of(SimDisk::Image image) {
+    return std::move(image.files[kWalFile]);
 }
 
 template <class Storage>
@@ -60,7 +58,7 @@ SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Paylo
     SimVfs::seed_sqlite(setup.seed);
     open_new(initial.configuration);
     write_initial(initial, snapshot);
-    saved_ = disk_.image();
+    saved_.image = disk_.image();
 }
 
 void SqliteHost::write_initial(const Recovered& initial, const Payload& snapshot) {
@@ -128,7 +126,7 @@ void SqliteHost::open_new(const Configuration& configuration) {
 // Opens the storage as a server does when it starts.
 Result<Recovered> SqliteHost::reopen() {
     storage_.reset();
-    const std::string salts = salts_of_wal(files());
+    const std::string salts(salts_of_wal(wal_of(files())));
     Opened opened = open_at({disk_, vfs_.name()}, {});
     if (!opened.ok()) return opened.error();
     Result<Recovered> found = opened.value()->recover();
@@ -137,18 +135,24 @@ Result<Recovered> SqliteHost::reopen() {
     unsealed_ = cached_ = false;
     commit_failed_ = false;
     calls_failed_ = disk_.failing();
-    // If the start has begun SQLite's log again, what follows its end has other salts.
-    if (is_sound() && salts_of_wal(files()) == salts) check_end_of_log();
+    before_doubt_.reset();
+    if (is_sound()) check_end_of_log(salts);
     return found;
 }
 
 // Remains of an interrupted transaction must be removed before the next one begins.
-void SqliteHost::check_end_of_log() {
+void SqliteHost::check_end_of_log(std::string_view salts_before) {
     const Result<WalExtent> log = audit_wal({kDatabaseFile, vfs_.name()});
     if (!log.ok()) return blame("read what its start has left", log.error());
     if (log.value().committed == log.value().bytes) return;
+    const std::string wal = wal_of(disk_.cached_image());
+    const uint64_t left =
+        leftover_wal_bytes({.wal = wal,
+                            .committed = static_cast<uint64_t>(log.value().committed),
+                            .salts_before = salts_before});
+    if (left == 0) return;
     report({.what = fmt::format("leaves {} bytes of an interrupted transaction in SQLite's log",
-                                log.value().bytes - log.value().committed)});
+                                left)});
 }
 
 Result<Recovered> SqliteHost::find_at(const Place& place) const {
@@ -177,7 +181,8 @@ DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage&
     const std::string parts = differing_parts(states);
     if (parts.empty()) return DiskState::Sound;
     const std::optional<LogIndex> changed = changed_entry(states);
-    if (changed || !may_be_older_) {
+    const bool lacks_only_doubt = damaged_ && before_doubt_ && same(found.value(), *before_doubt_);
+    if (changed || !(may_be_older_ || lacks_only_doubt)) {
         report({.what = changed ? fmt::format("returns entry {} with other content than it has "
                                               "written",
                                               changed->value())
@@ -334,7 +339,9 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
         cached_ = false;
         unsealed_ = true;
     }
-    return settle(disk_.failing() ? look() : reopen());
+    if (!disk_.failing()) return settle(reopen());
+    if (in_doubt > 0) before_doubt_ = shadow.recover().value();
+    return settle(look());
 }
 
 void SqliteHost::wipe(const Recovered& initial, const Payload& snapshot) {
@@ -346,6 +353,7 @@ void SqliteHost::wipe(const Recovered& initial, const Payload& snapshot) {
     damaged_ = false;
     unsealed_ = cached_ = false;
     may_be_older_ = false;
+    before_doubt_.reset();
     open_new(initial.configuration);
     if (!initial.configuration.all().empty()) write_initial(initial, snapshot);
 }
@@ -386,10 +394,10 @@ std::optional<Error> SqliteHost::lose_log(LogPart part) {
     SimDisk::Image left = files();
     const auto newest = left.files.find(newest_log_file(left, vfs_.name() + "_copy"));
     if (newest == left.files.end()) return std::nullopt;
-    const auto before = saved_.files.find(newest->first);
+    const auto before = saved_.image.files.find(newest->first);
     if (part == LogPart::End) {
         newest->second.resize(newest->second.size() / 2);
-    } else if (part == LogPart::Recent && before != saved_.files.end()) {
+    } else if (part == LogPart::Recent && before != saved_.image.files.end()) {
         newest->second = before->second;
     } else {
         left.files.erase(newest);
@@ -398,6 +406,16 @@ std::optional<Error> SqliteHost::lose_log(LogPart part) {
     disk_.replace(left);
     cached_ = false;
     return std::nullopt;
+}
+
+void SqliteHost::save(const MemoryStorage& shadow) {
+    const bool unsealed = storage_ ? seal_due() || commit_failed_ : unsealed_;
+    saved_ = {.image = files(),
+              .damaged = damaged_,
+              .unsealed = unsealed,
+              .may_be_older = may_be_older_ || (damaged_ && unsealed),
+              .before_doubt = before_doubt_};
+    if (failed_writes_ > 0) saved_.before_doubt = shadow.recover().value();
 }
 
 Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStorage& shadow,
@@ -426,7 +444,7 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
             disk_.misplace_next(change.where);
             return DiskState::Sound;
         case DiskChangeKind::Save:
-            saved_ = files();
+            save(shadow);
             return DiskState::Sound;
         case DiskChangeKind::RollBack:
         case DiskChangeKind::Restore:
@@ -440,13 +458,16 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
             CHECK(false);
     }
     CHECK(queue_.empty());
-    damaged_ = change.kind != DiskChangeKind::Restore;
-    may_be_older_ = damaged_;
+    const bool accepted = change.kind == DiskChangeKind::Restore;
+    damaged_ = !accepted || saved_.damaged;
+    may_be_older_ = !accepted || saved_.may_be_older;
+    unsealed_ = saved_.unsealed;
+    before_doubt_ = saved_.before_doubt;
     cached_ = false;
     storage_.reset();
     disk_.replace(change.kind == DiskChangeKind::Lose    ? SimDisk::Image()
                   : change.kind == DiskChangeKind::Clone ? other->disk_.image()
-                                                         : saved_);
+                                                         : saved_.image);
     if (change.kind == DiskChangeKind::Lose) return DiskState::Lost;
     return judge(look(), shadow);
 }

@@ -8,12 +8,14 @@
 // a crash cannot leave. Otherwise that is reported as its defect. If one bit has changed or one
 // write was misplaced, the storage may refuse to start. It must still not accept an older state if
 // the disk was sealed before the crash, and must never accept a changed entry. The same holds if
-// the newest part of a log in files is missing.
+// the newest part of a log in files is missing. A commit that has failed or was interrupted need
+// not stay on a damaged disk until a start has found it.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "core/storage/store.h"
@@ -116,7 +118,7 @@ class SqliteHost {
     Result<Recovered> look();
     bool is_sound() const { return !damaged_ && !calls_failed_ && !commit_failed_; }
     void check_log();
-    void check_end_of_log();
+    void check_end_of_log(std::string_view salts_before);
     void check_read();
     // Reports the error, unless a fault of the disk explains it.
     void blame(const char* what, const Error& error);
@@ -125,6 +127,7 @@ class SqliteHost {
     std::size_t interrupt(const Crash& crash, MemoryStorage& shadow);
     std::optional<Error> rot(const RotPlace& place, uint32_t bits);
     std::optional<Error> lose_log(LogPart part);
+    void save(const MemoryStorage& shadow);
     DiskState judge(const Result<Recovered>& found, const MemoryStorage& shadow);
 
     const Setup setup_;
@@ -132,7 +135,15 @@ class SqliteHost {
     SimVfs vfs_;
     std::unique_ptr<Store> storage_;
     std::vector<Write> queue_;
-    SimDisk::Image saved_;
+    // A copy of the files, with the values that the members of the same names have for it.
+    struct Copy {
+        SimDisk::Image image;
+        bool damaged = false;
+        bool unsealed = false;
+        bool may_be_older = false;
+        std::optional<Recovered> before_doubt = {};
+    };
+    Copy saved_;
     bool compare_due_ = false;
     uint64_t compared_ = 0;
     uint64_t largest_write_ = 0;
@@ -149,6 +160,9 @@ class SqliteHost {
     // A process has ended, and no other one has started since. So the system's cache may hold what
     // is not durable, and the next start finds that.
     bool cached_ = false;
+    // The state before the last commit, if that has failed or was interrupted, and no start has
+    // succeeded since. Nobody relies on such a commit, and the database may not know its file yet.
+    std::optional<Recovered> before_doubt_;
     bool reported_ = false;
 };
 

@@ -1,5 +1,7 @@
-// Counts the rows on a copy of the disk.
+// Counts the rows on a copy of the disk, and the frames in the bytes of a -wal file.
 #include "sim/disk/sqlite_leftovers.h"
+
+#include <algorithm>
 
 #include "core/storage/sqlite.h"
 #include "core/storage/storage_recovery.h"
@@ -8,6 +10,22 @@
 
 namespace wavetank {
 namespace {
+
+// See https://www.sqlite.org/fileformat2.html#wal_file_format.
+constexpr std::size_t kWalHeaderBytes = 32;
+constexpr std::size_t kPageSizeAt = 8;
+constexpr std::size_t kSaltsAt = 16;
+constexpr std::size_t kFrameHeaderBytes = 24;
+constexpr std::size_t kFrameSaltsAt = 8;
+constexpr std::size_t kSaltsBytes = 8;
+
+std::size_t bytes_of_frame(std::string_view wal) {
+    std::size_t page = 0;
+    for (const char byte : wal.substr(kPageSizeAt, 4)) {
+        page = page << 8 | static_cast<unsigned char>(byte);
+    }
+    return kFrameHeaderBytes + page;
+}
 
 // Rows whose key is in [from, to).
 Result<uint64_t> rows_between(SqliteDatabase& database, const char* sql, uint64_t from,
@@ -48,6 +66,25 @@ Result<uint64_t> leftover_rows(const SimDisk::Image& image, const std::string& v
         if (!before.ok()) return before;
         left += before.value();
         from = counts->end();
+    }
+    return left;
+}
+
+std::string_view salts_of_wal(std::string_view wal) {
+    return wal.size() < kWalHeaderBytes ? std::string_view() : wal.substr(kSaltsAt, kSaltsBytes);
+}
+
+uint64_t leftover_wal_bytes(const WalAfterStart& log) {
+    const std::string_view salts = salts_of_wal(log.wal);
+    if (salts.empty() || salts == log.salts_before) return log.wal.size() - log.committed;
+    const std::size_t frame_bytes = bytes_of_frame(log.wal);
+    uint64_t left = 0;
+    for (std::size_t at = std::max<std::size_t>(log.committed, kWalHeaderBytes);
+         at < log.wal.size(); at += frame_bytes) {
+        const std::string_view frame = log.wal.substr(at, frame_bytes);
+        const bool is_old =
+            frame.size() == frame_bytes && frame.substr(kFrameSaltsAt, kSaltsBytes) != salts;
+        if (!is_old) left += frame.size();
     }
     return left;
 }

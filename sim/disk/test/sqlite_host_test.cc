@@ -375,6 +375,23 @@ TEST_P(DamagedHost, ALostEndOfTheLogIsFound) {
     EXPECT_GT(older, 0);
 }
 
+TEST_P(DamagedHost, ACopyOfADamagedDiskIsDamaged) {
+    begin(1);
+    change({.kind = DiskChangeKind::Rot, .place = {.file = RotPlace::File::Wal, .offset = 0}});
+    change({.kind = DiskChangeKind::Save});
+    crash();
+    EXPECT_EQ(change({.kind = DiskChangeKind::Restore}), DiskState::Refused);
+}
+
+TEST_P(DamagedHost, ANewDiskDoesNotMisplaceTheWriteOfTheOldOne) {
+    begin(1);
+    crash();
+    change({.kind = DiskChangeKind::Misplace, .where = SimDisk::Misplaced::Nowhere});
+    host_->wipe(beginning());
+    shadow_.emplace(beginning());
+    EXPECT_EQ(crash(), DiskState::Sound);
+}
+
 TEST_P(DamagedHost, TheDiskOfAnotherServerIsRefused) {
     begin(1);
     const SqliteHost other(host_setup(2, 7, GetParam()), beginning());
@@ -388,6 +405,22 @@ TEST_P(DamagedHost, TheDiskOfAnotherServerIsRefused) {
 const auto kind_of = [](const auto& param) { return param.param ? "log_files" : "sqlite"; };
 INSTANTIATE_TEST_SUITE_P(BothLogs, EachHost, testing::Bool(), kind_of);
 INSTANTIATE_TEST_SUITE_P(BothLogs, DamagedHost, testing::Bool(), kind_of);
+
+TEST(SqliteHost, OnlyFramesOfAnEarlierLogMayFollowTheEnd) {
+    const auto frame = [](const char* salts) {
+        return std::string(8, '\0') + salts + std::string(8 + 512, '\0');
+    };
+    const std::string header = std::string("01234567\0\0\2\0....", 16) + "new salt" + "checksum";
+    const std::string committed = header + frame("new salt");
+    const auto left = [&](const std::string& rest, const char* salts_before) {
+        return leftover_wal_bytes({committed + rest, committed.size(), salts_before});
+    };
+    const uint64_t bytes = frame("old salt").size();
+    EXPECT_EQ(left(frame("old salt"), "old salt"), 0U);
+    EXPECT_EQ(left(frame("old salt"), "new salt"), bytes) << "the start has not begun it again";
+    EXPECT_EQ(left(frame("new salt") + frame("old salt"), "old salt"), bytes);
+    EXPECT_EQ(left(frame("old salt") + "torn", "old salt"), 4U);
+}
 
 // The storage removes a few rows at a time. Until then they are counted, and in the end none is
 // left.
