@@ -1,19 +1,9 @@
 // Matches replies to places in the log, and compares these places at the end.
 #include "sim/check/clients/acknowledged_writes.h"
 
-#include "core/server/session_command.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
-namespace {
-
-bool is_command(const Entry& entry, SessionId session, uint64_t sequence) {
-    const auto command = decode_session_command(entry.payload.bytes());
-    return entry.kind == EntryKind::Command && command && command->session == session &&
-           command->sequence == sequence;
-}
-
-}  // namespace
 
 void AcknowledgedWrites::on_acknowledged(const Operation& operation) {
     if (operation.command.read_only()) return;
@@ -28,8 +18,12 @@ void AcknowledgedWrites::on_acknowledged(const Operation& operation) {
                          operation.client);
         return;
     }
-    acknowledged_.push_back(
-        {operation.session, operation.sequence, place, operation.client, findings_.event()});
+    acknowledged_.push_back({.session = operation.session,
+                             .sequence = operation.sequence,
+                             .index = place,
+                             .payload = executed_.payload_of(operation.session, operation.sequence),
+                             .client = operation.client,
+                             .event = findings_.event()});
 }
 
 void AcknowledgedWrites::check_log(ServerId server, const Log& log, LogIndex applied) {
@@ -37,7 +31,8 @@ void AcknowledgedWrites::check_log(ServerId server, const Log& log, LogIndex app
         // The server has not applied that index yet, or the entry is no longer in its memory.
         if (write.index > applied || !log.in_memory(write.index)) continue;
         const Entry& entry = log.entry_at(write.index);
-        if (entry.payload.is_absent() || is_command(entry, write.session, write.sequence)) continue;
+        // A payload whose bytes a start has left on the disk has its digest, too.
+        if (entry.kind == EntryKind::Command && entry.payload.digest() == write.payload) continue;
         const CommandName name{write.session, write.sequence};
         findings_.report(
             kAcknowledgedWrites,

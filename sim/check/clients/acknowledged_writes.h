@@ -33,6 +33,7 @@ class AcknowledgedWrites {
         SessionId session;
         uint64_t sequence;
         LogIndex index;
+        uint64_t payload;  // its digest
         ClientId client;
         uint64_t event;
     };

@@ -147,8 +147,10 @@ void FlowOracle::judge_size(const ServerStep& step, const Send& send, LogIndex p
                          "disk, although it has it in memory",
                          server.id, step.now.current_term, prev.next(), send.to);
     }
-    // With a limit in bytes, the entries in memory begin anywhere, and some may have left it since.
-    const bool ends_at_memory = send.entries_to_fetch > 0 && server.options.log_memory_bytes > 0;
+    // A message has entries from the disk or from memory, not both. A drain frees memory only after
+    // it has made its messages.
+    const bool ends_at_memory =
+        send.entries_to_fetch > 0 && end.next() == leaders_[server].in_memory_from;
     const bool full =
         end >= server.memory.log.last_index() || count >= server.options.entries_per_message_max ||
         end.value() % LogChunk::kEntries == 0 || ends_at_memory ||
@@ -282,6 +284,7 @@ void FlowOracle::on_step(const ServerStep& step, bool saves) {
         if (!leader.all_moved) leader.moved.push_back(to->position);
     }
     if (!step.now.drained()) return;
+    leader.in_memory_from = step.now.log->in_memory_from();
     if (std::exchange(leader.all_moved, false)) {
         for (std::size_t i = 0; i < leader.peers.size(); ++i) judge_rest(step, leader, i, saves);
     } else {

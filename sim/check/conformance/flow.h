@@ -54,6 +54,7 @@ class FlowOracle {
         ConfigurationId configuration;
         LogIndex last;            // of its log
         LogIndex saved;           // the snapshot on its disk
+        LogIndex in_memory_from;  // after its last drain
         std::vector<Peer> peers;  // by position
         // The peers for which it may have something to send since its last drain.
         std::vector<std::size_t> moved;

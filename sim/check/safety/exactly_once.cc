@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/env/request_id.h"
 #include "sim/record/oracles.h"
 
@@ -37,12 +38,30 @@ std::vector<ExactlyOnce::Executed>::const_iterator ExactlyOnce::place_in(const S
         [](const Executed& command, uint64_t wanted) { return command.sequence < wanted; });
 }
 
-LogIndex ExactlyOnce::place_of(SessionId session, uint64_t sequence) const {
+const ExactlyOnce::Executed* ExactlyOnce::find(SessionId session, uint64_t sequence) const {
     const Session* known = const_cast<ExactlyOnce*>(this)->find(session);
-    if (known == nullptr) return LogIndex();
+    if (known == nullptr) return nullptr;
     const auto place = place_in(*known, sequence);
-    if (place == known->commands.end() || place->sequence != sequence) return LogIndex();
-    return place->index;
+    return place == known->commands.end() || place->sequence != sequence ? nullptr : &*place;
+}
+
+LogIndex ExactlyOnce::place_of(SessionId session, uint64_t sequence) const {
+    const Executed* command = find(session, sequence);
+    return command != nullptr ? command->index : LogIndex();
+}
+
+uint64_t ExactlyOnce::payload_of(SessionId session, uint64_t sequence) const {
+    const Executed* command = find(session, sequence);
+    CHECK(command != nullptr);
+    return command->payload;
+}
+
+ExactlyOnce::Executed ExactlyOnce::execution_of(const SessionCommand& command,
+                                                const AppliedEntry& application) const {
+    return {.sequence = command.sequence,
+            .index = application.index,
+            .event = findings_.event(),
+            .payload = application.entry.payload.digest()};
 }
 
 bool ExactlyOnce::on_apply(const AppliedEntry& application) {
@@ -57,7 +76,7 @@ bool ExactlyOnce::on_apply(const AppliedEntry& application) {
                                                        command, application.reply_bytes);
     if (again) {
         known->commands.insert(place_in(*known, command->sequence),
-                               Executed{command->sequence, application.index, findings_.event()});
+                               execution_of(*command, application));
     } else {
         follow(application, command);
     }
@@ -78,7 +97,7 @@ void ExactlyOnce::follow(const AppliedEntry& application,
     if (!command) return;
     switch (command->kind) {
         case SessionCommandKind::Command:
-            if (application.executed) executed(*command, index);
+            if (application.executed) executed(*command, application);
             return;
         case SessionCommandKind::Open:
             add(SessionId(index.value()));
@@ -111,7 +130,8 @@ void ExactlyOnce::judge_rules(const AppliedEntry& application,
                      application.index, uint64_t{*application.open_sessions}, uint64_t{open});
 }
 
-void ExactlyOnce::executed(const SessionCommand& command, LogIndex index) {
+void ExactlyOnce::executed(const SessionCommand& command, const AppliedEntry& application) {
+    const LogIndex index = application.index;
     Session* session = find(command.session);
     if (session == nullptr && has_request_id(command.session)) session = &add(command.session);
     if (session == nullptr) {
@@ -144,7 +164,7 @@ void ExactlyOnce::executed(const SessionCommand& command, LogIndex index) {
                          "two commands with the same request id (session {}) are executed",
                          command.session);
     }
-    session->commands.insert(place, Executed{command.sequence, index, findings_.event()});
+    session->commands.insert(place, execution_of(command, application));
 }
 
 }  // namespace wavetank

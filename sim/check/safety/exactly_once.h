@@ -33,6 +33,8 @@ class ExactlyOnce {
 
     // The index at which the command was executed; zero if it was not executed so far.
     LogIndex place_of(SessionId session, uint64_t sequence) const;
+    // The digest of the payload there. Requires that the command was executed.
+    uint64_t payload_of(SessionId session, uint64_t sequence) const;
     // True if the newest state has the reply to this command of a session.
     bool has_reply(SessionId session, uint64_t sequence) const {
         return rules_.has_reply(session, sequence);
@@ -43,6 +45,7 @@ class ExactlyOnce {
         uint64_t sequence;
         LogIndex index;
         uint64_t event;
+        uint64_t payload;  // its digest
     };
     struct Session {
         SessionId id;
@@ -51,7 +54,9 @@ class ExactlyOnce {
     };
     Session* find(SessionId id);
     Session& add(SessionId id);
-    void executed(const SessionCommand& command, LogIndex index);
+    const Executed* find(SessionId session, uint64_t sequence) const;
+    Executed execution_of(const SessionCommand& command, const AppliedEntry& application) const;
+    void executed(const SessionCommand& command, const AppliedEntry& application);
     void follow(const AppliedEntry& application, const std::optional<SessionCommand>& command);
     void judge_rules(const AppliedEntry& application, const std::optional<SessionCommand>& command);
     static std::vector<Executed>::const_iterator place_in(const Session& session,

@@ -155,5 +155,21 @@ TEST(AcknowledgedWrites, AreNotLost) {
               "(command 1 of session 1, at index 2); server 2 has another entry at index 2");
 }
 
+TEST(AcknowledgedWrites, AreComparedIfTheirBytesStayOnTheDisk) {
+    for (const uint64_t sequence : {1U, 2U}) {
+        Applications history;
+        history.apply(open(), false).apply(command(1, 1), true);
+        AcknowledgedWrites writes(history.once, history.findings);
+        writes.on_acknowledged(put(1, 1));
+        Entry on_disk = command(1, sequence);
+        on_disk.payload = Payload::absent(on_disk.payload);
+        Log started;
+        started.append(open());
+        started.append(on_disk);
+        writes.check_log(ServerId(2), started, LogIndex(2));
+        EXPECT_EQ(history.findings.empty(), sequence == 1) << history.words();
+    }
+}
+
 }  // namespace
 }  // namespace wavetank

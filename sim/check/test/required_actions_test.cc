@@ -116,11 +116,12 @@ TEST(RequiredActions, AreDoneByTheProductionCore) {
 }
 
 // Applies `lie`, and expects a finding of `oracle` whose message contains `part`.
-void expect_found(Liar::Lie lie, const std::string& oracle, const std::string& part) {
+void expect_found(Liar::Lie lie, const std::string& oracle, const std::string& part,
+                  const Options& options = tight_options()) {
     Liar liar(cluster_with(3, 3), std::move(lie));
     const RandomCluster::Conditions conditions{
         .crash_permille = 1, .isolate_permille = 8, .transfer_permille = 3};
-    RandomCluster cluster(cluster_with(3, 3), tight_options(), 1, conditions, liar);
+    RandomCluster cluster(cluster_with(3, 3), options, 1, conditions, liar);
     for (int i = 0; i < 1000 && liar.findings.empty(); ++i) cluster.run(100);
     const auto& kept = liar.findings.kept();
     EXPECT_TRUE(std::any_of(kept.begin(), kept.end(),
@@ -259,6 +260,15 @@ TEST(RequiredActions, ALeaderUsesItsWindowAndItsMessages) {
         return true;
     };
     expect_found(with_append(goes_back), "replication flow", "by the answers");
+}
+
+TEST(RequiredActions, ALeaderFillsItsMessagesFromTheDiskToo) {
+    Options little_memory = tight_options();
+    little_memory.log_memory_bytes = 16;
+    const auto reads_one = [](std::vector<Send>& sends, std::size_t i, const AppendEntries&) {
+        return sends[i].entries_to_fetch > 1 && std::exchange(sends[i].entries_to_fetch, 1) > 1;
+    };
+    expect_found(with_append(reads_one), "replication flow", "would fit", little_memory);
 }
 
 TEST(RequiredActions, BroadcastsNeedAReason) {
