@@ -16,8 +16,8 @@ add_subdirectory(explain)
 wavetank_layer(NAME sim
     SOURCES backups.cc client_limits.cc idle_faults.cc judge.cc meter.cc operator_requests.cc questions.cc
             recovery_time.cc regions.cc simulation.cc start.cc systems.cc timeline.cc timeline_advice.cc
-    DEPS core/application core/applications/key_value core/backup core/base core/client core/raft core/server
-         sim/check sim/check/clients sim/check/library sim/check/linearizability sim/check/safety
+    DEPS core/application core/applications/key_value core/backup core/base core/client core/env core/raft
+         core/server sim/check sim/check/clients sim/check/library sim/check/linearizability sim/check/safety
          sim/check/shadow sim/fault sim/figures sim/kernel sim/library sim/network sim/observe sim/record
          sim/workload sim/world
     LIBS fmt::fmt)

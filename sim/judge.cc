@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/env/request_id.h"
+#include "core/server/session_command.h"
 #include "sim/check/library/library_group.h"
 #include "sim/check/linearizability/check.h"
 #include "sim/check/raft_oracles.h"
@@ -49,6 +51,7 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
     if (!setup.conformance) findings.ignore_conformance();
     const bool watches = !setup.workload.watches.never() && setup.system.empty();
     if (setup.judged_by_log || watches) replies_.emplace();
+    if (!setup.system.empty() && !setup.system.is_store) library_log_.emplace();
     const auto begins_cluster = [](const Step& step) {
         return step.action && (std::holds_alternative<RestoreBackup>(*step.action) ||
                                std::holds_alternative<Recover>(*step.action));
@@ -103,7 +106,18 @@ void Judge::on_apply(ServerId server, const AppliedEntry& application) {
         restored_ ? replies_->on_apply_again(application, when)
                   : replies_->on_apply(application, when);
     }
+    if (library_log_)
+        library_log_->on_library_apply(application, {findings_.event(), world_->now()});
+    if (setup_.workload.repeats > 0 && application.executed) note_request_id(application);
     servers_->on_apply(server, application);
+}
+
+void Judge::note_request_id(const AppliedEntry& application) {
+    const auto command = decode_session_command(application.entry.payload.bytes());
+    if (!command || !has_request_id(command->session)) return;
+    const auto first =
+        first_executed_.try_emplace({command->session, command->sequence}, application.index).first;
+    executed_again_ |= first->second != application.index;
 }
 
 void Judge::on_request(ServerId server, const ClientRequest& request) {
@@ -269,23 +283,27 @@ bool Judge::judge_history() {
     const std::vector<Operation> after_restore =
         has_gaps ? what_counts(history) : std::vector<Operation>();
     const std::vector<Operation>& counted = has_gaps ? after_restore : history;
-    const auto judge_by_log = [&] {
-        replies_->judge(setup_.machine(), counted, findings_);
+    const auto judge_by_log = [&](const Replies& log) {
+        log.judge(setup_.machine(), counted, findings_);
         findings_.now(world_->counts().events, world_->now());
     };
     if (setup_.judged_by_log) {
-        judge_by_log();
+        judge_by_log(*replies_);
         return true;
     }
     const LinearizabilityReport report =
         check_linearizability(kv_operations(counted), setup_.linearizability);
-    if (report.verdict == Linearizability::Illegal) {
+    // The search lets each operation take effect once at most.
+    const bool illegal = report.verdict == Linearizability::Illegal && !executed_again_;
+    if (illegal) {
         report_history(history[*report.operation], report.evidence,
                        missed_write(history, *report.operation, report.counterexample.operations));
     } else if (replies_) {
-        judge_by_log();
+        judge_by_log(*replies_);
     }
-    return report.verdict != Linearizability::Unknown;
+    if (illegal || report.verdict == Linearizability::Ok) return true;
+    if (library_log_) judge_by_log(*library_log_);
+    return library_log_.has_value();
 }
 
 }  // namespace wavetank

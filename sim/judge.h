@@ -39,8 +39,9 @@ class Judge final : public Observer, public ClientObserver {
     void finish(const FinalState& state, Checks& checks);
     // Records what was checked at each event.
     void list_checks(Checks& checks) const;
-    // Checks the clients' history, also that of a run which has failed. Returns false if the search
-    // for an order does not fit its budget.
+    // Checks the clients' history, also that of a run which has failed. Returns false if only a run
+    // with Setup::judged_by_log can decide: the search for an order does not fit its budget, or a
+    // command with a forgotten request id was executed again.
     [[nodiscard]] bool judge_history();
     void add_figures(RunRecord& record) const;
 
@@ -86,6 +87,7 @@ class Judge final : public Observer, public ClientObserver {
 
  private:
     void judge_service();
+    void note_request_id(const AppliedEntry& application);
     void compare_states(const FinalState& state, Checks& checks);
     std::vector<Operation> what_counts(const std::vector<Operation>& operations) const;
     void report_history(const Operation& wrong, const std::string& evidence,
@@ -100,6 +102,13 @@ class Judge final : public Observer, public ClientObserver {
     Backlogs backlogs_;
     ClientRules client_rules_;
     std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch
+    // Decides if the search cannot. A library is not run a second time, because it may have global
+    // state.
+    std::optional<Replies> library_log_;
+    // Where each command with a request id was first executed. Servers may forget the id, and then
+    // execute the command again (core/env/request_id.h).
+    std::map<std::pair<SessionId, uint64_t>, LogIndex> first_executed_;
+    bool executed_again_ = false;
     // Of each answered operation: `completed`, and the number of the event. In this order.
     std::vector<std::pair<uint64_t, uint64_t>> answers_;
     const World* world_ = nullptr;

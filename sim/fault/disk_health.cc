@@ -33,23 +33,29 @@ bool DiskHealth::untouched() const {
 }
 
 void DiskHealth::swapped(uint32_t position) {
-    const LogIndex last = world_.node(position).storage().last_index();
+    const MemoryStorage& disk = world_.node(position).storage();
     // What an earlier swap has taken may still be missing.
-    const LogIndex missing = complete(position) ? last : swapped_[position].value_or(last);
-    swapped_[position] = std::max(last, missing);
+    if (complete(position)) swapped_[position].clear();
+    swapped_[position].push_back({last_of(disk), disk.hard_state().current_term});
 }
 
 // A server that has started with an empty disk has no vote.
 bool DiskHealth::complete(uint32_t position) const {
     if (!sound(position)) return false;
-    if (!swapped_[position]) return true;
+    if (swapped_[position].empty()) return true;
     const MemoryStorage& disk = world_.node(position).storage();
-    return disk.hard_state().joined && disk.last_index() >= *swapped_[position];
+    // The length alone says nothing: an older copy may end with entries that were replaced later.
+    const auto is_back = [&disk](const Taken& taken) {
+        return disk.last_index() >= taken.last.index &&
+               (taken.last.index < disk.base().index || contains(disk, taken.last) ||
+                last_of(disk).term >= taken.term);
+    };
+    return disk.hard_state().joined && std::ranges::all_of(swapped_[position], is_back);
 }
 
 bool DiskHealth::any_incomplete_swap() const {
     for (uint32_t i = 0; i < world_.servers(); ++i) {
-        if (swapped_[i] && !complete(i)) return true;
+        if (!swapped_[i].empty() && !complete(i)) return true;
     }
     return false;
 }

@@ -38,7 +38,7 @@ class DiskHealth {
     void forget() {
         asked_.clear();
         tampered_.assign(tampered_.size(), std::nullopt);
-        swapped_.assign(swapped_.size(), std::nullopt);
+        swapped_.assign(swapped_.size(), {});
     }
     // Also false while it is not known.
     bool sound(uint32_t position) const;
@@ -74,6 +74,11 @@ class DiskHealth {
         Term term;
         Configuration members;
     };
+    // The end of a log that a swap has taken, and the server's term at that time.
+    struct Taken {
+        LogBase last;
+        Term term;
+    };
     // True if the disk is sound, and no swap has taken anything from it that is still missing.
     bool complete(uint32_t position) const;
     // True if the server can also lead, so that the others may depend on it.
@@ -85,7 +90,7 @@ class DiskHealth {
     const World& world_;
     std::vector<Asked> asked_;                       // of leaders that may still lead
     std::vector<std::optional<uint32_t>> tampered_;  // starts of the server by then
-    std::vector<std::optional<LogIndex>> swapped_;   // the last index on the disk by then
+    std::vector<std::vector<Taken>> swapped_;        // by swaps since it was last complete
 };
 
 }  // namespace wavetank

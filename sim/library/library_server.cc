@@ -353,8 +353,17 @@ void LibraryServer::carry_out(const Answer& answer) {
     reply.request = asker.mapped().request;
     if (reply.status == ReplyStatus::Busy) reply.leader = node_.id();
     const bool done = reply.status == ReplyStatus::Ok;
-    if (done && kind == RequestKind::Transfer) world_.on_library_transfer();
+    if (done && kind == RequestKind::Transfer) {
+        cluster_->transfers.on_claim(asker.mapped().transfer);
+        count_transfers();
+    }
     if (reply.request != 0) node_.reply(std::move(reply));
+}
+
+void LibraryServer::count_transfers() {
+    for (std::size_t left = cluster_->transfers.take_true_ones(); left > 0; --left) {
+        world_.on_library_transfer();
+    }
 }
 
 void LibraryServer::look() {
@@ -410,6 +419,10 @@ void LibraryServer::show(const wt_state& before) {
             library_->entry(server_, index.value(), &entry);
             return LibraryEntry{Term(entry.term), hash_bytes(view_of(entry.data))};
         };
+    }
+    if (wins) {
+        cluster_->transfers.on_win(step.server, step.current_term);
+        count_transfers();
     }
     world_.on_library_step(step);
 }

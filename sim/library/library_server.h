@@ -27,6 +27,7 @@
 #include "sim/library/library_libc.h"
 #include "sim/library/store_requests.h"
 #include "sim/library/system_library.h"
+#include "sim/library/transfer_claims.h"
 #include "sim/network/network.h"
 #include "sim/observe/observation.h"
 #include "sim/record/trace.h"
@@ -44,6 +45,7 @@ class LibraryServer final : public HostedServer {
     struct Cluster {
         Libraries libraries;
         StoreRequests store_requests;
+        TransferClaims transfers = {};
     };
     LibraryServer(World& world, Node& node, const Node::Setup& setup,
                   std::shared_ptr<Cluster> cluster);
@@ -131,6 +133,7 @@ class LibraryServer final : public HostedServer {
         ClientId client;
         uint64_t request;
         RequestKind kind;
+        TransferClaims::Claim transfer = {};  // if it is one
     };
     uint64_t new_number() { return ++requests_ << 16 | host_.id; }
     uint64_t note(const Asker& asker);
@@ -142,6 +145,7 @@ class LibraryServer final : public HostedServer {
         ServerId who;
     };
     std::optional<Order> order_for(const ClientRequest& request) const;
+    void count_transfers();
     void look();
     void look_at_log();
     void show(const wt_state& before);

@@ -307,6 +307,11 @@ void Replies::on_apply_again(const AppliedEntry& entry, When when) {
     on_apply(entry, when);
 }
 
+void Replies::on_library_apply(const AppliedEntry& entry, When when) {
+    if (!log_.empty() && entry.index <= log_.back().index) return;
+    log_.push_back({entry.index, entry.entry.payload, entry.time, entry.executed, when});
+}
+
 void Replies::judge(std::unique_ptr<Machine> fresh, const std::vector<Operation>& history,
                     Findings& findings) const {
     const MakeMachine model = fresh->model();

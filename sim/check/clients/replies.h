@@ -48,6 +48,8 @@ class Replies {
     // The same after disks were restored from copies. The servers apply entries again, and others
     // take the place of those that were lost.
     void on_apply_again(const AppliedEntry& entry, When when = {});
+    // The same for a library. It applies only commands, so indexes may be missing.
+    void on_library_apply(const AppliedEntry& entry, When when = {});
     Watches& watches() { return watches_; }
     // Called at the end. `fresh` has applied nothing. A finding has the event in which its entry
     // was first applied, and the commands that led to it.

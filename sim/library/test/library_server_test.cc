@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <cstring>
+#include <map>
 
 #include "core/applications/key_value/kv.h"
 #include "core/env/administration.h"
@@ -21,6 +22,7 @@ struct Script {
     std::vector<std::string> received;  // with the time of the server that received it
     std::vector<std::string> synced;    // the same
     std::vector<std::pair<int, uint32_t>> orders;
+    std::map<uint32_t, uint64_t> terms;  // by server; each leads its term
 };
 Script script;
 
@@ -48,7 +50,10 @@ void use_script(SystemLibrary& library) {
         auto* h = static_cast<wt_host*>(host);
         wt_reply(h, request, wt_apply(h, 1, command.data, command.size));
     };
-    library.look = [](void*, wt_state* state) { state->role = WT_LEADER; };
+    library.look = [](void* host, wt_state* state) {
+        state->role = WT_LEADER;
+        state->term = script.terms[static_cast<wt_host*>(host)->id];
+    };
     library.synced = [](void* host, uint64_t token) {
         script.synced.push_back(std::to_string(token) + "@" +
                                 std::to_string(now_of(static_cast<wt_host*>(host))));
@@ -184,6 +189,21 @@ TEST_F(LibraryServerTest, OrdersOfOperators) {
         (std::vector<std::pair<int, uint32_t>>{
             {WT_TRANSFER, 2}, {WT_TRANSFER, 2}, {WT_REMOVE, 2}, {WT_ADD, 3}, {WT_SNAPSHOT, 0}}));
     EXPECT_EQ(world_->counts().transfers_done, 2U);
+}
+
+TEST_F(LibraryServerTest, ATransferCountsWhenItsTargetWinsTheNextElection) {
+    script.terms[1] = 1;
+    world_->start_all();
+    const auto transfer_and_elect = [&](uint32_t winner, uint64_t term) {
+        const uint64_t before = world_->counts().transfers_done;
+        world_->ask(0, RequestKind::Transfer, encode(TransferRequest{ServerId(2)}));
+        EXPECT_EQ(world_->counts().transfers_done, before) << "the library has only answered";
+        script.terms[winner] = term;
+        world_->take_snapshot(winner - 1);  // any event shows the term
+        return world_->counts().transfers_done;
+    };
+    EXPECT_EQ(transfer_and_elect(1, 2), 0U);
+    EXPECT_EQ(transfer_and_elect(2, 3), 1U);
 }
 
 TEST_F(LibraryServerTest, SnapshotsOfTheState) {

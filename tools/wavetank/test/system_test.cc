@@ -41,6 +41,12 @@ TEST_F(SystemTest, TimeAndChanceOfTheCLibraryAreSimulated) {
     EXPECT_EQ(digest_in(with_libc.out), digest_in(own.out));
 }
 
+TEST_F(SystemTest, TheLogDecidesIfTheSearchDoesNotFitItsBudget) {
+    const Ended ended = wavetank(
+        "run leader_crash --seeds 1..3 --set linearizability.expansions_max=1", WAVETANK_STUDENT);
+    EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+}
+
 TEST_F(SystemTest, RunsThatDoNotRepeatAreReported) {
     const Ended ended = wavetank("run --swarm --seeds 1..16", WAVETANK_STUDENT_WITH_URANDOM);
     EXPECT_EQ(ended.code, 1) << ended.out;

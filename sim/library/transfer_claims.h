@@ -1,0 +1,42 @@
+// A library says when it has transferred its leadership. Such a claim is true if the target has led
+// the term of the order, or wins the next election after it. The claim may come before that.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <vector>
+
+#include "core/base/ids.h"
+
+namespace wavetank {
+
+class TransferClaims {
+ public:
+    struct Claim {
+        ServerId target;
+        Term ordered_in;  // zero: the library shows no terms, so its word must do
+    };
+    void on_claim(const Claim& claim) { open_.push_back(claim); }
+    void on_win(ServerId server, Term term) { winners_.try_emplace(term, server); }
+
+    // The number of claims that have become true since the last call.
+    std::size_t take_true_ones() {
+        std::size_t count = 0;
+        std::erase_if(open_, [&](const Claim& claim) {
+            const auto then = winners_.find(claim.ordered_in);
+            const auto next = winners_.upper_bound(claim.ordered_in);
+            const bool is_true = !claim.ordered_in ||
+                                 (then != winners_.end() && then->second == claim.target) ||
+                                 (next != winners_.end() && next->second == claim.target);
+            count += is_true ? 1 : 0;
+            return is_true || next != winners_.end();
+        });
+        return count;
+    }
+
+ private:
+    std::map<Term, ServerId> winners_;
+    std::vector<Claim> open_;
+};
+
+}  // namespace wavetank
