@@ -1,16 +1,36 @@
 // Lists what is only for our own core.
 #include "sim/systems.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 #include <variant>
 
+#include "sim/fault/targets.h"
 #include "sim/start.h"
 
 namespace wavetank {
 namespace {
 
+std::string need_of(const ServerQuestion& question, const SystemSetup& system) {
+    using Kind = ServerQuestion::Kind;
+    if (question.is_about_key()) return "servers that show their keys";
+    if (question.kind == Kind::Follows) return "servers that show whom they take for the leader";
+    const auto is_about = [&](ServerState state) {
+        return question.kind != Kind::Number && question.state == state;
+    };
+    if (is_about(ServerState::Learner)) return "learners";
+    const bool of_process =
+        is_about(ServerState::Up) || is_about(ServerState::Down) || is_about(ServerState::Paused);
+    const TargetKind who = question.target.kind;
+    const bool needs_state =
+        !of_process || who == TargetKind::Leader || who == TargetKind::Followers;
+    return system.is_store && needs_state ? "servers that show their state" : "";
+}
+
 std::string need_of(const Expect& question, const SystemSetup& system) {
+    if (question.of) return need_of(*question.of, system);
     switch (question.metric) {
         case Metric::ChangesDone:
         case Metric::ServersReplaced:
@@ -63,9 +83,7 @@ std::string need_of(const DiskChange& change, const SystemSetup& system) {
 }
 
 std::string need_of(const Action& action, const SystemSetup& system) {
-    if (const auto* question = std::get_if<Expect>(&action)) {
-        return need_of(*question, system);
-    }
+    if (const Expect* question = question_of(action)) return need_of(*question, system);
     if (const auto* change = std::get_if<ChangeMembership>(&action)) {
         if (!system.takes_orders) return "membership changes";
         return change->as == MemberKind::Learner ? "learners" : "";
@@ -91,6 +109,10 @@ std::string need_of(const Action& action, const SystemSetup& system) {
 std::string need_of(const Step& step, const SystemSetup& system) {
     std::string need = step.action ? need_of(*step.action, system) : "";
     return need.empty() && step.when ? need_of(*step.when, system) : need;
+}
+
+std::string with_label(const std::string& need, const Step& step) {
+    return step.label.empty() ? need : fmt::format("{} ({})", need, step.label);
 }
 
 bool is_possible(const NemesisFault& fault, const SystemSetup& system) {
@@ -126,8 +148,24 @@ std::string needs_own_core(const Setup& setup) {
         return "the random fault " + setup.system.faults_left_out.front();
     }
     for (const Step& step : setup.timeline) {
-        std::string need = need_of(step, setup.system);
-        if (!need.empty()) return need;
+        const std::string need = need_of(step, setup.system);
+        if (!need.empty()) return with_label(need, step);
+    }
+    return "";
+}
+
+std::string needs_for_single_servers(const Setup& setup) {
+    const bool has_keys = setup.workload.commands.empty() || setup.workload.for_key_value;
+    for (const Step& step : setup.timeline) {
+        const auto* invoke = step.action ? std::get_if<Invoke>(&*step.action) : nullptr;
+        bool needs_keys = invoke != nullptr && invoke->key;
+        for (const Expect* question : questions_of(step)) {
+            if (!question->of) continue;
+            needs_keys |= question->of->is_about_key();
+            const std::string need = setup.system.empty() ? "" : need_of(*question, setup.system);
+            if (!need.empty()) return with_label(need, step);
+        }
+        if (needs_keys && !has_keys) return with_label("the key-value store", step);
     }
     return "";
 }
@@ -154,7 +192,7 @@ const Step* step_with_transfers(const Setup& setup) {
         if (step.when && waits(&*step.when)) return &step;
         if (!step.action) continue;
         if (std::holds_alternative<TransferLeadership>(*step.action)) return &step;
-        if (waits(std::get_if<Expect>(&*step.action))) return &step;
+        if (waits(question_of(*step.action))) return &step;
     }
     return nullptr;
 }

@@ -11,6 +11,9 @@ namespace wavetank {
 // What this scenario needs and such servers do not have, in words; empty if there is nothing.
 // Random faults count only if without_own_faults() has left out all of them.
 std::string needs_own_core(const Setup& setup);
+// What its questions about single servers and keys need, and its servers or its application do not
+// have; empty if there is nothing. Such a scenario cannot be judged.
+std::string needs_for_single_servers(const Setup& setup);
 // Removes the random faults that are only for our own core, and notes their names.
 void without_own_faults(Setup* setup);
 // The same for all of a random setup: afterwards it needs nothing that such servers do not have.

@@ -3,22 +3,70 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <type_traits>
 
+#include "sim/step_reasons.h"
 #include "sim/timeline_advice.h"
 
 namespace wavetank {
 namespace {
 
+constexpr std::size_t kServersToldMax = 5;
+
 std::string range_words(const Expect& expect) {
     if (expect.min == expect.max) return fmt::format("{}", expect.min);
     if (expect.max == UINT64_MAX) return fmt::format("at least {}", expect.min);
+    if (expect.min == 0) return fmt::format("at most {}", expect.max);
     return fmt::format("{}..{}", expect.min, expect.max);
 }
 
 std::string question_words(const Expect& expect) {
-    return fmt::format("{}{} to be {}", name_of(expect.metric),
-                       expect.since_mark ? " since the mark" : "", range_words(expect));
+    std::string subject = name_of(expect.metric);
+    if (expect.of) {
+        const ServerQuestionWords words = server_question_words(expect);
+        subject = words.subject;
+        if (expect.of->kind != ServerQuestion::Kind::Number) {
+            return fmt::format("{} {} {}", subject, words.infinitive, words.object);
+        }
+    } else if (expect.metric == Metric::Leader) {
+        if (expect.max == 0) return "no leader";
+        if (expect.min == 1 && expect.max == UINT64_MAX) return "a leader";
+        if (expect.min == expect.max) return fmt::format("server {} to be the leader", expect.min);
+    }
+    return fmt::format("{}{} to be {}", subject, expect.since_mark ? " since the mark" : "",
+                       range_words(expect));
+}
+
+bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers) {
+    return question.of ? servers.holds(question) : cluster.holds(question);
+}
+
+// The answer to a question: "it is 3", "server 2 is down, server 3 is a follower in term 2".
+std::string answer_words(const Expect& question, const Questions& cluster,
+                         const ServerQuestions& servers) {
+    if (!question.of) {
+        const uint64_t value = cluster.answer(question.metric, question.since_mark);
+        if (question.metric != Metric::Leader) return fmt::format("it is {}", value);
+        return value == 0 ? "there is no leader" : fmt::format("server {} is the leader", value);
+    }
+    std::vector<uint32_t> told = servers.failing(question);
+    if (told.empty()) told = servers.asked(question);
+    if (told.empty()) return why_nobody(question.of->target);
+    std::string words;
+    for (std::size_t i = 0; i < std::min(told.size(), kServersToldMax); ++i) {
+        words += fmt::format("{}server {} {}", i == 0 ? "" : ", ", told[i] + 1,
+                             servers.seen_at(told[i], question));
+    }
+    if (told.size() <= kServersToldMax) return words;
+    return fmt::format("{}, and {} more", words, told.size() - kServersToldMax);
+}
+
+// How the message of another step refers to this one.
+std::string reference_to(const Step& step) {
+    const bool has_own_label = step.written && !step.written->label.empty();
+    if (has_own_label) return fmt::format("step \"{}\"", step.label);
+    return step.label.empty() ? "a step" : step.label;
 }
 
 std::string labelled(const Step& step, const std::string& what) {
@@ -58,12 +106,16 @@ bool Timeline::due(const Step& step) {
         condition_started_ = true;
         condition_since_ = parts_.world.now();
     }
-    if (parts_.questions.holds(*step.when)) return true;
+    if (is_true(*step.when, parts_.questions, servers_)) {
+        note_servers(step, *step.when);
+        return true;
+    }
     repeat_transfer(*step.when);
     const Instant limit = condition_since_ + step.within;
     if (parts_.world.now() >= limit) {
-        fail(step, fmt::format("waited {} for {}; {}", to_string(step.within),
-                               question_words(*step.when), outcome(*step.when)));
+        const std::string demand =
+            fmt::format("waited {} for {}", to_string(step.within), question_words(*step.when));
+        fail(step, failure_of(demand, *step.when, parts_.questions, servers_));
         position_ = steps_.size();  // the following steps would make no sense
         return false;
     }
@@ -81,46 +133,110 @@ void Timeline::repeat_transfer(const Expect& awaited) {
     const bool awaits_result = awaited.metric == Metric::Leader ||
                                awaited.metric == Metric::HighestTerm ||
                                awaited.metric == Metric::TransfersDone;
+    if (awaited.of && awaited.of->is_about_key()) return;
     if (awaits_result && before && std::holds_alternative<TransferLeadership>(*before)) {
         parts_.faults.repeat_early_transfer();
     }
 }
 
-// The answer to a question that has failed, with what may explain it.
-std::string Timeline::outcome(const Expect& expect) const {
-    const uint64_t value = parts_.questions.answer(expect.metric, expect.since_mark);
-    return fmt::format("it is {}{}{}", value, parts_.faults.refusals(),
-                       advice_on(expect, value, parts_.world));
+// `demand` is what the step has asked for, in words.
+Timeline::Failure Timeline::failure_of(const std::string& demand, const Expect& question,
+                                       const Questions& cluster,
+                                       const ServerQuestions& servers) const {
+    Failure failure{fmt::format("{}; {}", demand, answer_words(question, cluster, servers))};
+    failure.signature = failure.fact;
+    FailedQuestion failed{question};
+    std::string advice;
+    if (!question.of) {
+        const uint64_t value = cluster.answer(question.metric, question.since_mark);
+        failed.too_high = value > question.max;
+        advice = advice_on(question, value, parts_.world);
+        if (question.metric == Metric::Behind && failed.too_high) {
+            for (const ServerId id : cluster.behind()) failed.servers.push_back(id.value() - 1);
+        }
+    } else if (failed.servers = servers.failing(question); !failed.servers.empty()) {
+        const uint32_t first = failed.servers.front();
+        failed.too_high = servers.number_at(first, question).value_or(0) > question.max;
+        failure.signature = fmt::format("{}; {}", demand, servers.seen_at(first, question));
+    }
+    std::string reasons;
+    for (const Reason& reason :
+         reasons_for(failed, parts_.world, parts_.clients, parts_.faults.requests())) {
+        reasons += "; " + reason.words;
+        if (!failure.signature.ends_with(reason.kind)) failure.signature += "; " + reason.kind;
+    }
+    reasons += advice;
+    failure.signature += advice;
+    if (!reasons.empty()) failure.reason = reasons.substr(2);
+    return failure;
 }
 
 void Timeline::advance() {
     waiting_ = false;
-    while (!finished() && !busy_) {
+    while (position_ < steps_.size() && !busy_) {
         const Step& step = steps_[position_];
+        if (log_.begun() == position_) log_.begin_next();
         if (!due(step)) return;
+        // The action may undo what this event has broken, or break what the next step repairs.
+        watches_.remove_if([&](const Watch& watch) {
+            return !watch.always.until.empty() && watch.always.until == step.label;
+        });
+        look();
+        if (position_ == steps_.size()) return;
         condition_started_ = false;
         previous_done_ = parts_.world.now();
-        ++position_;
+        log_.set_done(position_++, moment());
         carry_out(step);
+        look();
     }
 }
 
-void Timeline::carry_out(const Step& step) {
-    if (!step.action) return;
-    parts_.faults.forget_problem();
-    FaultLog* const log = parts_.faults.log_to(nullptr);  // for random faults only
-    const auto begin = [&](const auto& action) {
+void Timeline::look() {
+    const auto broken = std::ranges::find_if(watches_, [](const Watch& watch) {
+        return !is_true(watch.always.holds, watch.cluster, watch.servers);
+    });
+    if (broken == watches_.end()) return;
+    const Expect& question = broken->always.holds;
+    const std::string demand = fmt::format("expected {} all the time", question_words(question));
+    fail(broken->step, failure_of(demand, question, broken->cluster, broken->servers));
+    watches_.clear();
+    position_ = steps_.size();
+}
+
+bool Timeline::finished() const {
+    return position_ >= steps_.size() && !busy_ &&
+           std::ranges::none_of(watches_,
+                                [](const Watch& watch) { return watch.always.lasts.has_value(); });
+}
+
+void Timeline::end_of_faults() {
+    watches_.remove_if([](const Watch& watch) { return !watch.always.also_in_recovery; });
+}
+
+std::optional<FailedTimeline> Timeline::failure(const std::string& story) const {
+    if (!first_failure_) return std::nullopt;
+    const auto& [fact, reason, signature] = *first_failure_;
+    FailedTimeline failed{story, fact, reason, signature.empty() ? fact : signature};
+    log_.fill(&failed);
+    return failed;
+}
+
+void Timeline::begin(const Step& step, const Action& any) {
+    const auto begin_one = [&](const auto& action) {
         using Kind = std::decay_t<decltype(action)>;
         if constexpr (std::is_same_v<Kind, RunClients>) {
             parts_.clients.run(action.run);
         } else if constexpr (std::is_same_v<Kind, Mark>) {
             parts_.questions.mark();
+            servers_.mark();
             marks_[action.name] = marks_[""] = parts_.world.now();
         } else if constexpr (std::is_same_v<Kind, MeasureTime>) {
             const Duration time = parts_.world.now() - marks_[action.since];
             if (parts_.meter != nullptr) parts_.meter->record(action.name, time);
+        } else if constexpr (std::is_same_v<Kind, Choose>) {
+            parts_.faults.resolve(action.target);
         } else if constexpr (std::is_same_v<Kind, Invoke> || std::is_same_v<Kind, Expect> ||
-                             std::is_same_v<Kind, ChangeDisk>) {
+                             std::is_same_v<Kind, ChangeDisk> || std::is_same_v<Kind, Always>) {
             carry_out(action, step);
         } else if constexpr (std::is_same_v<Kind, MakeBackup> ||
                              std::is_same_v<Kind, RestoreBackup> || std::is_same_v<Kind, Recover>) {
@@ -129,9 +245,39 @@ void Timeline::carry_out(const Step& step) {
             parts_.faults.carry_out(action);
         }
     };
-    std::visit(begin, *step.action);
+    std::visit(begin_one, any);
+}
+
+// If the action has ended before it selected servers, the name stands for none. It must not keep
+// those of an earlier round.
+void Timeline::give_names(const Action& action, const Faults::Actor& actor) {
+    for (const Target* target : targets_of(action)) {
+        if (!target->name.empty()) servers_.names()[target->name].clear();
+    }
+    for (const auto& [target, positions] : actor.selected) {
+        if (!target.name.empty()) servers_.names()[target.name] = positions;
+    }
+}
+
+void Timeline::note_servers(const Step& step, const Expect& question) {
+    if (!question.of) return;
+    log_.add_selection(position_of(step), question.of->target, servers_.asked(question));
+}
+
+void Timeline::carry_out(const Step& step) {
+    if (!step.action) return;
+    parts_.faults.forget_problem();
+    FaultLog* const log = parts_.faults.log_to(nullptr);  // for random faults only
+    Faults::Actor actor{reference_to(step), servers_.names()};
+    parts_.faults.act_for(&actor);
+    begin(step, *step.action);
+    parts_.faults.act_for(nullptr);
     parts_.faults.log_to(log);
-    if (!parts_.faults.problem().empty()) fail(step, parts_.faults.problem());
+    give_names(*step.action, actor);
+    for (const auto& [target, positions] : actor.selected) {
+        log_.add_selection(position_of(step), target, positions);
+    }
+    if (!parts_.faults.problem().empty()) fail(step, {parts_.faults.problem()});
     const std::string& allowed = parts_.faults.allowed_problem();
     if (allowed.empty() || ++missed_targets_.steps > 1) return;
     missed_targets_.first =
@@ -143,15 +289,17 @@ void Timeline::carry_out(const Invoke& invoke, const Step& step) {
     ServerId first;
     if (!targets.empty()) first = parts_.world.node(targets.front()).id();
     for (uint32_t i = 0; i < invoke.count; ++i) {
-        const Call command = parts_.clients.extra_command(
-            fmt::format("t{}", i % 8), fmt::format("{}.{}", &step - steps_.data(), i));
+        const Call command =
+            invoke.key ? call_of({KvFunction::Put, *invoke.key, invoke.value.value_or("")})
+                       : parts_.clients.extra_command(fmt::format("t{}", i % 8),
+                                                      fmt::format("{}.{}", position_of(step), i));
         const Client::Extra operation{command, first, invoke.stick};
         if (!invoke.concurrent) {
             parts_.clients.invoke_in_turn(operation);
         } else if (!parts_.clients.invoke_now(operation)) {
             fail(step,
-                 fmt::format("{} operations that steps have invoked are open; this is the limit",
-                             Invoke::kConcurrentMax));
+                 {fmt::format("{} operations that steps have invoked are open; this is the limit",
+                              Invoke::kConcurrentMax)});
             return;
         }
     }
@@ -164,33 +312,63 @@ void Timeline::carry_out(const ChangeDisk& change, const Step& step) {
     parts_.faults.carry_out(change);
     if (parts_.beyond_limit || !before || health.within_limit()) return;
     fail(step,
-         "more disks are damaged than the cluster can tolerate; damage fewer at a time, or set "
-         "beyond_limit: true");
+         {"more disks are damaged than the cluster can tolerate; damage fewer at a time, or set "
+          "beyond_limit: true"});
 }
 
 void Timeline::carry_out(const Expect& expect, const Step& step) {
-    const uint64_t value = parts_.questions.answer(expect.metric, expect.since_mark);
-    const bool holds = parts_.questions.holds(expect);
+    if (!is_true(expect, parts_.questions, servers_)) {
+        const std::string demand = "expected " + question_words(expect);
+        return fail(step, failure_of(demand, expect, parts_.questions, servers_));
+    }
+    note_servers(step, expect);
+    if (!parts_.world.tracing()) return;
+    parts_.world.trace({TraceKind::Check, {}, {}},
+                       fmt::format("expects {}: {}", question_words(expect),
+                                   answer_words(expect, parts_.questions, servers_)));
+}
+
+void Timeline::carry_out(const Always& always, const Step& step) {
+    const Expect& question = always.holds;
+    if (!is_true(question, parts_.questions, servers_)) {
+        const std::string demand = fmt::format("expected {} from now on", question_words(question));
+        fail(step, failure_of(demand, question, parts_.questions, servers_));
+        position_ = steps_.size();
+        return;
+    }
     if (parts_.world.tracing()) {
         parts_.world.trace({TraceKind::Check, {}, {}},
-                           fmt::format("expects {}: it is {}", question_words(expect), value));
+                           fmt::format("expects {} from now on", question_words(question)));
     }
-    if (holds) return;
-    fail(step, fmt::format("expected {}; {}", question_words(expect), outcome(expect)));
+    watches_.push_back({step, always, parts_.questions, servers_});
+    if (!always.lasts) return;
+    parts_.agenda.at(parts_.world.now() + *always.lasts, [this, &step] {
+        watches_.remove_if([&](const Watch& watch) { return &watch.step == &step; });
+    });
 }
 
 Backups::Done Timeline::wait_for(const Step& step) {
     busy_ = true;
     return [this, &step](const std::string& problem) {
         busy_ = false;
-        if (!problem.empty()) return fail(step, problem);
+        if (!problem.empty()) return fail(step, {problem});
         previous_done_ = parts_.world.now();
         advance();
     };
 }
 
-void Timeline::fail(const Step& step, const std::string& what) {
-    parts_.findings.report("timeline", labelled(step, what));
+std::size_t Timeline::position_of(const Step& step) const {
+    return static_cast<std::size_t>(&step - steps_.data());
+}
+
+void Timeline::fail(const Step& step, const Failure& failure) {
+    if (!first_failure_) first_failure_ = failure;
+    log_.set_failed(position_of(step), moment());
+    const std::string message =
+        labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));
+    if (parts_.world.tracing()) parts_.world.trace({TraceKind::Check, {}, {}}, "fails: " + message);
+    parts_.findings.now(moment().event, moment().at);
+    parts_.findings.report("timeline", message);
 }
 
 }  // namespace wavetank

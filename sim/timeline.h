@@ -1,9 +1,11 @@
 // The timeline carries out the steps of a scenario in order, each at its time and when its
 // condition is true. A condition that does not become true in time is a finding, and so is an
-// expectation that is not met.
+// expectation that is not met, and an event after which the question of an Always is false.
 #pragma once
 
+#include <list>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +15,8 @@
 #include "sim/observe/findings.h"
 #include "sim/questions.h"
 #include "sim/record/run_record.h"
+#include "sim/server_questions.h"
+#include "sim/step_log.h"
 #include "sim/workload/clients.h"
 
 namespace wavetank {
@@ -37,23 +41,57 @@ class Timeline {
     void advance();
     // True while a step waits for a condition. Any event can make it true.
     bool waiting() const { return waiting_; }
-    bool finished() const { return position_ >= steps_.size() && !busy_; }
+    // Checks the questions of the Always steps. To be called last after each event while watching()
+    // is true.
+    void look();
+    bool watching() const { return !watches_.empty(); }
+    // True after the last step, and after the time of each Always that has one.
+    bool finished() const;
+    // Ends the Always steps that are not for the recovery.
+    void end_of_faults();
+    // Nothing unless a step has failed. `story` is that of the scenario.
+    std::optional<FailedTimeline> failure(const std::string& story) const;
     const MissedTargets& missed_targets() const { return missed_targets_; }
 
  private:
+    // An Always that is in force. It has the mark and the names of the moment at which it began.
+    struct Watch {
+        const Step& step;
+        const Always& always;
+        Questions cluster;
+        ServerQuestions servers;
+    };
+    // See FailedTimeline.
+    struct Failure {
+        std::string fact;
+        std::string reason = {};
+        std::string signature = {};  // empty: the fact
+    };
+
     bool due(const Step& step);
     void remind(Instant when);
     void repeat_transfer(const Expect& awaited);
     void carry_out(const Step& step);
-    std::string outcome(const Expect& expect) const;
+    void begin(const Step& step, const Action& action);
+    void give_names(const Action& action, const Faults::Actor& actor);
+    void note_servers(const Step& step, const Expect& question);
+    Failure failure_of(const std::string& demand, const Expect& question, const Questions& cluster,
+                       const ServerQuestions& servers) const;
+    void carry_out(const Always& always, const Step& step);
     void carry_out(const Invoke& invoke, const Step& step);
     void carry_out(const ChangeDisk& change, const Step& step);
     void carry_out(const Expect& expect, const Step& step);
     Backups::Done wait_for(const Step& step);
-    void fail(const Step& step, const std::string& what);
+    void fail(const Step& step, const Failure& failure);
+    std::size_t position_of(const Step& step) const;
+    StepLog::Moment moment() const { return {parts_.world.now(), parts_.world.counts().events}; }
 
     Parts parts_;
     const std::vector<Step> steps_;
+    ServerQuestions servers_{parts_.world};
+    StepLog log_{steps_};
+    std::list<Watch> watches_;
+    std::optional<Failure> first_failure_;
     std::size_t position_ = 0;
     bool waiting_ = false;
     bool busy_ = false;                    // with a step that takes time

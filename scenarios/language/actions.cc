@@ -63,6 +63,8 @@ const std::vector<NamedAction>& all_actions() {
         {"mark", "set the mark", Mark{}},
         {"measure", "measure the time since the mark", MeasureTime{}},
         {"expect", "expect", Expect{}},
+        {"always", "expect from now on", Always{}},
+        {"choose", "choose {target}", Choose{}},
     });
     return kActions;
 }
@@ -199,7 +201,8 @@ inline void check_fields(const Block& block, Recover* recover) {
     const Target& target = recover->target;
     const bool counted =
         target.kind == TargetKind::Random || target.kind == TargetKind::RandomFollowers;
-    const bool one = target.kind == TargetKind::Leader || (counted && target.count == 1) ||
+    const bool one = target.kind == TargetKind::Leader || target.kind == TargetKind::Named ||
+                     (counted && target.count == 1) ||
                      (target.kind == TargetKind::Servers && target.servers.size() <= 1);
     if (!one) block.error("target", "recover needs one server, such as target { servers: 1 }");
 }
@@ -218,7 +221,22 @@ inline void check_fields(const Block& block, MeasureTime* measure) {
     }
 }
 
+inline void check_fields(const Block& block, Choose* choose) {
+    if (!choose->target.name.empty()) return;
+    block.error("target", "choose only gives a name; add name: \"...\" to its target");
+}
+
+inline void check_fields(const Block& block, Always* always) {
+    require_true(block, "also_in_recovery");
+    if (block.has("until") && always->until.empty()) {
+        block.error("until", "until is empty; give the label of a later step");
+    }
+}
+
 inline void check_fields(const Block& block, Invoke* invoke) {
+    if (invoke->key.has_value() != invoke->value.has_value()) {
+        block.error(invoke->key ? "key" : "value", "a put needs key and value; give both, or none");
+    }
     if (!invoke->concurrent || invoke->count <= Invoke::kConcurrentMax) return;
     block.error("count", fmt::format("at most {} operations can be invoked at the same time; use "
                                      "fewer, or concurrent: false",

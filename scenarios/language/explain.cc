@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "core/config/suggest.h"
@@ -13,6 +14,8 @@
 #include "scenarios/language/names.h"
 #include "scenarios/language/print.h"
 #include "scenarios/language/region_fields.h"
+#include "scenarios/language/timeline.h"
+#include "sim/server_questions.h"
 #include "sim/start.h"
 
 namespace wavetank {
@@ -29,29 +32,41 @@ std::string words_of(const std::vector<ServerId>& servers) {
 }
 
 std::string words_of(const Target& target) {
-    for (const TargetRole& role : kTargetRoles) {
-        if (role.kind != target.kind) continue;
-        if (!role.counted) return role.words;
-        return target.count == 1 ? fmt::format("a {}", role.words)
-                                 : plural(target.count, role.words);
-    }
-    return words_of(target.servers);
+    if (target.name.empty()) return target_words(target);
+    return fmt::format("{} (from now on {})", target_words(target), in_quotes(target.name));
 }
 
 std::string words_of(const Expect& expect) {
-    for (const FlagQuestion& known : kFlagQuestions) {
-        if (same_question(expect, known.expect)) return known.words;
+    std::string words = facts_of(expect.metric).words;
+    if (expect.of) {
+        const ServerQuestionWords parts = server_question_words(expect);
+        words = parts.subject;
+        if (expect.of->kind != ServerQuestion::Kind::Number) {
+            return fmt::format("{} {} {}", words, parts.verb, parts.object);
+        }
     }
-    if (expect.metric == Metric::Leader && expect.min == expect.max) {
+    for (const FlagQuestion& known : kFlagQuestions) {
+        if (expect == known.expect()) return known.words;
+    }
+    if (expect.metric == Metric::Leader && expect.min == expect.max && expect.min > 0) {
         return fmt::format("server {} leads", expect.min);
     }
     std::string number = fmt::format("{} to {}", expect.min, expect.max);
-    if (expect.max == UINT64_MAX) number = fmt::format("at least {}", expect.min);
     if (expect.min == 0) number = fmt::format("at most {}", expect.max);
+    if (expect.max == UINT64_MAX) number = fmt::format("at least {}", expect.min);
     if (expect.min == expect.max) number = fmt::format("{}", expect.min);
-    const char* words = facts_of(expect.metric).words;
     if (!expect.since_mark) return fmt::format("{} is {}", words, number);
+    if (expect.max == 0) return words + " has not grown since the mark";
     return fmt::format("{} has grown by {} since the mark", words, number);
+}
+
+std::string words_of(const Always& always) {
+    std::string span = "until the faults stop";
+    if (always.lasts) span = "for " + to_string(*always.lasts);
+    if (!always.until.empty()) span = "until the step " + in_quotes(always.until);
+    if (always.also_in_recovery) span = "until the end of the run";
+    return fmt::format("from now on {}, expect after every event that {}", span,
+                       words_of(always.holds));
 }
 
 // Inserts a target into the description of an action, and removes its field from the other fields.
@@ -68,6 +83,7 @@ void fill_in(const char* field, const Target& target, PrintedAction* action, std
 std::string words_of(const Action& action, const LinkQuality& network) {
     if (const auto* expect = std::get_if<Expect>(&action))
         return "expect that " + words_of(*expect);
+    if (const auto* always = std::get_if<Always>(&action)) return words_of(*always);
     PrintedAction printed = print_action(action, network);
     std::string words = printed.words;
     std::visit(
@@ -88,7 +104,8 @@ std::string words_of(const Action& action, const LinkQuality& network) {
     return words;
 }
 
-std::string words_of(const Step& step, const LinkQuality& network) {
+// A sentence that begins with the time of the step.
+std::string timed(const Step& step, const std::string& what) {
     std::vector<std::string> times;
     if (step.at) times.push_back(fmt::format("at {}", to_string(*step.at)));
     if (step.after) times.push_back(fmt::format("{} later", to_string(*step.after)));
@@ -100,11 +117,51 @@ std::string words_of(const Step& step, const LinkQuality& network) {
             fmt::format("as soon as {} (within {})", words_of(*step.when), to_string(step.within)));
     }
     std::string text = times.empty() ? std::string() : list_of(times, "and") + ": ";
-    text += step.action ? words_of(*step.action, network) : std::string("go on");
+    text += what;
     if (text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');
-    const bool named = !step.label.empty() && !step.label.starts_with("line ");
-    return text + "." + (named ? fmt::format(" ({})", step.label) : std::string());
+    return text;
 }
+
+std::string words_of(const Step& step, const LinkQuality& network) {
+    const std::string what = step.action ? words_of(*step.action, network) : "go on";
+    return timed(step, what) + "." + (has_own_label(step) ? " (" + step.label + ")" : "");
+}
+
+// The steps as the file has them: those of a repeat stand below it, and only once.
+class TimelineText {
+ public:
+    explicit TimelineText(const LinkQuality& network) : network_(network) {}
+
+    void add(Step step) {
+        if (std::ranges::any_of(step.rounds, [](uint32_t round) { return round > 1; })) return;
+        const WrittenStep* written = step.written.get();
+        if (written == nullptr) return add_line(0, words_of(step, network_));
+        const std::size_t depth = step.rounds.size();
+        begin_repeat(written->repeat.get(), depth);
+        if (written->times > 0) return begin_repeat(written, depth + 1, step);
+        step.label = written->label;
+        add_line(depth, words_of(step, network_));
+    }
+    const std::string& text() const { return text_; }
+
+ private:
+    // `depth` is that of its steps, and `head` has its time.
+    void begin_repeat(const WrittenStep* repeat, std::size_t depth, const Step& head = {}) {
+        if (repeat == nullptr || !begun_.insert(repeat->number).second) return;
+        begin_repeat(repeat->repeat.get(), depth - 1);
+        const std::string label = repeat->label.empty() ? "" : " (" + repeat->label + ")";
+        add_line(depth - 1, timed(head, "repeat " + plural(repeat->times, "time")) + label + ":");
+    }
+    void add_line(std::size_t depth, const std::string& words) {
+        numbers_.resize(depth + 1);
+        text_ += fmt::format("{:>{}}. {}\n", ++numbers_[depth], 5 + 3 * depth, words);
+    }
+
+    const LinkQuality& network_;
+    std::string text_;
+    std::vector<std::size_t> numbers_;  // of the last line of each depth
+    std::set<uint32_t> begun_;
+};
 
 std::string words_of_cluster(const Setup& setup) {
     std::string text = plural(setup.servers, "server");
@@ -183,11 +240,9 @@ std::string explain(const Setup& setup) {
     std::string text =
         fmt::format("{}\n{}\n\n{}{}{}{}", setup.name, setup.story, words_of_cluster(setup),
                     words_of_regions(setup), words_of_priorities(setup), words_of_clocks(setup));
-    std::size_t number = 0;
-    if (!setup.timeline.empty()) text += "\nTimeline\n";
-    for (const Step& step : setup.timeline) {
-        text += fmt::format("  {:>3}. {}\n", ++number, words_of(step, setup.network));
-    }
+    TimelineText timeline(setup.network);
+    for (const Step& step : setup.timeline) timeline.add(step);
+    if (!setup.timeline.empty()) text += "\nTimeline\n" + timeline.text();
     text += words_of_end(setup);
     std::string settings = print_settings(setup);
     if (settings.empty()) return text + "\nAll settings have their defaults.\n";

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/config/block.h"
+#include "sim/fault/targets.h"
 #include "sim/setup.h"
 
 namespace wavetank {
@@ -45,36 +46,39 @@ template <>
 inline constexpr EnumName<MemberKind> kNames<MemberKind>[] = {{"VOTER", MemberKind::Voter},
                                                               {"LEARNER", MemberKind::Learner},
                                                               {"WITNESS", MemberKind::Witness}};
+template <>
+inline constexpr EnumName<ServerState> kNames<ServerState>[] = {
+    {"UP", ServerState::Up},
+    {"DOWN", ServerState::Down},
+    {"PAUSED", ServerState::Paused},
+    {"LEADER", ServerState::Leader},
+    {"FOLLOWER", ServerState::Follower},
+    {"CANDIDATE", ServerState::Candidate},
+    {"VOTER", ServerState::Voter},
+    {"LEARNER", ServerState::Learner},
+    {"MEMBER", ServerState::Member},
+    {"CAUGHT_UP", ServerState::CaughtUp}};
 
 // True if a target is given. A target without servers means that none is given.
 inline bool names_somebody(const Target& target) {
     return target.kind != TargetKind::Servers || !target.servers.empty();
 }
 
-// A role in a target: `leader: true`, or with a number, `random: 2`.
-struct TargetRole {
-    const char* name;
-    TargetKind kind;
-    const char* words;  // with a number: for one of them
-    bool counted = false;
-};
-inline constexpr TargetRole kTargetRoles[] = {
-    {"leader", TargetKind::Leader, "the leader"},
-    {"followers", TargetKind::Followers, "all followers"},
-    {"random", TargetKind::Random, "random server", true},
-    {"random_followers", TargetKind::RandomFollowers, "random follower", true},
-    {"minority", TargetKind::Minority, "a random minority"},
-    {"minority_with_leader", TargetKind::MinorityWithLeader, "a minority with the leader"},
-    {"all", TargetKind::All, "all servers"},
-};
-
 // A condition with a boolean value: its name, its meaning with this value, and a description. Most
 // of them are only valid with true.
 struct FlagQuestion {
     const char* name;
     bool value;
-    Expect expect;
+    struct {
+        Metric metric;
+        uint64_t min = 0;
+        uint64_t max = UINT64_MAX;
+    } meaning;
     const char* words;
+
+    Expect expect() const {
+        return {.metric = meaning.metric, .min = meaning.min, .max = meaning.max};
+    }
 };
 inline constexpr FlagQuestion kFlagQuestions[] = {
     {"leader_exists", true, {.metric = Metric::Leader, .min = 1}, "there is a leader"},
@@ -127,10 +131,5 @@ inline constexpr NumberQuestion kNumberQuestions[] = {
     {"need_operator", Metric::NeedOperator, Bound::Exact, 0},
     {"log_entries_max", Metric::LogEntries, Bound::Most, 0},
 };
-
-// True if two conditions have the same meaning.
-inline bool same_question(const Expect& a, const Expect& b) {
-    return a.metric == b.metric && a.since_mark == b.since_mark && a.min == b.min && a.max == b.max;
-}
 
 }  // namespace wavetank

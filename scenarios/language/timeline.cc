@@ -3,18 +3,24 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
+#include <memory>
 #include <set>
 #include <string_view>
 
 #include "core/config/suggest.h"
 #include "scenarios/language/actions.h"
 #include "scenarios/language/names.h"
+#include "scenarios/language/server_conditions.h"
+#include "scenarios/language/server_names.h"
 #include "scenarios/language/values.h"
 
 namespace wavetank {
 namespace {
 
 constexpr std::size_t kTimelineStepsMax = 100'000;
+constexpr std::size_t kAlwaysStepsMax = 1000;  // each one costs time after every event
 
 // In the file, metrics are written in upper case.
 std::string capitals(std::string_view name) {
@@ -45,7 +51,7 @@ void read_flag_question(const Block& block, const char* name, Expect* expect) {
     block.read(name, &value);
     for (const FlagQuestion& known : kFlagQuestions) {
         if (std::string_view(name) != known.name || known.value != value) continue;
-        *expect = known.expect;
+        *expect = known.expect();
         return;
     }
     require_true(block, name);
@@ -68,14 +74,7 @@ void read_general_question(const Block& block, Expect* expect) {
     for (const MetricFacts& metric : kMetrics) {
         if (name == capitals(metric.name)) expect->metric = metric.metric;
     }
-    block.read("min", &expect->min);
-    block.read("max", &expect->max);
-    if (!block.has("min") && !block.has("max")) {
-        block.missing("metric stands alone; add min or max or both");
-    } else if (expect->min > expect->max) {
-        block.error("max", fmt::format("max {} is below min {}; nothing can be in between",
-                                       expect->max, expect->min));
-    }
+    read_limits(block, "metric", expect);
 }
 
 // The named condition with this meaning; none if it must be written with `metric`.
@@ -85,7 +84,7 @@ const NumberQuestion* number_question_of(const Expect& expect) {
         Expect asked = known.with(number);
         asked.since_mark = expect.since_mark;
         const bool any = known.bound != Bound::Most || number != UINT64_MAX;
-        if (same_question(expect, asked) && number >= known.smallest && any) return &known;
+        if (expect == asked && number >= known.smallest && any) return &known;
     }
     return nullptr;
 }
@@ -95,10 +94,21 @@ class Timeline {
  public:
     explicit Timeline(const Setup& setup) : setup_(setup) {}
 
-    std::vector<Step> steps(const Block& parent, bool repeated) {
+    std::vector<Step> read(const Block& file) {
+        std::vector<Step> all = steps(file, nullptr);
+        names_.report_unknown();
+        if (all.size() <= kTimelineStepsMax) check_always(&all);
+        return all;
+    }
+
+ private:
+    using Written = std::shared_ptr<WrittenStep>;
+
+    // `repeat` is the step around them, or null.
+    std::vector<Step> steps(const Block& parent, const Written& repeat) {
         std::vector<Step> steps;
         for (const Block& block : parent.children("step")) {
-            add(block, repeated, &steps);
+            add(block, repeat, &steps);
             if (steps.size() > kTimelineStepsMax) {
                 block.error(fmt::format("the timeline has more than {} steps; use fewer",
                                         kTimelineStepsMax));
@@ -108,12 +118,16 @@ class Timeline {
         return steps;
     }
 
- private:
-    void add(const Block& block, bool repeated, std::vector<Step>* steps) {
+    void add(const Block& block, const Written& around, std::vector<Step>* steps) {
         Step step;
         step.label = fmt::format("line {}", block.place().line);
-        block.read("label", &step.label);
-        read_time(block, repeated, &step);
+        step.written = std::make_shared<WrittenStep>(
+            WrittenStep{.number = ++written_,
+                        .line = static_cast<uint32_t>(block.place().line),
+                        .repeat = around});
+        if (block.read("label", &step.label)) step.written->label = step.label;
+        read_time(block, around != nullptr, &step);
+        names_.add_step(block);
         const std::string action = block.chosen("action");
         if (action.empty() && !step.when) {
             block.missing("the step has no action; add one, or wait {} if it shall only wait");
@@ -121,14 +135,55 @@ class Timeline {
         if (action == "repeat") {
             if (step.at || step.after || step.when || step.jitter > Duration{})
                 steps->push_back(step);
-            repeat(block.child("repeat"), steps);
+            repeat(block.child("repeat"), step.written, steps);
             return;
         }
         if (!action.empty()) step.action = read_action(block, setup_);
         if (action == "mark") marks_.insert({"", std::get<Mark>(step.action.value()).name});
         if (action == "measure") check_since(block.child("measure"));
         if (action == "expect") check_mark(block.child("expect"));
+        if (action == "always") {
+            const Block always = block.child("always");
+            if (always.has("holds")) check_mark(always.child("holds"));
+            always_blocks_.emplace(step.written->number, always);
+        }
         steps->push_back(std::move(step));
+    }
+
+    // Each `until` gets the label that its step has in the timeline, which may name a round.
+    void check_always(std::vector<Step>* steps) {
+        if (always_blocks_.empty()) return;
+        std::map<std::string, std::string> later;  // labels, by what the file says
+        std::size_t count = 0;
+        for (auto step = steps->rbegin(); step != steps->rend(); ++step) {
+            if (auto* always = step->action ? std::get_if<Always>(&*step->action) : nullptr) {
+                const Block& block = always_blocks_.at(step->written->number);
+                if (++count > kAlwaysStepsMax) {
+                    return block.error(
+                        fmt::format("the timeline has more than {} steps with always; use fewer",
+                                    kAlwaysStepsMax));
+                }
+                if (!resolve_until(block, later, always)) return;
+            }
+            if (has_own_label(*step)) later[step->written->label] = step->label;
+        }
+    }
+
+    static bool resolve_until(const Block& block, const std::map<std::string, std::string>& later,
+                              Always* always) {
+        if (always->until.empty()) return true;
+        if (const auto found = later.find(always->until); found != later.end()) {
+            always->until = found->second;
+            return true;
+        }
+        std::vector<std::string> labels(later.size());
+        std::ranges::transform(later, labels.begin(), [](const auto& each) { return each.first; });
+        const std::string near = nearest(always->until, labels);
+        block.error("until",
+                    fmt::format("no later step has the label {}; {}", in_quotes(always->until),
+                                near.empty() ? "give it to one that waits or has an action"
+                                             : "did you mean " + in_quotes(near) + "?"));
+        return false;
     }
 
     void read_time(const Block& block, bool repeated, Step* step) {
@@ -182,10 +237,11 @@ class Timeline {
                                   since.empty() ? "" : " name: " + in_quotes(since) + " "));
     }
 
-    void repeat(const Block& block, std::vector<Step>* steps) {
+    void repeat(const Block& block, const Written& written, std::vector<Step>* steps) {
         uint32_t times = 0;
         const bool read = block.given("times") && block.read("times", &times);
-        const std::vector<Step> round = this->steps(block, true);
+        const std::vector<Step> round = this->steps(block, written);
+        written->times = times;
         if (round.empty()) block.missing("repeat has no step; add step { ... }");
         if (!read) return;
         const uint64_t all = steps->size() + uint64_t{times} * round.size();
@@ -200,6 +256,7 @@ class Timeline {
             for (const Step& step : round) {
                 steps->push_back(step);
                 steps->back().label += fmt::format(", round {}", i);
+                steps->back().rounds.push_back(i);
             }
         }
     }
@@ -208,6 +265,9 @@ class Timeline {
     Duration last_at_;
     int last_at_line_ = 0;
     std::set<std::string> marks_;  // their names, and "" for any
+    NamesInFile names_;
+    uint32_t written_ = 0;                     // the number of steps read so far
+    std::map<uint32_t, Block> always_blocks_;  // by WrittenStep::number
 };
 
 }  // namespace
@@ -226,6 +286,8 @@ void read_fields(const Block& block, Expect* expect) {
         if (question == known.name) read_number_question(block, known, expect);
     }
     if (question == "metric") read_general_question(block, expect);
+    if (question == "server") read_server_condition(block.child("server"), expect);
+    if (question == "key") read_key_condition(block.child("key"), expect);
     for (const char* field : {"min", "max"}) {
         if (!block.has(field) || question == "metric") continue;
         block.error(field,
@@ -243,23 +305,28 @@ void read_fields(const Block& block, Expect* expect) {
 TextTree print_fields(const Expect& expect, const Expect&, const Schema&) {
     TextTree tree;
     for (const FlagQuestion& known : kFlagQuestions) {
-        if (!same_question(expect, known.expect)) continue;
+        if (expect != known.expect()) continue;
         tree.add(known.name, known.value);
         return tree;
     }
-    if (const NumberQuestion* known = number_question_of(expect)) {
+    if (expect.of) {
+        print_server_question(expect, &tree);
+    } else if (const NumberQuestion* known = number_question_of(expect)) {
         tree.add(known->name, known->bound == Bound::Most ? expect.max : expect.min);
     } else {
         tree.add_word("metric", capitals(name_of(expect.metric)));
-        if (expect.min != 0 || expect.max == UINT64_MAX) tree.add("min", expect.min);
-        if (expect.max != UINT64_MAX) tree.add("max", expect.max);
+        print_limits(expect, &tree);
     }
     if (expect.since_mark) tree.add("since_mark", true);
     return tree;
 }
 
+bool has_own_label(const Step& step) {
+    return !step.label.empty() && !step.label.starts_with("line ");
+}
+
 void read_timeline(const Block& file, Setup* setup) {
-    setup->timeline = Timeline(*setup).steps(file, false);
+    setup->timeline = Timeline(*setup).read(file);
 }
 
 TextTree print_step(const Step& step, const LinkQuality& network) {
@@ -271,7 +338,7 @@ TextTree print_step(const Step& step, const LinkQuality& network) {
         tree.add("when", print_fields(*step.when, {}, *scenario::Condition::descriptor()));
         if (step.within != Step().within) tree.add("within", step.within);
     }
-    if (!step.label.empty() && !step.label.starts_with("line ")) tree.add("label", step.label);
+    if (has_own_label(step)) tree.add("label", step.label);
     if (step.action) {
         PrintedAction action = print_action(*step.action, network);
         tree.add(action.name, std::move(action.block));

@@ -10,32 +10,8 @@
 namespace wavetank {
 namespace {
 
-// Why a request was refused; empty if it succeeded.
-std::string why_not(const ClientReply& answer) {
-    switch (answer.status) {
-        case ReplyStatus::Ok:
-            return "";
-        case ReplyStatus::NotLeader:
-            return "the server was no longer the leader";
-        case ReplyStatus::Busy:
-            return "the leader was busy with another change or a transfer, or had not committed an "
-                   "entry of its own term yet";
-        case ReplyStatus::Unknown:
-            return "its leader was deposed before it was done";
-        case ReplyStatus::SessionExpired:
-        case ReplyStatus::Refused:
-        case ReplyStatus::Forbidden:
-            break;
-    }
-    return answer.body;
-}
-
 bool holds(const std::vector<ServerId>& ids, ServerId id) {
     return std::find(ids.begin(), ids.end(), id) != ids.end();
-}
-
-bool has_committed_in_its_term(const Raft& leader) {
-    return leader.log().term_at(leader.commit_index()) == leader.current_term();
 }
 
 void take_out(Configuration::Members& members, ServerId id) {
@@ -101,6 +77,11 @@ std::string Faults::wrong_witnesses(const Configuration& now, const Configuratio
     return "";
 }
 
+void Faults::refuse_change(const std::string& why) {
+    requests_.add_unsent_change(acting_step(), why);
+    tell(FaultKind::Request, "no membership change is requested: " + why, {});
+}
+
 void Faults::carry_out(const ChangeMembership& change) {
     const auto leader = current_leader(world_);
     if (!leader) {
@@ -115,11 +96,8 @@ void Faults::carry_out(const ChangeMembership& change) {
         return report(true, "the system does not support " + what);
     }
     const std::vector<ServerId> witnesses = witnesses_after(change, now, next);
-    change_not_asked_ = wrong_witnesses(now, next, witnesses);
-    if (!change_not_asked_.empty()) {
-        change_asked_ = 0;
-        tell(FaultKind::Request, "no membership change is requested: " + change_not_asked_, {});
-        return;
+    if (const std::string why = wrong_witnesses(now, next, witnesses); !why.empty()) {
+        return refuse_change(why);
     }
     for (const auto* ids : {&next.voters, &next.learners}) {
         for (const ServerId id : *ids) {
@@ -183,16 +161,13 @@ bool Faults::ask_for(const MembersRequest& wanted) {
     if (!leader || !unsupported_in(wanted.members).empty()) return false;
     const std::vector<ServerId>& voters = wanted.members.voters;
     if (!voters.empty() && world_.member_history().staying(voters).empty()) {
-        change_asked_ = 0;
-        change_not_asked_ = "with the requests that are still open, it would leave no voter";
-        tell(FaultKind::Request, "no membership change is requested: " + change_not_asked_, {});
+        refuse_change("with the requests that are still open, it would leave no voter");
         return false;
     }
     trace({FaultEvent::ChangeMembers}, "membership change requested from", {*leader});
-    const uint64_t request = world_.ask(*leader, RequestKind::ChangeMembers, encode(wanted));
+    const uint64_t request =
+        requests_.ask(*leader, RequestKind::ChangeMembers, encode(wanted), acting_step());
     if (request == 0) return false;
-    change_asked_ = request;
-    change_not_asked_.clear();
     const ClientReply* answer = world_.answer_to(request);
     const bool accepted = answer == nullptr || answer->status == ReplyStatus::Ok;
     log(ChangeMembership{.set = wanted.members,
@@ -219,10 +194,11 @@ void Faults::carry_out(const TransferLeadership& transfer) {
     const Node& node = world_.node(*leader);
     const bool early =
         node.abilities().shows_core && !has_committed_in_its_term(node.replica().raft());
-    transfer_asked_ = world_.ask(*leader, RequestKind::Transfer, encode(TransferRequest{to}));
-    const ClientReply* answer = transfer_asked_ == 0 ? nullptr : world_.answer_to(transfer_asked_);
+    const uint64_t request =
+        requests_.ask(*leader, RequestKind::Transfer, encode(TransferRequest{to}), acting_step());
+    const ClientReply* answer = request == 0 ? nullptr : world_.answer_to(request);
     if (early && answer != nullptr && answer->status == ReplyStatus::Busy) {
-        early_transfer_ = {*leader, to};
+        early_transfer_ = {*leader, to, acting_step()};
     }
 }
 
@@ -231,24 +207,9 @@ void Faults::repeat_early_transfer() {
     if (!has_committed_in_its_term(world_.node(early_transfer_->leader).replica().raft())) return;
     const std::optional<EarlyTransfer> early = std::exchange(early_transfer_, std::nullopt);
     trace({FaultEvent::Transfer}, "leadership transfer requested again from", {early->leader});
-    const uint64_t request =
-        world_.ask(early->leader, RequestKind::Transfer, encode(TransferRequest{early->to}));
-    if (request != 0) transfer_asked_ = request;
-}
-
-std::string Faults::refusals() const {
-    std::string words;
-    const auto tell = [&](uint64_t request, const char* what) {
-        const ClientReply* answer = request == 0 ? nullptr : world_.answer_to(request);
-        const std::string why = answer == nullptr ? "" : why_not(*answer);
-        if (!why.empty()) words += fmt::format("; the last {} was not made: {}", what, why);
-    };
-    tell(change_asked_, "membership change");
-    if (!change_not_asked_.empty()) {
-        words += "; the last membership change was not made: " + change_not_asked_;
-    }
-    tell(transfer_asked_, "leadership transfer");
-    return words;
+    requests_.forget_last_transfer();
+    requests_.ask(early->leader, RequestKind::Transfer, encode(TransferRequest{early->to}),
+                  early->step);
 }
 
 void Faults::carry_out(const TakeSnapshot& snapshot) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -29,6 +30,8 @@ enum class TargetKind : uint8_t {
     Minority,            // the largest number of random voters that may fail: (n - 1) / 2
     MinorityWithLeader,  // the leader, and random others up to a minority
     All,
+    Down,   // all servers that do not run
+    Named,  // those to which an earlier step has given the name `named`
 };
 struct Target {
     TargetKind kind = TargetKind::Servers;
@@ -37,6 +40,9 @@ struct Target {
     // Without this, a step of a timeline fails if no server is selected, or if the action is not
     // possible for any of them.
     bool may_be_nobody = false;
+    std::string named = {};
+    std::string except = {};  // the servers with this name are never selected
+    std::string name = {};    // later steps know the selected servers by it
     friend bool operator==(const Target&, const Target&) = default;
 };
 
@@ -211,8 +217,11 @@ struct Invoke {
     bool concurrent = true;  // each by its own client; else all by one client, one after another
     bool stick = false;      // the client never tries another server
     Target target{.kind = TargetKind::Leader, .servers = {}, .count = 1, .may_be_nobody = true};
+    // Both or none. Without them each put has its own value, and one of a few keys.
+    std::optional<std::string> key = {};
+    std::optional<std::string> value = {};
 };
-WAVETANK_FIELDS(Invoke, count, concurrent, stick, target);
+WAVETANK_FIELDS(Invoke, count, concurrent, stick, target, key, value);
 // The clients of the workload stop invoking operations, or continue.
 struct RunClients {
     bool run = true;
@@ -232,19 +241,79 @@ struct MeasureTime {
     std::string since;  // the name of the mark; empty: the last mark
 };
 WAVETANK_FIELDS(MeasureTime, name, since);
+// Only gives a name to servers (Target::name).
+struct Choose {
+    Target target;
+};
+WAVETANK_FIELDS(Choose, target);
+
+enum class ServerState : uint8_t {
+    Up,
+    Down,
+    Paused,
+    Leader,     // it believes so
+    Follower,   // also a learner
+    Candidate,  // also before its pre-vote
+    Voter,      // these three: in the present configuration (sim/world/members.h)
+    Learner,
+    Member,
+    CaughtUp,  // it has the highest commit index of all running servers
+};
+// What must be true of each server of a target (sim/server_questions.h).
+struct ServerQuestion {
+    enum class Kind : uint8_t {
+        Is,       // in `state`
+        IsNot,    // in `state`
+        Follows,  // it takes one of `leader` for the leader
+        Number,   // its own term or commit index is as the Expect says
+        HasKey,   // its state machine has `key`, with `value` if that is set
+        LacksKey,
+    };
+    Kind kind = Kind::Is;
+    Target target;
+    ServerState state = ServerState::Up;
+    Target leader = {};
+    std::string key = {};
+    std::optional<std::string> value = {};
+
+    bool is_about_key() const { return kind == Kind::HasKey || kind == Kind::LacksKey; }
+    friend bool operator==(const ServerQuestion&, const ServerQuestion&) = default;
+};
 // A question. The run fails if the answer is outside [min, max].
 struct Expect {
     Metric metric = Metric::Leader;
     bool since_mark = false;
     uint64_t min = 0;
     uint64_t max = UINT64_MAX;
+    // If set, the question is not about the cluster, and only Kind::Number uses the other members.
+    std::optional<ServerQuestion> of = {};
+    friend bool operator==(const Expect&, const Expect&) = default;
 };
+// From this step on, the run fails after the first event after which `holds` is false. Later steps
+// do not wait for it. Without one of the other members, it ends with the faults.
+struct Always {
+    Expect holds;
+    std::optional<Duration> lasts = {};
+    std::string until = {};  // the label of a later step; it ends before the action of that step
+    bool also_in_recovery = false;
+};
+WAVETANK_FIELDS(Always, holds, lasts, until, also_in_recovery);
 
 using Action =
     std::variant<Crash, Restart, Pause, Resume, Partition, ChangeLinks, HealNetwork, ChangeClock,
                  ChangeMembership, TransferLeadership, TakeSnapshot, WipeDisk, StallDisk,
                  ReleaseDisk, ChangeDisk, SwapDisk, ReplaceServer, Invoke, RunClients, Mark, Expect,
-                 MakeBackup, RestoreBackup, Recover, MeasureTime>;
+                 MakeBackup, RestoreBackup, Recover, MeasureTime, Choose, Always>;
+
+// A step as a scenario file has it. All its repetitions share this.
+struct WrittenStep {
+    uint32_t number = 0;  // in the order of the file, from 1; steps inside a repeat count too
+    uint32_t line = 0;
+    std::string label;                         // empty if the file gives none
+    std::string text;                          // on one line; of a repeat without its steps
+    uint32_t times = 0;                        // of a repeat; otherwise zero
+    std::shared_ptr<WrittenStep> repeat = {};  // the one around it
+};
 
 // A step of the timeline and its time. Steps happen in order; each waits for the one before it.
 struct Step {
@@ -259,6 +328,9 @@ struct Step {
     std::string label;             // for messages, for example "line 12"
     // The step comes later than `at` and `after` say, by a random time below this.
     Duration jitter = {};
+    // Null if it is not from a file. Without effect on a run, like the next member.
+    std::shared_ptr<WrittenStep> written = {};
+    std::vector<uint32_t> rounds = {};  // of the repeats around it, from 1; the innermost first
 };
 
 }  // namespace wavetank

@@ -51,15 +51,6 @@ std::vector<uint32_t> Faults::all() const {
     return positions;
 }
 
-std::vector<uint32_t> Faults::followers() const {
-    const auto leader = current_leader(world_);
-    std::vector<uint32_t> positions;
-    for (uint32_t i = 0; i < world_.servers(); ++i) {
-        if (world_.node(i).running() && leader != i) positions.push_back(i);
-    }
-    return positions;
-}
-
 std::vector<uint32_t> Faults::voters() const {
     std::vector<uint32_t> positions;
     for (const ServerId id : present_configuration(world_).voters()) {
@@ -117,8 +108,9 @@ std::vector<uint32_t> Faults::resolve(const Target& target) {
     } else if (target.kind == TargetKind::Minority && positions.empty()) {
         report(target, "there are too few voters for a minority");
     } else if (target.kind != TargetKind::Servers && positions.empty()) {
-        report(target, "there is no follower");
+        report(target, why_nobody(target));
     }
+    if (actor_ != nullptr) actor_->selected.push_back({target, positions});
     const bool counted =
         target.kind == TargetKind::Random || target.kind == TargetKind::RandomFollowers;
     if (counted && positions.size() < target.count) {
@@ -129,32 +121,12 @@ std::vector<uint32_t> Faults::resolve(const Target& target) {
 }
 
 std::vector<uint32_t> Faults::servers_of(const Target& target) {
-    const auto leader = current_leader(world_);
-    switch (target.kind) {
-        case TargetKind::Servers: {
-            std::vector<uint32_t> positions;
-            for (const ServerId id : target.servers) {
-                CHECK(id && id.value() <= world_.servers());
-                positions.push_back(id.value() - 1);
-            }
-            return positions;
-        }
-        case TargetKind::Leader:
-            return leader ? std::vector{*leader} : std::vector<uint32_t>{};
-        case TargetKind::Followers:
-            return followers();
-        case TargetKind::Random:
-            return draw(all(), target.count);
-        case TargetKind::RandomFollowers:
-            return draw(followers(), target.count);
-        case TargetKind::Minority:
-            return a_minority(std::nullopt);
-        case TargetKind::MinorityWithLeader:
-            return a_minority(leader);
-        case TargetKind::All:
-            return all();
-    }
-    return {};
+    if (target.kind == TargetKind::Minority) return a_minority(std::nullopt);
+    if (target.kind == TargetKind::MinorityWithLeader) return a_minority(current_leader(world_));
+    const ServerNames no_names;
+    std::vector<uint32_t> positions =
+        servers_in_question(target, world_, actor_ != nullptr ? actor_->names : no_names);
+    return is_drawn(target) ? draw(std::move(positions), target.count) : positions;
 }
 
 void Faults::note(Noted noted, const std::vector<uint32_t>& targets) {

@@ -14,6 +14,8 @@
 #include "sim/fault/fault.h"
 #include "sim/fault/ongoing_faults.h"
 #include "sim/fault/replacements.h"
+#include "sim/fault/request_log.h"
+#include "sim/fault/targets.h"
 #include "sim/world/agenda.h"
 #include "sim/world/members.h"
 #include "sim/world/world.h"
@@ -57,9 +59,19 @@ class Faults {
         problem_.clear();
         allowed_problem_.clear();
     }
-    // Why the cluster refused the last ChangeMembership and TransferLeadership, each after "; ".
-    // Empty if it refused none.
-    std::string refusals() const;
+    // The step of a timeline whose action is carried out.
+    struct Actor {
+        std::string step;  // for messages: "line 7"
+        const ServerNames& names;
+        struct Selection {
+            Target target;
+            std::vector<uint32_t> positions;
+        };
+        std::vector<Selection> selected = {};  // resolve() adds to it
+    };
+    // Null: no step acts, so no target may use a name.
+    void act_for(Actor* actor) { actor_ = actor; }
+    const RequestLog& requests() const { return requests_; }
     // Repeats the last TransferLeadership, if its leader still leads and has refused it because it
     // had not committed an entry of its own term yet, and has committed one now.
     void repeat_early_transfer();
@@ -144,6 +156,8 @@ class Faults {
     };
     LinksCut links_cut_by(const Partition& partition);
     std::vector<uint32_t> servers_of(const Target& target);
+    std::string acting_step() const { return actor_ != nullptr ? actor_->step : ""; }
+    void refuse_change(const std::string& why);
     // Stores the problem with an advice, unless there is already one. If the scenario allows it,
     // only the trace tells it.
     void report(bool allowed, const std::string& what, const char* advice = "");
@@ -165,7 +179,6 @@ class Faults {
     LinksCut ring();
     LinksCut random_links();
     std::vector<uint32_t> all() const;
-    std::vector<uint32_t> followers() const;
     std::vector<uint32_t> voters() const;
     std::vector<uint32_t> a_minority(std::optional<uint32_t> leader);
     Configuration::Members members_after(const ChangeMembership& change, const Configuration& now);
@@ -227,12 +240,12 @@ class Faults {
         bool over = false;
     };
     std::vector<Strobe> strobes_;  // all since the start of the run
-    uint64_t change_asked_ = 0;    // the last requests; zero: none
-    uint64_t transfer_asked_ = 0;
-    std::string change_not_asked_;  // why the last ChangeMembership was not sent to the leader
+    Actor* actor_ = nullptr;
+    RequestLog requests_{world_};
     struct EarlyTransfer {
         uint32_t leader;
         ServerId to;
+        std::string step;
     };
     std::optional<EarlyTransfer> early_transfer_;  // see repeat_early_transfer
     std::string problem_;

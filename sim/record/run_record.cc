@@ -1,4 +1,4 @@
-// Names of verdicts.
+// Names of verdicts and of the states of steps.
 #include "sim/record/run_record.h"
 
 namespace wavetank {
@@ -11,6 +11,20 @@ const char* name_of(Verdict verdict) {
             return "fail";
         case Verdict::Unknown:
             return "unknown";
+    }
+    return "?";
+}
+
+const char* name_of(StepState state) {
+    switch (state) {
+        case StepState::NotReached:
+            return "not reached";
+        case StepState::Waiting:
+            return "waiting";
+        case StepState::Done:
+            return "done";
+        case StepState::Failed:
+            return "failed";
     }
     return "?";
 }

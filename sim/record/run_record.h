@@ -76,6 +76,33 @@ struct Check {
     friend bool operator==(const Check&, const Check&) = default;
 };
 
+enum class StepState : uint8_t { NotReached, Waiting, Done, Failed };
+const char* name_of(StepState state);  // "not reached", "waiting", "done", "failed"
+
+// A step of the scenario's file, and what became of it; inside a repeat, in the last round.
+struct StepRecord {
+    uint32_t number = 0;  // in the order of the file, from 1
+    uint32_t line = 0;
+    uint32_t depth = 0;  // the number of repeats around it
+    std::string text;    // as it is written, on one line
+    StepState state = StepState::NotReached;
+    Instant at;  // when it was carried out, or when it failed
+    uint64_t event = 0;
+    std::string note = {};               // "the leader: server 3", "round 2 of 5"
+    std::vector<ServerId> servers = {};  // those that its roles and names have selected
+};
+
+// The scenario of a run in which a step has failed.
+struct FailedTimeline {
+    std::string story;   // the user's sentence
+    std::string fact;    // what the first failed step expected, and what it saw
+    std::string reason;  // why, if the simulator knows it
+    // Both without the lines and servers that change when a scenario is made smaller.
+    std::string signature;
+    uint32_t steps_in_file = 0;
+    std::vector<StepRecord> steps;  // of a long file, only those near the failure
+};
+
 struct RunRecord : RunCounts {
     std::string scenario;
     uint64_t seed = 0;
@@ -83,6 +110,7 @@ struct RunRecord : RunCounts {
     std::vector<Finding> findings;  // those of safety first, then by their events; only a few
     std::vector<Fact> story;        // how the first one came about (sim/explain/story.h)
     std::vector<Check> checks;
+    std::optional<FailedTimeline> timeline;
 
     uint64_t digest = 0;  // covers every event of the run
     Instant ended;        // true time since the beginning of the run

@@ -82,7 +82,8 @@ TEST_F(TimelineTest, AConditionThatDoesNotComeTrueIsAFinding) {
     EXPECT_EQ(record.findings[0].message,
               "line 7: waited 700ms for leaders to be at least 9; it is 1");
     EXPECT_EQ(record.findings[0].at, Instant{} + milliseconds(700));
-    EXPECT_TRUE(questioned_.at.empty()) << "what follows would make no sense";
+    EXPECT_EQ(questioned_.words, std::vector{"fails: " + record.findings[0].message})
+        << "what follows would make no sense";
 }
 
 TEST_F(TimelineTest, AnExpectationThatDoesNotHoldIsAFindingAndEndsTheRun) {
@@ -91,7 +92,8 @@ TEST_F(TimelineTest, AnExpectationThatDoesNotHoldIsAFindingAndEndsTheRun) {
                                   {.at = seconds(1), .action = leaders(1, 1)}});
     EXPECT_EQ(record.verdict, Verdict::Fail);
     ASSERT_EQ(record.findings.size(), 1U);
-    EXPECT_EQ(record.findings[0].message, "a: expected leaders to be 1; it is 0");
+    EXPECT_EQ(record.findings[0].message,
+              "a: expected leaders to be 1; it is 0; no server has won an election yet");
     EXPECT_EQ(questioned_.at.size(), 1U);
 }
 
@@ -241,7 +243,7 @@ TEST_F(TimelineTest, ARefusedChangeIsToldWithTheFailureThatFollows) {
              {.when = Expect{.metric = Metric::Voters, .min = 2, .max = 2}, .within = seconds(1)}});
     EXPECT_EQ(record.verdict, Verdict::Fail);
     ASSERT_FALSE(record.findings.empty());
-    EXPECT_NE(record.findings[0].message.find("the last membership change was not made: these "
+    EXPECT_NE(record.findings[0].message.find("the membership change of a step was not made: these "
                                               "members are not valid"),
               std::string::npos)
         << record.findings[0].message;

@@ -83,7 +83,7 @@ TEST(Advice, AVoterWithPriorityZeroHasTheNewestEntries) {
     EXPECT_THAT(outcome_of_text(ahead + witness), HasSubstr(advice)) << "in the recovery";
     EXPECT_EQ(outcome_of_text(ahead + advice + waits), "pass");
     EXPECT_THAT(outcome_of_text(witness + "step { expect { leader_exists: true } }"),
-                EndsWith("it is 0"));
+                EndsWith("no server has won an election yet"));
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ TEST(EarlyTransfer, StaysRefusedOtherwise) {
     const std::string early = kEarlyTransfer;
     EXPECT_EQ(outcome_of_text(early + R"(step { after: "2s" expect { leader_is: 1 } })"), "pass");
     EXPECT_THAT(outcome_of_text(early + R"(step { when { voters: 9 } within: "50ms" })"),
-                HasSubstr("the last leadership transfer was not made"));
+                HasSubstr("the leadership transfer of line 3 was not made"));
 }
 
 TEST(EarlyTransfer, GetsNoMoreTime) {

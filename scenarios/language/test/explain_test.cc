@@ -68,7 +68,7 @@ TEST(Explain, Steps) {
         {"cut { from { leader: true may_be_nobody: true } to { servers: 3 may_be_nobody: true } }",
          "Cut the links from the leader to server 3, if possible."},
         {"expect { metric: TERM max: 0 since_mark: true }",
-         "Expect that the highest term has grown by 0 since the mark."},
+         "Expect that the highest term has not grown since the mark."},
         {"expect { metric: MESSAGES min: 2 max: 5 }",
          "Expect that the number of messages between servers is 2 to 5."},
         {"expect { leader_is: 2 }", "Expect that server 2 leads."},

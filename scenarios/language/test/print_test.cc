@@ -231,7 +231,18 @@ step { expect { disks_refused: 2 since_mark: true } }
 step { expect { servers_replaced: 3 } }
 step { expect { need_operator: 0 } }
 step { invoke { count: 2 concurrent: false stick: true target { servers: [1] } } }
-step { stop_clients {} }
+step { invoke { key: "x" value: "" } }
+step { choose { target { down: true name: "a" } } }
+step { choose { target { named: "a" except: "a" name: "b" may_be_nobody: true } } }
+step { expect { server { target { named: "b" } is: CAUGHT_UP } } }
+step { expect { server { target { all: true } is_not: UP } } }
+step { expect { server { target { servers: [1] } follows { leader: true } } } }
+step { expect { server { target { leader: true } term { max: 0 } } since_mark: true } }
+step { expect { server { target { leader: true } commit { min: 1 max: 2 } } } }
+step { always { holds { key { name: "x" value: "" } } lasts: "1s" } }
+step { always { holds { key { name: "x" exists: false target { all: true } } } until: "quiet" } }
+step { always { holds { key { name: "x" exists: true } } also_in_recovery: true } }
+step { label: "quiet" stop_clients {} }
 step { start_clients {} }
 step { after: "1s" wait {} }
 step { when { no_leader: true } }

@@ -1,0 +1,114 @@
+// The obstacles are those of Raft::begin_change and Raft::begin_transfer.
+#include "sim/fault/request_log.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace wavetank {
+namespace {
+
+const char* request_words(RequestKind kind) {
+    return kind == RequestKind::Transfer ? "leadership transfer" : "membership change";
+}
+
+Reason plain_reason(const std::string& words) {
+    return {words, words};
+}
+
+}  // namespace
+
+bool has_committed_in_its_term(const Raft& leader) {
+    return leader.log().term_at(leader.commit_index()) == leader.current_term();
+}
+
+uint64_t RequestLog::ask(uint32_t leader, RequestKind kind, std::string_view body,
+                         const std::string& step) {
+    Reason obstacle = obstacle_at(leader, kind);
+    const uint64_t number = world_.ask(leader, kind, body);
+    requests_.push_back({kind, step, number, std::move(obstacle)});
+    return number;
+}
+
+void RequestLog::add_unsent_change(const std::string& step, const std::string& why) {
+    requests_.push_back({RequestKind::ChangeMembers, step, 0, plain_reason(why)});
+}
+
+void RequestLog::forget_last_transfer() {
+    const auto last = std::find_if(requests_.rbegin(), requests_.rend(), [](const Request& each) {
+        return each.kind == RequestKind::Transfer;
+    });
+    if (last != requests_.rend()) requests_.erase(std::next(last).base());
+}
+
+// "the change of line 7": the last request of this kind that has no answer yet.
+std::string RequestLog::unfinished(RequestKind kind) const {
+    const char* noun = kind == RequestKind::Transfer ? "transfer" : "change";
+    const auto open = std::find_if(requests_.rbegin(), requests_.rend(), [&](const Request& each) {
+        return each.kind == kind && each.number != 0 && world_.answer_to(each.number) == nullptr;
+    });
+    if (open == requests_.rend() || open->step.empty()) return fmt::format("an earlier {}", noun);
+    return fmt::format("the {} of {}", noun, open->step);
+}
+
+Reason RequestLog::obstacle_at(uint32_t leader, RequestKind kind) const {
+    const Node& node = world_.node(leader);
+    if (node.paused()) return plain_reason("the leader was paused");
+    if (!node.abilities().shows_core) return plain_reason("the leader was busy");
+    const Raft& raft = node.replica().raft();
+    if (raft.transferring()) {
+        return {unfinished(RequestKind::Transfer) + " was not finished; wait for transfers_done",
+                "unfinished transfer"};
+    }
+    const bool is_change = kind == RequestKind::ChangeMembers;
+    if (is_change && raft.requested_members()) {
+        return {unfinished(kind) + " was not finished; wait for changes_done", "unfinished change"};
+    }
+    if (!has_committed_in_its_term(raft)) {
+        return plain_reason("the leader had not committed an entry of its own term yet");
+    }
+    const bool pending =
+        raft.configuration().joint() || raft.configuration_index() > raft.commit_index();
+    return plain_reason(is_change && pending ? "the last configuration was not committed yet"
+                                             : "the leader was busy");
+}
+
+std::optional<Reason> RequestLog::why_not(const Request& request, bool depends) const {
+    const char* what = request_words(request.kind);
+    const std::string which = request.step.empty()
+                                  ? fmt::format("the last {}", what)
+                                  : fmt::format("the {} of {}", what, request.step);
+    const ClientReply* answer = request.number == 0 ? nullptr : world_.answer_to(request.number);
+    if (request.number != 0 && answer == nullptr) {
+        if (!depends) return std::nullopt;
+        return Reason{which + " has no answer yet", fmt::format("open {}", what)};
+    }
+    const ReplyStatus status = answer == nullptr ? ReplyStatus::Busy : answer->status;
+    if (status == ReplyStatus::Ok) return std::nullopt;
+    Reason why = request.obstacle;
+    if (status == ReplyStatus::NotLeader) {
+        why = plain_reason("the server was no longer the leader");
+    } else if (status == ReplyStatus::Unknown) {
+        why = plain_reason("its leader was deposed before it was done");
+    } else if (status != ReplyStatus::Busy) {
+        why = plain_reason(answer->body.empty() ? "the leader refused it" : answer->body);
+    }
+    return Reason{fmt::format("{} was not made: {}", which, why.words),
+                  fmt::format("{}: {}", what, why.kind)};
+}
+
+std::optional<Reason> RequestLog::why_not(RequestKind kind, bool depends) const {
+    const bool of_steps = !depends || std::ranges::any_of(requests_, [&](const Request& each) {
+        return each.kind == kind && !each.step.empty();
+    });
+    for (auto request = requests_.rbegin(); request != requests_.rend(); ++request) {
+        if (request->kind != kind || (of_steps && request->step.empty())) continue;
+        std::optional<Reason> reason = why_not(*request, depends);
+        if (reason || !depends) return reason;
+    }
+    return std::nullopt;
+}
+
+}  // namespace wavetank

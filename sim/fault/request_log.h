@@ -1,0 +1,58 @@
+// The membership changes and leadership transfers that were requested in a run, and why a leader
+// did not carry one out. A leader only answers that it is busy. So the log notes what it was busy
+// with at the moment of the request.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/world/world.h"
+
+namespace wavetank {
+
+// A fact that explains why a step has failed.
+struct Reason {
+    std::string words;
+    std::string kind;  // the same without lines and servers
+};
+
+// False for a new leader, which refuses requests until then.
+bool has_committed_in_its_term(const Raft& leader);
+
+class RequestLog {
+ public:
+    // `world` must outlive this object.
+    explicit RequestLog(World& world) : world_(world) {}
+
+    // Like World::ask, for ChangeMembers and Transfer. `step` is who asks, for example "line 7";
+    // empty if it is no step.
+    uint64_t ask(uint32_t leader, RequestKind kind, std::string_view body, const std::string& step);
+    // The operator has found a mistake in a change, and does not request it.
+    void add_unsent_change(const std::string& step, const std::string& why);
+    // To be called before a transfer is requested again.
+    void forget_last_transfer();
+
+    // Why the last request of a step was not carried out; nothing if it was. If a failed step
+    // `depends` on such requests, then earlier ones count too, those that are still open, and
+    // random ones if no step has made any.
+    std::optional<Reason> why_not(RequestKind kind, bool depends) const;
+
+ private:
+    struct Request {
+        RequestKind kind;
+        std::string step;
+        uint64_t number = 0;  // zero: it was not sent
+        Reason obstacle;      // why it was not sent, or why the leader was busy
+    };
+    Reason obstacle_at(uint32_t leader, RequestKind kind) const;
+    std::string unfinished(RequestKind kind) const;
+    std::optional<Reason> why_not(const Request& request, bool depends) const;
+
+    World& world_;
+    std::vector<Request> requests_;
+};
+
+}  // namespace wavetank
