@@ -2,10 +2,13 @@
 #include "scenarios/reduce/demands.h"
 
 #include <algorithm>
+#include <map>
+#include <string>
 #include <variant>
 
 #include "reports/causes.h"
 #include "sim/client_limits.h"
+#include "sim/fault/targets.h"
 #include "sim/start.h"
 
 namespace wavetank {
@@ -27,6 +30,8 @@ std::size_t size_of(const Target& target, std::size_t all) {
         case TargetKind::MinorityWithLeader:
             return (all - 1) / 2;
         case TargetKind::All:
+        case TargetKind::Down:
+        case TargetKind::Named:
             return all;
     }
     return all;
@@ -51,11 +56,21 @@ class Missing {
         } else if (std::holds_alternative<HealNetwork>(action)) {
             cut_off_ = 0;
         }
+        for (const Target* target : targets_of(action)) {
+            if (!target->name.empty()) named_[target->name] = count(*target);
+        }
     }
     bool leave_majority() const { return 2 * (down_ + paused_ + cut_off_) < voters_; }
 
  private:
+    std::size_t count(const Target& target) {
+        if (target.kind == TargetKind::Down) return down_;
+        if (target.kind == TargetKind::Named) return named_[target.named];
+        return size_of(target, voters_);
+    }
+
     const std::size_t voters_;
+    std::map<std::string, std::size_t> named_;
     std::size_t down_ = 0;
     std::size_t paused_ = 0;
     std::size_t cut_off_ = 0;
@@ -65,9 +80,7 @@ class Missing {
 bool majority_works_at_questions(const Setup& setup) {
     Missing missing(initial_members(setup).voters().size());
     for (const Step& step : setup.timeline) {
-        const bool asks =
-            step.when || (step.action && std::holds_alternative<Expect>(*step.action));
-        if (asks && !missing.leave_majority()) return false;
+        if (!questions_of(step).empty() && !missing.leave_majority()) return false;
         if (step.action) missing.add(*step.action);
     }
     return true;
@@ -84,16 +97,21 @@ Duration shortest_wait(const Setup& setup) {
 std::vector<Expect> questions_of(const Setup& setup) {
     std::vector<Expect> questions;
     for (const Step& step : setup.timeline) {
-        if (step.when) questions.push_back(*step.when);
-        const auto* expected = step.action ? std::get_if<Expect>(&*step.action) : nullptr;
-        if (expected != nullptr) questions.push_back(*expected);
+        for (const Expect* question : questions_of(step)) questions.push_back(*question);
     }
     return questions;
+}
+
+// The numbers of servers change when one is taken out.
+std::optional<ServerQuestion> without_numbers(std::optional<ServerQuestion> question) {
+    if (question) question->target.servers = question->leader.servers = {};
+    return question;
 }
 
 // True if `question` holds whenever `original` does. An exact value must stay as it is.
 bool follows_from(const Expect& question, const Expect& original) {
     if (question.metric != original.metric) return false;
+    if (without_numbers(question.of) != without_numbers(original.of)) return false;
     const bool only_counts_more = original.since_mark && question.max == UINT64_MAX;
     if (question.since_mark != original.since_mark && !only_counts_more) return false;
     if (original.min == original.max)
@@ -109,6 +127,28 @@ bool asks_no_more_than(const Setup& setup, const std::vector<Expect>& originals)
         if (std::none_of(originals.begin(), originals.end(), implies)) return false;
     }
     return true;
+}
+
+std::vector<Always> spans_of(const Setup& setup) {
+    std::vector<Always> spans;
+    for (const Step& step : setup.timeline) {
+        const auto* always = step.action ? std::get_if<Always>(&*step.action) : nullptr;
+        if (always != nullptr) spans.push_back(*always);
+    }
+    return spans;
+}
+
+// True if nothing must hold for a longer time than in `original`.
+bool holds_no_longer_than(const Setup& setup, const Setup& original) {
+    const std::vector<Always> originals = spans_of(original);
+    return std::ranges::all_of(spans_of(setup), [&](const Always& always) {
+        return std::ranges::any_of(originals, [&](const Always& before) {
+            if (!follows_from(always.holds, before.holds) || always.until != before.until)
+                return false;
+            if (before.lasts) return always.lasts && *always.lasts <= *before.lasts;
+            return !always.until.empty() || setup.duration <= original.duration;
+        });
+    });
 }
 
 bool gives_as_much_time(const LivenessSetup& limits, const LivenessSetup& original) {
@@ -128,6 +168,7 @@ std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
     const std::vector<Expect> questions = questions_of(original);
     return [=](const Setup& setup) {
         if (!asks_no_more_than(setup, questions)) return false;
+        if (!holds_no_longer_than(setup, original)) return false;
         if (setup.liveness.owed && !original.liveness.owed) return false;
         if (setup.workload.clients > 0 && original.workload.clients == 0) return false;
         if (failed_liveness && !gives_as_much_time(setup.liveness, original.liveness)) return false;

@@ -3,23 +3,18 @@
 #include "scenarios/reduce/same_failure.h"
 
 #include <algorithm>
-#include <variant>
 
 #include "reports/causes.h"
 #include "reports/reproduction.h"
 #include "scenarios/run/failed_step.h"
+#include "sim/fault/targets.h"
 
 namespace wavetank {
 namespace {
 
 // "At most 0" is a limit, which any other value exceeds in the same way.
 bool asks_for_one_value(const Expect* question) {
-    return question != nullptr && question->min == question->max && question->max > 0;
-}
-
-bool asks_for_one_value(const Step& step) {
-    return asks_for_one_value(step.when ? &*step.when : nullptr) ||
-           asks_for_one_value(step.action ? std::get_if<Expect>(&*step.action) : nullptr);
+    return question->min == question->max && question->max > 0;
 }
 
 // Each number becomes "0" or "N".
@@ -43,7 +38,7 @@ std::string with_rough_numbers(std::string_view text) {
 
 SameFailure::SameFailure(const Setup& original, const RunRecord& failure) {
     for (const std::size_t step : failed_steps(original, *main_finding(failure))) {
-        is_exact_ |= asks_for_one_value(original.timeline[step]);
+        is_exact_ |= std::ranges::any_of(questions_of(original.timeline[step]), asks_for_one_value);
     }
     key_ = key_of(original, failure);
 }
@@ -55,7 +50,8 @@ bool SameFailure::matches(const Setup& setup, const RunRecord& record) const {
 std::string SameFailure::key_of(const Setup& setup, const RunRecord& record) const {
     const Finding* finding = main_finding(record);
     if (finding == nullptr || finding->oracle != kTimelineOracle) return cause_key(record);
-    const std::string message = message_without_label(setup, *finding);
+    const std::string message =
+        record.timeline ? record.timeline->signature : message_without_label(setup, *finding);
     return is_exact_ ? message : with_rough_numbers(message);
 }
 

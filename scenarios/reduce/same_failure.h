@@ -1,8 +1,8 @@
 // Whether a run of a changed scenario fails in the same way as the original run. For an oracle or a
 // crash, that is the same cause (reports/causes.h). The site of a failed step is its place in the
-// file, which edits change. So there the messages are compared, as a whole and whatever their
-// wording: equal for an exact expectation, and otherwise equal except for numbers that are not
-// zero.
+// file, which edits change. So there the signatures are compared (FailedTimeline), which have
+// the fact and the kinds of its reasons: equal for an exact expectation, and otherwise equal except
+// for numbers that are not zero.
 #pragma once
 
 #include <string>

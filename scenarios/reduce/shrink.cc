@@ -10,6 +10,8 @@
 #include "reports/causes.h"
 #include "reports/facts.h"
 #include "reports/reproduction.h"
+#include "reports/steps.h"
+#include "scenarios/language/timeline.h"
 #include "scenarios/run/failed_step.h"
 #include "sim/record/oracles.h"
 
@@ -70,6 +72,31 @@ void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup
     }
 }
 
+// The comment at the top of the file moves all lines, so messages name the steps by their numbers.
+Setup with_numbered_steps(Setup setup) {
+    for (std::size_t i = 0; i < setup.timeline.size(); ++i) {
+        Step& step = setup.timeline[i];
+        if (!has_own_label(step)) step.label = fmt::format("step {}", i + 1);
+    }
+    return setup;
+}
+
+// Adds to the first line of each step what became of it. Requires a printed scenario, in which only
+// steps begin a line in this way, and a record of it.
+std::string with_outcomes(const std::string& scenario, const FailedTimeline& timeline) {
+    std::string text;
+    uint32_t number = 0;
+    for (const std::string_view line : lines_of(scenario)) {
+        text += line;
+        if (line.starts_with("step {")) {
+            const auto step = std::ranges::find(timeline.steps, ++number, &StepRecord::number);
+            if (step != timeline.steps.end()) text += "  # " + outcome_in_words(*step);
+        }
+        text += "\n";
+    }
+    return text;
+}
+
 // The scenario as a file for people, with its failure and the story of it as a comment. `record` is
 // of a run of `setup`. `sample`: nothing if there was no time for it.
 std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
@@ -83,7 +110,7 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
     if (sample) {
         const std::string comment =
             fmt::format("Fails with {} of the seeds 1..100: {}", sample->failing.size(),
-                        in_one_line(setup, finding));
+                        in_one_line(with_numbered_steps(setup), finding));
         for (const std::string& line : wrapped(comment, kScreenColumns - 2))
             text += "# " + line + "\n";
     }
@@ -91,7 +118,8 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
         text += "#   " + line + "\n";
     allow_for_other_runs(finding, sample ? sample->fewest_answers : 0, &setup);
     // Without the first line, the name is that of the file.
-    const std::string scenario = engine.print(setup);
+    std::string scenario = engine.print(setup);
+    if (sample && record.timeline) scenario = with_outcomes(scenario, *record.timeline);
     return text + scenario.substr(scenario.find('\n') + 1);
 }
 
@@ -217,7 +245,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     }
     if (sample && !sample->failing.empty()) smallest.seed = sample->failing.front();
     Setup small = trials.engine().parse(smallest.text, "shrunk").value();
-    const RunRecord again = trials.record_of(small, smallest.seed, true);
+    const RunRecord again = trials.record_of(with_numbered_steps(small), smallest.seed, true);
     // It has no finding after a signal, or if the time is over.
     const bool is_told = sample && again.verdict == Verdict::Fail && main_finding(again) != nullptr;
     const std::string_view rule = rule_of(main_finding(failure)->oracle);

@@ -14,6 +14,7 @@
 #include "scenarios/reduce/edits.h"
 #include "scenarios/reduce/needed_faults.h"
 #include "scenarios/reduce/shrink.h"
+#include "sim/fault/targets.h"
 
 namespace wavetank {
 namespace {
@@ -45,8 +46,9 @@ std::size_t step_of(const Edit& fault) {
 
 // Without such steps, a run judges nothing.
 bool judges(const Step& step) {
-    return step.when || (step.action && (std::holds_alternative<Expect>(*step.action) ||
-                                         std::holds_alternative<Mark>(*step.action)));
+    return !questions_of(step).empty() ||
+           (step.action && (std::holds_alternative<Mark>(*step.action) ||
+                            std::holds_alternative<Choose>(*step.action)));
 }
 
 // The steps that make a run harder, in the order of the file. `setup` is that of the file.

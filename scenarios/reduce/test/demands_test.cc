@@ -46,6 +46,20 @@ TEST(Demands, ExpectationsDoNotBecomeStricter) {
     EXPECT_FALSE(allowed(expect("operations_ok: 18"), expect("operations_ok: 20")));
 }
 
+TEST(Demands, QuestionsAboutServersKeepTheirMeaningAndTheirSpan) {
+    const auto always = [](const std::string& target, const std::string& span) {
+        return "step { always { holds { server { target { " + target + " } is: UP } } " + span +
+               " } }";
+    };
+    const std::string second = "lasts: \"1s\"";
+    EXPECT_TRUE(allowed(always("servers: 3", second), always("servers: 2", "lasts: \"1ms\"")));
+    EXPECT_FALSE(allowed(always("servers: 3", second), always("servers: 3", "lasts: \"2s\"")));
+    EXPECT_FALSE(allowed(always("servers: 3", second), always("servers: 3", "")));
+    EXPECT_FALSE(
+        allowed(always("leader: true may_be_nobody: true", ""), always("leader: true", "")));
+    EXPECT_FALSE(allowed("duration: \"1s\"" + always("all: true", ""), always("all: true", "")));
+}
+
 TEST(Demands, AMajorityWorksWhenAStepWaits) {
     const std::string wait = "step { when { leader_exists: true } } ";
     const std::string crash = "step { crash { target { leader: true } } } ";

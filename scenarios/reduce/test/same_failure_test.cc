@@ -32,6 +32,16 @@ TEST(SameFailure, TooFewIsNotNone) {
     EXPECT_FALSE(fail_alike(many, "step { expect { operations_ok: 9000 } }"));
 }
 
+TEST(SameFailure, TheReasonStaysButNotItsServers) {
+    const std::string wait = R"(step { after: "50ms" mark {} }
+        step { when { operations_ok: 5 since_mark: true } within: "1s" })";
+    const auto crash = [&](const std::string& servers) {
+        return R"(step { at: "1s" crash { target { servers: )" + servers + " } } }" + wait;
+    };
+    EXPECT_TRUE(fail_alike("servers: 5 " + crash("[1, 2, 3]"), crash("[2, 3]")));
+    EXPECT_FALSE(fail_alike(crash("[2, 3]"), R"(step { at: "1s" stop_clients {} })" + wait));
+}
+
 TEST(SameFailure, AnOracleKeepsItsSiteAndItsVerdict) {
     const auto record = [](Verdict verdict, const char* site) {
         return RunRecord{.verdict = verdict,
