@@ -13,6 +13,7 @@
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/reproduction.h"
+#include "reports/steps.h"
 #include "sim/explain/shown_steps.h"
 #include "sim/record/oracles.h"
 
@@ -188,6 +189,28 @@ std::vector<Fact> facts_of(const Recording& recording, const Finding& finding) {
     return facts;
 }
 
+json timeline_json(const FailedTimeline& timeline) {
+    const auto row = [](const StepRecord& step) {
+        return json{{"number", step.number},        {"line", step.line},
+                    {"depth", step.depth},          {"text", printable(step.text)},
+                    {"state", name_of(step.state)}, {"time", step.at.nanos},
+                    {"event", step.event},          {"note", printable(step.note)}};
+    };
+    return {{"story", printable(timeline.story)},
+            {"fact", sentence(timeline.fact)},
+            {"reason", sentence(timeline.reason)},
+            {"count", timeline.steps_in_file},
+            {"rows", column(timeline.steps, row)}};
+}
+
+// The header of the page has the whole message.
+void shorten_to_step(const FailedTimeline& timeline, ShownStep* last) {
+    const auto failed = std::ranges::find(timeline.steps, StepState::Failed, &StepRecord::state);
+    last->title = failed == timeline.steps.end() ? "a step" : fmt::format("line {}", failed->line);
+    last->text = "fails: " + timeline.fact;
+    last->why.clear();
+}
+
 json finding_json(const Recording& recording, const Finding& finding) {
     const Dispute dispute = dispute_of(recording, finding);
     json facts = json::array();
@@ -215,8 +238,11 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
     const Finding* finding = main_finding(record);
     std::vector<ShownStep> shown = shown_steps(recording, steps, finding);
     if (finding != nullptr && !shown.empty() && shown.back().why.empty()) {
-        shown.back().why = rule_of(finding->oracle);
+        const std::string_view rule = rule_of(finding->oracle);
+        if (!rule.empty()) shown.back().why = fmt::format("against the rule: {}", rule);
     }
+    const FailedTimeline* timeline = failed_timeline(record);
+    if (timeline != nullptr && !shown.empty()) shorten_to_step(*timeline, &shown.back());
     Table types;
     Table logs;
     Table members;
@@ -229,6 +255,7 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
         {"replay", replay_command_line(session, entry)},
         {"run", reproduction_command(session, entry)},
         {"finding", finding == nullptr ? json() : finding_json(recording, *finding)},
+        {"timeline", timeline == nullptr ? json() : timeline_json(*timeline)},
         {"steps", steps_json(shown)},
         {"checks", column(checks_in_words(record.checks), sentence)},
         {"marks", marks_json(recording.marks)},

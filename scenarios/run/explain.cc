@@ -12,6 +12,7 @@
 #include "reports/record_format.h"
 #include "reports/reproduction.h"
 #include "sim/explain/recording.h"
+#include "sim/explain/shown_steps.h"
 #include "sim/explain/story.h"
 #include "worker.pb.h"
 
@@ -85,6 +86,10 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
     unjudged.oracles = false;
     run.engine.run(unjudged, run.seed, {.trace = &recorder, .observer = &recorder},
                    {.event = end, .describe = {}});
+    if (finding != nullptr) {
+        const StoryStep last = step_of(*finding);
+        recorder.mark_finding(finding->event, last.places[0].server, last.fact.what);
+    }
     const std::vector<StoryStep> steps = steps_of(recorder.all(), finding);
     std::vector<Operation> history;
     if (format.shows_clients) {

@@ -75,6 +75,15 @@ std::optional<uint32_t> Recording::find(uint64_t event, ServerId server) const {
     return static_cast<uint32_t>(mark - marks.begin());
 }
 
+void Recorder::mark_finding(uint64_t event, ServerId server, const std::string& words) {
+    if (event != event_ || (server && recording_.find(event, server))) return;
+    std::vector<Recording::Mark>& marks = recording_.marks;
+    if (recording_.find(event, server) != marks.size() - 1) {
+        marks.push_back({event, at_, server, MarkKind::Check, words, {}});
+    }
+    recording_.finding = static_cast<uint32_t>(marks.size() - 1);
+}
+
 Recording Recorder::take() {
     std::map<std::pair<SessionId, uint64_t>, uint64_t> told;
     for (const Said& said : all().messages.all()) {

@@ -79,6 +79,8 @@ struct Recording {
     std::vector<Entry> entries;  // those that were written in the recorded time
     std::string last_message;    // the last one that arrived, in words
 
+    std::optional<uint32_t> finding;  // the mark that Recorder::mark_finding has added
+
     // Nothing if the recording has no such mark.
     std::optional<uint32_t> find(uint64_t event, ServerId server) const;
 };
@@ -89,6 +91,9 @@ class Recorder : public Moments {
     // in `also`.
     explicit Recorder(uint64_t from = 1, std::set<uint64_t> also = {})
         : from_(from), also_(std::move(also)) {}
+    // A finding may come in an event that no server handles, for example when a time is over. If it
+    // is the last event and has no mark at `server`, this adds one after all others.
+    void mark_finding(uint64_t event, ServerId server, const std::string& words);
     // Call this once, after the run.
     Recording take();
 

@@ -97,6 +97,16 @@ std::vector<ShownStep> shown_steps(const Recording& recording, const std::vector
         const bool same = step.fact.event == last.fact.event && step.fact.who == last.fact.who;
         if (!same) add_step(recording, step, finding, &steps);
     }
+    if (recording.finding) {
+        const uint32_t mark = *recording.finding;
+        if (!steps.empty() && steps.back().mark == mark) {
+            last.fact.what = steps.back().text + "; " + last.fact.what;
+            steps.pop_back();
+        }
+        steps.push_back(
+            {last.fact.who, last.fact.what, contradiction(*finding, last.fact), mark, {mark}});
+        return steps;
+    }
     ServerEvent& place = last.places[0];
     if (!recording.find(place.event, place.server) && !recording.marks.empty()) {
         // The last event of this server; if it names none, that of any.

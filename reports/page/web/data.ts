@@ -14,6 +14,14 @@ export interface Finding {
   server: number; index: number; first: number; last: number; own: number; chosen: number;
 }
 
+// A step of the scenario's file. `number` counts them from 1; `depth` is the number of repeats around it.
+export interface Row {
+  number: number; line: number; depth: number; text: string; note: string;
+  state: 'done' | 'failed' | 'waiting' | 'not reached'; time: number; event: number;
+}
+// Of a long file, `rows` has only some of the `count` steps.
+export interface Timeline { story: string; fact: string; reason: string; count: number; rows: Row[] }
+
 interface States {
   mark: number[];  // since when; differences
   role: number[];  // 0: down; see Role
@@ -27,6 +35,7 @@ export interface Data {
   scenario: string; story: string; seed: string; verdict: string; events: number;
   replay: string; run: string;  // commands
   finding: Finding | null;
+  timeline: Timeline | null;  // only if a step of the scenario has failed
   steps: Step[];
   checks: string[];  // what was checked, and what was not
   marks: { event: number[]; time: number[]; server: number[]; kind: number[]; words: string[] };  // event, time: differences
@@ -43,9 +52,12 @@ export interface Data {
   members: string[];
 }
 
+// The notation of a joint configuration is {new voters}&&{old voters}.
+const withJointInWords = (text: string) => text.replace(/(\{[\d,]+\})&&(\{[\d,]+\})/g, 'changing from $2 to $1');
+
 export async function load(): Promise<Data> {
   const text = atob(document.getElementById('data')!.textContent!.trim());
   const bytes = Uint8Array.from(text, (c) => c.charCodeAt(0));
   const unpacked = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
-  return JSON.parse(await new Response(unpacked).text());
+  return JSON.parse(withJointInWords(await new Response(unpacked).text()));
 }

@@ -1,7 +1,7 @@
 // The space-time diagram: a lane for each server, time to the right.
 import { Axis } from './axis';
 import { nameClients, paintClients } from './clients';
-import { Kind, kRoles, Role, Run, timeText, upTo } from './model';
+import { Kind, kRoles, Role, Run, timeTexts, upTo } from './model';
 import { Context, font, halo, line } from './pen';
 import { paintStory } from './story';
 import { hue, Theme } from './theme';
@@ -190,7 +190,7 @@ function times(context: Context, scene: Scene): void {
     context.textAlign = 'left';
     const when = run.data.steps.map((step) => run.time[step.mark]);
     const apart = Math.min(...when.slice(1).map((t, i) => t - when[i] || Infinity), run.time[run.count - 1] / 100);
-    when.forEach((t, at) => context.fillText(timeText(t, apart), axis.columns[at].left + 10, 7));
+    timeTexts(when, Math.min(apart, run.time[run.end] / 2000)).forEach((text, at) => context.fillText(text, axis.columns[at].left + 10, 7));
   }
   context.globalAlpha = axis.all;
   context.textAlign = 'center';
@@ -200,8 +200,9 @@ function times(context: Context, scene: Scene): void {
     ticks.push([x, run.time[Math.min(run.count - 1, Math.max(0, Math.round(axis.markAt(x))))]]);
   }
   const least = Math.min(...ticks.slice(1).map(([, t], i) => t - ticks[i][1] || Infinity));
-  for (const [x, t] of ticks) {
-    context.fillText(timeText(t, least), x, 7);
+  const texts = timeTexts(ticks.map(([, t]) => t), least);
+  for (const [at, [x]] of ticks.entries()) {
+    context.fillText(texts[at], x, 7);
     line(context, x, 14, x, 18);
   }
   context.globalAlpha = 1;

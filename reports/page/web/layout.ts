@@ -13,6 +13,7 @@ export function arrange(run: Run, printed = false): void {
   root.classList.toggle('printed', printed);
   const clients = narrow ? 0 : clientsHeight(run);
   const [rest, least] = narrow ? [372, 44] : [580, 50], height = printed ? 900 : innerHeight;
-  root.style.setProperty('--lane', `${Math.round(Math.min(90, Math.max(least, (height - rest - clients) / servers)))}px`);
+  const file = Math.min(210, 21 * (run.data.timeline?.rows.length ?? 0));  // its steps; see .file in style.css
+  root.style.setProperty('--lane', `${Math.round(Math.min(90, Math.max(least, (height - rest - clients - file) / servers)))}px`);
   root.style.setProperty('--clients', `${clients}px`);
 }

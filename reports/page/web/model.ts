@@ -103,9 +103,9 @@ export class Run {
   // The message that arrived at a mark, if there was one.
   arrived(m: number): number | undefined { return this.arrivals.get(m); }
 
-  // After mark m; nothing before the first start.
+  // After the event of mark m, which may have later marks; nothing before the first start.
   state(server: number, m: number): State | null {
-    const at = upTo(this.since[server], m) - 1;
+    const at = upTo(this.since[server], upTo(this.event, this.event[m]) - 1) - 1;
     return at < 0 ? null : this.stateNumber(server, at);
   }
 
@@ -155,9 +155,17 @@ export class Run {
   }
 }
 
-// `step`: how much apart times are that must be told from one another.
+// `step`: how much apart times are that must be told from one another. There are at most four digits.
 export function timeText(nanos: number, step = nanos / 2000): string {
-  const [unit, name] = nanos < 1e9 ? [1e6, 'ms'] : [1e9, 's'];
-  const digits = Math.min(6, Math.max(0, Math.ceil(-Math.log10(Math.max(1, step) / unit))));
+  const [unit, name] = nanos && nanos < 1e3 ? [1, 'ns'] : nanos && nanos < 1e6 ? [1e3, 'µs'] : nanos < 999.95e6 ? [1e6, 'ms']
+    : nanos < 9999.5e9 ? [1e9, 's'] : [3600e9, 'h'];
+  const whole = String(Math.floor(Number((nanos / unit).toPrecision(4)))).length;
+  const digits = Math.max(0, Math.min(4 - whole, Math.ceil(-Math.log10(Math.max(1, step) / unit))));
   return `${(nanos / unit).toFixed(nanos ? digits : 0)} ${name}`;
+}
+
+// For times in a row. One that would look like the one before it is given as the difference.
+export function timeTexts(times: number[], step: number): string[] {
+  const texts = times.map((t) => timeText(t, step));
+  return texts.map((text, i) => (text === texts[i - 1] && times[i] > times[i - 1] ? `+${timeText(times[i] - times[i - 1])}` : text));
 }

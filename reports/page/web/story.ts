@@ -8,6 +8,7 @@ const kBox = 15;
 
 export function paintStory(context: Context, scene: Scene): void {
   messages(context, scene);
+  crashes(context, scene);
   marks(context, scene);
   if (scene.axis.all < 0.5) chips(context, scene);
   numbers(context, scene);
@@ -48,17 +49,29 @@ function lostMessage(context: Context, theme: Theme, x0: number, y0: number, x1:
   cross(context, x1, y1, 3.5);
 }
 
+// Every crash, also one that the story does not tell, as far as there is room.
+function crashes(context: Context, scene: Scene): void {
+  const { run, axis, theme } = scene;
+  context.strokeStyle = theme.ink;
+  context.lineWidth = 2.5;
+  for (const server of run.servers) {
+    let free = -Infinity;
+    for (const m of run.of[server]) {
+      if (run.kind[m] !== Kind.Crash) continue;
+      const x = axis.x(m);
+      if (x < free && !run.stepOf.has(m)) continue;
+      cross(context, x, laneY(scene, server), 6);
+      free = x + 16;
+    }
+  }
+}
+
 function marks(context: Context, scene: Scene): void {
   const { run, axis, theme } = scene;
   for (const m of run.story) {
-    if (!run.server[m]) continue;
+    if (!run.server[m] || run.kind[m] === Kind.Crash) continue;
     const x = axis.x(m), y = laneY(scene, run.server[m]);
     context.strokeStyle = theme.ink;
-    if (run.kind[m] === Kind.Crash) {
-      context.lineWidth = 2.5;
-      cross(context, x, y, 6);
-      continue;
-    }
     const start = run.kind[m] === Kind.Start;
     context.beginPath();
     context.arc(x, y, start ? 5 : 3.5, 0, 7);

@@ -55,6 +55,15 @@ const click = async (selector) => {
 };
 const text = (selector) => value(`document.querySelector('${selector}')?.textContent`);
 
+// The page must be at the event and the time of the step that has failed.
+async function testFailedStep() {
+  assert.match(await text('.file .wrong code'), /^step \{/);
+  assert.match(await text('.rule'), /^Failed story: “./);
+  assert((await text('.top p')).endsWith(` · ${await text('.file .wrong button')}`), 'the page has the time of the failed step');
+  assert.match(await text('.steps li:last-child strong'), /^Line \d+$/);
+  assert.doesNotMatch(await text('main'), /&&|(\d\.?){5} [mµ]?s\b/, 'no notation of joint configurations, and short times');
+}
+
 try {
   const { targetId } = await call('Target.createTarget', { url: `file://${resolve(file)}` });
   session = (await call('Target.attachToTarget', { targetId, flatten: true })).sessionId;
@@ -70,6 +79,7 @@ try {
   })()`) > 10000, 'the diagram is empty');
 
   assert.match(await text('.checks'), /^Checked: /);
+  if (await text('.file')) await testFailedStep();
   const event = () => value('location.hash');
   await press('2');
   const second = await event();

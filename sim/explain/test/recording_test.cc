@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "sim/explain/shown_steps.h"
 #include "sim/simulation.h"
 
 namespace wavetank {
@@ -58,6 +59,22 @@ TEST(Recording, KnowsWhatAnEntrySaysAndWhoWasTold) {
     for (const auto& [server, states] : run.states) {
         EXPECT_EQ(states.back().term_at(entry->index), entry->term) << server.value();
     }
+}
+
+// No server handles the event in which the time for the recovery is over.
+TEST(Recording, AFindingStandsAtItsOwnEvent) {
+    wavetank::Setup setup;
+    setup.oracles = false;
+    setup.duration = milliseconds(50);
+    setup.liveness.leader_within = milliseconds(20);
+    Recorder recorder;
+    const Finding finding =
+        run_simulation(setup, 1, {.trace = &recorder, .observer = &recorder}).findings.at(0);
+    recorder.mark_finding(finding.event, step_of(finding).places[0].server, "");
+    const Recording run = recorder.take();
+    const Recording::Mark& mark = run.marks.at(shown_steps(run, {}, &finding).back().mark);
+    EXPECT_EQ(mark.event, finding.event);
+    EXPECT_EQ(mark.at, finding.at);
 }
 
 TEST(Recording, KeepsOnlyTheEventsThatItShould) {
