@@ -67,9 +67,9 @@ async function testFailedStep() {
 try {
   const { targetId } = await call('Target.createTarget', { url: `file://${resolve(file)}` });
   session = (await call('Target.attachToTarget', { targetId, flatten: true })).sessionId;
-  for (let tries = 0; !(await text('h1')); ++tries) {
+  for (let tries = 0; !(await text('h1').catch(() => null)); ++tries) {  // a call fails while the page is loaded
     assert(tries < 100, 'the page shows nothing');
-    await value('new Promise((done) => setTimeout(done, 100))');
+    await new Promise((done) => setTimeout(done, 100));
   }
   await press('Shift');
   if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot')).data, 'base64'));
