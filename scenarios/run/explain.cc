@@ -14,6 +14,7 @@
 #include "reports/record_format.h"
 #include "reports/reproduction.h"
 #include "sim/explain/recording.h"
+#include "sim/explain/shown_steps.h"
 #include "sim/explain/story.h"
 #include "worker.pb.h"
 
@@ -157,11 +158,17 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
     const uint64_t end = last_event_to_show(entry.record);
     std::set<uint64_t> story;
     for (const Fact& fact : entry.record.story) story.insert(fact.event);
+    // A step may fail before the first event.
+    if (finding != nullptr && finding->oracle == kTimelineOracle) story.insert(finding->event);
     Recorder recorder(end > kEventsKept ? end - kEventsKept : 1, std::move(story));
     Setup unjudged = run.setup;
     unjudged.oracles = false;
     run.engine.run(unjudged, run.seed, {.trace = &recorder, .observer = &recorder},
                    {.event = end, .describe = {}});
+    if (finding != nullptr) {
+        const StoryStep last = step_of(*finding);
+        recorder.mark_finding(finding->event, last.places[0].server, last.fact.what);
+    }
     const std::vector<StoryStep> steps =
         steps_of(recorder.all(), finding, runs_application(run.setup));
     std::vector<Operation> history;
