@@ -14,6 +14,7 @@
 #include "reports/facts.h"
 #include "reports/failure_folder.h"
 #include "reports/reproduction.h"
+#include "reports/steps.h"
 
 namespace wavetank {
 namespace {
@@ -48,6 +49,7 @@ std::string findings_text(const Session& session, const RunEntry& entry) {
             out += fmt::format("  {}\n", line);
         }
     }
+    out += story_and_steps(entry.record);
     const std::string page = page_of_failure(session, entry.record);
     if (!page.empty()) out += fmt::format("what happened, for a browser: {}\n", page);
     if (!entry.file.empty()) out += fmt::format("scenario file: {}\n", entry.file);

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/text.h"
 
@@ -75,12 +76,19 @@ void Outline::on_event(const TraceEvent& event) {
     if (event.server) words = fmt::format("server {} {}", event.server.value(), words);
     const bool is_new_step = event.kind == TraceKind::Step;
     if (!items_.empty() && items_.back().event == event.number && !is_new_step && !is_leader) {
-        items_.back().parts.push_back(std::move(words));
+        // What a step does takes the place of its text.
+        Item& item = items_.back();
+        if (!item.label.empty()) {
+            item.parts.clear();
+            words = std::exchange(item.label, "") + ": " + words;
+        }
+        item.parts.push_back(std::move(words));
         return;
     }
     Sort sort = is_fault && event.topic != TraceTopic::Recovery ? Sort::Fault : Sort::Step;
     if (is_leader) sort = event.topic == TraceTopic::Elected ? Sort::Leader : Sort::StepDown;
     items_.push_back({sort, event.number, event.at, {std::move(words)}});
+    if (is_new_step) items_.back().label = printable(event.gist);
 }
 
 // Without the ends of leaderships, and with one item for all faults between two others.

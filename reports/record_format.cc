@@ -92,7 +92,46 @@ void fill(format::Finding& out, const Finding& finding) {
     out.set_site(printable(finding.site));
 }
 
+void fill(format::FailedTimeline& out, const FailedTimeline& timeline) {
+    out.set_story(printable(timeline.story));
+    out.set_fact(printable(timeline.fact));
+    out.set_reason(printable(timeline.reason));
+    out.set_signature(printable(timeline.signature));
+    out.set_steps_in_file(timeline.steps_in_file);
+    for (const StepRecord& step : timeline.steps) {
+        format::StepRecord& added = *out.add_steps();
+        added.set_number(step.number);
+        added.set_line(step.line);
+        added.set_depth(step.depth);
+        added.set_text(printable(step.text));
+        added.set_state(name_of(step.state));
+        added.set_at_nanos(step.at.nanos);
+        added.set_event(json_number(step.event));
+        added.set_note(printable(step.note));
+        for (const ServerId server : step.servers) added.add_servers(server.value());
+    }
+}
+
+FailedTimeline timeline_from(const format::FailedTimeline& in) {
+    FailedTimeline timeline{in.story(), in.fact(), in.reason(), in.signature(), in.steps_in_file()};
+    for (const format::StepRecord& step : in.steps()) {
+        StepRecord& added = timeline.steps.emplace_back(StepRecord{.number = step.number(),
+                                                                   .line = step.line(),
+                                                                   .depth = step.depth(),
+                                                                   .text = step.text(),
+                                                                   .at = Instant{step.at_nanos()},
+                                                                   .event = step.event(),
+                                                                   .note = step.note()});
+        for (const StepState state : {StepState::Waiting, StepState::Done, StepState::Failed}) {
+            if (step.state() == name_of(state)) added.state = state;
+        }
+        for (const uint32_t server : step.servers()) added.servers.emplace_back(server);
+    }
+    return timeline;
+}
+
 void fill(format::RunRecord& out, const RunRecord& record) {
+    if (record.timeline) fill(*out.mutable_timeline(), *record.timeline);
     out.set_scenario(printable(record.scenario));
     out.set_seed(record.seed);
     out.set_verdict(name_of(record.verdict));
@@ -167,6 +206,7 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
         record.checks.push_back({check.what(), check.missing_because()});
     }
     record.digest = *digest;
+    if (in.has_timeline()) record.timeline = timeline_from(in.timeline());
     for_each_number(record, [&](uint64_t& value, const char* name, const auto* field) {
         for (const format::Count& count : in.other_counts()) {
             if (count.name() == name) value = count.value();

@@ -12,6 +12,7 @@
 #include "reports/checks.h"
 #include "reports/facts.h"
 #include "reports/reproduction.h"
+#include "reports/steps.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -193,12 +194,14 @@ std::string runs_of(const Cause& cause) {
 // `left_out`: the number of events at the beginning of the story that are not shown.
 std::string first_cause_text(const Session& session, const Cause& cause, std::size_t left_out) {
     const RunEntry& run = *cause.runs[0];
-    std::string out = paragraph(words_of_rule(cause.oracle, cause.verdict));
+    const std::string own = failed_story(run.record);
+    std::string out = paragraph(own.empty() ? words_of_rule(cause.oracle, cause.verdict) : own);
     if (cause.verdict == Verdict::Fail && kind_of(cause.oracle) == RuleKind::Conformance) {
         out += paragraph("Another correct Raft may differ here; try it with --no-conformance.");
     }
     if (session.runs.size() > 1) out += paragraph(runs_of(cause));
     if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding);
+    if (!own.empty()) out += "\n" + indented(steps_table(run.record, kStepsOnScreen), kIndent);
     const std::vector<Fact> story(run.record.story.begin() + static_cast<std::ptrdiff_t>(left_out),
                                   run.record.story.end());
     if (!story.empty()) {

@@ -9,6 +9,7 @@
 #include "reports/checks.h"
 #include "reports/facts.h"
 #include "reports/reproduction.h"
+#include "reports/steps.h"
 
 namespace wavetank {
 namespace {
@@ -139,6 +140,7 @@ std::string problem_text(const Session& session, const RunEntry& entry) {
         fmt::format("{} {} seed {}\n", record.verdict == Verdict::Fail ? "FAILED" : "UNKNOWN",
                     record.scenario, record.seed);
     for (const Finding& finding : record.findings) out += finding_text(finding);
+    out += indented(story_and_steps(record), "  ");
     out += fmt::format("  reproduce: {}\n", reproduction_command(session, entry));
     return out;
 }

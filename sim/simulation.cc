@@ -186,6 +186,10 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
         cut_short(transfer->label + ": the system does not support leadership transfers");
         return;
     }
+    if (const std::string need = needs_for_single_servers(setup_); !need.empty()) {
+        cut_short("the scenario needs " + need);
+        return;
+    }
     timeline_.start();
 }
 
@@ -232,6 +236,7 @@ bool Simulation::Impl::step() {
     if (meter_) meter_->look();
     // Also without oracles: a request ends a turn, and the story of a failure needs the same run.
     if (abilities_.guards_admin_requests) operator_.look();
+    if (timeline_.watching()) timeline_.look();
     if (health_version_ != world_.condition_version()) update_health();
     if (options_.event_digests != nullptr) options_.event_digests->push_back(world_.digest());
     if (options_.events != nullptr) *options_.events = world_.counts().events;
@@ -300,6 +305,7 @@ void Simulation::Impl::end_of_duration() {
 }
 
 void Simulation::Impl::heal() {
+    timeline_.end_of_faults();
     if (meter_) meter_->stop();
     if (nemesis_) nemesis_->stop();
     if (setup_.oracles) judge_.on_conditions(false);
@@ -592,6 +598,7 @@ RunRecord Simulation::Impl::finish() {
     record.highest_term = of_scenario.term;
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
+    record.timeline = timeline_.failure(setup_.story);
     record.missed_targets = timeline_.missed_targets();
     if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
     record.missed_targets.steps += idle_faults_.allowed.steps;

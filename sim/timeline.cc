@@ -185,10 +185,17 @@ void Timeline::advance() {
         if (position_ == steps_.size()) return;
         condition_started_ = false;
         previous_done_ = parts_.world.now();
+        if (parts_.world.tracing() && step.written) trace_step(step);
         log_.set_done(position_++, moment());
         carry_out(step);
         look();
     }
+}
+
+void Timeline::trace_step(const Step& step) {
+    World::TraceLine line{TraceKind::Step, {}, {}};
+    line.gist = step.label;
+    parts_.world.trace(std::move(line), labelled(step, step.written->text));
 }
 
 void Timeline::look() {

@@ -69,6 +69,7 @@ class Timeline {
     };
 
     bool due(const Step& step);
+    void trace_step(const Step& step);
     void remind(Instant when);
     void repeat_transfer(const Expect& awaited);
     void carry_out(const Step& step);

@@ -31,6 +31,8 @@ Duration longest_run(const Setup& setup) {
         if (step.after) through = through + *step.after;
         if (step.at) through = std::max(through, *step.at);
         if (step.when) through = through + step.within;
+        const auto* always = step.action ? std::get_if<Always>(&*step.action) : nullptr;
+        if (always != nullptr && always->lasts) through = through + *always->lasts;
     }
     Duration all = std::max(through, setup.duration) + kPolling;
     if (setup.liveness.owed) {

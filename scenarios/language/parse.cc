@@ -13,6 +13,7 @@
 #include "scenarios/language/measure_fields.h"
 #include "scenarios/language/setup_fields.h"
 #include "scenarios/language/sizes.h"
+#include "scenarios/language/step_texts.h"
 #include "scenarios/language/timeline.h"
 #include "sim/start.h"
 #include "sim/workload/clients.h"
@@ -107,6 +108,10 @@ Result<Setup> parse_scenario(std::string_view text, std::string_view file_name) 
     Result<Setup> setup =
         read_text_format<Setup>(scenario_file(text, file_name),
                                 [&](const Block& file) { return read_setup(file, file_name); });
+    if (setup.ok()) {
+        std::string plain(text);
+        if (!make_plain(plain, kScenarioText)) quote_steps(plain, setup.value().timeline);
+    }
     if (setup.ok() || !parse_deployment(text, file_name).ok()) return setup;
     return Error{
         fmt::format("{}:1:1: error: this is not a scenario: it describes a real cluster, "

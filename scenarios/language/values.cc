@@ -8,6 +8,7 @@
 #include "core/base/letters.h"
 #include "core/config/deployment.h"
 #include "scenarios/language/names.h"
+#include "scenarios/language/server_names.h"
 
 namespace wavetank {
 namespace {
@@ -193,6 +194,7 @@ void read_value(const Block& parent, const char* field, Target* target) {
     const Block block = parent.child(field);
     *target = Target();
     block.read("may_be_nobody", &target->may_be_nobody);
+    read_names(block, target);
     const std::string role = block.chosen("role");
     if (block.has("servers")) {
         if (role.empty()) {
@@ -232,6 +234,7 @@ void print_value(TextTree* tree, const char* field, const Target& target) {
             block.add(role.name, true);
         }
     }
+    print_names(target, &block);
     if (target.may_be_nobody) block.add("may_be_nobody", true);
     tree->add(field, std::move(block));
 }

@@ -5,6 +5,6 @@ wavetank_layer(NAME scenarios/run
             worker_pool.cc worker_process.cc
     DEPS core/application core/applications/key_value core/base core/process reports reports/export
          scenarios/generate scenarios/language sim sim/explain sim/kernel sim/library sim/record
-         sim/workload
+         sim/fault sim/workload
     LIBS fmt::fmt
     PROTOS worker.proto)

@@ -14,6 +14,7 @@
 #include "scenarios/run/failed_step.h"
 #include "scenarios/run/scenario_libraries.h"
 #include "sim/explain/story.h"
+#include "sim/fault/targets.h"
 #include "sim/systems.h"
 #include "sim/workload/generator.h"
 
@@ -23,7 +24,7 @@ namespace {
 // True if the timeline expects at most so many of these.
 bool limits(const Setup& setup, Metric metric) {
     return std::any_of(setup.timeline.begin(), setup.timeline.end(), [&](const Step& step) {
-        const auto* expected = step.action ? std::get_if<Expect>(&*step.action) : nullptr;
+        const auto* expected = step.action ? question_of(*step.action) : nullptr;
         return expected != nullptr && expected->metric == metric && expected->max < UINT64_MAX;
     });
 }
@@ -86,6 +87,7 @@ Result<Setup> SimulationEngine::parse(std::string_view text, const std::string& 
 
 std::string SimulationEngine::need_of(const Setup& setup) const {
     if (!system_.empty()) return needs_own_core(setup);
+    if (std::string need = needs_for_single_servers(setup); !need.empty()) return need;
     if (examples_.empty() || setup.workload.commands != examples_) return "";
     if (setup.workload.value_bytes > 0 || limits(setup, Metric::Bytes)) {
         return "the key-value store, because it depends on the sizes of the values";

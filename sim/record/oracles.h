@@ -183,7 +183,7 @@ inline constexpr OracleRule kOracleRules[] = {
     {kStatus, RuleKind::Conformance,
      "A server tells operators the truth about itself and the members."},
     {"timeline", RuleKind::Liveness,
-     "The cluster does what the scenario expects, in the given time."},
+     "The cluster must do what the scenario expects, in the given time."},
     {kTruncation, RuleKind::Safety,
      "A server removes only log entries that conflict with the leader's log."},
     {kVoteTruth, RuleKind::Safety,

@@ -51,7 +51,7 @@ struct TraceEvent {
     FaultKind fault = FaultKind::Process;
     std::vector<ServerId> concerned = {};  // by a fault of the network
     TraceTopic topic = TraceTopic::None;
-    std::string gist = {};  // of Elected and StepsDown: "leads term 3"
+    std::string gist = {};  // of Elected and StepsDown: "leads term 3"; of a Step: its label
 };
 
 class TraceSink {

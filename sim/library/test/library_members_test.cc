@@ -110,7 +110,8 @@ TEST_F(LibraryMembersTest, OpenOrdersNeverRemoveAllVoters) {
     EXPECT_TRUE(ask_for({1}));
     EXPECT_FALSE(ask_for({2}));
     EXPECT_THAT(stage.orders, ElementsAre(Pair(WT_REMOVE, 2)));
-    EXPECT_THAT(faults_->refusals(), HasSubstr("it would leave no voter"));
+    EXPECT_THAT(faults_->requests().why_not(RequestKind::ChangeMembers, true).value().words,
+                HasSubstr("it would leave no voter"));
 }
 
 TEST_F(LibraryMembersTest, RandomOrdersTogetherLeaveEnoughVoters) {
