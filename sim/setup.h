@@ -14,6 +14,7 @@
 #include "sim/check/linearizability/check.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/nemesis_setup.h"
+#include "sim/record/known_failure.h"
 #include "sim/regions.h"
 #include "sim/system_setup.h"
 #include "sim/workload/workload.h"
@@ -146,6 +147,8 @@ struct Setup {
     std::vector<std::string> notices;
     // The seeds that are always run, for example because they once failed. Without effect on a run.
     std::vector<uint64_t> seeds;
+    // Their findings do not make a run fail.
+    std::vector<KnownFailure> known_failures;
 
     Regions regions;
     MeasureSetup measure;

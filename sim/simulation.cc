@@ -65,6 +65,12 @@ bool tests_without_clients(const Setup& setup) {
                        [](const Step& step) { return step.when.has_value(); });
 }
 
+std::vector<std::string> rule_ids() {
+    std::vector<std::string> ids;
+    for (const OracleRule& rule : kOracleRules) ids.emplace_back(rule.oracle);
+    return ids;
+}
+
 class Simulation::Impl {
  public:
     Impl(const Setup& setup, uint64_t seed, const RunOptions& options);
@@ -169,6 +175,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
                  setup.beyond_limit, meter_.get()},
                 setup.timeline) {
     findings_.tell(options.on_finding);
+    findings_.expect(setup.known_failures);
     if (options.faults != nullptr || setup.nemesis) faults_.log_to(&fault_log_);
     judge_.attach(world_, clients_.history());
     reset_sometimes();
@@ -236,7 +243,7 @@ bool Simulation::Impl::step() {
     if (options_.events != nullptr) *options_.events = world_.counts().events;
     // The first violation ends the run. Later ones would only follow from it, and could crash the
     // process before the first one is reported.
-    if (findings_.verdict() == Verdict::Fail) phase_ = Phase::Over;
+    if (findings_.ends_run()) phase_ = Phase::Over;
     if (phase_ != Phase::Over) look_at_limits();
     return phase_ != Phase::Over;
 }
@@ -291,6 +298,8 @@ void Simulation::Impl::give_up(const std::string& why) {
 // The faults last for `duration`, and at least until the timeline is finished.
 void Simulation::Impl::end_of_duration() {
     duration_over_ = true;
+    // Nothing else continues the timeline after a backup or a restore that has failed.
+    if (findings_.has_known("timeline")) timeline_.advance();
     if (timeline_.finished()) {
         heal();
     } else {
@@ -435,7 +444,8 @@ void Simulation::Impl::fail_liveness() {
 }
 
 FinalState Simulation::Impl::final_state() const {
-    FinalState state{.rests = setup_.liveness.owed && !setup_.beyond_limit};
+    const bool is_stuck = findings_.has_known("liveness") || findings_.has_known("progress");
+    FinalState state{.rests = setup_.liveness.owed && !setup_.beyond_limit && !is_stuck};
     const bool equal = questions_.all_caught_up();
     const Configuration& members = present_configuration(world_);
     for (uint32_t i = 0; i < world_.servers(); ++i) {
@@ -457,7 +467,7 @@ bool Simulation::Impl::decide_by_log() {
     Setup again = setup_;
     again.judged_by_log = true;
     for (const Finding& finding : run_simulation(again, seed_).findings) {
-        if (finding.verdict == Verdict::Fail && kind_of(finding.oracle) == RuleKind::Safety) {
+        if (finding.verdict != Verdict::Unknown && kind_of(finding.oracle) == RuleKind::Safety) {
             findings_.report(finding.oracle, finding.message, finding.facts);
         }
     }
@@ -510,7 +520,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
         for (uint32_t i = 0; i < world_.servers(); ++i) restarted |= world_.node(i).starts() > 1;
         checks.made_if(restarted, "the library of --upgrade", "no server started again");
     }
-    if (!findings_.empty() || phase_ != Phase::Over || cut_short_) return;
+    if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
     // Our own core must carry out such requests after the recovery; a library need not answer them.
     if (setup_.nemesis && !abilities_.guards_admin_requests) {
         const RunCounts& counts = world_.counts();
@@ -532,10 +542,10 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
 
 std::vector<Check> Simulation::Impl::judge() {
     const bool over = phase_ == Phase::Over && !cut_short_;
-    const bool failed = !findings_.empty();
+    const bool failed = findings_.ends_run();
     Checks checks;
     if (!setup_.oracles) {
-        if (over && !failed) {
+        if (over && findings_.empty()) {
             findings_.unknown("judgement",
                               "the scenario has oracles: false, so nothing was checked");
         }
@@ -555,7 +565,7 @@ std::vector<Check> Simulation::Impl::judge() {
         // One server is enough for a run: the others have the same storage.
         world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
         judge_history(checks);
-        judge_evidence();
+        if (findings_.known().empty()) judge_evidence();
         return checks.take();
     }
     checks.skipped(kCheckOfStates, cut_off);
@@ -578,6 +588,7 @@ RunRecord Simulation::Impl::finish() {
     if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
     if (meter_) *options_.figures = meter_->take();
     record.findings = findings_.kept();
+    for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();
     record.ended = world_.now();
     const Figures of_scenario = until_operator_ ? *until_operator_ : figures();

@@ -77,6 +77,9 @@ class Simulation {
 // still give a lease) can leave no time for an answer.
 bool tests_without_clients(const Setup& setup);
 
+// The ids of all rules (sim/record/oracles.h).
+std::vector<std::string> rule_ids();
+
 // Performs a whole run.
 RunRecord run_simulation(const Setup& setup, uint64_t seed, const RunOptions& options = {});
 

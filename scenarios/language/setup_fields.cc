@@ -18,6 +18,7 @@
 #include "scenarios/language/names.h"
 #include "scenarios/language/region_fields.h"
 #include "scenarios/language/values.h"
+#include "sim/simulation.h"
 #include "sim/start.h"
 #include "sim/workload/templates.h"
 
@@ -255,6 +256,30 @@ void read_matrix(const Block& block, std::vector<std::string>* leave_out) {
     }
 }
 
+void read_known_failure(const Block& block, std::vector<KnownFailure>* all) {
+    KnownFailure failure;
+    if (!block.given("rule") || !block.read("rule", &failure.rule)) return;
+    if (block.read("message", &failure.message) && failure.message.empty()) {
+        return block.error("message", "message is empty; leave it out if any message is meant");
+    }
+    block.read("reason", &failure.reason);
+    block.read("ends_run", &failure.ends_run);
+    const std::optional<Error> mistake = mistake_in(failure);
+    if (mistake && !block.damaged()) block.error("rule", mistake->message);
+    all->push_back(std::move(failure));
+}
+
+void print_known_failures(const std::vector<KnownFailure>& all, TextTree* tree) {
+    for (const KnownFailure& failure : all) {
+        TextTree block;
+        block.add("rule", failure.rule);
+        if (!failure.message.empty()) block.add("message", failure.message);
+        if (!failure.reason.empty()) block.add("reason", failure.reason);
+        if (failure.ends_run) block.add("ends_run", true);
+        tree->add("known_failure", std::move(block));
+    }
+}
+
 // Reports an error if no server may lead.
 void check_somebody_leads(const Block& file, const Setup& setup) {
     const Configuration members = initial_members(setup);
@@ -312,6 +337,8 @@ void read_setup_fields(const Block& file, Setup* setup) {
     read_regions(file, setup);
     list_end(f);
     check_end(file, *setup);
+    for (const Block& block : file.children("known_failure"))
+        read_known_failure(block, &setup->known_failures);
     if (file.has("matrix")) read_matrix(file.child("matrix"), &setup->matrix_leave_out);
 }
 
@@ -330,11 +357,44 @@ void print_conditions(const Setup& given, TextTree* tree) {
 void print_end(const Setup& setup, TextTree* tree) {
     const Setup usual;
     list_end(FieldPrinter<Setup>(tree, setup, usual, *scenario::Scenario::descriptor()));
+    print_known_failures(setup.known_failures, tree);
     print_measure(setup.measure, tree);
     if (setup.matrix_leave_out.empty()) return;
     TextTree matrix;
     matrix.add("leave_out", setup.matrix_leave_out);
     tree->add("matrix", std::move(matrix));
+}
+
+std::optional<Error> mistake_in(const KnownFailure& failure) {
+    const std::string& rule = failure.rule;
+    const std::vector<std::string> ids = rule_ids();
+    if (std::find(ids.begin(), ids.end(), rule) == ids.end()) {
+        const std::string meant = nearest(rule, ids);
+        return Error{fmt::format("there is no rule \"{}\"; {}", rule,
+                                 meant.empty() ? "a failure prints its rule before its message"
+                                               : fmt::format("did you mean \"{}\"?", meant))};
+    }
+    if (rule == "judgement" || rule == "determinism") {
+        return Error{fmt::format(
+            "\"{}\" cannot be a known failure, because such a run has no verdict to rely on",
+            rule)};
+    }
+    if ((failure.message + failure.reason).find_first_of("\n\r") != std::string::npos) {
+        return Error{"message and reason of a known failure have one line each"};
+    }
+    const bool is_blank = failure.message.find_first_not_of(" \t") == std::string::npos;
+    if (is_blank && (rule == "crash" || rule == "timeline")) {
+        return Error{fmt::format(
+            "\"{}\" alone would hide every other failure of this rule; add a part of its message",
+            rule)};
+    }
+    return std::nullopt;
+}
+
+std::string text_of(const std::vector<KnownFailure>& failures) {
+    TextTree tree;
+    print_known_failures(failures, &tree);
+    return tree.layout();
 }
 
 }  // namespace wavetank

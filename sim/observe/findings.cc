@@ -25,11 +25,36 @@ bool Findings::keeps(std::string_view oracle) const {
     return static_cast<std::size_t>(of_oracle) < kKeptPerOracleMax;
 }
 
+bool Findings::has_known(std::string_view oracle) const {
+    return std::ranges::any_of(known_, [&](const Finding& f) { return f.oracle == oracle; });
+}
+
+bool Findings::take_if_known(const RuleAt& oracle, const std::string& message) {
+    bool is_known = false;
+    for (const KnownFailure& expected : expected_) {
+        if (!expected.covers(oracle.id, message)) continue;
+        is_known = true;
+        ends_run_ |= expected.ends_run;
+        unsafe_ |= expected.ends_run && kind_of(oracle.id) == RuleKind::Safety;
+        std::string site = site_of(oracle);
+        const auto is_same = [&](const Finding& f) {
+            return f.site == site && expected.covers(f.oracle, f.message);
+        };
+        if (std::ranges::any_of(known_, is_same)) continue;
+        known_.push_back(
+            {std::string(oracle.id), Verdict::Pass, message, at_, event_, {}, {}, std::move(site)});
+        if (listener_) listener_(known_.back());
+    }
+    return is_known;
+}
+
 void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fact> facts,
                       Subject subject) {
     const RuleKind kind = kind_of(oracle.id);
     if (kind == RuleKind::Conformance && !conformance_) return;
+    if (take_if_known(oracle, message)) return;
     ++count_;
+    ends_run_ = true;
     const bool first_of_safety = kind == RuleKind::Safety && !std::exchange(unsafe_, true);
     if (!keeps(oracle.id) && !first_of_safety) return;
     for (Fact& fact : facts) {

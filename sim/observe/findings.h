@@ -16,6 +16,7 @@
 #include "core/base/ids.h"
 #include "core/base/strong.h"
 #include "core/base/time.h"
+#include "sim/record/known_failure.h"
 #include "sim/record/run_record.h"
 
 namespace wavetank {
@@ -114,6 +115,14 @@ class Findings {
     // From now on, violations of the rules of conformance are no findings.
     void ignore_conformance() { conformance_ = false; }
 
+    // From now on, these violations are only listed in known().
+    void expect(std::vector<KnownFailure> failures) { expected_ = std::move(failures); }
+    // The first finding of each known failure at each site. They have the verdict Pass.
+    const std::vector<Finding>& known() const { return known_; }
+    bool has_known(std::string_view oracle) const;
+    // True after a violation that is not known, or that is known to end the run.
+    bool ends_run() const { return ends_run_; }
+
     // `listener` is called at once for each violation that is kept, because the system under test
     // may crash the process during the same event.
     using Listener = std::function<void(const Finding&)>;
@@ -158,10 +167,14 @@ class Findings {
 
  private:
     bool keeps(std::string_view oracle) const;
+    bool take_if_known(const RuleAt& oracle, const std::string& message);
 
     Listener listener_;
     bool conformance_ = true;
     bool unsafe_ = false;
+    bool ends_run_ = false;
+    std::vector<KnownFailure> expected_;
+    std::vector<Finding> known_;
     std::vector<Finding> kept_;
     uint64_t count_ = 0;
     uint64_t unknown_count_ = 0;
