@@ -3,9 +3,11 @@
 #include "reports/causes.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <tuple>
 
+#include "core/base/text.h"
 #include "reports/reproduction.h"
 #include "sim/record/oracles.h"
 
@@ -24,7 +26,7 @@ uint64_t run_length(const RunRecord& record) {
 
 const Finding* main_finding(const RunRecord& record) {
     for (const Finding& finding : record.findings) {
-        if (finding.verdict == record.verdict) return &finding;
+        if (finding.verdict == record.verdict && !is_known(finding)) return &finding;
     }
     return nullptr;
 }
@@ -34,6 +36,19 @@ std::string cause_key(const RunRecord& record) {
     if (finding == nullptr) return "";
     const std::string key = finding->oracle + "@" + finding->site;
     return finding->oracle == kTimelineOracle ? key + "@" + record.scenario : key;
+}
+
+std::string first_line_of(std::string_view message) {
+    return printable(message.substr(0, message.find('\n')));
+}
+
+std::string label_of(const std::string& file, const std::string& scenario) {
+    const std::string name = scenario.substr(0, scenario.find("@" + file));
+    const bool says_more = name != std::filesystem::path(file).stem().string() ||
+                           (name != scenario && !scenario.ends_with(file));
+    std::string label = file.empty() ? scenario : says_more ? file + " (" + scenario + ")" : file;
+    std::replace(label.begin(), label.end(), '\n', ' ');
+    return printable(label);
 }
 
 std::vector<Cause> causes_of(const Session& session) {
@@ -50,13 +65,16 @@ std::vector<Cause> causes_of(const Session& session) {
     std::vector<Cause> causes;
     for (auto& [key, cause] : by_key) {
         std::stable_sort(cause.runs.begin(), cause.runs.end(), [](const auto* a, const auto* b) {
-            return run_length(a->record) < run_length(b->record);
+            return std::pair(follows_known(a->record), run_length(a->record)) <
+                   std::pair(follows_known(b->record), run_length(b->record));
         });
         causes.push_back(std::move(cause));
     }
     // The worst kind first.
     const auto rank = [](const Cause& cause) {
-        return std::tuple(cause.verdict, kind_of(cause.oracle), run_length(cause.runs[0]->record));
+        const RunRecord& first = cause.runs[0]->record;
+        return std::tuple(cause.verdict, follows_known(first), kind_of(cause.oracle),
+                          run_length(first));
     };
     std::stable_sort(causes.begin(), causes.end(),
                      [&](const Cause& a, const Cause& b) { return rank(a) < rank(b); });

@@ -8,6 +8,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/result.h"
 #include "reports/session.h"
@@ -28,7 +29,9 @@ struct RunName {
 // that was changed also gets a number, so that "a b" and "a-b" have different folders.
 std::string failure_folder(const std::string& out_directory, const RunName& run);
 
-// The page of a run that did not pass; empty if there is none.
+// True for a run that did not pass, and gets a folder.
+bool has_folder(const Session& session, const RunRecord& record);
+// The page in that folder; empty if there is none.
 std::string page_of_failure(const Session& session, const RunRecord& record);
 
 // Returns the run of a scenario file in such a folder, or nothing if the file is elsewhere. Returns
@@ -37,6 +40,19 @@ Result<std::optional<RunName>> recorded_run(const std::string& scenario_file);
 
 // True for the folder of a run that was made with --system.
 bool is_failure_of_library(const std::string& folder);
+
+// A folder that `--out` has written.
+struct StoredFailure {
+    std::string folder;
+    RunRecord record;
+};
+// Those that are directly in `session.failures` under their own names, and of the same --system.
+std::vector<StoredFailure> stored_failures(const Session& session);
+
+// Where the folders of earlier commands go, inside the folder of `--out`.
+inline constexpr const char* kEarlierFolder = "earlier";
+// Moves a folder there, and replaces nothing. Returns an error message, or nothing on success.
+std::optional<std::string> put_aside(const std::string& folder);
 
 // Creates the folder and its parents. Returns an error message, or nothing on success.
 std::optional<std::string> make_folder(const std::string& path);

@@ -4,7 +4,9 @@
 #include "reports/junit.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <algorithm>
 #include <pugixml.hpp>
 #include <sstream>
 
@@ -38,9 +40,9 @@ std::string decimal_seconds(Duration span) {
 std::string findings_text(const Session& session, const RunEntry& entry) {
     std::string out;
     for (const Finding& finding : entry.record.findings) {
-        out +=
-            fmt::format("{} ({}) at {} s, event {}:\n{}", finding.oracle, name_of(finding.verdict),
-                        to_string(finding.at), finding.event, indented(finding.message, "  "));
+        out += fmt::format("{} ({}) at {} s, event {}:\n{}", finding.oracle,
+                           is_known(finding) ? "known" : name_of(finding.verdict),
+                           to_string(finding.at), finding.event, indented(finding.message, "  "));
         if (finding.verdict == Verdict::Fail) {
             out += fmt::format("  {}\n", words_of_rule(finding.oracle, finding.verdict));
         }
@@ -76,7 +78,12 @@ void add_testcase(pugi::xml_node suite, const Session& session, const RunEntry& 
     set(testcase, "classname", record.scenario);
     set(testcase, "time", decimal_seconds(entry.wall));
     if (flavor == JunitFlavor::Gitlab && !entry.file.empty()) set(testcase, "file", entry.file);
-    if (record.verdict != Verdict::Pass) add_problem(testcase, session, entry);
+    if (record.verdict != Verdict::Pass) {
+        add_problem(testcase, session, entry);
+    } else if (const Finding* known = first_known(record)) {
+        set(testcase.append_child("skipped"), "message",
+            fmt::format("known failure: {}: {}", known->oracle, one_line(known->message)));
+    }
     if (flavor == JunitFlavor::Gitlab) {
         std::string out = fmt::format("verdict {}\ndigest {}\nevents {}\nreproduce: {}\n",
                                       name_of(record.verdict), digest_text(record.digest),
@@ -105,8 +112,8 @@ void add_properties(pugi::xml_node suite, const Session& session, const Suite& f
     if (session.interrupted) add_property(properties, "interrupted", "true");
 }
 
-// Adds the suite of the runs with the same scenario and file.
-void add_suite(pugi::xml_node root, const Session& session, const Suite& runs) {
+// Adds the suite of the runs with the same scenario and file. An element "runs" holds their place.
+pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suite& runs) {
     const std::size_t id = static_cast<std::size_t>(std::distance(root.begin(), root.end()));
     pugi::xml_node suite = root.append_child("testsuite");
     const VerdictCounts& counts = runs.counts;
@@ -118,38 +125,91 @@ void add_suite(pugi::xml_node root, const Session& session, const Suite& runs) {
     set(suite, "tests", fmt::to_string(runs.runs));
     set(suite, "failures", fmt::to_string(counts.failed));
     set(suite, "errors", fmt::to_string(counts.unknown));
-    set(suite, "skipped", "0");
+    set(suite, "skipped", fmt::to_string(runs.known));
     set(suite, "time", decimal_seconds(runs.wall));
     add_properties(suite, session, runs);
     suite.append_child("runs");
     suite.append_child("system-out");
     suite.append_child("system-err");
+    return suite;
 }
 
-// Adds a test that did not pass, so that missing runs do not look like a success.
-void add_interruption(pugi::xml_node root, const Session& session) {
-    const std::size_t id = static_cast<std::size_t>(std::distance(root.begin(), root.end()));
-    pugi::xml_node suite = root.append_child("testsuite");
-    set(suite, "name", "wavetank");
-    set(suite, "package", "wavetank");
-    set(suite, "id", fmt::to_string(id));
-    set(suite, "timestamp", session.started);
-    set(suite, "hostname", session.host.empty() ? "localhost" : session.host);
-    set(suite, "tests", "1");
-    set(suite, "failures", "0");
-    set(suite, "errors", "1");
-    set(suite, "skipped", "0");
-    set(suite, "time", "0.000");
-    suite.append_child("properties");
-    pugi::xml_node testcase = suite.append_child("testcase");
-    set(testcase, "name", "all runs are made");
+// The verdict of the whole, if no run has it. So missing runs do not look like a success.
+struct OwnTest {
+    const char* name;
+    Verdict verdict;
+    const char* type;
+    std::string message;
+};
+void add_own_test(pugi::xml_node root, const Session& session, const OwnTest& test) {
+    Suite runs{.scenario = "wavetank", .runs = 1};
+    add(runs.counts, test.verdict);
+    pugi::xml_node suite = add_suite(root, session, runs);
+    pugi::xml_node testcase = suite.child("runs");
+    testcase.set_name("testcase");
+    set(testcase, "name", test.name);
     set(testcase, "classname", "wavetank");
     set(testcase, "time", "0.000");
-    pugi::xml_node problem = testcase.append_child("error");
-    set(problem, "message", missing_runs(session));
-    set(problem, "type", "interrupted");
-    suite.append_child("system-out");
-    suite.append_child("system-err");
+    pugi::xml_node problem =
+        testcase.append_child(test.verdict == Verdict::Fail ? "failure" : "error");
+    set(problem, "message", test.message);
+    set(problem, "type", test.type);
+}
+
+void add_if_gone(pugi::xml_node root, const Session& session) {
+    if (!session.known.fails()) return;
+    add_own_test(root, session,
+                 {"known failures occur", Verdict::Fail, "gone",
+                  fmt::to_string(fmt::join(session.known.gone(), "; "))});
+}
+
+pugi::xml_node add_root(pugi::xml_document& document) {
+    pugi::xml_node declaration = document.append_child(pugi::node_declaration);
+    declaration.append_attribute("version") = "1.0";
+    declaration.append_attribute("encoding") = "UTF-8";
+    return document.append_child("testsuites");
+}
+
+void add_hunted(pugi::xml_node root, const Session& session, const Overview& hunt,
+                const Overview::ScenarioRow& row, JunitFlavor flavor) {
+    const bool is_judged = row.counts.passed > 0 || !row.failed.empty();
+    const uint64_t skipped = row.failed.empty() && (row.known > 0 || !is_judged) ? 1 : 0;
+    pugi::xml_node suite = add_suite(root, session,
+                                     {.scenario = row.scenario,
+                                      .file = row.file,
+                                      .runs = std::max<uint64_t>(1, row.failed.size()),
+                                      .counts = {.failed = row.failed.size()},
+                                      .known = skipped});
+    const auto add_test = [&](const std::string& name) {
+        pugi::xml_node test = suite.insert_child_before("testcase", suite.child("runs"));
+        set(test, "name", name);
+        set(test, "classname", row.scenario);
+        set(test, "time", "0.000");
+        if (flavor == JunitFlavor::Gitlab && !row.file.empty()) set(test, "file", row.file);
+        return test;
+    };
+    if (row.failed.empty()) {
+        pugi::xml_node test = add_test("hunt");
+        if (skipped > 0) {
+            set(test.append_child("skipped"), "message",
+                is_judged ? counted(row.known, "run", "runs") + " with a known failure"
+                          : "no run was judged");
+        }
+    }
+    for (const FailedSeeds& failed : row.failed) {
+        pugi::xml_node problem = add_test("hunt: " + failed.cause).append_child("failure");
+        set(problem, "message", failed.oracle + ": " + failed.message);
+        set(problem, "type", failed.oracle);
+        std::string text = failure_lines({failed});
+        const auto cause = std::ranges::find(hunt.causes, failed.cause, &Overview::CauseRow::key);
+        if (cause != hunt.causes.end() && !cause->command.empty()) {
+            text += "reproduce: " + cause->command + "\n";
+            for (const Overview::Link& page : cause->pages)
+                text += "what happened, for a browser: " + page.path + "\n";
+        }
+        problem.text().set(printable(text).c_str());
+    }
+    suite.remove_child("runs");
 }
 
 }  // namespace
@@ -162,13 +222,15 @@ std::optional<JunitFlavor> parse_junit_flavor(std::string_view name) {
 
 void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor) {
     pugi::xml_document document;
-    pugi::xml_node declaration = document.append_child(pugi::node_declaration);
-    declaration.append_attribute("version") = "1.0";
-    declaration.append_attribute("encoding") = "UTF-8";
-    pugi::xml_node root = document.append_child("testsuites");
+    const pugi::xml_node root = add_root(document);
     const std::vector<Suite> suites = suites_of(session);
     for (const Suite& suite : suites) add_suite(root, session, suite);
-    if (session.interrupted) add_interruption(root, session);
+    if (session.interrupted) {
+        add_own_test(root, session,
+                     {"all runs are made", Verdict::Unknown, "interrupted", missing_runs(session)});
+    } else if (verdict_of(count_verdicts(session)) == Verdict::Pass) {
+        add_if_gone(root, session);
+    }
     std::ostringstream saved;
     document.save(saved, "  ", pugi::format_default, pugi::encoding_utf8);
     const std::string frame = saved.str();
@@ -190,6 +252,20 @@ void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor) 
         one.first_child().print(out, "  ", pugi::format_default, pugi::encoding_utf8, 2);
     });
     out << rest;
+}
+
+void write_junit(std::ostream& out, const Session& session, const Overview& hunt,
+                 JunitFlavor flavor) {
+    pugi::xml_document document;
+    const pugi::xml_node root = add_root(document);
+    for (const Overview::ScenarioRow& row : hunt.scenarios)
+        add_hunted(root, session, hunt, row, flavor);
+    if (hunt.verdict == Verdict::Unknown) {
+        add_own_test(root, session, {"the hunt is judged", hunt.verdict, "unknown", hunt.headline});
+    } else if (hunt.causes.empty()) {
+        add_if_gone(root, session);
+    }
+    document.save(out, "  ", pugi::format_default, pugi::encoding_utf8);
 }
 
 std::string junit_xml(const Session& session, JunitFlavor flavor) {

@@ -5,7 +5,8 @@
 // GitLab.
 //
 // A failed run becomes <failure type="oracle">, and an unknown one <error type="unknown">. A run
-// that could not be checked is never <skipped>, because it must not look harmless.
+// that could not be checked is never <skipped>, because it must not look harmless. A run that
+// passed with a known failure is, as an expected failure is in pytest.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 #include <string>
 #include <string_view>
 
+#include "reports/overview.h"
 #include "reports/session.h"
 
 namespace wavetank {
@@ -24,5 +26,10 @@ std::optional<JunitFlavor> parse_junit_flavor(std::string_view name);
 // Requires complete(session).
 void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor);
 std::string junit_xml(const Session& session, JunitFlavor flavor);
+
+// For a hunt: a test for each scenario, or for each of its causes. `session` says who made the
+// runs.
+void write_junit(std::ostream& out, const Session& session, const Overview& hunt,
+                 JunitFlavor flavor);
 
 }  // namespace wavetank

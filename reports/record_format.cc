@@ -12,6 +12,7 @@
 
 #include "core/base/format_version.h"
 #include "core/base/text.h"
+#include "reports/json_list.h"
 #include "reports/reproduction.h"
 #include "run_record.pb.h"
 #include "sim/record/oracles.h"
@@ -230,6 +231,16 @@ void fill(format::Session& out, const Session& session) {
     out.set_passed(json_number(counts.passed));
     out.set_failed(json_number(counts.failed));
     out.set_unknown(json_number(counts.unknown));
+    out.set_known(json_number(session.known.passed()));
+    for (const KnownFailures::Declared& each : session.known.declared()) {
+        format::KnownFailure& known = *out.add_known_failures();
+        known.set_file(printable(each.file));
+        known.set_rule(each.failure.rule);
+        known.set_message(printable(each.failure.message));
+        known.set_reason(printable(each.failure.reason));
+        known.set_ends_run(each.failure.ends_run);
+        known.set_runs(json_number(each.runs));
+    }
     for (const auto& [probe, runs] : session.sometimes_reached) out.add_sometimes_reached(probe);
     for (const std::string& mark : session.sometimes_not_reached)
         out.add_sometimes_not_reached(mark);
@@ -358,11 +369,35 @@ Result<std::optional<std::string>> system_from_json(std::string_view json) {
 }
 
 Result<Session> session_from_json(std::string_view json) {
-    format::Session message;
-    if (auto error = parse_known_version(json, &message)) return *error;
+    std::istringstream in{std::string(json)};
+    std::vector<RunEntry> runs;
+    Result<Session> session =
+        read_json(in, false, [&](RunEntry run) { runs.push_back(std::move(run)); });
+    if (session.ok()) session.value().runs = std::move(runs);
+    return session;
+}
+
+Result<Session> read_json(std::istream& in, bool only_failed,
+                          const std::function<void(RunEntry)>& take) {
     const auto duration = [](double seconds) {
         return nanoseconds(static_cast<int64_t>(seconds * 1e9));
     };
+    std::optional<Error> wrong_run;  // a newer version would explain it, so that is told first
+    const Result<std::string> frame = split_json_list(in, "runs", [&](std::string_view json) {
+        if (wrong_run || (only_failed && json.find("\"fail\"") == std::string_view::npos)) return;
+        format::Run run;
+        wrong_run = parse_json(json, &run);
+        Result<RunRecord> record = wrong_run ? *wrong_run : record_from(run.record());
+        if (!record.ok()) {
+            wrong_run = record.error();
+        } else if (!only_failed || record.value().verdict == Verdict::Fail) {
+            take({run.file(), "", std::move(record.value()), duration(run.wall_seconds())});
+        }
+    });
+    if (!frame.ok()) return frame.error();
+    format::Session message;
+    if (auto error = parse_known_version(frame.value(), &message)) return *error;
+    if (wrong_run) return *wrong_run;
     Session session;
     session.wall = duration(message.wall_seconds());
     session.build = build_from(message.build());
@@ -375,13 +410,9 @@ Result<Session> session_from_json(std::string_view json) {
     for (const std::string& probe : message.sometimes_reached()) {
         session.sometimes_reached[probe] = 1;
     }
-    for (const format::Run& run : message.runs()) {
-        Result<RunRecord> record = record_from(run.record());
-        if (!record.ok()) return record.error();
-        session.runs.push_back({.file = run.file(),
-                                .selection = "",
-                                .record = std::move(record.value()),
-                                .wall = duration(run.wall_seconds())});
+    for (const format::KnownFailure& known : message.known_failures()) {
+        session.known.declare({known.rule(), known.message(), known.reason(), known.ends_run()},
+                              known.file());
     }
     return session;
 }

@@ -3,6 +3,8 @@
 // the .cc file includes the generated code.
 #pragma once
 
+#include <functional>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,6 +39,10 @@ Result<std::optional<std::string>> system_from_json(std::string_view json);
 // Only the runs, what they are results of, their real time, and the coverage probes that were
 // reached, each counted once.
 Result<Session> session_from_json(std::string_view json);
+// The same for a session of any size: its runs go to `take`, one by one, and are not in the result.
+// `only_failed` leaves out the others, which is much faster.
+Result<Session> read_json(std::istream& in, bool only_failed,
+                          const std::function<void(RunEntry)>& take);
 
 // One line, without a newline at its end.
 std::string trace_event_to_json(const TraceEvent& event);

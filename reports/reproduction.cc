@@ -21,7 +21,7 @@ bool hung(const RunRecord& record) {
 // The first finding that names an event; null if there is none.
 const Finding* first_with_event(const RunRecord& record) {
     for (const Finding& finding : record.findings) {
-        if (finding.event != 0) return &finding;
+        if (finding.event != 0 && !is_known(finding)) return &finding;
     }
     return nullptr;
 }
@@ -49,7 +49,7 @@ std::string longer_timeout(const Session& session) {
 // For example "x.textproto", "--swarm" or "x.textproto --matrix --row 3".
 std::string selection_of(const Session& session, const RunEntry& entry) {
     const std::string system = session.system.empty() ? "" : " " + session.system;
-    return (entry.selection.empty() ? shell_quoted(entry.file) : entry.selection) + system +
+    return (entry.selection.empty() ? path_word(entry.file) : entry.selection) + system +
            (session.without_conformance ? " --no-conformance" : "");
 }
 
@@ -68,6 +68,10 @@ NextCommand stack_command(const Session& session, const RunEntry& entry) {
 }
 
 }  // namespace
+
+std::string path_word(const std::string& path) {
+    return shell_quoted(path.size() > 1 && path[0] == '-' ? "./" + path : path);
+}
 
 std::string replay_command_line(const Session& session, const RunEntry& entry) {
     return command_line("replay", session, entry);

@@ -8,6 +8,9 @@
 
 namespace wavetank {
 
+// A path as a word of a command: quoted for a shell, and not to be taken for an option.
+std::string path_word(const std::string& path);
+
 // A command that runs the same scenario and seed again, with the same verdict. For example
 // "wavetank run scenarios/x.textproto --seed 7".
 std::string reproduction_command(const Session& session, const RunEntry& entry);

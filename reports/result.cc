@@ -119,11 +119,13 @@ std::string headline(const Session& session, const std::vector<Cause>& causes) {
     }
     out += fmt::format(", {} in {:.1f} s", counted(run_count(session), "run", "runs"),
                        as_seconds(session.wall));
-    if (causes.empty()) return out;
+    const uint64_t passed = session.known.passed();
+    const std::string known = passed == 0 ? "" : fmt::format("; {} with a known failure", passed);
+    if (causes.empty()) return out + known;
     const VerdictCounts counts = count_verdicts(session);
-    return out + fmt::format(": {}, {}",
+    return out + fmt::format(": {}, {}{}",
                              to_string({.failed = counts.failed, .unknown = counts.unknown}),
-                             counted(causes.size(), "cause", "causes"));
+                             counted(causes.size(), "cause", "causes"), known);
 }
 
 std::string facts_of_run(const RunRecord& record) {
@@ -162,6 +164,7 @@ std::string facts_of_many(const Session& session) {
 std::string passed_text(const Session& session) {
     const bool single = session.runs.size() == 1;
     std::string out = paragraph(printable(session.story));
+    if (single && died(session.runs[0].record)) return out;  // by a known failure
     out += single ? facts_of_run(session.runs[0].record) : facts_of_many(session);
     for (const std::string& line : checks_never_made(session)) out += paragraph(line);
     out += fmt::format("{}digest {}\n", kIndent,
@@ -223,16 +226,17 @@ std::string with_commands(const std::string& before, std::vector<NextCommand> co
     return text;
 }
 
-std::string other_causes_text(const Session& session, std::span<const Cause> causes) {
+std::string other_causes_text(const Session& session, std::span<const Cause> causes, bool all) {
     std::string out;
-    for (const Cause& cause : causes.first(std::min(causes.size(), kOtherCausesMax))) {
+    for (const Cause& cause :
+         all ? causes : causes.first(std::min(causes.size(), kOtherCausesMax))) {
         const std::string kind = cause.verdict == Verdict::Fail
                                      ? fmt::format(" ({})", name_of(kind_of(cause.oracle)))
                                      : "";
         out += fmt::format("{}{}: {}{}\n{}  {}\n", kIndent, cause.oracle, runs_of(cause), kind,
                            kIndent, reproduction_command(session, *cause.runs[0]));
     }
-    if (causes.size() <= kOtherCausesMax) return out;
+    if (all || causes.size() <= kOtherCausesMax) return out;
     return out + fmt::format("{}{} (--details lists all runs)\n", kIndent,
                              counted(causes.size() - kOtherCausesMax, "more cause", "more causes"));
 }
@@ -249,7 +253,11 @@ std::string verdict_word(Verdict verdict, bool colour) {
     return fmt::format("\x1b[1;{}m{}\x1b[0m", code, word);
 }
 
-std::string result_text(const Session& session, const ResultStyle& style) {
+std::string headline_of(const Session& session) {
+    return headline(session, causes_of(session));
+}
+
+static std::string text_of_verdict(const Session& session, const ResultStyle& style) {
     const std::vector<Cause> causes = causes_of(session);
     const Verdict verdict = verdict_of(session);
     const bool may_mislead = session.only_seed != 0;
@@ -261,7 +269,9 @@ std::string result_text(const Session& session, const ResultStyle& style) {
                                       : paragraph(head, kTextWidth - 3).substr(kIndent.size());
     const std::string missing = missing_runs(session);
     if (!missing.empty()) out += paragraph(missing);
-    if (style.brief) return out + other_causes_text(session, causes);
+    if (causes.empty() && verdict == Verdict::Fail)
+        return out + paragraph("a known failure is gone, and --strict-known does not allow that");
+    if (style.brief) return out + other_causes_text(session, causes, true);
     if (causes.empty()) return session.runs.empty() ? out : out + passed_text(session);
     const RunEntry& run = *causes[0].runs[0];
     std::vector<NextCommand> commands = explaining_commands(session, run);
@@ -269,8 +279,10 @@ std::string result_text(const Session& session, const ResultStyle& style) {
         std::erase_if(commands, [](const NextCommand& next) { return next.purpose == kExplain; });
         commands.resize(std::min<std::size_t>(commands.size(), 1));  // more text follows
     }
-    const std::string others = other_causes_text(session, std::span(causes).subspan(1));
-    const std::size_t room = kScreenLines - std::min(style.lines_after, kScreenLines);
+    const std::string others =
+        other_causes_text(session, std::span(causes).subspan(1), style.is_log);
+    const std::size_t room =
+        style.is_log ? SIZE_MAX : kScreenLines - std::min(style.lines_after, kScreenLines);
     for (std::size_t left_out = 0;; ++left_out) {
         const std::string text = with_commands(out + first_cause_text(session, causes[0], left_out),
                                                commands, others.empty() ? "" : "\n" + others, room);
@@ -278,6 +290,13 @@ std::string result_text(const Session& session, const ResultStyle& style) {
             !style.is_explained && run.record.story.size() > left_out + kStoryEventsMin;
         if (lines_of(text).size() <= room || !may_leave_out) return text;
     }
+}
+
+std::string result_text(const Session& session, const ResultStyle& style) {
+    const std::string known = session.known.lines();
+    ResultStyle rest = style;
+    rest.lines_after += lines_of(known).size();
+    return text_of_verdict(session, rest) + known;
 }
 
 }  // namespace wavetank

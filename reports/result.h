@@ -15,9 +15,13 @@ struct ResultStyle {
     bool brief = false;           // only one line, and more lines for each cause of failures
     bool is_explained = false;    // this is the output of `wavetank explain`
     std::size_t lines_after = 0;  // that the caller prints on the same screen
+    bool is_log = false;          // nothing is left out to fit on a screen
 };
 // "PASS", "FAIL" or "UNKNOWN": the first word of every result.
 std::string verdict_word(Verdict verdict, bool colour);
+
+// What follows the verdict in the first line. Requires complete(session).
+std::string headline_of(const Session& session);
 
 // Requires complete(session).
 std::string result_text(const Session& session, const ResultStyle& style);

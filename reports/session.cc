@@ -26,6 +26,7 @@ void add_run(Session& session, RunEntry entry) {
     for (const std::string& probe : entry.record.sometimes_reached) {
         ++session.sometimes_reached[probe];
     }
+    session.known.count(entry);
     const bool passed = entry.record.verdict == Verdict::Pass;
     if (passed) entry.record.sometimes_reached = std::vector<std::string>();
     if (passed && session.runs.size() >= kWholeRunsMax) {
@@ -71,6 +72,7 @@ std::vector<Suite> suites_of(const Session& session) {
         add(suite.counts, record.verdict);
         suite.wall = suite.wall + entry.wall;
         suite.events += record.events;
+        if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
         suite.missed_targets += record.missed_targets.steps;
         if (record.longest_unavailability <= suite.longest_outage) return;
         suite.longest_outage = record.longest_unavailability;
@@ -113,7 +115,9 @@ Verdict verdict_of(const VerdictCounts& counts) {
 
 Verdict verdict_of(const Session& session) {
     const Verdict verdict = verdict_of(count_verdicts(session));
-    return session.interrupted && verdict == Verdict::Pass ? Verdict::Unknown : verdict;
+    if (verdict != Verdict::Pass) return verdict;
+    if (session.interrupted) return Verdict::Unknown;
+    return session.known.fails() ? Verdict::Fail : Verdict::Pass;
 }
 
 int exit_code(Verdict verdict) {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <iosfwd>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -14,6 +15,7 @@
 
 #include "core/base/build_info.h"
 #include "core/base/time.h"
+#include "reports/known_failures.h"
 #include "reports/packed_runs.h"
 #include "reports/run_entry.h"
 #include "sim/record/run_record.h"
@@ -38,13 +40,17 @@ struct Session {
     Duration timeout;  // of one run, in real time
     bool check_determinism = false;
     bool without_conformance = false;
-    std::string failures;  // where each run that did not pass has a folder; empty: nowhere
+    std::string failures;  // where runs that did not pass have a folder; empty: nowhere
+    // Scenario and seed of the runs that have one; nothing: all of them.
+    std::optional<std::set<std::pair<std::string, uint64_t>>> kept_failures;
+    KnownFailures known;
     uint64_t planned = 0;
     // The seeds outside of the range that were run because scenario files name them.
     std::set<uint64_t> extra_seeds;
     // The N of `--seeds N`. It is one seed, but a user may take it for a count. Zero: not given.
     uint64_t only_seed = 0;
     bool interrupted = false;
+    bool stopped_by_signal = false;  // perhaps after the last run
     // The first runs, and all that did not pass. Use run_count and for_each_run to get all.
     std::vector<RunEntry> runs;
     PackedRuns further_runs;
@@ -84,13 +90,14 @@ struct Suite {
     uint64_t missed_targets = 0;
     Duration longest_outage = {};
     uint64_t seed_of_outage = 0;
+    uint64_t known = 0;  // runs that passed with a known failure
 };
 // In the order of the runs. Requires complete().
 std::vector<Suite> suites_of(const Session& session);
 
 // Fail if a run failed; otherwise Unknown if a run has that verdict, or Pass.
 Verdict verdict_of(const VerdictCounts& counts);
-// The verdict over all runs. An interrupted session does not pass.
+// The verdict over all runs. An interrupted session does not pass. See KnownFailures::fails, too.
 Verdict verdict_of(const Session& session);
 // The exit code for a verdict: 0 for pass, 1 for fail, 2 for unknown.
 int exit_code(Verdict verdict);

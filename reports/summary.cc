@@ -25,6 +25,7 @@ std::string finding_text(const Finding& finding) {
     if (finding.event != 0) where += fmt::format(" (event {})", finding.event);
     const std::string message = printable(finding.message);
     const auto lines = lines_of(message);
+    if (is_known(finding)) where += ", a known failure";
     std::string out = fmt::format("  {}{}: {}\n", finding.oracle, where,
                                   lines.empty() ? std::string_view("no message") : lines.front());
     for (std::size_t i = 1; i < lines.size(); ++i) out += fmt::format("    {}\n", lines[i]);

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <pugixml.hpp>
+#include <sstream>
 
 #include "core/base/text.h"
 #include "reports/test/session_builder.h"
@@ -37,6 +38,16 @@ TEST(Junit, StrictFormIsValidUnderBothSchemas) {
     ASSERT_FALSE(write_file(file, junit_xml(example_session(), JunitFlavor::Strict)));
     EXPECT_TRUE(is_valid(file, schemas + "ant-JUnit.xsd"));
     EXPECT_TRUE(is_valid(file, schemas + "jenkins-junit-10.xsd"));
+    Session known = example_session();
+    known.interrupted = true;
+    known.runs[1].record.findings = {finding("commit rule", Verdict::Pass, "too early")};
+    std::ostringstream hunt;
+    write_junit(hunt, known, overview_of(known), JunitFlavor::Strict);
+    for (const std::string& xml : {junit_xml(known, JunitFlavor::Strict), hunt.str()}) {
+        ASSERT_FALSE(write_file(file, xml));
+        EXPECT_TRUE(is_valid(file, schemas + "ant-JUnit.xsd")) << xml;
+        EXPECT_TRUE(is_valid(file, schemas + "jenkins-junit-10.xsd")) << xml;
+    }
     // The schema rejects the GitLab form, so the check above can fail.
     ASSERT_FALSE(write_file(file, junit_xml(example_session(), JunitFlavor::Gitlab)));
     EXPECT_FALSE(is_valid(file, schemas + "ant-JUnit.xsd"));

@@ -5,6 +5,7 @@
 
 #include <fstream>
 #include <set>
+#include <sstream>
 
 #include "core/base/text.h"
 #include "reports/event_digests.h"
@@ -123,6 +124,23 @@ TEST(RecordFormat, SessionComesBackFromJson) {
     EXPECT_EQ(back.value().sometimes_reached.size(), session.sometimes_reached.size());
     EXPECT_EQ(back.value().wall.nanos, session.wall.nanos);
     EXPECT_FALSE(session_from_json("[]").ok());
+}
+
+TEST(RecordFormat, ASessionIsReadRunByRun) {
+    Session session = example_session();
+    session.host = R"("runs":[{ \)";
+    session.runs[2].record.findings[1].message = R"(\" }]} "fail" \)";
+    const std::string json = session_to_json(session);
+    std::istringstream in(json);
+    std::vector<std::string> messages;
+    const Result<Session> rest = read_json(
+        in, true, [&](RunEntry run) { messages.push_back(run.record.findings.back().message); });
+    ASSERT_TRUE(rest.ok()) << rest.error().message;
+    EXPECT_TRUE(rest.value().runs.empty());
+    EXPECT_EQ(messages, (std::vector<std::string>{R"(\" }]} "fail" \)", "no answer"}));
+    for (std::size_t size = 0; size + 2 < json.size(); size += 97) {
+        EXPECT_FALSE(session_from_json(json.substr(0, size)).ok()) << size;
+    }
 }
 
 TEST(EventDigests, ComeBackFromTheFileAndNameTheFirstDifference) {

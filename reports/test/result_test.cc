@@ -11,6 +11,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/overview.h"
 #include "reports/record_format.h"
 #include "reports/test/session_builder.h"
 #include "sim/record/oracles.h"
@@ -80,6 +81,38 @@ TEST(Result, ALongStoryLeavesRoomForTheMostUsefulCommand) {
     EXPECT_THAT(text, HasSubstr("wavetank explain 17"));
     EXPECT_LE(lines_of(text).size(), 24u);
     EXPECT_EQ(result_text(session, {.is_explained = true}).find("wavetank explain"), text.npos);
+}
+
+TEST(Result, ALogHasEveryCause) {
+    Session session = failing_session();
+    session.runs[1].record.findings[0].oracle = "vote truth";
+    EXPECT_THAT(result_text(session, {}), HasSubstr("1 more cause"));
+    EXPECT_THAT(result_text(session, {.is_log = true}),
+                testing::AllOf(HasSubstr("--seed 90\n"), HasSubstr("--seed 91\n")));
+    const std::vector<FailedSeeds> failed = failed_seeds_of(session);
+    EXPECT_THAT(failure_lines(failed), HasSubstr("32,35 and 17 more: durable quorum: server 3"));
+    EXPECT_THAT(failure_lines(failed, 3), HasSubstr("\nand 2 more such lines"));
+}
+
+TEST(KnownFailure, CoversOnlyItsRuleAndTheFirstLine) {
+    const KnownFailure step{.rule = "timeline", .message = "line 8"};
+    EXPECT_TRUE(step.covers("timeline", "line 80, as line 8: waited"));
+    EXPECT_FALSE(step.covers("timeline", "line 80: waited"));
+    EXPECT_FALSE(step.covers("timeline", "line 9: waited\nline 8"));
+    EXPECT_FALSE(step.covers("liveness", "line 8"));
+    const KnownFailure crash{.rule = "crash", .message = "1 (Hangup)"};
+    EXPECT_TRUE(crash.covers("crash", "last words\nsignal 1 (Hangup)"));
+    EXPECT_FALSE(crash.covers("crash", "signal 11 (Hangup)"));
+    EXPECT_FALSE(crash.covers("crash", "last words\nits output:\nsignal 1 (Hangup)"));
+}
+
+TEST(KnownFailure, MakesNoFailureOfALimit) {
+    RunRecord record{.verdict = Verdict::Fail};
+    record.findings = {finding("commit rule", Verdict::Pass, ""),
+                       finding(kLimitOracle, Verdict::Unknown, "")};
+    record.findings[1].site = kMemorySite;
+    accept_known_death(std::vector<KnownFailure>{{"commit rule"}}, &record);
+    EXPECT_EQ(record.verdict, Verdict::Unknown);
 }
 
 TEST(Causes, OneOracleCanFindSeveral) {

@@ -162,4 +162,21 @@ std::vector<KnownCause> HuntResults::causes() {
     return causes;
 }
 
+void HuntResults::for_each_failure(const std::function<void(const KnownCause&)>& visit) {
+    // Seeds are stored with a sign.
+    Result<SqliteStatement> rows = database_.prepare(
+        "SELECT cause, oracle, scenario, seed, message FROM failures "
+        "ORDER BY scenario, seed < 0, seed");
+    SqliteStatement::Step step = SqliteStatement::Step::Failed;
+    while (rows.ok() && (step = rows.value().step()) == SqliteStatement::Step::Row) {
+        const SqliteStatement& row = rows.value();
+        visit({.cause = std::string(row.bytes(0)),
+               .oracle = std::string(row.bytes(1)),
+               .scenario = std::string(row.bytes(2)),
+               .seed = static_cast<uint64_t>(row.integer(3)),
+               .message = std::string(row.bytes(4))});
+    }
+    if (step == SqliteStatement::Step::Failed) read_error_ = database_.error("read");
+}
+
 }  // namespace wavetank

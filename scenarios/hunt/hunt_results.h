@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -42,10 +43,12 @@ class HuntResults {
     // Adds the results of another folder. They replace our own ones for `outdated` causes.
     std::optional<Error> merge(const std::string& folder, const std::set<std::string>& outdated);
 
-    // What these two return is not complete if there is a read_error() afterwards.
+    // What these three give is not complete if there is a read_error() afterwards.
     uint64_t runs();
     // The most frequent one first.
     std::vector<KnownCause> causes();
+    // By scenario and seed. Each has cause, oracle, scenario, seed and message of one run.
+    void for_each_failure(const std::function<void(const KnownCause&)>& visit);
     const std::optional<Error>& read_error() const { return read_error_; }
     Error problem() const { return database_.error("write to"); }
 

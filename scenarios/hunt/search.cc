@@ -22,7 +22,7 @@ std::optional<Error> write_page_of(Runner& runner, const KnownCause& known) {
     const RunRecord record = explained_run(runner, run);
     if (record.verdict == Verdict::Unknown && !has_digest(record)) return std::nullopt;
     const Selected scenario{
-        .name = setup.name, .file = known.file, .words = shell_quoted(known.file), .setup = setup};
+        .name = setup.name, .file = known.file, .words = path_word(known.file), .setup = setup};
     const Session session = session_of(runner, scenario, setup, record);
     const auto problem =
         write_run(runner, page_of_cause(known.file), formats()[0], run, session, session.runs[0]);
@@ -53,13 +53,41 @@ Hunt::Hunt(Runner& runner, HuntResults& results, std::vector<Selected> scenarios
       options_(std::move(options)),
       first_(uint64_t{std::random_device()()} << (options_.guided ? 24 : 30)),
       earlier_(try_earlier_causes(runner, results)) {
-    for (const KnownCause& known : results.causes()) {
-        if (!earlier_.passing.contains(known.cause)) causes_.insert(known.cause);
-    }
+    for (const FailedSeeds& failed : failures()) causes_.insert(failed.cause);
     known_ = causes_.size();
     for (uint32_t file = 0; file < scenarios_.size(); ++file) {
         for (const uint64_t seed : default_seeds(scenarios_[file])) named_.push_back({file, seed});
+        rows_.push_back({scenarios_[file].name, scenarios_[file].file});
     }
+}
+
+std::string Hunt::file_of(const std::string& scenario) const {
+    const auto found = std::ranges::find(scenarios_, scenario, &Selected::name);
+    return found == scenarios_.end() ? "" : found->file;
+}
+
+std::vector<FailedSeeds> Hunt::failures() {
+    std::vector<FailedSeeds> all;
+    std::map<std::pair<std::string, std::string>, std::size_t> places;
+    std::map<std::string, std::string> files;
+    for (const Selected& scenario : scenarios_) files.emplace(scenario.name, scenario.file);
+    results_.for_each_failure([&](const KnownCause& run) {
+        const std::string& file = files[run.scenario];
+        if (earlier_.passing.contains(run.cause)) return;
+        if (known_failures_.covers(file, run.oracle, run.message)) return;
+        const auto [place, is_new] = places.try_emplace({run.scenario, run.cause}, all.size());
+        if (is_new) {
+            all.push_back(
+                {.scenario = run.scenario,
+                 .file = file,
+                 .cause = run.cause,
+                 .oracle = run.oracle,
+                 .message = first_line_of(run.message),
+                 .follows_known = follows_known_.contains(run.cause) && follows_known_[run.cause]});
+        }
+        all[place->second].add(run.seed);
+    });
+    return all;
 }
 
 std::optional<Error> Hunt::run(const HuntDisplay& display) {
@@ -132,7 +160,13 @@ std::optional<Error> Hunt::explain() {
 
 void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     RunRecord& record = outcome.record;
-    record.scenario = scenarios_[outcome.task.file].name;
+    const Selected& scenario = scenarios_[outcome.task.file];
+    record.scenario = scenario.name;
+    accept_known_death(scenario.known, &record);
+    if (!scenario.known.empty()) known_failures_.count({.file = scenario.file, .record = record});
+    Overview::ScenarioRow& row = rows_[outcome.task.file];
+    add(row.counts, record.verdict);
+    if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++row.known;
     if (novelty_.add(record) && options_.guided) variations_.add(outcome.task.seed);
     add(counts_, record.verdict);
     if (record.verdict == Verdict::Unknown && !first_unknown_) first_unknown_ = record;
@@ -141,6 +175,7 @@ void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     const std::string cause = earlier_.stored_key(record);
     if (earlier_.passing.erase(cause) > 0) lost_ |= !results_.forget(cause);
     lost_ |= !results_.add_failure(cause, record, *finding);
+    follows_known_.try_emplace(cause, true).first->second &= follows_known(record);
     if (causes_.insert(cause).second) display.new_cause(*finding);
 }
 

@@ -5,11 +5,13 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "reports/overview.h"
 #include "reports/session.h"
 #include "scenarios/hunt/earlier_causes.h"
 #include "scenarios/hunt/hunt_results.h"
@@ -26,6 +28,7 @@ struct HuntOptions {
     uint64_t causes = 5;  // new ones, after which it stops
     bool guided = false;  // requires the swarm
     TrialLimits shrinking = {};
+    KnownFailures known = {};  // they are counted, but not stored
 };
 
 // What a hunt shows while it searches.
@@ -48,6 +51,13 @@ class Hunt {
     const Novelty& novelty() const { return novelty_; }
     const std::set<std::string>& passing() const { return earlier_.passing; }
     const VerdictCounts& counts() const { return counts_; }
+    const KnownFailures& known() const { return known_failures_; }
+    // The counts of this search, for each scenario.
+    const std::vector<Overview::ScenarioRow>& rows() const { return rows_; }
+    // All stored failures, except those that are known now, and those of passing().
+    std::vector<FailedSeeds> failures();
+    // Empty if the scenario has no file, or is not one of this hunt.
+    std::string file_of(const std::string& scenario) const;
     // The first run with the verdict Unknown.
     const std::optional<RunRecord>& first_unknown() const { return first_unknown_; }
 
@@ -70,6 +80,9 @@ class Hunt {
     const Clock::time_point started_ = Clock::now();
     std::vector<RunTask> named_;  // the seeds that files name, until they are run
     VerdictCounts counts_;
+    KnownFailures known_failures_ = options_.known;
+    std::vector<Overview::ScenarioRow> rows_;
+    std::map<std::string, bool> follows_known_;  // by cause: in all runs of this search
     std::optional<RunRecord> first_unknown_;
     std::set<std::string> causes_;
     std::size_t known_ = 0;  // causes of earlier hunts

@@ -2,6 +2,7 @@
 #include "scenarios/run/loaded_scenarios.h"
 
 #include <fmt/format.h>
+#include <fnmatch.h>
 
 #include <algorithm>
 #include <cctype>
@@ -97,12 +98,11 @@ void add_other_files(const std::filesystem::path& folder, std::set<std::filesyst
 }
 
 std::vector<std::string> other_files_in(const std::vector<std::string>& paths,
-                                        const std::vector<LoadedScenario>& scenarios) {
+                                        const std::vector<std::string>& files) {
     std::error_code failed;
     std::set<std::filesystem::path> seen;
     std::vector<std::string> others;
-    for (const LoadedScenario& scenario : scenarios)
-        seen.insert(std::filesystem::canonical(scenario.file, failed));
+    for (const std::string& file : files) seen.insert(std::filesystem::canonical(file, failed));
     for (const std::string& path : paths) {
         if (std::filesystem::is_directory(path, failed)) add_other_files(path, &seen, &others);
     }
@@ -117,23 +117,86 @@ bool is_of_another_program(const std::string& file, std::string_view text,
     return !was_named && !file.ends_with(".textproto") && text.find("story") == std::string::npos;
 }
 
+// Standard input comes last.
+Result<std::vector<std::string>> files_at(const Engine& engine, std::vector<std::string> paths) {
+    const bool has_input = std::erase(paths, kStandardInput) > 0;
+    Result<std::vector<std::string>> files = engine.find(paths);
+    if (files.ok() && has_input) files.value().emplace_back(kStandardInput);
+    if (files.ok()) return files;
+    for (const std::string& path : paths) {
+        std::error_code none;
+        if (std::filesystem::exists(path, none) || engine.find({path}).ok()) continue;
+        for (const char* ending : {".textproto", ".txtpb", ".textpb", ".pbtxt"}) {
+            if (!std::filesystem::exists(path + ending, none)) continue;
+            return Error{
+                fmt::format("there is no file or folder {0}; did you mean {0}{1}?", path, ending)};
+        }
+    }
+    return files;
+}
+
+class Filtering {
+ public:
+    Filtering(const NameFilter& filter, const std::vector<std::string>& files)
+        : filter_(filter), unused_(filter.wanted.begin(), filter.wanted.end()) {
+        if (files.empty()) return;
+        const auto [first, last] = std::ranges::minmax(files);
+        const auto shared = std::ranges::mismatch(first, last).in1 - first.begin();
+        folder_bytes_ = first.substr(0, static_cast<std::size_t>(shared)).rfind('/') + 1;
+    }
+
+    bool takes(const std::string& file, const std::string& name) {
+        const std::string path =
+            std::filesystem::path(file.substr(folder_bytes_)).replace_extension();
+        const auto fits = [&](const std::string& pattern) {
+            const std::string anywhere = "*" + pattern + "*";
+            const auto is_in = [&](const std::string& text) {
+                return ::fnmatch(anywhere.c_str(), text.c_str(), FNM_CASEFOLD) == 0;
+            };
+            // With the ending, "pro" would fit every file.
+            return is_in(name) || is_in(pattern.find('.') == std::string::npos ? path : file);
+        };
+        std::erase_if(unused_, fits);
+        return (filter_.wanted.empty() || std::ranges::any_of(filter_.wanted, fits)) &&
+               std::ranges::none_of(filter_.unwanted, fits);
+    }
+
+    std::optional<Error> unused_pattern() const {
+        if (unused_.empty()) return std::nullopt;
+        return Error{fmt::format(
+            "--filter '{}' fits no scenario; it takes a part of a name, and may be repeated",
+            *unused_.begin())};
+    }
+
+ private:
+    const NameFilter& filter_;
+    std::set<std::string> unused_;
+    std::size_t folder_bytes_ = 0;
+};
+
 }  // namespace
 
-Result<LoadedScenarios> load_scenarios(const Engine& engine,
-                                       const std::vector<std::string>& paths) {
-    const Result<std::vector<std::string>> files = engine.find(paths);
+Result<LoadedScenarios> load_scenarios(const Engine& engine, const std::vector<std::string>& paths,
+                                       const NameFilter& filter) {
+    const Result<std::vector<std::string>> files = files_at(engine, paths);
     if (!files.ok()) return files.error();
+    Filtering filtering(filter, files.value());
+    std::vector<std::string> seen;  // scenarios, also those that are filtered out
     std::vector<LoadedScenario> scenarios;
     std::map<std::string, int> uses_of_name;
     std::string mistakes;
     for (const std::string& file : files.value()) {
-        Result<std::string> text = file_content(file);
-        Result<Setup> setup = text.ok() ? engine.parse(text.value(), file) : text.error();
+        const bool is_input = file == kStandardInput;
+        Result<std::string> text = file_content(is_input ? "/dev/stdin" : file);
+        Result<Setup> setup =
+            text.ok() ? engine.parse(text.value(), is_input ? "stdin" : file) : text.error();
         if (!setup.ok() && text.ok() && is_of_another_program(file, text.value(), paths)) {
             std::cerr << fmt::format(
                 "notice: {} is left out: it has no story, so it is no scenario\n", file);
             continue;
         }
+        seen.push_back(file);
+        if (!filtering.takes(file, setup.ok() ? setup.value().name : "")) continue;
         if (!setup.ok()) {
             mistakes += (mistakes.empty() ? "" : "\n") + setup.error().message;
             continue;
@@ -152,13 +215,15 @@ Result<LoadedScenarios> load_scenarios(const Engine& engine,
         ++uses_of_name[scenario.setup.name];
     }
     if (!mistakes.empty()) return Error{std::move(mistakes)};
-    if (scenarios.empty()) return Error{"none of these files is a scenario"};
+    if (seen.empty()) return Error{"none of these files is a scenario"};
+    if (auto error = filtering.unused_pattern()) return *error;
+    if (scenarios.empty()) return Error{"--exclude leaves no scenario"};
     for (LoadedScenario& scenario : scenarios) {
         for (const std::string& notice : scenario.setup.notices) std::cerr << notice << "\n";
         if (uses_of_name[scenario.setup.name] > 1) scenario.setup.name += "@" + scenario.file;
     }
-    std::vector<std::string> others = other_files_in(paths, scenarios);
-    return LoadedScenarios{std::move(scenarios), std::move(others)};
+    const std::size_t filtered_out = seen.size() - scenarios.size();
+    return LoadedScenarios{std::move(scenarios), other_files_in(paths, seen), filtered_out};
 }
 
 }  // namespace wavetank

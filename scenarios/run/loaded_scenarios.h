@@ -25,13 +25,26 @@ struct LoadedScenario {
     std::string options;
     std::vector<std::pair<std::string, std::string>> coordinates;
 };
+// --filter and --exclude. A pattern fits if it occurs, in any letter case, in the name of a
+// scenario or in its path below the folder that all files share. It may have the wildcards of a
+// shell.
+struct NameFilter {
+    std::vector<std::string> wanted = {};  // one of them must fit, if there are any
+    std::vector<std::string> unwanted = {};
+};
 struct LoadedScenarios {
     std::vector<LoadedScenario> scenarios;
     std::vector<std::string> other_files;  // in the same folders, sorted; no hidden ones
+    std::size_t filtered_out = 0;
 };
 // Loads all scenarios at these paths. The error lists the mistakes of all files. If several
 // scenarios have the same name, the file's path is added, so that reports can tell them apart.
-// Writes the notices about the files to standard error.
-Result<LoadedScenarios> load_scenarios(const Engine& engine, const std::vector<std::string>& paths);
+// Writes the notices about the files to standard error. A pattern of `filter.wanted` that fits
+// nothing is an error.
+Result<LoadedScenarios> load_scenarios(const Engine& engine, const std::vector<std::string>& paths,
+                                       const NameFilter& filter = {});
+
+// The path that stands for standard input.
+inline constexpr const char* kStandardInput = "-";
 
 }  // namespace wavetank

@@ -2,6 +2,7 @@
 // `--json`).
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "core/base/result.h"
@@ -9,10 +10,11 @@
 
 namespace wavetank {
 
-// The runs of all files FOLDER/*.json. A run that is in several files counts once, because a part
-// may have been made twice. The real time is that of the slowest part.
-// An error if a part is the result of another build, system or scenario text than `wanted`,
-// or has checked less.
-Result<Session> merge_results(const std::string& folder, const Session& wanted);
+// Passes the runs of all files FOLDER/*.json to `take`, one by one. A run that is in several files
+// counts once, because a part may have been made twice. The result has the coverage probes, and the
+// real time of the slowest part. An error if a part is the result of another build, system or
+// scenario text than `wanted`, or has checked less.
+Result<Session> merge_results(const std::string& folder, const Session& wanted,
+                              const std::function<void(RunEntry)>& take);
 
 }  // namespace wavetank

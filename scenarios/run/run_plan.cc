@@ -4,13 +4,13 @@
 namespace wavetank {
 
 RunPlan::RunPlan(const std::vector<Selected>& scenarios, const ChosenSeeds& seeds)
-    : scenarios_(scenarios.size()), first_(seeds.first) {
+    : scenarios_(scenarios.size()), seeds_(seeds.range) {
     using Kind = ChosenSeeds::Kind;
-    if (seeds.kind != Kind::Default) range_ = seeds.last - seeds.first + 1;
+    if (seeds.kind != Kind::Default) range_ = seeds_.size();
     for (uint32_t file = 0; file < scenarios.size() && seeds.kind != Kind::Only; ++file) {
         std::vector<uint64_t> own =
             seeds.kind == Kind::Range ? scenarios[file].seeds : default_seeds(scenarios[file]);
-        if (seeds.kind == Kind::Default && own.empty()) own = {seeds.first};
+        if (seeds.kind == Kind::Default && own.empty()) own = {seeds_[0]};
         for (const uint64_t seed : own) named_.emplace(file, seed);
     }
     size_ = range_ * scenarios_;
@@ -45,7 +45,7 @@ std::optional<RunTask> RunPlan::next(bool time_is_up) {
             break;
         }
         const RunTask task{.file = static_cast<uint32_t>(place_ % scenarios_),
-                           .seed = first_ + place_ / scenarios_};
+                           .seed = seeds_[place_ / scenarios_]};
         ++place_;
         if (named_.contains({task.file, task.seed})) continue;
         ++handed_out_;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "reports/seed_set.h"
 #include "scenarios/run/selection.h"
 #include "scenarios/run/worker_process.h"
 
@@ -16,13 +17,12 @@ namespace wavetank {
 
 struct ChosenSeeds {
     enum class Kind : uint8_t {
-        Default,  // those of each scenario; `first` if it has none
-        Only,     // `first`
-        Range,    // `first` to `last`, and those that the files name
+        Default,  // those of each scenario; the first of `range` if it has none
+        Only,     // `range`
+        Range,    // `range`, and those that the files name
     };
     Kind kind = Kind::Default;
-    uint64_t first = 1;
-    uint64_t last = 1;
+    SeedSet range = {1, 1};  // it may have gaps
 };
 
 class RunPlan {
@@ -41,11 +41,13 @@ class RunPlan {
     std::optional<RunTask> next(bool time_is_up);
 
  private:
-    bool is_in_range(uint64_t seed) const { return seed >= first_ && seed - first_ < range_; }
+    bool is_in_range(uint64_t seed) const {
+        return seeds_.position_of(seed).value_or(range_) < range_;
+    }
 
     const uint64_t scenarios_;
-    const uint64_t first_;
-    uint64_t range_ = 0;                             // the number of its seeds
+    const SeedSet seeds_;
+    uint64_t range_ = 0;                             // the number of them that are run
     std::set<std::pair<uint32_t, uint64_t>> named_;  // scenario and seed
     std::vector<RunTask> waiting_;  // the named runs that were not handed out, the next one last
     uint64_t size_ = 0;

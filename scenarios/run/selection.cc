@@ -9,7 +9,9 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "reports/reproduction.h"
 #include "reports/session.h"
+#include "scenarios/language/setup_fields.h"
 #include "scenarios/run/scenario_libraries.h"
 
 namespace wavetank {
@@ -35,15 +37,38 @@ Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& sel
             out.scenarios.push_back(
                 {.name = row.setup.name,
                  .file = file.file,
-                 .words = fmt::format("{}{} --matrix --row {}", shell_quoted(file.file),
-                                      file.options, row.number),
+                 .words = fmt::format("{}{} --matrix --row {}", path_word(file.file), file.options,
+                                      row.number),
                  .text = std::nullopt,
                  .setup = std::move(row.setup),
                  .seeds = file.seeds,
-                 .recorded_seed = file.recorded_seed});
+                 .recorded_seed = file.recorded_seed,
+                 .known = file.setup.known_failures});
         }
     }
     return out;
+}
+
+// What the options add to the known failures of a scenario.
+std::vector<KnownFailure> added_by(const KnownOptions& options,
+                                   const std::vector<KnownFailure>& own) {
+    std::vector<KnownFailure> added = options.failures;
+    if (options.end_runs) added.insert(added.end(), own.begin(), own.end());
+    for (KnownFailure& failure : added) failure.ends_run |= options.end_runs;
+    std::erase_if(added, [&](const KnownFailure& failure) {
+        return std::ranges::find(own, failure) != own.end();
+    });
+    return added;
+}
+
+// They are also added to the text, so that the folder of a failure needs no option.
+void add_known(const KnownOptions& options, LoadedScenario* file, KnownFailures* all) {
+    std::vector<KnownFailure>& own = file->setup.known_failures;
+    for (const KnownFailure& failure : own) all->declare(failure, file->file);
+    const std::vector<KnownFailure> added = added_by(options, own);
+    own.insert(own.end(), added.begin(), added.end());
+    if (!added.empty()) file->text += "\n" + text_of(added);
+    file->options += words_of(options);
 }
 
 // A file elsewhere has no name that could be found. To know this is much cheaper than to look for
@@ -92,13 +117,25 @@ void tell_other_files(const std::vector<std::string>& files, SelectedScenarios* 
 
 }  // namespace
 
+std::string words_of(const KnownOptions& known) {
+    std::string out;
+    for (const KnownFailure& failure : known.failures) {
+        out += " --known-failure " + shell_quoted(words_of(failure));
+    }
+    return known.end_runs ? out + " --end-at-known" : out;
+}
+
 std::string words_of(const Selection& selection) {
-    if (selection.swarm) return "--swarm";
+    if (selection.swarm) return "--swarm" + words_of(selection.known);
     std::string out;
     for (const std::string& path : selection.paths) {
-        out += (out.empty() ? "" : " ") + shell_quoted(path);
+        out += (out.empty() ? "" : " ") + path_word(path);
     }
-    out += words_of(selection.changes);
+    for (const std::string& each : selection.filter.wanted)
+        out += " --filter=" + shell_quoted(each);
+    for (const std::string& each : selection.filter.unwanted)
+        out += " --exclude=" + shell_quoted(each);
+    out += words_of(selection.changes) + words_of(selection.known);
     if (selection.matrix) out += " --matrix";
     if (selection.row) out += fmt::format(" --row {}", *selection.row);
     return out;
@@ -111,32 +148,41 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
             "--set and --vary change scenario files, and the swarm has none; 'run --swarm --seed N "
             "--print-scenario' makes one"};
     }
+    const std::vector<KnownFailure> of_all = added_by(selection.known, {});
+    for (const KnownFailure& failure : of_all) out.known.declare(failure, "");
     if (selection.swarm) {
         out.head = "scenarios drawn by the swarm\n";
         out.scenarios.push_back({.name = kSwarmName,
                                  .file = "",
-                                 .words = "--swarm",
+                                 .words = words_of(selection),
                                  .text = std::nullopt,
-                                 .setup = std::nullopt});
+                                 .setup = std::nullopt,
+                                 .known = of_all});
         return out;
     }
-    Result<LoadedScenarios> loaded = load_scenarios(engine, selection.paths);
+    Result<LoadedScenarios> loaded = load_scenarios(engine, selection.paths, selection.filter);
     if (!loaded.ok()) return loaded.error();
     auto changed = varied(engine, std::move(loaded.value().scenarios), selection.changes);
     if (!changed.ok()) return changed.error();
     std::vector<LoadedScenario>& files = changed.value();
     if (const auto error = leave_out(engine, &files, &out)) return *error;
     tell_other_files(loaded.value().other_files, &out);
+    if (const std::size_t count = loaded.value().filtered_out; count > 0) {
+        out.left_out += counted(count, "scenario is", "scenarios are") + " left out by name\n";
+    }
+    for (LoadedScenario& file : files) add_known(selection.known, &file, &out.known);
     if (selection.matrix) return load_matrix(engine, selection, files, std::move(out));
     for (LoadedScenario& file : files) {
         const std::string name = file.setup.name;
+        const std::vector<KnownFailure> known = file.setup.known_failures;
         out.scenarios.push_back({.name = name,
                                  .file = file.file,
-                                 .words = shell_quoted(file.file) + file.options,
+                                 .words = path_word(file.file) + file.options,
                                  .text = std::move(file.text),
                                  .setup = std::move(file.setup),
                                  .seeds = file.seeds,
-                                 .recorded_seed = file.recorded_seed});
+                                 .recorded_seed = file.recorded_seed,
+                                 .known = known});
     }
     if (out.scenarios.size() == 1) {
         out.head += fmt::format("scenario {} ({})\n", out.scenarios[0].name, out.scenarios[0].file);
@@ -153,7 +199,7 @@ std::vector<uint64_t> default_seeds(const Selected& selected) {
 }
 
 std::string short_words_of(const Engine& engine, const Selected& selected) {
-    const std::string path = shell_quoted(selected.file);
+    const std::string path = path_word(selected.file);
     if (!is_in_library(selected.file) || !selected.words.starts_with(path)) return selected.words;
     const std::string name = std::filesystem::path(selected.file).stem().string();
     const auto found = engine.find({name});
@@ -162,7 +208,7 @@ std::string short_words_of(const Engine& engine, const Selected& selected) {
         !std::filesystem::equivalent(found.value()[0], selected.file, failed)) {
         return selected.words;
     }
-    return shell_quoted(name) + selected.words.substr(path.size());
+    return path_word(name) + selected.words.substr(path.size());
 }
 
 Session session_of(const Runner& runner, const Selected& scenario, const Setup& setup,
@@ -175,13 +221,17 @@ Session session_of(const Runner& runner, const Selected& scenario, const Setup& 
                    .record = record,
                    .wall = {}};
     entry.record.scenario = scenario.name;
+    for (const KnownFailure& failure : setup.known_failures) session.known.declare(failure, "");
     add_run(session, std::move(entry));
     complete(session, {});
     return session;
 }
 
 Setup setup_of(const Engine& engine, const Selected& selected, uint64_t seed) {
-    return selected.setup ? *selected.setup : engine.draw(seed);
+    if (selected.setup) return *selected.setup;
+    Setup drawn = engine.draw(seed);
+    drawn.known_failures = selected.known;
+    return drawn;
 }
 
 std::string text_of(const Engine& engine, const Selected& selected, uint64_t seed) {

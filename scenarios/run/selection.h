@@ -15,12 +15,23 @@
 
 namespace wavetank {
 
+// --known-failure and --end-at-known. They act like fields that are added to each scenario.
+struct KnownOptions {
+    std::vector<KnownFailure> failures = {};
+    bool end_runs = false;  // also those that files declare
+    bool empty() const { return failures.empty() && !end_runs; }
+};
+// These options for a shell, each after a blank.
+std::string words_of(const KnownOptions& known);
+
 struct Selection {
     std::vector<std::string> paths;  // empty with `swarm`
     bool swarm = false;
     bool matrix = false;
     std::optional<uint32_t> row;  // row of the matrix; nothing: all rows
     ScenarioChanges changes = {};
+    NameFilter filter = {};
+    KnownOptions known = {};
 };
 // The options that select the same scenarios, quoted for a shell.
 std::string words_of(const Selection& selection);
@@ -37,11 +48,13 @@ struct Selected {
     std::optional<Setup> setup;        // nothing: the swarm creates it
     std::vector<uint64_t> seeds = {};  // these two: see LoadedScenario
     std::optional<uint64_t> recorded_seed = {};
+    std::vector<KnownFailure> known = {};  // of its file and of the options
 };
 struct SelectedScenarios {
     std::vector<Selected> scenarios;  // at least one
     std::string head;                 // describes the selection
     std::string left_out;  // how many scenarios and other files were left out; usually empty
+    KnownFailures known = {};
 };
 // The error lists the mistakes of all files.
 Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& selection);

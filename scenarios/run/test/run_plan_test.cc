@@ -24,7 +24,7 @@ std::string runs_of(RunPlan& plan, bool time_is_up = false) {
 }
 
 TEST(RunPlan, NamedSeedsComeFirstAndOnce) {
-    RunPlan plan = plan_of({.kind = SeedsKind::Range, .first = 1, .last = 3});
+    RunPlan plan = plan_of({.kind = SeedsKind::Range, .range = {1, 3}});
     EXPECT_EQ(runs_of(plan), "a2 a18 a1 b1 b2 a3 b3 ");
     EXPECT_EQ(plan.size(), 7U);
     EXPECT_THAT(plan.extra_seeds(), ElementsAre(18));
@@ -39,12 +39,21 @@ TEST(RunPlan, WithoutSeedsEachScenarioHasItsOwn) {
 }
 
 TEST(RunPlan, OneSeedIsOnlyThatSeed) {
-    RunPlan plan = plan_of({.kind = SeedsKind::Only, .first = 5, .last = 5});
+    RunPlan plan = plan_of({.kind = SeedsKind::Only, .range = {5, 5}});
     EXPECT_EQ(runs_of(plan), "a5 b5 ");
 }
 
+TEST(RunPlan, AListOfSeedsHasGaps) {
+    SeedSet seeds(1, 1);
+    seeds.add(17, 18);
+    RunPlan plan = plan_of({.kind = SeedsKind::Range, .range = seeds});
+    EXPECT_EQ(runs_of(plan), "a2 a18 a1 b1 a17 b17 b18 ");
+    EXPECT_EQ(plan.size(), 7U);
+    EXPECT_FALSE(plan.contains({.file = 1, .seed = 2}));
+}
+
 TEST(RunPlan, ATimeLimitLeavesOutNoNamedSeed) {
-    RunPlan plan = plan_of({.kind = SeedsKind::Range, .first = 1, .last = 1000});
+    RunPlan plan = plan_of({.kind = SeedsKind::Range, .range = {1, 1000}});
     EXPECT_EQ(runs_of(plan, true), "a2 a18 a1 b1 ");
     EXPECT_THAT(plan.extra_seeds(), ElementsAre(2, 18));
 }

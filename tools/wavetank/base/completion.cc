@@ -70,6 +70,8 @@ std::set<std::string> candidates_after(const Subcommand& command, const Words& b
         options.insert(name);
         if (option.find('=') != std::string::npos) with_value.insert(name);
     }
+    if (with_value.contains("--jobs")) with_value.insert("-j");
+    if (with_value.contains("--filter")) with_value.insert("-k");
     Words given;
     bool value_follows = false;
     for (const std::string& word : before) {

@@ -53,12 +53,40 @@ std::string general_help(const Program& program) {
     const Purpose& purpose = !program.examples.empty()   ? kApplication
                              : program.engine != nullptr ? kTester
                                                          : kServer;
-    std::string out = fmt::format("usage: wavetank COMMAND [OPTIONS]\n{}\n", purpose.words);
+    std::string out = fmt::format(
+        "usage: wavetank COMMAND [OPTIONS] | COMMAND --help | --help=all | --version\n{}\n",
+        purpose.words);
     out += command_lines(program.commands);
-    return out + fmt::format(R"(example: {}
-'wavetank COMMAND --help' shows its options, 'wavetank --version' the build.
-)",
-                             purpose.example);
+    return out + fmt::format("example: {}\n", purpose.example);
+}
+
+std::string whole_help(const Subcommand& command) {
+    return command.help + (command.more_help == nullptr ? "" : command.more_help());
+}
+
+std::string help_of_all_commands(const Program& program) {
+    std::string out = general_help(program);
+    for (const Subcommand* command : program.commands) out += "\n\n" + whole_help(*command);
+    return out;
+}
+
+// "-j 4" and "-j4" become "--jobs 4" and "--jobs=4", if the command has that option.
+std::vector<std::string> with_long_options(const Subcommand& command,
+                                           std::vector<std::string> words) {
+    const std::string options = fmt::format(" {}", command.options);
+    const auto takes_value = [&](const std::string& name) {
+        return options.find(" " + name + "=") != std::string::npos;
+    };
+    for (std::size_t i = 0; i < words.size() && words[i] != "--"; ++i) {
+        std::string& word = words[i];
+        for (const auto& [letter, name] : {std::pair{"-j", "jobs"}, {"-k", "filter"}}) {
+            if (!word.starts_with(letter) || !takes_value(name)) continue;
+            const bool needs_sign = word.size() > 2 && word[2] != '=';
+            word = fmt::format("--{}{}{}", name, needs_sign ? "=" : "", word.substr(2));
+        }
+        if (word.starts_with("--") && takes_value(word.substr(2))) ++i;
+    }
+    return words;
 }
 
 // The program of an application has another name, and so has wavetank_server.
@@ -81,7 +109,7 @@ std::optional<std::string> wanted_help(const Subcommand& command,
         return std::find(arguments.begin(), end, word) != end;
     };
     const std::string help = command.help;
-    if (has("--help=all")) return command.more_help == nullptr ? help : help + command.more_help();
+    if (has("--help=all")) return whole_help(command);
     if (!has("--help") && !has("-h")) return std::nullopt;
     if (command.more_help == nullptr) return help;
     return help + fmt::format("\n'wavetank {} --help=all' shows everything.\n", command.name);
@@ -128,7 +156,9 @@ int dispatch(const Program& program, const std::vector<std::string>& arguments) 
     }
     const std::string& word = arguments.front();
     const std::vector<std::string> rest(arguments.begin() + 1, arguments.end());
-    if (word == "--version") {
+    const auto is_named = [&](const Subcommand* command) { return word == command->name; };
+    if (word == "--version" ||
+        (word == "version" && std::ranges::none_of(program.commands, is_named))) {
         program.out << to_string(build_info()) << "\n";
         return kExitPassed;
     }
@@ -137,6 +167,11 @@ int dispatch(const Program& program, const std::vector<std::string>& arguments) 
         for (const std::string& each : completions(program.commands, rest)) {
             program.out << each << "\n";
         }
+        return kExitPassed;
+    }
+    if (word == "--help=all") {
+        const std::string help = help_of_all_commands(program);
+        program.out << with_name_of(program, help) << place_of_named_files(help);
         return kExitPassed;
     }
     if (word == "--help" || word == "-h" || word == "help") {
@@ -149,7 +184,7 @@ int dispatch(const Program& program, const std::vector<std::string>& arguments) 
     for (const Subcommand* command : program.commands) {
         if (word != command->name) continue;
         const std::optional<std::string> help = wanted_help(*command, rest);
-        if (!help) return run_command(*command, program, rest);
+        if (!help) return run_command(*command, program, with_long_options(*command, rest));
         program.out << with_name_of(program, *help) << place_of_named_files(*help);
         return kExitPassed;
     }

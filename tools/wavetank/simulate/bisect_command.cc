@@ -20,20 +20,20 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kBisectHelp = R"(usage: wavetank bisect GOOD BAD SEED SCENARIO [OPTIONS]
-       wavetank bisect GOOD BAD SEED --swarm [OPTIONS]
+constexpr const char* kBisectHelp = R"(usage: wavetank bisect GOOD BAD SCENARIO --seed N [OPTIONS]
+       wavetank bisect GOOD BAD --swarm --seed N [OPTIONS]
        wavetank bisect GOOD BAD FAILURE_FOLDER [OPTIONS]
 
 Names the first commit with which a run fails. GOOD and BAD are commits of the
 git repository in which you stand. Each commit that is tried is built in a
 temporary clone. It is left out if it cannot be built, gives no verdict, or
-breaks another rule than BAD does.
+breaks another rule than BAD does. The seed may also stand before the scenario.
 
   --build COMMAND   builds a commit, at the top of the clone; default: the
                     commands that build build/release/wavetank
   --program PATH    the program that COMMAND builds, such as your application
   --system PATH     or the library that it builds; this program then runs it
-  --set PATH=VALUE  as for 'run'
+  --set, --known-failure, --end-at-known   as for 'run'
 
 examples:
   wavetank bisect HEAD~20 HEAD out/failures/swarm-seed-7
@@ -222,8 +222,8 @@ Result<std::string> run_command_of(const Program& program, const Arguments& give
     // The swarm draws what the library can do.
     return fmt::format("{} run {} --seed {} --system {}",
                        shell_quoted(std::filesystem::read_symlink("/proc/self/exe").string()),
-                       run.value().selection.swarm ? "--swarm" : shell_quoted(file), seed,
-                       path(given.text("system")));
+                       run.value().selection.swarm ? scenario.value().words : shell_quoted(file),
+                       seed, path(given.text("system")));
 }
 
 // Submodules are cloned from the user's copies of them, so no other repository is needed.
@@ -237,7 +237,8 @@ bool make_clone(const std::string& top, const std::string& clone) {
 }
 
 std::optional<Error> check_bisect_options(const Arguments& given) {
-    if (given.words.size() < 3) return Error{"give a good commit, a bad commit, and the run"};
+    if (given.words.size() < (given.has("seed") ? 2 : 3))
+        return Error{"give a good commit, a bad commit, and the run"};
     if (auto error = missing_system(given)) return error;
     if (auto error = exclusive(given, "program", "system")) return error;
     for (const char* built : {"program", "system"}) {
@@ -288,7 +289,9 @@ Result<int> run_bisect(const Program& program, const Arguments& arguments) {
 
 const Subcommand kBisectCommand{.name = "bisect",
                                 .summary = "name the first commit with which a run fails",
-                                .options = "swarm matrix row= set=+ build= program= system=",
+                                .options =
+                                    "swarm matrix row= set=+ build= program= system= seed= "
+                                    "known-failure=+ end-at-known",
                                 .run = run_bisect,
                                 .help = kBisectHelp};
 

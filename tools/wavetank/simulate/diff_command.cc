@@ -25,16 +25,17 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kDiffHelp = R"(usage: wavetank diff OLD_PROGRAM SEED SCENARIO
-       wavetank diff OLD_PROGRAM SEED --swarm
+constexpr const char* kDiffHelp = R"(usage: wavetank diff OLD_PROGRAM SCENARIO --seed N
+       wavetank diff OLD_PROGRAM --swarm --seed N
 
 Makes the same run with an older program and with this one, and shows the first
 event that differs, as both programs tell it. --set, --system and --upgrade are
 as for 'run', and both programs use them. With --swarm, both run the scenario
-that this program draws.
+that this program draws. The seed may also stand before the scenario.
 
   --to FILE   also make a page with both runs side by side, open at this event;
               none if they are the same
+  --known-failure, --end-at-known   as for 'run'
 
 example:
   wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --to diff.html
@@ -226,7 +227,7 @@ int compare(const Program& program, Runner& runner, const Selected& scenario, co
 }
 
 Result<int> run_diff(const Program& program, const Arguments& arguments, Runner& runner) {
-    if (arguments.words.empty()) return Error{"which program? Give its path, then the seed"};
+    if (arguments.words.empty()) return Error{"which program? Give its path, then the run"};
     Arguments rest = arguments;
     rest.words.erase(rest.words.begin());
     Result<ChosenRun> run = read_chosen_run(rest);
@@ -245,7 +246,8 @@ Result<int> run_diff(const Program& program, const Arguments& arguments, Runner&
     const TemporaryFolder folder;
     const std::string drawn = folder.path_of("swarm.textproto");
     const Selection& selection = run.value().selection;
-    if (selection.swarm || !selection.changes.empty() || !setup.seeds.empty()) {
+    if (selection.swarm || !selection.changes.empty() || !setup.seeds.empty() ||
+        !selection.known.empty() || scenario.value().file == kStandardInput) {
         if (auto problem =
                 write_file(drawn, text_for_other_builds(*program.engine, scenario.value(), seed))) {
             program.err << *problem << "\n";
@@ -261,7 +263,9 @@ Result<int> run_diff(const Program& program, const Arguments& arguments, Runner&
 
 const Subcommand kDiffCommand{.name = "diff",
                               .summary = "show the first event at which two builds differ",
-                              .options = "system= upgrade= swarm matrix row= set=+ to=",
+                              .options =
+                                  "system= upgrade= swarm matrix row= set=+ to= seed= "
+                                  "known-failure=+ end-at-known",
                               .run =
                                   [](const Program& program, const Arguments& arguments) {
                                       return show_with_runner(program, arguments, run_diff);

@@ -18,8 +18,8 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kExplainHelp = R"(usage: wavetank explain SEED SCENARIO [OPTIONS]
-       wavetank explain SEED --swarm [OPTIONS]
+constexpr const char* kExplainHelp = R"(usage: wavetank explain SCENARIO --seed N [OPTIONS]
+       wavetank explain --swarm --seed N [OPTIONS]
        wavetank explain FAILURE_FOLDER [OPTIONS]
 
 Makes a page that shows what happened in a run: its deciding events, the logs of
@@ -31,10 +31,10 @@ the last message.
   --as FORMAT   write it for another tool: perfetto, shiviz, jepsen or mermaid
   --to FILE     the file to write; default: failure.html, or as --help=all says
   --timeout T   real time of one run, as for 'run'
-  --no-conformance, --set PATH=VALUE   as for 'run'
+  --no-conformance, --set, --known-failure, --end-at-known   as for 'run'
 
 examples:
-  wavetank explain 267 --swarm
+  wavetank explain --swarm --seed 267
   wavetank explain 7 leader_crash --as perfetto --to leader_crash.json
 
 exit code: 0 the file was written, 1 the application breaks its contract, 2 the
@@ -121,6 +121,8 @@ std::string help_of_formats() {
         out += fmt::format("  {:<9} {} {}\n", format.name, format.file, format.use);
     }
     return out + R"(
+The seed may also stand before the scenario, without --seed.
+
 Of a long run, the page and perfetto have the last 50,000 events and the
 deciding ones before them, and shiviz has 1,000 events. mermaid has only the
 deciding ones. jepsen has all operations of the clients.
@@ -197,7 +199,9 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
 const Subcommand kExplainCommand{
     .name = "explain",
     .summary = "make a page that shows a run in a browser",
-    .options = "system= upgrade= no-conformance swarm matrix row= set=+ as= to= timeout=",
+    .options =
+        "system= upgrade= no-conformance swarm matrix row= set=+ as= to= timeout= seed= "
+        "known-failure=+ end-at-known",
     .run =
         [](const Program& program, const Arguments& arguments) {
             return run_with_runner(program, arguments, run_explain);

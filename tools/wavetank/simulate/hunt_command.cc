@@ -9,11 +9,14 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
+#include "reports/overview_page.h"
+#include "reports/reproduction.h"
 #include "reports/result.h"
 #include "scenarios/hunt/search.h"
 #include "sim/record/oracles.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/progress_line.h"
+#include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -31,18 +34,24 @@ each cause there is a small scenario that fails like it, and a page for it.
   --dir DIR     keep the results here; default: hunt. A later hunt continues
   --merge DIR   only add the results of another folder; may be repeated
   --guided      every second run varies one that has reached something new
-  --jobs N      use N processes; default: the number of cores
-  --timeout T   real time of one run, as for 'run'
-  --no-conformance, --set PATH=VALUE   as for 'run'
+  -j, --jobs N  use N processes; default: the number of cores
+  --junit FILE, --html FILE   write JUnit XML; write a page with all causes
   --system LIBRARY, --upgrade LIBRARY
                 as for 'run'. Use a folder of its own (--dir)
 
 examples:
   wavetank hunt --for 8h
   wavetank hunt leader_crash --for 5m --causes 1
+)";
+
+constexpr const char* kHuntMore = R"(
+These are as for 'run', too: --timeout, --no-conformance, --set, -k, --filter,
+--exclude, --junit-flavor, --known-failure, --end-at-known and --strict-known.
+A known failure is counted, but it is no cause.
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 2 no run was judged; 64 wrong usage; 74 the folder cannot be used
+are causes; 2 no run was judged; 64 wrong usage; 74 the folder cannot be used,
+or a report could not be written
 )";
 
 struct HuntRequest {
@@ -50,13 +59,17 @@ struct HuntRequest {
     HuntOptions options;
     std::string folder = "hunt";
     std::vector<std::string> others;  // to merge
+    CiReports reports;
 };
 
 Result<HuntRequest> read_hunt_request(const Arguments& given) {
     HuntRequest request;
-    request.selection.paths = given.words;
-    request.selection.swarm = given.words.empty();
-    request.selection.changes = read_changes(given);
+    Arguments with_swarm = given;
+    if (given.words.empty()) with_swarm.options["swarm"] = {""};
+    Result<Selection> selection = read_selection(with_swarm, given.words);
+    if (!selection.ok()) return selection.error();
+    request.selection = std::move(selection.value());
+    if (auto error = read_ci_reports(given, &request.reports)) return *error;
     request.options.guided = given.has("guided");
     if (request.options.guided && !request.selection.swarm) {
         return Error{
@@ -68,10 +81,6 @@ Result<HuntRequest> read_hunt_request(const Arguments& given) {
     if (auto error = read_option(given, "causes", &request.options.causes, {.min = 1}))
         return *error;
     return request;
-}
-
-std::string first_line(const std::string& message) {
-    return printable(message.substr(0, message.find('\n')));
 }
 
 constexpr uint64_t kCurveParts = 10;
@@ -94,52 +103,82 @@ void print_novelty(const Program& program, const Novelty& novelty) {
         fmt::join(novelty.curve(kCurveParts), " "), 100 * novelty.seen_once() / novelty.runs());
 }
 
-void print_cause(const Program& program, const KnownCause& known, bool only_one) {
+Overview::CauseRow row_of(const Program& program, const Hunt& hunt, const KnownCause& known) {
+    Overview::CauseRow row{
+        .key = known.cause,
+        .oracle = known.oracle,
+        .runs = known.runs,
+        .shortest = fmt::format("{}, seed {}",
+                                label_of(hunt.file_of(known.scenario), known.scenario), known.seed),
+        .message = first_line_of(known.message)};
+    if (known.file.empty()) return row;
+    const SystemSetup system = program.engine->system();
+    row.command = fmt::format("{} run {}{}", shell_quoted(program.name), path_word(known.file),
+                              system.empty() ? "" : " " + words_of(system));
+    const std::string page = page_of_cause(known.file);
+    if (std::filesystem::exists(page)) row.pages.push_back({"its small scenario", page});
+    return row;
+}
+
+// `doubt` says why it proves nothing if no cause was found.
+Overview overview_of(const Program& program, const Hunt& hunt,
+                     const std::vector<KnownCause>& causes,
+                     const std::vector<FailedSeeds>& failures, uint64_t runs,
+                     std::string_view doubt) {
+    Overview overview{
+        .verdict = !causes.empty()        ? Verdict::Fail
+                   : !doubt.empty()       ? Verdict::Unknown
+                   : hunt.known().fails() ? Verdict::Fail
+                                          : Verdict::Pass,
+        .headline = fmt::format("{} in {}{}", counted(causes.size(), "cause", "causes"),
+                                counted(runs, "run", "runs"), doubt),
+        .notes = hunt.known().lines(),
+        .scenarios = hunt.rows()};
+    if (causes.empty() && overview.verdict == Verdict::Fail)
+        overview.headline += "; a known failure is gone";
+    for (const KnownCause& known : causes) overview.causes.push_back(row_of(program, hunt, known));
+    overview.add(failures);
+    for (Overview::ScenarioRow& row : overview.scenarios) {
+        row.counts.failed = 0;  // those of earlier hunts count too
+        for (const FailedSeeds& failed : row.failed) row.counts.failed += failed.runs;
+    }
+    return overview;
+}
+
+void print_cause(const Program& program, const Overview::CauseRow& cause, bool only_one) {
     const auto print = [&](const std::string& text) {
         for (const std::string& line : wrapped(text, kScreenColumns - 6)) {
             program.out << "      " << line << "\n";
         }
     };
     program.out << "\n";
-    print(words_of_rule(known.oracle, Verdict::Fail));
-    print(first_line(known.message));
-    print(fmt::format("{}: {}, the shortest with seed {}", known.oracle,
-                      counted(known.runs, "run", "runs"), known.seed));
+    print(words_of_rule(cause.oracle, Verdict::Fail));
+    print(cause.message);
+    print(fmt::format("{}: {}; the shortest is {}", cause.oracle,
+                      counted(cause.runs, "run", "runs"), cause.shortest));
     // A cluster that does not work names no defect, and no run tells whether it has one of its own.
-    if (known.oracle == "liveness" && !only_one) print("It may follow from another cause.");
-    if (known.file.empty()) return;
-    program.out << fmt::format(
-        "        {} run {}{}\n", program.name, shell_quoted(known.file),
-        program.engine->system().empty() ? "" : " " + words_of(program.engine->system()));
-    const std::string page = page_of_cause(known.file);
-    if (std::filesystem::exists(page)) {
-        program.out << fmt::format("        {} shows it in a browser\n", page);
+    if (cause.oracle == "liveness" && !only_one) print("It may follow from another cause.");
+    if (!cause.command.empty()) program.out << "        " << cause.command << "\n";
+    for (const Overview::Link& page : cause.pages) {
+        program.out << fmt::format("        {} shows it in a browser\n", page.path);
     }
 }
 
-// Returns the exit code. `doubt` says why it proves nothing if no cause was found.
-int print_results(const Program& program, std::vector<KnownCause> causes, uint64_t runs,
-                  const std::set<std::string>& passing, std::string_view doubt) {
-    const std::size_t all = causes.size();
-    std::erase_if(causes, [&](const KnownCause& known) { return passing.contains(known.cause); });
-    program.out << fmt::format("{}  {} in {}{}\n",
-                               verdict_word(!causes.empty()  ? Verdict::Fail
-                                            : !doubt.empty() ? Verdict::Unknown
-                                                             : Verdict::Pass,
-                                            program.out_has_colour),
-                               counted(causes.size(), "cause", "causes"),
-                               counted(runs, "run", "runs"), doubt);
-    for (const KnownCause& known : causes) print_cause(program, known, causes.size() == 1);
-    if (all > causes.size()) {
-        program.out << fmt::format("\n      {} of an earlier hunt: this program passes now\n",
-                                   counted(all - causes.size(), "cause", "causes"));
+// `stored`: the number of causes in the folder.
+void print_results(const Program& program, const Overview& overview, const Hunt& hunt,
+                   std::size_t stored) {
+    program.out << verdict_word(overview.verdict, program.out_has_colour) << "  "
+                << overview.headline << "\n";
+    for (const Overview::CauseRow& cause : overview.causes)
+        print_cause(program, cause, overview.causes.size() == 1);
+    const std::size_t passing = hunt.passing().size();
+    const std::size_t known = stored - std::min(stored, overview.causes.size() + passing);
+    for (const auto& [count, words] :
+         {std::pair{passing, "this program passes now"}, {known, "known as failures now"}}) {
+        if (count == 0) continue;
+        program.out << fmt::format("\n      {} of an earlier hunt: {}\n",
+                                   counted(count, "cause", "causes"), words);
     }
-    if (runs >= kRunsForEstimates) {
-        program.out << fmt::format("\n      another cause in the next run: {}\n",
-                                   chance_of_more(causes, runs));
-    }
-    if (!causes.empty()) return kExitFailed;
-    return doubt.empty() ? kExitPassed : kExitUnknown;
 }
 
 // Such runs show nothing, so a hunt with many of them has searched less than it seems.
@@ -147,10 +186,10 @@ void print_unknown(const Program& program, const Hunt& hunt) {
     if (!hunt.first_unknown()) return;
     const RunRecord& first = *hunt.first_unknown();
     const Finding* finding = main_finding(first);
-    const std::string text =
-        fmt::format("{} of this search with an unknown verdict; the first is {}, seed {}: {}",
-                    counted(hunt.counts().unknown, "run", "runs"), printable(first.scenario),
-                    first.seed, finding == nullptr ? "no finding" : first_line(finding->message));
+    const std::string text = fmt::format(
+        "{} of this search with an unknown verdict; the first is {}, seed {}: {}",
+        counted(hunt.counts().unknown, "run", "runs"), printable(first.scenario), first.seed,
+        finding == nullptr ? "no finding" : first_line_of(finding->message));
     program.out << "\n";
     for (const std::string& line : wrapped(text, kScreenColumns - 6))
         program.out << "      " << line << "\n";
@@ -167,6 +206,47 @@ std::optional<Error> run_with_progress(const Program& program, Hunt& hunt, Durat
                      .clear = [&] { progress.clear(); }});
 }
 
+// Writes the reports, prints the result, and returns the exit code.
+int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
+                HuntResults& results, Session session) {
+    const uint64_t runs = results.runs();
+    const VerdictCounts& counts = hunt.counts();
+    const bool judged = (request.others.empty() ? counts.passed + counts.failed : runs) > 0;
+    const char* doubt = session.interrupted ? "; interrupted" : judged ? "" : "; no run was judged";
+    std::vector<KnownCause> causes = results.causes();
+    const std::vector<FailedSeeds> failures = hunt.failures();
+    if (const auto& error = results.read_error()) {
+        program.err << error->message << "\n";
+        return kExitNotWritten;
+    }
+    const std::size_t stored = causes.size();
+    std::erase_if(causes, [&](const KnownCause& known) {
+        return std::ranges::count(failures, known.cause, &FailedSeeds::cause) == 0;
+    });
+    Overview overview = overview_of(program, hunt, causes, failures, runs, doubt);
+    overview.origin = origin_of(session);
+    session.known = hunt.known();
+    const CiReports& reports = request.reports;
+    std::optional<std::string> problem;
+    write_report(reports.junit_file, &problem, [&](std::ostream& out) {
+        write_junit(out, session, overview, reports.junit_flavor);
+    });
+    write_report(reports.html_file, &problem,
+                 [&](std::ostream& out) { write_overview_page(out, overview, reports.html_file); });
+    print_results(program, overview, hunt, stored);
+    if (runs >= kRunsForEstimates) {
+        program.out << fmt::format("\n      another cause in the next run: {}\n",
+                                   chance_of_more(causes, runs));
+    }
+    print_unknown(program, hunt);
+    print_novelty(program, hunt.novelty());
+    const std::string lines = overview.notes + failure_lines(failures);
+    if (!lines.empty()) program.out << "\n" << lines;
+    if (problem) program.err << *problem << "\n";
+    return problem && overview.verdict == Verdict::Pass ? kExitNotWritten
+                                                        : exit_code(overview.verdict);
+}
+
 Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner& runner) {
     const Result<HuntRequest> request = read_hunt_request(arguments);
     if (!request.ok()) return request.error();
@@ -175,6 +255,11 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         program.err << selected.error().message << "\n";
         return kExitUsage;
     }
+    const CiReports& reports = request.value().reports;
+    for (const std::string& file : {reports.junit_file, reports.html_file}) {
+        if (const auto problem = try_report(file)) return Error{*problem};
+    }
+    Session session = session_from_now(runner);
     Result<HuntResults> results = HuntResults::open(request.value().folder);
     if (!results.ok()) {
         program.err << results.error().message << "\n";
@@ -186,6 +271,9 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     }
     HuntOptions options = request.value().options;
     options.shrinking = shown_trials(program);
+    options.known = selected.value().known;
+    options.known.set(arguments.has("strict-known") ? KnownFailures::WhenGone::Fail
+                                                    : KnownFailures::WhenGone::Tell);
     Hunt hunt(runner, results.value(), selected.value().scenarios, options);
     const bool searches = request.value().others.empty();
     const std::optional<Error> lost = searches ? run_with_progress(program, hunt, options.budget)
@@ -194,19 +282,9 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         program.err << lost->message << "\n";
         return kExitNotWritten;
     }
-    const uint64_t runs = results.value().runs();
-    const bool judged = (searches ? hunt.counts().passed + hunt.counts().failed : runs) > 0;
-    const char* doubt = runner.signal() != 0 ? "; interrupted"
-                        : judged             ? ""
-                                             : "; no run was judged";
-    const std::vector<KnownCause> causes = results.value().causes();
-    if (const auto& error = results.value().read_error()) {
-        program.err << error->message << "\n";
-        return kExitNotWritten;
-    }
-    const int code = print_results(program, causes, runs, hunt.passing(), doubt);
-    print_unknown(program, hunt);
-    print_novelty(program, hunt.novelty());
+    session.interrupted = runner.signal() != 0;
+    const int code =
+        report_hunt(program, request.value(), hunt, results.value(), std::move(session));
     program.out << selected.value().left_out;
     return runner.signal() != 0 ? kExitSignal + runner.signal() : code;
 }
@@ -217,9 +295,11 @@ const Subcommand kHuntCommand{
     .name = "hunt",
     .summary = "search for bugs for a time, and keep what is found",
     .options =
-        "system= upgrade= no-conformance set=+ for= causes= dir= merge=+ jobs= timeout= guided",
+        "system= upgrade= no-conformance set=+ for= causes= dir= merge=+ jobs= timeout= guided "
+        "filter=+ exclude=+ known-failure=+ end-at-known strict-known junit= junit-flavor= html=",
     .run = [](const Program& program,
               const Arguments& arguments) { return run_with_runner(program, arguments, run_hunt); },
-    .help = kHuntHelp};
+    .help = kHuntHelp,
+    .more_help = [] { return std::string(kHuntMore); }};
 
 }  // namespace wavetank

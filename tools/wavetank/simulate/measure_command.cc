@@ -221,6 +221,15 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
     request.value().systems = systems.value();
     Result<LoadedScenarios> loaded = load_scenarios(runner.engine(), arguments.words);
     if (loaded.ok()) request.value().scenarios = std::move(loaded.value().scenarios);
+    const bool keeps_known =
+        std::ranges::count(all_values(arguments, "set"), "known_failure=") == 0;
+    for (const LoadedScenario& scenario : request.value().scenarios) {
+        if (scenario.setup.known_failures.empty() || !keeps_known) continue;
+        return Error{
+            fmt::format("{} has a known failure, which would spoil its figures; --set "
+                        "known_failure= removes it",
+                        scenario.file)};
+    }
     Result<Measuring> measuring = loaded.ok() ? Measuring::plan(request.value()) : loaded.error();
     if (!measuring.ok()) {
         program.err << measuring.error().message << "\n";

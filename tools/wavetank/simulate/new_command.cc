@@ -1,29 +1,61 @@
-// `wavetank new`: writes a small project, which builds and works at once.
+// `wavetank new`: writes a first scenario, or a small project. Both work at once.
 #include <fmt/format.h>
 
 #include <filesystem>
 #include <fstream>
 
 #include "core/base/text.h"
+#include "reports/failure_folder.h"
+#include "reports/reproduction.h"
+#include "scenarios/run/scenario_libraries.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/system_templates.h"
 
 namespace wavetank {
 namespace {
 
-constexpr const char* kNewHelp = R"(usage: wavetank new system --language LANGUAGE DIR
+constexpr const char* kNewHelp = R"(usage: wavetank new scenario [FILE]
+       wavetank new system --language LANGUAGE DIR
 
-Writes a project into the new folder DIR: a Raft that can elect a leader, as a
-shared library, with a scenario that tests it. Continue from there, or replace
-it by the Raft that you have.
+'new scenario' writes a first scenario, which passes and is easy to change. The
+default is first.textproto. An existing file is not replaced.
+
+'new system' writes a project into the new folder DIR: a Raft that can elect a
+leader, as a shared library, with a scenario that tests it. Continue from there,
+or replace it by the Raft that you have.
 
   --language LANGUAGE  c, cpp, rust or go
 
-example:
+examples:
+  wavetank new scenario scenarios/leader_fails.textproto
   wavetank new system --language c my_raft
   make -C my_raft test
 
-exit code: 0 written, 64 wrong usage, 74 the folder could not be written
+exit code: 0 written, 64 wrong usage, 74 the file or folder could not be written
+)";
+
+// After the line that names the schema.
+constexpr const char* kFirstScenario = R"(# proto-message: wavetank.scenario.Scenario
+#
+# 'wavetank check FILE' says in words what this file does, or lists its mistakes.
+# docs/scenarios.md in the manual shows more faults and questions.
+
+story: "The leader crashes, and clients are soon served again."
+servers: 3
+clients { count: 3 }
+network { loss: "1%" }
+duration: "5s"
+
+# The steps happen in this order. "when" waits, and fails after "within".
+step { when { operations_ok: 20 } within: "10s" }
+step { mark {} }
+step { crash { target { leader: true } restart_after: "3s" } }
+
+# To see a failure, allow only "100ms" here.
+step { when { operations_ok: 20 since_mark: true } within: "5s" }
+
+# "expect" asks at once: there has been an election since the mark.
+step { expect { metric: TERM min: 1 since_mark: true } }
 )";
 
 const SystemTemplate* find_template(const std::string& language) {
@@ -61,9 +93,48 @@ bool write(const std::filesystem::path& folder, const char* name, const std::str
     return !file.fail();
 }
 
+// It is near the scenario library, in the sources and in an installation.
+std::string place_of_schema() {
+    for (const std::filesystem::path library : scenario_libraries()) {
+        for (const char* folder : {"../language", "../../doc/wavetank/scenarios/language"}) {
+            std::error_code missing;
+            const auto file =
+                std::filesystem::canonical(library / folder / "scenario.proto", missing);
+            if (!missing) return file.string();
+        }
+    }
+    return "scenarios/language/scenario.proto";
+}
+
+Result<int> new_scenario(const Program& program, const Arguments& given) {
+    if (given.words.size() > 2 || given.has("language")) return Error{"write: new scenario FILE"};
+    std::filesystem::path file = given.words.size() == 2 ? given.words[1] : "";
+    std::error_code none;
+    if (!file.has_filename() || std::filesystem::is_directory(file, none)) file /= "first";
+    // With another ending, `run FOLDER` would leave the file out.
+    const std::string ending = file.extension().string();
+    if (ending != ".textproto" && ending != ".txtpb" && ending != ".textpb" && ending != ".pbtxt")
+        file += ".textproto";
+    std::optional<std::string> problem;
+    if (std::filesystem::exists(std::filesystem::symlink_status(file, none)))
+        problem = fmt::format("cannot create '{}': it exists", file.string());
+    if (!problem && file.has_parent_path()) problem = make_folder(file.parent_path());
+    if (!problem)
+        problem = write_file(file, "# proto-file: " + place_of_schema() + "\n" + kFirstScenario);
+    if (problem) {
+        program.err << *problem << "\n";
+        return kExitNotWritten;
+    }
+    program.out << fmt::format("{} crashes a leader. Run it:\n  {} run {} --seeds 1..100\n",
+                               printable(file.string()), shell_quoted(program.name),
+                               path_word(file));
+    return kExitPassed;
+}
+
 Result<int> run_new(const Program& program, const Arguments& given) {
+    if (!given.words.empty() && given.words[0] == "scenario") return new_scenario(program, given);
     if (given.words.empty() || given.words[0] != "system")
-        return Error{"write: new system --language c DIR"};
+        return Error{"write: new scenario FILE, or new system --language c DIR"};
     if (given.words.size() != 2) return Error{"which folder? It is created"};
     const std::string language = given.text("language");
     const SystemTemplate* chosen = find_template(language);
@@ -90,14 +161,14 @@ Result<int> run_new(const Program& program, const Arguments& given) {
         "{0}/{1} elects a leader. Test it:\n  make -C {0} test\nNext: give it a log. What to write "
         "is "
         "in {0}/wavetank_system.h\n",
-        shell_quoted(given.words[1]), chosen->source.name);
+        path_word(given.words[1]), chosen->source.name);
     return kExitPassed;
 }
 
 }  // namespace
 
 const Subcommand kNewCommand{.name = "new",
-                             .summary = "begin a Raft of your own, to test it here",
+                             .summary = "write a first scenario, or begin a Raft of your own",
                              .options = "language=",
                              .run = run_new,
                              .help = kNewHelp};

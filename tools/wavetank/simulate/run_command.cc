@@ -1,8 +1,6 @@
 // `wavetank run`: checks the request, and loads the scenarios.
 #include <fmt/format.h>
 
-#include <filesystem>
-
 #include "core/base/text.h"
 #include "reports/failure_folder.h"
 #include "scenarios/language/warnings.h"
@@ -20,11 +18,9 @@ std::optional<std::string> try_reports(const RunRequest& request) {
     std::optional<std::string> problem;
     if (!request.out_directory.empty()) problem = make_folder(request.out_directory);
     for (const std::string* path :
-         {&request.junit_file, &request.json_file, &request.trace_file, &request.digests_file}) {
-        if (path->empty() || problem) continue;
-        const std::string folder = std::filesystem::path(*path).parent_path().string();
-        if (!folder.empty()) problem = make_folder(folder);
-        if (!problem) problem = write_file(*path, "");
+         {&request.reports.junit_file, &request.reports.html_file, &request.json_file,
+          &request.trace_file, &request.digests_file}) {
+        if (!problem) problem = try_report(*path);
     }
     return problem;
 }
@@ -32,7 +28,7 @@ std::optional<std::string> try_reports(const RunRequest& request) {
 Result<int> print_scenario(const Program& program, const RunRequest& request,
                            const SelectedScenarios& selected) {
     const bool drawn = !selected.scenarios[0].setup;
-    const uint64_t seeds = drawn ? request.seeds.last - request.seeds.first + 1 : 1;
+    const uint64_t seeds = drawn ? request.seeds.size() : 1;
     if (selected.scenarios.size() != 1 || seeds != 1) {
         return Error{
             fmt::format("--print-scenario is for a single one, but there are {}; "
@@ -43,7 +39,7 @@ Result<int> print_scenario(const Program& program, const RunRequest& request,
                                                    : "file")};
     }
     program.out << program.engine->print(
-        setup_of(*program.engine, selected.scenarios[0], request.seeds.first));
+        setup_of(*program.engine, selected.scenarios[0], request.seeds[0]));
     return kExitPassed;
 }
 
@@ -64,27 +60,23 @@ scenario or folder of the library (leader_crash, elections), or a path. --swarm
 makes a random scenario from each seed.
 
   --seed N           only this seed; default: those that the file names, or 1
-  --seeds A..B       A to B, and those of the file; fresh: 1000 new seeds
+  --seeds 18,30..50  these, and those of the file; fresh: 1000 new seeds
+  -k, --filter TEXT  only the scenarios with this text in their names
   --for TIME         start new runs for this time, such as 30s, 10m or 8h
   --stop-on-failure  start no more runs after the first failure
   --details          print all figures and findings
-  --out DIR          write a folder for each run that did not pass
+  --out DIR          write a folder for a few failing runs of each cause
   --junit FILE       write JUnit XML for a CI system
+  --html FILE        write a page with all runs, which links to these folders
 
 examples:
   wavetank run leader_crash --seed 7
   wavetank run scenarios/library --seeds 1..100 --junit out/junit.xml
-  wavetank run --swarm --for 10m --seeds fresh
 )";
 
 Result<int> run(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<RunRequest> request = read_run_request(arguments);
     if (!request.ok()) return request.error();
-    const SeedRange& seeds = request.value().seeds;
-    if (seeds.last - seeds.first >= kRunsMax) {
-        return Error{fmt::format("--seeds {}..{} are too many; at most {} at once", seeds.first,
-                                 seeds.last, kRunsMax)};
-    }
     auto selected = load_selection(*program.engine, request.value().selection);
     if (!selected.ok()) {
         program.err << selected.error().message << "\n";
@@ -120,7 +112,7 @@ const Subcommand kRunCommand{
         "system= upgrade= no-conformance swarm matrix row= print-scenario seed= seeds= shard= "
         "set=+ vary=+ merge= jobs= "
         "timeout= for= "
-        "stop-on-failure "
+        "stop-on-failure filter=+ exclude=+ known-failure=+ end-at-known strict-known keep= html= "
         "check-determinism coverage details quiet out= junit= junit-flavor= json= trace= digests=",
     .run = [](const Program& program,
               const Arguments& arguments) { return run_with_runner(program, arguments, run); },

@@ -16,20 +16,46 @@ constexpr uint64_t kFreshSeeds = 1000;
 constexpr std::size_t kFactorWidth = 55;
 
 // Each second has its own range of seeds.
-SeedRange fresh_seeds() {
+SeedSet fresh_seeds() {
     const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
     const auto second = std::chrono::duration_cast<std::chrono::seconds>(since_1970).count();
     const uint64_t first = static_cast<uint64_t>(second) * kFreshSeeds;
-    return {.first = first, .last = first + kFreshSeeds - 1};
+    return {first, first + kFreshSeeds - 1};
+}
+
+// "18,25,100..200", in any order.
+Result<SeedSet> read_seed_list(const std::string& text) {
+    std::vector<SeedRange> ranges;
+    for (std::size_t begin = 0, end = 0; begin <= text.size(); begin = end + 1) {
+        end = std::min(text.find(',', begin), text.size());
+        const std::size_t first = std::min(text.find_first_not_of(' ', begin), end);
+        const std::string part = text.substr(first, end - first);
+        if (begin > 0 && part.size() > 1 && part[0] == '0' && part[1] != '.') {
+            return Error{fmt::format(
+                "--seeds '{}': a comma separates seeds; write a large number without one", text)};
+        }
+        const Result<SeedRange> range = read_range("--seeds", part);
+        if (!range.ok()) return range.error();
+        ranges.push_back(range.value());
+    }
+    std::ranges::sort(ranges, {}, &SeedRange::first);
+    SeedSet seeds;
+    for (const SeedRange& range : ranges) {
+        const bool fits = range.last - range.first < kRunsMax;
+        if (fits) seeds.add(range.first, range.last);
+        if (fits && seeds.size() <= kRunsMax) continue;
+        return Error{fmt::format("--seeds {} are too many; at most {} at once", text, kRunsMax)};
+    }
+    return seeds;
 }
 
 // "2/8": the second of eight equal parts of the seeds, for several machines.
-std::optional<Error> take_shard(const std::string& text, SeedRange* seeds) {
+std::optional<Error> take_shard(const std::string& text, SeedSet* seeds) {
     const std::size_t slash = text.find('/');
     const auto part = read_number("--shard", text.substr(0, slash), {.min = 1});
     const auto parts = read_number(
         "--shard", slash == std::string::npos ? "" : text.substr(slash + 1), {.min = 1});
-    const uint64_t count = seeds->last - seeds->first + 1;
+    const uint64_t count = seeds->size();
     if (!part.ok() || !parts.ok() || part.value() > parts.value() || parts.value() > count) {
         return Error{fmt::format(
             "--shard must be a part and the number of parts, such as 2/8, for at most {} seeds; it "
@@ -37,10 +63,9 @@ std::optional<Error> take_shard(const std::string& text, SeedRange* seeds) {
             count, text)};
     }
     const auto begin = [&](uint64_t number) {
-        return seeds->first + count / parts.value() * number +
-               std::min(number, count % parts.value());
+        return count / parts.value() * number + std::min(number, count % parts.value());
     };
-    *seeds = {.first = begin(part.value() - 1), .last = begin(part.value()) - 1};
+    *seeds = seeds->part(begin(part.value() - 1), begin(part.value()));
     return std::nullopt;
 }
 
@@ -49,18 +74,22 @@ std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request)
     request.has_seeds = arguments.has("seed") || arguments.has("seeds");
     request.only_one = arguments.has("seed");
     request.fresh = arguments.text("seeds") == "fresh";
+    request.is_shard = arguments.has("shard");
     if (auto error = exclusive(arguments, "seed", "seeds")) return error;
     if (arguments.has("seed")) {
-        if (auto error = read_option(arguments, "seed", &request.seeds.first)) return error;
-        request.seeds.last = request.seeds.first;
+        uint64_t seed = 0;
+        if (auto error = read_option(arguments, "seed", &seed)) return error;
+        request.seeds = {seed, seed};
     } else if (request.fresh) {
         request.seeds = fresh_seeds();
-    } else if (auto error = read_option(arguments, "seeds", &request.seeds)) {
-        return error;
+    } else if (request.has_seeds) {
+        Result<SeedSet> seeds = read_seed_list(arguments.text("seeds"));
+        if (!seeds.ok()) return seeds.error();
+        request.seeds = std::move(seeds.value());
     }
     request.one_of_seeds =
         arguments.has("seeds") && read_number("", arguments.text("seeds"), {.min = 2}).ok();
-    if (arguments.has("shard")) {
+    if (request.is_shard) {
         if (!request.has_seeds || request.fresh || arguments.has("seed") || arguments.has("for")) {
             return Error{"--shard divides the seeds of --seeds A..B; give them, without --for"};
         }
@@ -72,26 +101,26 @@ std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request)
     }
     if (auto error = read_option(arguments, "for", &request.budget.emplace())) return error;
     const bool is_range = request.has_seeds && !request.fresh;
-    if (!is_range) request.seeds.last = request.seeds.first + kRunsMax - 1;
+    if (!is_range) request.seeds = {request.seeds[0], request.seeds[0] + kRunsMax - 1};
     request.has_seeds = true;
     return std::nullopt;
 }
 
 std::optional<Error> read_reports(const Arguments& arguments, RunRequest& request) {
     request.out_directory = arguments.text("out");
-    request.junit_file = arguments.text("junit");
     request.json_file = arguments.text("json");
     request.trace_file = arguments.text("trace");
     request.digests_file = arguments.text("digests");
-    if (!arguments.has("junit-flavor")) return std::nullopt;
-    const std::string flavor = arguments.text("junit-flavor");
-    const auto parsed = parse_junit_flavor(flavor);
-    if (!parsed) {
-        return Error{
-            fmt::format("--junit-flavor must be strict or gitlab, but it is '{}'", flavor)};
+    if (arguments.has("keep") && !arguments.has("out")) {
+        return Error{"--keep needs --out, in which the folders are kept"};
     }
-    request.junit_flavor = *parsed;
-    return std::nullopt;
+    if (arguments.text("keep") == "all") {
+        request.keep = UINT64_MAX;
+    } else if (read_option(arguments, "keep", &request.keep, {.min = 1})) {
+        return Error{fmt::format("--keep must be a number from 1 on, or all, but it is '{}'",
+                                 arguments.text("keep"))};
+    }
+    return read_ci_reports(arguments, &request.reports);
 }
 
 }  // namespace
@@ -100,6 +129,13 @@ namespace {
 
 constexpr const char* kRunMore = R"(
 more options:
+  --exclude TEXT        leave out the scenarios with this text in their names.
+                        Like --filter, it may be repeated, and may have * and ?
+  --known-failure RULE, --known-failure 'RULE: PART OF ITS MESSAGE'
+                        this failure is expected, and the run goes on; may be
+                        repeated. A file can have it as a field; see docs/ci.md
+  --end-at-known        a known failure ends its run, so nothing follows from it
+  --strict-known        fail if a known failure does not occur in any run
   --set PATH=VALUE      change a setting of the scenarios, such as servers=5;
                         'wavetank measure --help=all' shows all forms
   --vary PATH=A,B,...   run them with each of these values; several --vary:
@@ -117,7 +153,7 @@ more options:
   --print-scenario      print the chosen scenario as a file, and run nothing
   --check-determinism   make each run twice. If they differ, this is a failure;
                         the first event that differs is printed
-  --jobs N              number of worker processes; default: number of cores
+  -j, --jobs N          number of worker processes; default: number of cores
   --timeout SECONDS     real time of one run; default 120. A run that is stuck
                         in one event then fails; a slow one is unknown
   --shard I/N           only part I of N equal parts of the seeds
@@ -125,7 +161,10 @@ more options:
                         wrote to DIR/*.json. If runs are missing, the verdict is
                         unknown
   --coverage            also print how many runs reached each rare code path
-  --quiet               print one line, and two more for each cause of failures
+  --quiet               print only the verdict, a line for each failing file,
+                        and a command for each cause
+  --keep N              --out keeps the N shortest runs of each cause; default
+                        3; all: every run. Old folders move to DIR/earlier
   --junit-flavor F      strict (default), or gitlab: with file names and output
   --json FILE           write the results as JSON
   --trace FILE          write every event as a line of JSON; only for one run
@@ -134,10 +173,12 @@ more options:
 
 --details prints the lines "verdict ..." and "digest ..." last, for scripts. For
 a scenario in a folder that --out wrote, the default is the seed that failed.
+The SCENARIO - is read from standard input.
 
 factors of the matrix:
 FACTORS
 more examples:
+  wavetank run --swarm --for 10m --seeds fresh
   wavetank run my.textproto --seeds 1..50 --check-determinism
   wavetank run --swarm --seed 17 --print-scenario > seventeen.textproto
   wavetank run --matrix scenarios/library/general --seeds 1..20
@@ -171,6 +212,7 @@ Result<RunRequest> read_run_request(const Arguments& given) {
     request.print_scenario = given.has("print-scenario");
     if (const auto error = read_seeds(given, request)) return *error;
     request.stop_on_failure = given.has("stop-on-failure");
+    request.strict_known = given.has("strict-known");
     request.coverage = given.has("coverage");
     request.details = given.has("details");
     request.quiet = given.has("quiet");
@@ -186,9 +228,7 @@ Result<RunRequest> read_run_request(const Arguments& given) {
 ChosenSeeds chosen_seeds(const RunRequest& request) {
     using Kind = ChosenSeeds::Kind;
     const Kind given = request.only_one ? Kind::Only : Kind::Range;
-    return {.kind = request.has_seeds ? given : Kind::Default,
-            .first = request.seeds.first,
-            .last = request.seeds.last};
+    return {.kind = request.has_seeds ? given : Kind::Default, .range = request.seeds};
 }
 
 }  // namespace wavetank

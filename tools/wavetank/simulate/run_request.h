@@ -8,9 +8,9 @@
 
 #include "core/base/result.h"
 #include "core/base/time.h"
-#include "reports/junit.h"
 #include "scenarios/run/run_plan.h"
 #include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
 namespace wavetank {
@@ -20,11 +20,13 @@ inline constexpr uint64_t kRunsMax = 1'000'000'000;
 
 struct RunRequest {
     Selection selection;
-    SeedRange seeds;
+    SeedSet seeds = {1, 1};
     bool has_seeds = false;     // seeds were given; otherwise scenarios use their own
     bool only_one = false;      // --seed: the seeds that files name are not run
     bool fresh = false;         // the seeds were derived from the time
     bool one_of_seeds = false;  // --seeds has one number, which a user may take for a count
+    bool is_shard = false;
+    bool strict_known = false;
     bool print_scenario = false;
     bool stop_on_failure = false;
     bool coverage = false;
@@ -38,8 +40,8 @@ struct RunRequest {
 
     // Files to write; empty: not wanted.
     std::string out_directory;
-    std::string junit_file;
-    JunitFlavor junit_flavor = JunitFlavor::Strict;
+    uint64_t keep = 3;  // folders in it, of each cause
+    CiReports reports;
     std::string json_file;
     std::string trace_file;
     std::string digests_file;

@@ -2,20 +2,16 @@
 #include "tools/wavetank/simulate/run_session.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <ctime>
 #include <filesystem>
-#include <fstream>
 #include <set>
 
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/failure_folder.h"
+#include "reports/overview_page.h"
 #include "reports/record_format.h"
 #include "reports/reproduction.h"
 #include "reports/result.h"
@@ -23,24 +19,14 @@
 #include "scenarios/run/explain.h"
 #include "scenarios/run/merge_results.h"
 #include "scenarios/run/one_run.h"
+#include "tools/wavetank/simulate/kept_failures.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/runner_options.h"
 
 namespace wavetank {
 namespace {
 
-std::string utc_now() {
-    const std::time_t now = std::time(nullptr);
-    std::tm parts = {};
-    ::gmtime_r(&now, &parts);
-    char text[32];
-    return {text, std::strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &parts)};
-}
-
-std::string host_name() {
-    char name[256] = {};
-    return ::gethostname(name, sizeof(name) - 1) == 0 ? printable(name) : "localhost";
-}
+constexpr std::size_t kFailureLinesOnScreen = 4;
 
 std::vector<std::string> all_marks() {
     std::set<std::string> names;
@@ -62,32 +48,33 @@ RunSession::RunSession(const Program& program, Runner& runner, RunRequest reques
       head_(std::move(selected.head)),
       scenarios_(std::move(selected.scenarios)),
       plan_(scenarios_, chosen_seeds(request_)),
-      session_(runner.new_session()),
-      progress_(program.err, program.err_is_terminal, plan_.size(), request_.budget),
-      next_drawn_(request_.seeds.first) {
+      session_(session_from_now(runner)),
+      progress_(program.err, program.err_is_terminal, plan_.size(), request_.budget) {
+    for (uint32_t i = 0; i < scenarios_.size(); ++i) numbers_[printable(scenarios_[i].name)] = i;
+    using WhenGone = KnownFailures::WhenGone;
+    session_.known = std::move(selected.known);
+    session_.known.set(request_.is_shard       ? WhenGone::Silent
+                       : request_.strict_known ? WhenGone::Fail
+                                               : WhenGone::Tell);
     session_.selection = words_of(request_.selection);
     if (!session_.system.empty()) session_.selection += " " + session_.system;
     notes_ = selected.left_out;
-    if (request_.one_of_seeds) session_.only_seed = request_.seeds.first;
+    if (request_.one_of_seeds) session_.only_seed = request_.seeds[0];
     if (request_.one_of_seeds && request_.details) {
         notes_ += fmt::format("--seeds {0} is one seed; for {0} seeds write --seeds 1..{0}\n",
-                              request_.seeds.first);
+                              request_.seeds[0]);
     }
     if (scenarios_.size() == 1 && scenarios_[0].setup) session_.story = scenarios_[0].setup->story;
     if (!request_.json_file.empty() || !request_.merged_directory.empty())
         stamp(runner, scenarios_, &session_);
-    session_.started = utc_now();
-    session_.host = host_name();
     session_.failures = request_.out_directory;
     session_.planned = plan_.size();
 }
 
 std::string RunSession::seeds_line() const {
-    const SeedRange& seeds = request_.seeds;
+    const SeedSet& seeds = request_.seeds;
     if (is_single()) return fmt::format("seed {}", RunPlan(plan_).next(false)->seed);
-    std::string line = seeds.first == seeds.last
-                           ? fmt::format("seed {}", seeds.first)
-                           : fmt::format("seeds {}..{}", seeds.first, seeds.last);
+    std::string line = (seeds.size() == 1 ? "seed " : "seeds ") + seeds.text();
     if (!plan_.extra_seeds().empty()) return line + ", and those that the files name";
     const auto has_own = [](const Selected& each) { return !default_seeds(each).empty(); };
     if (request_.has_seeds || std::none_of(scenarios_.begin(), scenarios_.end(), has_own))
@@ -98,7 +85,7 @@ std::string RunSession::seeds_line() const {
 // Prints scenario, seed and build first, so that even a truncated log says how to reproduce the
 // run.
 void RunSession::print_head() {
-    if (request_.fresh) progress_.line(fmt::format("seeds from {} on", request_.seeds.first));
+    if (request_.fresh) progress_.line(fmt::format("seeds from {} on", request_.seeds[0]));
     if (!request_.details) return;
     program_.out << head_ << seeds_line() << "\n";
     program_.out << fmt::format("build {}\n", to_string(session_.build)) << std::flush;
@@ -109,17 +96,21 @@ bool RunSession::time_is_up() const {
                                   std::chrono::nanoseconds(request_.budget->nanos);
 }
 
+const Selected& RunSession::scenario_of(const RunRecord& record) const {
+    return scenarios_[numbers_.at(printable(record.scenario))];
+}
+
 // Called in a worker.
-RunJob RunSession::job_of(const RunTask& task) const {
+RunJob RunSession::job_of(const RunTask& task, bool writes_files) const {
     const Selected& scenario = scenarios_[task.file];
     RunJob job{.setup = setup_of(runner_.engine(), scenario, task.seed),
                .options = {.tells_story = true, .trace_file = request_.trace_file}};
-    if (request_.out_directory.empty()) return job;
+    if (request_.out_directory.empty() || !writes_files) return job;
     const std::string folder =
         failure_folder(request_.out_directory, {.scenario = scenario.name, .seed = task.seed});
     job.options.event_digests_file = folder + "/" + kEventDigestsFile;
     job.options.write_page = [this, &scenario, folder](const OneRun& run, const RunRecord& record) {
-        RunEntry entry{.file = "", .selection = shell_quoted(folder), .record = record};
+        RunEntry entry{.file = "", .selection = path_word(folder), .record = record};
         entry.record.scenario = scenario.name;
         return write_run_here(folder + "/" + kPageFile, formats()[0], run, session_, entry);
     };
@@ -135,6 +126,7 @@ const std::string& RunSession::command_words(uint32_t file) {
 
 void RunSession::take(RunOutcome result) {
     const Selected& scenario = scenarios_[result.task.file];
+    accept_known_death(scenario.known, &result.record);
     RunEntry entry{.file = scenario.file,
                    .selection = result.record.verdict == Verdict::Pass && !is_single()
                                     ? scenario.words
@@ -168,8 +160,7 @@ void RunSession::show_progress() {
 void RunSession::tell_problem(const RunEntry& entry) {
     std::string what = "no finding";
     if (const Finding* finding = main_finding(entry.record)) {
-        what = finding->oracle + ": " +
-               printable(finding->message.substr(0, finding->message.find('\n')));
+        what = finding->oracle + ": " + first_line_of(finding->message);
     }
     progress_.line(fmt::format("{} {} seed {}: {}",
                                entry.record.verdict == Verdict::Fail ? "FAILED" : "UNKNOWN",
@@ -178,7 +169,8 @@ void RunSession::tell_problem(const RunEntry& entry) {
 
 // Prints a line for each seed of the swarm, in the order of the seeds, whatever finishes first.
 void RunSession::tell_drawn(const RunRecord& record) {
-    drawn_[record.seed] = fmt::format("seed {} {}\n", record.seed, name_of(record.verdict));
+    drawn_[request_.seeds.position_of(record.seed).value_or(0)] =
+        fmt::format("seed {} {}\n", record.seed, name_of(record.verdict));
     if (drawn_.begin()->first != next_drawn_) return;
     progress_.clear();
     while (!drawn_.empty() && drawn_.begin()->first == next_drawn_) print_next_drawn();
@@ -192,59 +184,70 @@ void RunSession::print_next_drawn() {
     drawn_.erase(first);
 }
 
+// Chooses the runs that get a folder, and makes them again for their digests and pages.
+void RunSession::prepare_folders() {
+    if (request_.out_directory.empty()) return;
+    session_.kept_failures = failures_to_keep(session_, request_.keep);
+    const bool is_whole = !request_.is_shard && !request_.only_one;
+    const EarlierFolders earlier = put_aside_earlier(session_, [&](const RunRecord& stored) {
+        const auto number = numbers_.find(stored.scenario);
+        // A folder that is itself run must stay where it is.
+        return number != numbers_.end() && !scenarios_[number->second].recorded_seed &&
+               (is_whole || plan_.contains({number->second, stored.seed}));
+    });
+    notes_ += earlier.notes;
+    if (!file_problem_) file_problem_ = earlier.problem;
+    const bool merges = !request_.merged_directory.empty();
+    std::vector<RunTask> tasks;
+    for (const RunEntry& entry : session_.runs) {
+        const RunRecord& record = entry.record;
+        if (!has_folder(session_, record)) continue;
+        const std::string folder =
+            failure_folder(session_.failures, {record.scenario, record.seed});
+        const bool is_written = merges ? earlier.unchanged.contains(folder)
+                                       : writes_files_at_once() && has_digest(record);
+        if (is_written) continue;
+        remove_files_of_run(folder);
+        if (has_digest(record))
+            tasks.push_back({numbers_.at(printable(record.scenario)), record.seed});
+    }
+    std::size_t next = 0;
+    const std::optional<Error> error = runner_.run_all(
+        {.next = [&] { return next < tasks.size() ? std::optional(tasks[next++]) : std::nullopt; },
+         .job = [this](const RunTask& task) { return job_of(task, true); },
+         .done =
+             [this](const RunOutcome& result) {
+                 if (!file_problem_ && !result.problems.empty()) file_problem_ = result.problems[0];
+             }});
+    if (!file_problem_ && error) file_problem_ = error->message;
+}
+
 std::optional<std::string> RunSession::write_failures() {
     if (request_.out_directory.empty()) return std::nullopt;
     std::optional<std::string> problem = make_folder(request_.out_directory);
-    for_each_run(session_, [&](const RunEntry& entry) {
-        if (problem) return;
-        const std::string folder = failure_folder(
-            request_.out_directory, {.scenario = entry.record.scenario, .seed = entry.record.seed});
-        if (entry.record.verdict == Verdict::Pass) {
-            std::error_code none;
-            if (!std::filesystem::exists(folder, none)) return;
-            notes_ += fmt::format("{} is of an earlier run; this seed passes now\n", folder);
-            return;
-        }
-        for (const Selected& scenario : scenarios_) {
-            if (scenario.name != entry.record.scenario) continue;
-            problem = write_failure(folder, session_, entry,
-                                    text_of(*program_.engine, scenario, entry.record.seed));
-        }
-    });
-    if (verdict_of(counts_) != Verdict::Pass) {
-        // That of the run that the result describes.
-        const std::vector<Cause> causes = causes_of(session_);
-        const std::string page =
-            causes.empty() ? "" : page_of_failure(session_, causes[0].runs[0]->record);
-        if (!page.empty() && std::filesystem::exists(page))
-            notes_ += fmt::format("{} shows it in a browser\n", page);
-        notes_ +=
-            fmt::format("{} has a folder for each run that did not pass\n", request_.out_directory);
+    for (const RunEntry& entry : session_.runs) {
+        const RunRecord& record = entry.record;
+        if (problem || !has_folder(session_, record)) continue;
+        problem = write_failure(failure_folder(session_.failures, {record.scenario, record.seed}),
+                                session_, entry,
+                                text_of(*program_.engine, scenario_of(record), record.seed));
     }
+    notes_ += note_on_folders(session_);
     return problem;
 }
 
-// A run that ended its process could not tell what led to that, and other machines have written no
-// pages here. Only done for the runs that are shown: the first one of each cause, and all that get
-// a folder.
+// A run that ended its process could not tell what led to that, or write its page. Only done for
+// the runs that are shown: the first one of each cause, and all that get a folder.
 void RunSession::explain_the_rest() {
-    std::set<std::pair<std::string, uint64_t>> shown;
-    for (const Cause& cause : causes_of(session_)) {
-        const std::size_t count = request_.out_directory.empty() ? 1 : cause.runs.size();
-        for (std::size_t i = 0; i < count; ++i) {
-            shown.emplace(cause.runs[i]->record.scenario, cause.runs[i]->record.seed);
-        }
-    }
+    const auto first = failures_to_keep(session_, 1);
     for (RunEntry& entry : session_.runs) {
         RunRecord& record = entry.record;
-        if (!shown.contains({record.scenario, record.seed})) continue;
+        if (!first.contains({record.scenario, record.seed}) && !has_folder(session_, record))
+            continue;
         const std::string page = page_of_failure(session_, record);
-        const bool needs_page = !page.empty() && (died(record) || !std::filesystem::exists(page));
+        const bool needs_page = !page.empty() && !std::filesystem::exists(page);
         if (!needs_page && !died(record)) continue;
-        const auto scenario =
-            std::find_if(scenarios_.begin(), scenarios_.end(),
-                         [&](const Selected& each) { return each.name == record.scenario; });
-        const Setup setup = setup_of(runner_.engine(), *scenario, record.seed);
+        const Setup setup = setup_of(runner_.engine(), scenario_of(record), record.seed);
         const OneRun run{.engine = runner_.engine(), .setup = setup, .seed = record.seed};
         record = with_place_of_death(runner_, run, std::move(record));
         if (runner_.signal() != 0) return;
@@ -259,17 +262,18 @@ void RunSession::explain_the_rest() {
 std::optional<std::string> RunSession::write_reports() {
     std::optional<std::string> problem = write_failures();
     if (!problem) problem = file_problem_;
-    const auto write = [&](const std::string& path, const auto& content) {
-        if (path.empty()) return;
-        std::ofstream out(path, std::ios::binary);
-        if (out) content(out);
-        out.close();
-        if (!out) problem = fmt::format("cannot write '{}': {}", path, std::strerror(errno));
-    };
-    write(request_.junit_file,
-          [&](std::ostream& out) { write_junit(out, session_, request_.junit_flavor); });
-    write(request_.json_file, [&](std::ostream& out) { write_json(out, session_); });
-    write(request_.digests_file, [&](std::ostream& out) { write_digest_list(out, session_); });
+    const CiReports& reports = request_.reports;
+    write_report(reports.junit_file, &problem,
+                 [&](std::ostream& out) { write_junit(out, session_, reports.junit_flavor); });
+    write_report(reports.html_file, &problem, [&](std::ostream& out) {
+        write_overview_page(out, overview_of(session_), reports.html_file);
+        if (verdict_of(session_) != Verdict::Pass)
+            notes_ += fmt::format("{} shows all runs in a browser\n", reports.html_file);
+    });
+    write_report(request_.json_file, &problem,
+                 [&](std::ostream& out) { write_json(out, session_); });
+    write_report(request_.digests_file, &problem,
+                 [&](std::ostream& out) { write_digest_list(out, session_); });
     return problem;
 }
 
@@ -281,28 +285,34 @@ void RunSession::print_result() {
         notes_ += system_note(program_.engine->system());
     }
     if (!request_.details) {
+        const bool is_log = program_.out_width == 0 || request_.quiet;
+        if (!is_single() || request_.quiet) {
+            notes_ = failure_lines(failed_seeds_of(session_),
+                                   is_log ? SIZE_MAX : kFailureLinesOnScreen) +
+                     notes_;
+        }
         program_.out << result_text(session_, {.colour = program_.out_has_colour,
                                                .brief = request_.quiet,
-                                               .lines_after = lines_of(notes_).size()})
+                                               .lines_after = lines_of(notes_).size(),
+                                               .is_log = is_log})
                      << notes_ << coverage << std::flush;
         return;
     }
-    const bool whole = is_single() && session_.runs.size() == 1;
-    program_.out << notes_ << coverage
+    const bool whole = is_single() && session_.runs.size() == 1 && !session_.known.fails();
+    program_.out << session_.known.lines() << notes_ << coverage
                  << (whole ? run_summary(session_, session_.runs[0]) : session_summary(session_))
                  << std::flush;
 }
 
 std::optional<Error> RunSession::make_runs() {
-    std::optional<Error> error =
-        runner_.run_all({.next = [this]() -> std::optional<RunTask> {
-                             if (request_.stop_on_failure && counts_.failed > 0)
-                                 return std::nullopt;
-                             return plan_.next(time_is_up());
-                         },
-                         .job = [this](const RunTask& task) { return job_of(task); },
-                         .done = [this](RunOutcome result) { take(std::move(result)); },
-                         .tick = [this] { show_progress(); }});
+    std::optional<Error> error = runner_.run_all(
+        {.next = [this]() -> std::optional<RunTask> {
+             if (request_.stop_on_failure && counts_.failed > 0) return std::nullopt;
+             return plan_.next(time_is_up());
+         },
+         .job = [this](const RunTask& task) { return job_of(task, writes_files_at_once()); },
+         .done = [this](RunOutcome result) { take(std::move(result)); },
+         .tick = [this] { show_progress(); }});
     session_.wall =
         nanoseconds(std::chrono::nanoseconds(std::chrono::steady_clock::now() - started_).count());
     return error;
@@ -310,22 +320,20 @@ std::optional<Error> RunSession::make_runs() {
 
 // Takes the results of other machines.
 std::optional<Error> RunSession::merge_runs() {
-    Result<Session> merged = merge_results(request_.merged_directory, session_);
-    if (!merged.ok()) return merged.error();
-    for (RunEntry& run : merged.value().runs) {
+    std::optional<Error> foreign;
+    Result<Session> merged = merge_results(request_.merged_directory, session_, [&](RunEntry run) {
         const uint64_t seed = run.record.seed;
-        const auto scenario =
-            std::find_if(scenarios_.begin(), scenarios_.end(), [&](const Selected& each) {
-                return each.name == run.record.scenario && each.file == run.file;
-            });
-        const RunTask task{.file = static_cast<uint32_t>(scenario - scenarios_.begin()),
-                           .seed = seed};
-        if (scenario == scenarios_.end() || !plan_.contains(task)) {
-            return Error{fmt::format("'{}' has results of another command: {}, seed {}",
-                                     request_.merged_directory, run.record.scenario, seed)};
+        const auto number = numbers_.find(run.record.scenario);
+        if (number != numbers_.end() && printable(scenarios_[number->second].file) == run.file &&
+            plan_.contains({number->second, seed})) {
+            take({{.record = std::move(run.record)}, {number->second, seed}, run.wall, ""});
+        } else if (!foreign) {
+            foreign = Error{fmt::format("'{}' has results of another command: {}, seed {}",
+                                        request_.merged_directory, run.record.scenario, seed)};
         }
-        take({{.record = std::move(run.record)}, task, run.wall, ""});
-    }
+    });
+    if (!merged.ok()) return merged.error();
+    if (foreign) return foreign;
     session_.sometimes_reached.merge(merged.value().sometimes_reached);
     session_.wall = merged.value().wall;
     if (run_count(session_) < session_.planned) {
@@ -352,7 +360,9 @@ int RunSession::run() {
     if (request_.budget) session_.planned = plan_.handed_out();
     session_.extra_seeds = plan_.extra_seeds();
     complete(session_, all_marks());
-    if (!session_.interrupted) explain_the_rest();
+    prepare_folders();
+    if (runner_.signal() == 0) explain_the_rest();
+    session_.stopped_by_signal = runner_.signal() != 0;
     const std::optional<std::string> problem = write_reports();
     print_result();
     if (problem) program_.err << *problem << "\n";

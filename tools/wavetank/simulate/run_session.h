@@ -36,12 +36,15 @@ class RunSession {
     void show_progress();
     std::optional<Error> make_runs();
     std::optional<Error> merge_runs();
-    RunJob job_of(const RunTask& task) const;
+    RunJob job_of(const RunTask& task, bool writes_files) const;
+    bool writes_files_at_once() const { return is_single() || request_.keep == UINT64_MAX; }
+    const Selected& scenario_of(const RunRecord& record) const;
     const std::string& command_words(uint32_t file);
     void take(RunOutcome result);
     void tell_problem(const RunEntry& entry);
     void tell_drawn(const RunRecord& record);
     void print_next_drawn();
+    void prepare_folders();
     void explain_the_rest();
     std::optional<std::string> write_reports();
     std::optional<std::string> write_failures();
@@ -51,6 +54,7 @@ class RunSession {
     const RunRequest request_;
     const std::string head_;
     const std::vector<Selected> scenarios_;
+    std::map<std::string, uint32_t> numbers_;  // of the scenarios, by their printable names
     RunPlan plan_;
     Session session_;
     ProgressLine progress_;
@@ -59,10 +63,10 @@ class RunSession {
     std::string notes_;                              // about the files written
     std::optional<std::string> file_problem_;        // the first one with the files of a run
     std::map<uint32_t, std::string> command_words_;  // see short_words_of
-    // For a swarm: the lines of finished runs, by seed, that cannot be printed yet, because an
-    // earlier run has not finished.
+    // For a swarm: the lines of finished runs, by the position of their seeds, that cannot be
+    // printed yet, because an earlier run has not finished.
     std::map<uint64_t, std::string> drawn_;
-    uint64_t next_drawn_;
+    uint64_t next_drawn_ = 0;
 };
 
 }  // namespace wavetank

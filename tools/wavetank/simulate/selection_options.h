@@ -16,10 +16,13 @@ std::vector<std::string> all_values(const Arguments& given, const std::string& o
 // --set and --vary.
 ScenarioChanges read_changes(const Arguments& given);
 
+// --filter and --exclude.
+Result<NameFilter> read_filter(const Arguments& given);
+
 // `paths`: the scenarios given on the command line.
 Result<Selection> read_selection(const Arguments& given, std::vector<std::string> paths);
 
-// One run: "SEED SCENARIO", "SEED --swarm", or a folder that `run --out` wrote.
+// One run: a scenario or --swarm, with --seed or after a seed; or a folder that `run --out` wrote.
 struct ChosenRun {
     Selection selection;
     std::optional<uint64_t> seed;  // nothing: that of the folder, or the first one of the file

@@ -9,6 +9,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/reproduction.h"
 #include "scenarios/reduce/shrink.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"
@@ -17,22 +18,23 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kShrinkHelp = R"(usage: wavetank shrink SEED SCENARIO [OPTIONS]
-       wavetank shrink SEED --swarm [OPTIONS]
+constexpr const char* kShrinkHelp = R"(usage: wavetank shrink SCENARIO --seed N [OPTIONS]
+       wavetank shrink --swarm --seed N [OPTIONS]
        wavetank shrink FAILURE_FOLDER [OPTIONS]
 
 Finds the smallest scenario that fails in the same way as this run: with fewer
 servers, clients, faults and options, and with the random faults as steps with
-their times. FAILURE_FOLDER is a folder that 'run --out' wrote.
+their times. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may
+also stand before the scenario, without --seed.
 
   --to FILE     write the scenario to this file instead of the screen
   --for TIME    search so long at most, after the run itself; default: 1m
-  --jobs N      use N processes; default: the number of cores
+  -j, --jobs N  use N processes; default: the number of cores
   --timeout T   real time of one run, as for 'run'
-  --no-conformance, --set PATH=VALUE   as for 'run'
+  --no-conformance, --set, --known-failure, --end-at-known   as for 'run'
 
 examples:
-  wavetank shrink 267 --swarm
+  wavetank shrink --swarm --seed 267
   wavetank shrink out/leader_crash-seed-7 --to lost_write.textproto
 
 exit code: 0 the scenario was found, 1 the run does not fail, or the application
@@ -67,8 +69,7 @@ std::optional<std::string> try_file(const std::string& path) {
 
 // The command that runs the small scenario.
 std::string command_for(const Program& program, const std::string& file, uint64_t seed) {
-    std::string command =
-        fmt::format("{} run {} --seed {}", program.name, shell_quoted(file), seed);
+    std::string command = fmt::format("{} run {} --seed {}", program.name, path_word(file), seed);
     if (!program.engine->system().empty()) command += " " + words_of(program.engine->system());
     return command;
 }
@@ -97,6 +98,13 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     if (smallest.text.empty()) {
         if (code != kExitPassed) return code;
         const Finding* unknown = main_finding(smallest.original);
+        if (unknown == nullptr && first_known(smallest.original) != nullptr) {
+            program.err << fmt::format(
+                "seed {} has only a known failure; to shrink that, leave out --known-failure, or "
+                "give --set known_failure=\n",
+                seed);
+            return kExitFailed;
+        }
         program.err << fmt::format(
             "seed {} does not fail{}\n", seed,
             unknown == nullptr ? "" : "; its verdict is unknown: " + printable(unknown->message));
@@ -125,7 +133,9 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
 const Subcommand kShrinkCommand{
     .name = "shrink",
     .summary = "find the smallest scenario that fails in the same way",
-    .options = "system= upgrade= no-conformance swarm matrix row= set=+ to= for= jobs= timeout=",
+    .options =
+        "system= upgrade= no-conformance swarm matrix row= set=+ to= for= jobs= timeout= "
+        "seed= known-failure=+ end-at-known",
     .run =
         [](const Program& program, const Arguments& arguments) {
             return run_with_runner(program, arguments, run_shrink);

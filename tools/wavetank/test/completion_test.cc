@@ -37,7 +37,8 @@ TEST(Completion, OffersOperations) {
     EXPECT_THAT(offered_for({"cluster", "--dir", "here", "he"}), ElementsAre("heal"));
     EXPECT_THAT(offered_for({"client", "member", ""}), ElementsAre("add", "list", "remove"));
     EXPECT_THAT(offered_for({"bench", ""}), testing::IsSupersetOf({"cluster", "show"}));
-    EXPECT_THAT(offered_for({"new", ""}), ElementsAre("system"));
+    EXPECT_THAT(offered_for({"new", ""}), ElementsAre("scenario", "system"));
+    EXPECT_THAT(offered_for({"run", "--kn"}), ElementsAre("--known-failure"));
     EXPECT_THAT(offered_for({"client", "w"}), testing::Not(testing::Contains("wavetank")));
 }
 

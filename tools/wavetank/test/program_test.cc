@@ -310,16 +310,6 @@ TEST_F(ProgramTest, AFailureFolderHasItsSeed) {
     EXPECT_EQ(wavetank("run out/bad-seed-3").code, 64) << "better nothing than another run";
 }
 
-TEST_F(ProgramTest, AnEarlierFailureThatPassesNowIsNamed) {
-    ASSERT_EQ(wavetank("run bad.textproto --seeds 3..4 --out out").code, 1);
-    write("bad.textproto", "unknown 4\n");
-    const Ended again = wavetank("run bad.textproto --seeds 1..4 --out out");
-    EXPECT_THAT(again.out,
-                HasSubstr("out/bad-seed-3 is of an earlier run; this seed passes now\n"));
-    EXPECT_THAT(again.out, Not(HasSubstr("bad-seed-4 is of")));
-    EXPECT_EQ(read("out/bad-seed-3/scenario.textproto").substr(0, 6), "fail 3") << "it is kept";
-}
-
 TEST_F(ProgramTest, AReportThatCannotBeWrittenIsNoSuccess) {
     for (const char* report : {"--junit", "--json", "--digests", "--trace"}) {
         const Ended full = wavetank(std::string("run good.textproto ") + report + " /dev/full");

@@ -1,0 +1,89 @@
+// A folder is known by its record, so nothing else in the same place is touched.
+#include "tools/wavetank/simulate/kept_failures.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+
+#include "core/base/text.h"
+#include "reports/causes.h"
+#include "reports/failure_folder.h"
+
+namespace wavetank {
+
+std::set<std::pair<std::string, uint64_t>> failures_to_keep(const Session& session,
+                                                            uint64_t count) {
+    std::set<std::pair<std::string, uint64_t>> kept;
+    for (const Cause& cause : causes_of(session)) {
+        for (std::size_t i = 0; i < std::min<uint64_t>(count, cause.runs.size()); ++i) {
+            kept.emplace(cause.runs[i]->record.scenario, cause.runs[i]->record.seed);
+        }
+    }
+    return kept;
+}
+
+EarlierFolders put_aside_earlier(const Session& session,
+                                 const std::function<bool(const RunRecord&)>& is_own) {
+    std::map<std::string, const RunRecord*> failed;
+    for (const RunEntry& entry : session.runs) {
+        const RunRecord& record = entry.record;
+        if (record.verdict == Verdict::Pass) continue;
+        failed[failure_folder(session.failures, {record.scenario, record.seed})] = &record;
+    }
+    EarlierFolders out;
+    uint64_t moved = 0;
+    uint64_t others = 0;
+    for (const auto& [folder, stored] : stored_failures(session)) {
+        const auto now = failed.find(folder);
+        const RunRecord* record = now == failed.end() ? nullptr : now->second;
+        if (record != nullptr && record->digest == stored.digest &&
+            cause_key(*record) == cause_key(stored)) {
+            out.unchanged.insert(folder);
+        } else if (record != nullptr && has_folder(session, *record)) {
+            continue;  // it is written again
+        } else if (!is_own(stored)) {
+            ++others;
+        } else if (auto problem = put_aside(folder)) {
+            out.problem = std::move(problem);
+        } else {
+            ++moved;
+        }
+    }
+    if (moved > 0) {
+        out.notes = fmt::format("{} moved to {}/{}\n",
+                                counted(moved, "older folder was", "older folders were"),
+                                session.failures, kEarlierFolder);
+    }
+    if (others > 0) {
+        out.notes += fmt::format("{} also has {} of other commands\n", session.failures,
+                                 counted(others, "folder", "folders"));
+    }
+    return out;
+}
+
+void remove_files_of_run(const std::string& folder) {
+    std::error_code missing;
+    for (const char* file : {kPageFile, kEventDigestsFile}) {
+        std::filesystem::remove(folder + "/" + file, missing);
+    }
+}
+
+std::string note_on_folders(const Session& session) {
+    const std::vector<Cause> causes = causes_of(session);
+    if (causes.empty()) return "";
+    // That of the run that the result describes.
+    const std::string page = page_of_failure(session, causes[0].runs[0]->record);
+    std::string out;
+    if (!page.empty() && std::filesystem::exists(page)) out = page + " shows it in a browser\n";
+    const VerdictCounts counts = count_verdicts(session);
+    const uint64_t all = counts.failed + counts.unknown;
+    const uint64_t kept = session.kept_failures ? session.kept_failures->size() : all;
+    if (kept == all)
+        return out + session.failures + " has a folder for each run that did not pass\n";
+    return out + fmt::format("{} has folders for {} of these {} runs (--keep all writes each)\n",
+                             session.failures, kept, all);
+}
+
+}  // namespace wavetank

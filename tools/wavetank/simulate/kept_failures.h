@@ -1,0 +1,35 @@
+// Which folders `run --out` has after a session: a few of each cause. Older folders must not look
+// like its failures, but they may be the only trace of a rare one. So they are moved, not removed.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "reports/session.h"
+
+namespace wavetank {
+
+// Scenario and seed of the `count` shortest runs of each cause.
+std::set<std::pair<std::string, uint64_t>> failures_to_keep(const Session& session, uint64_t count);
+
+struct EarlierFolders {
+    std::set<std::string> unchanged;  // their runs have ended in the same way again
+    std::string notes;                // lines for the user
+    std::optional<std::string> problem;
+};
+// Moves the folders that show no failure of this session. Other commands may use the same `--out`,
+// so this is only done if `is_own` says that the session has taken the place of that run.
+EarlierFolders put_aside_earlier(const Session& session,
+                                 const std::function<bool(const RunRecord&)>& is_own);
+
+// Removes the page and the event digests, which an earlier run of the same seed may have left.
+void remove_files_of_run(const std::string& folder);
+
+// Lines that say where the folders and the first page are; empty if all runs have passed.
+std::string note_on_folders(const Session& session);
+
+}  // namespace wavetank

@@ -1,0 +1,81 @@
+// `wavetank list`: the scenarios that `run` would run, with their stories.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "core/base/text.h"
+#include "reports/causes.h"
+#include "scenarios/run/scenario_libraries.h"
+#include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/selection_options.h"
+
+namespace wavetank {
+namespace {
+
+constexpr const char* kListHelp = R"(usage: wavetank list [SCENARIO...] [OPTIONS]
+
+Prints a line for each scenario: the word that 'run' takes for it, its story,
+and its known failures. SCENARIO is the name of a scenario or folder of the
+library, or a path. The default is the whole library.
+
+  -k, --filter TEXT  only the scenarios with this text in their names
+  --exclude TEXT     leave those out. Both may be repeated, and may have * and ?
+
+examples:
+  wavetank list -k lease --exclude clock
+  wavetank list scenarios
+
+exit code: 0 listed, 64 a file has mistakes, nothing fits, or wrong usage
+)";
+
+constexpr std::size_t kNameColumnsMax = 48;  // a longer name moves only its own story
+
+std::optional<std::string> first_library() {
+    for (const std::string& folder : scenario_libraries()) {
+        std::error_code none;
+        if (std::filesystem::is_directory(folder, none)) return folder;
+    }
+    return std::nullopt;
+}
+
+Result<int> run_list(const Program& program, const Arguments& arguments) {
+    const Result<NameFilter> filter = read_filter(arguments);
+    if (!filter.ok()) return filter.error();
+    const std::optional<std::string> library = first_library();
+    std::vector<std::string> paths = arguments.words;
+    if (paths.empty() && !library) return Error{"no scenario library was found; name a folder"};
+    if (paths.empty()) paths = {*library};
+    const Result<LoadedScenarios> loaded = load_scenarios(*program.engine, paths, filter.value());
+    if (!loaded.ok()) {
+        program.err << loaded.error().message << "\n";
+        return kExitUsage;
+    }
+    std::vector<std::string> names;
+    std::size_t width = 0;
+    for (const LoadedScenario& scenario : loaded.value().scenarios) {
+        std::filesystem::path name = scenario.file;
+        if (arguments.words.empty()) name = name.lexically_relative(*library).replace_extension();
+        names.push_back(first_line_of(name.string()));
+        if (names.back().size() <= kNameColumnsMax) width = std::max(width, names.back().size());
+    }
+    auto name = names.begin();
+    for (const LoadedScenario& scenario : loaded.value().scenarios) {
+        std::string story = scenario.setup.story;
+        for (const KnownFailure& known : scenario.setup.known_failures) {
+            story += fmt::format(" [known failure: {}]", words_of(known));
+        }
+        program.out << fmt::format("{:<{}}  {}\n", *name++, width, printable(story));
+    }
+    return kExitPassed;
+}
+
+}  // namespace
+
+const Subcommand kListScenariosCommand{.name = "list",
+                                       .summary = "list scenarios with their stories",
+                                       .options = "filter=+ exclude=+",
+                                       .run = run_list,
+                                       .help = kListHelp};
+
+}  // namespace wavetank

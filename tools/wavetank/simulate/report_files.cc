@@ -1,0 +1,71 @@
+// Reports are written as streams, because they may be larger than the memory.
+#include "tools/wavetank/simulate/report_files.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+
+#include "core/base/text.h"
+#include "reports/failure_folder.h"
+
+namespace wavetank {
+namespace {
+
+std::string utc_now() {
+    const std::time_t now = std::time(nullptr);
+    std::tm parts = {};
+    ::gmtime_r(&now, &parts);
+    char text[32];
+    return {text, std::strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &parts)};
+}
+
+std::string host_name() {
+    char name[256] = {};
+    return ::gethostname(name, sizeof(name) - 1) == 0 ? printable(name) : "localhost";
+}
+
+}  // namespace
+
+std::optional<Error> read_ci_reports(const Arguments& given, CiReports* reports) {
+    reports->junit_file = given.text("junit");
+    reports->html_file = given.text("html");
+    if (!given.has("junit-flavor")) return std::nullopt;
+    const std::string flavor = given.text("junit-flavor");
+    const auto parsed = parse_junit_flavor(flavor);
+    if (!parsed) {
+        return Error{
+            fmt::format("--junit-flavor must be strict or gitlab, but it is '{}'", flavor)};
+    }
+    reports->junit_flavor = *parsed;
+    return std::nullopt;
+}
+
+Session session_from_now(const Runner& runner) {
+    Session session = runner.new_session();
+    session.started = utc_now();
+    session.host = host_name();
+    return session;
+}
+
+std::optional<std::string> try_report(const std::string& path) {
+    if (path.empty()) return std::nullopt;
+    const std::string folder = std::filesystem::path(path).parent_path().string();
+    const std::optional<std::string> problem = folder.empty() ? std::nullopt : make_folder(folder);
+    return problem ? problem : write_file(path, "");
+}
+
+void write_report(const std::string& path, std::optional<std::string>* problem,
+                  const std::function<void(std::ostream&)>& content) {
+    if (path.empty()) return;
+    std::ofstream out(path, std::ios::binary);
+    if (out) content(out);
+    out.close();
+    if (!out) *problem = fmt::format("cannot write '{}': {}", path, std::strerror(errno));
+}
+
+}  // namespace wavetank

@@ -1,0 +1,326 @@
+// What a CI job needs: the lines of its log, the page of all runs, the folders that are kept, known
+// failures, and the scripts of docs/ci.md.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "tools/wavetank/test/program_folder.h"
+
+namespace wavetank {
+namespace {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+class CiTest : public ProgramFolder {
+ protected:
+    Ended stub(const std::string& arguments) const {
+        return run("cd " + folder_ + " && " + WAVETANK_STUB, arguments);
+    }
+    Ended real(const std::string& arguments) const {
+        return run("cd " + folder_ + " && " + WAVETANK_PROGRAM, arguments);
+    }
+    // Programs in bin/ come first.
+    Ended shell(const std::string& script) const {
+        return run("cd " + folder_ + " && PATH=" + folder_ + "/bin:$PATH sh -c",
+                   shell_quoted(script));
+    }
+    void write_program(const std::string& name, const std::string& script) const {
+        const std::filesystem::path path = folder_ + "/" + name;
+        std::filesystem::create_directories(path.parent_path());
+        write(name, "#!/bin/sh\n" + script + "\n");
+        std::filesystem::permissions(path, std::filesystem::perms::owner_all);
+    }
+    std::set<std::string> names_in(const std::string& folder) const {
+        std::set<std::string> names;
+        for (const auto& entry : std::filesystem::directory_iterator(folder_ + "/" + folder)) {
+            names.insert(entry.path().filename());
+        }
+        return names;
+    }
+    // The block of the manual that begins with this comment, with fewer seeds.
+    static std::string recipe(const std::string& comment) {
+        const std::string page = read_file(WAVETANK_SOURCE_DIR "/docs/ci.md").value();
+        const std::size_t begin = page.find("# " + comment + "\n");
+        std::string script = page.substr(begin, page.find("```", begin) - begin);
+        for (std::size_t at = 0; (at = script.find("1..10", at)) != std::string::npos;) {
+            script.replace(at, script.find(' ', at) - at, "1..2");
+        }
+        return script;
+    }
+};
+
+// Two expectations that fail at different times.
+constexpr const char* kTwoWrongSteps = R"(story: "x" duration: "1s"
+step { at: "500ms" expect { voters: 9 } }
+step { at: "700ms" expect { voters: 8 } }
+)";
+
+TEST_F(CiTest, TheLogHasALineForEachFileAndCause) {
+    for (const char* name : {"a", "b", "c", "d", "e"}) {
+        write(std::string(name) + ".textproto", "fail 1\nfail 2\nfail 3\nfail 7\n");
+    }
+    write("f.textproto", "fail 2\nunknown 4\n");
+    for (const char* options : {"", "--quiet"}) {
+        EXPECT_THAT(
+            stub(std::string("run . --seeds 1..8 ") + options).out,
+            AllOf(HasSubstr("\nFAILED ./a.textproto, seeds 1..3,7: election safety: two leaders\n"),
+                  HasSubstr("\nFAILED ./f.textproto, seed 2: election safety: two leaders\n"),
+                  HasSubstr("\nUNKNOWN ./f.textproto, seed 4: linearizability: the budget")));
+    }
+}
+
+TEST_F(CiTest, ScenariosAndSeedsAreChosen) {
+    std::filesystem::create_directories(folder_ + "/tests/slow");
+    write("tests/Lease.textproto", "");
+    write("tests/slow/lease_clock.textproto", "");
+    write("tests/broken.textproto", "mistake");
+    const Ended chosen =
+        stub("run tests -k lease --exclude slow --seeds 25,3..4,4 -j1 --digests d");
+    EXPECT_THAT(chosen.out, AllOf(HasSubstr("2 scenarios are left out"), Not(HasSubstr("other"))));
+    EXPECT_THAT(lines_of(read("d")), ElementsAre(StartsWith("Lease 3 "), StartsWith("Lease 4 "),
+                                                 StartsWith("Lease 25 ")));
+    EXPECT_EQ(stub("run tests -k test").code, 64) << "all files share that folder";
+    ASSERT_EQ(stub("run tests -k clock --seeds 1,5,9..10 --shard 2/3 --digests d").code, 0);
+    EXPECT_THAT(lines_of(read("d")), ElementsAre(StartsWith("lease_clock 9 ")));
+    EXPECT_THAT(shell("echo fail 1 | " WAVETANK_STUB " run -").out, StartsWith("FAIL  stdin, "));
+    EXPECT_THAT(real("list -k guide/crash --exclude crash_").out,
+                StartsWith("guide/crash  The leader crashes, and another server takes over.\n"));
+    EXPECT_EQ(stub("version").out, stub("--version").out);
+    EXPECT_THAT(stub("--help=all").out, AllOf(HasSubstr("--keep N"), HasSubstr("--guided")));
+}
+
+TEST_F(CiTest, WrongOptionsAreRefused) {
+    write("good.textproto", "");
+    const std::vector<std::pair<const char*, const char*>> cases = {
+        {"run good.textproto --seeds 1..10,000", "a comma separates seeds"},
+        {"run good.textproto --seeds 1,,3", "must be a range"},
+        {"run good.textproto --seeds 1..1000000000,2000000000", "too many"},
+        {"run good.textproto --keep 2", "--keep needs --out"},
+        {"run good.textproto --out o --keep 0", "--keep must be a number from 1 on"},
+        {"run . -k good -k god", "--filter 'god' fits no scenario"},
+        {"run . --exclude d", "--exclude leaves no scenario"},
+        {"run . --exclude ''", "is empty"},
+        {"run --swarm -k good", "exclude each other"},
+        {"run ./good", "did you mean ./good.textproto?"},
+        {"run --swarm --known-failure comit_rule", "did you mean \"commit rule\"?"},
+        {"run --swarm --known-failure crash", "would hide every other failure"},
+        {"hunt --known-failure 'timeline: '", "would hide every other failure"},
+        {"run --swarm --known-failure liveness:", "after the colon is missing"},
+        {"run --swarm --known-failure judgement", "cannot be a known failure"},
+        {"shrink good.textproto 3", "write --seed 3"},
+        {"shrink 3 good.textproto --seed 4", "two seeds"},
+    };
+    for (const auto& [arguments, part] : cases) {
+        const Ended ended = stub(arguments);
+        EXPECT_EQ(ended.code, 64) << arguments;
+        EXPECT_THAT(ended.err, HasSubstr(part)) << arguments;
+    }
+}
+
+TEST_F(CiTest, ASeedIsGivenAsForRun) {
+    write("bad.textproto", "fail 3\n");
+    for (const char* run : {"bad.textproto --seed 3", "3 bad.textproto", "--swarm --seed 3"}) {
+        EXPECT_THAT(stub(std::string("explain --as perfetto ") + run).out,
+                    AllOf(StartsWith("FAIL  "), HasSubstr(", seed 3")));
+        EXPECT_EQ(stub(std::string("diff " WAVETANK_STUB " ") + run).code, 0) << run;
+    }
+    EXPECT_THAT(stub("shrink bad.textproto --seed 2").err, HasSubstr("seed 2 does not fail"));
+    EXPECT_THAT(stub("bisect a b --swarm --seed 2").err, Not(HasSubstr("give a good commit")));
+}
+
+TEST_F(CiTest, APrintedPathIsNoOption) {
+    write("-dash.textproto", "fail 1\n");
+    EXPECT_THAT(stub("run --out=-o -- -dash.textproto").out,
+                AllOf(HasSubstr(" ./-dash.textproto"), Not(HasSubstr(" -dash.textproto"))));
+    EXPECT_THAT(read("-o/-dash-seed-1/reproduce.txt"), Not(HasSubstr(" -o/")));
+}
+
+TEST_F(CiTest, AFewFoldersOfEachCauseAreKept) {
+    write("bad.textproto", "fail 1\nfail 2\nfail 3\nfail 4\nfail 5\nunknown 6\n");
+    ASSERT_EQ(stub("run bad.textproto --seeds 1..6 --out out --junit j.xml").code, 1);
+    EXPECT_THAT(names_in("out"),
+                ElementsAre("bad-seed-1", "bad-seed-2", "bad-seed-3", "bad-seed-6"));
+    EXPECT_EQ(names_in("out/bad-seed-3").size(), 5U);
+    EXPECT_THAT(read("j.xml"), AllOf(HasSubstr("bad-seed-3/"), Not(HasSubstr("bad-seed-4/"))));
+    stub("run bad.textproto --seeds 1..6 --out all --keep all");
+    EXPECT_EQ(names_in("all").size(), 6U);
+}
+
+TEST_F(CiTest, OlderFoldersAreMovedAndNothingIsLost) {
+    write("bad.textproto", "fail 1\nfail 2\nfail 9\n");
+    write("other.textproto", "fail 1\n");
+    stub("run bad.textproto other.textproto --seeds 1..9 --out out --keep all");
+    std::filesystem::create_directory(folder_ + "/out/bad-seed-4");
+    write("out/bad-seed-1/notes.txt", "mine");
+    write("bad.textproto", "fail 2\n");
+    stub("run bad.textproto --seeds 3..6 --shard 1/2 --out out");
+    stub("run out/bad-seed-9 --seeds 1..2 --out out");
+    EXPECT_EQ(names_in("out").size(), 5U) << "neither has taken the place of these runs";
+    EXPECT_THAT(stub("run bad.textproto --seeds 1..4 --out out").out,
+                HasSubstr("2 older folders were moved to out/earlier\n"));
+    EXPECT_THAT(names_in("out"),
+                ElementsAre("bad-seed-2", "bad-seed-4", "earlier", "other-seed-1"));
+    EXPECT_EQ(read("out/earlier/bad-seed-1/notes.txt"), "mine");
+    EXPECT_THAT(read("out/earlier/bad-seed-9/reproduce.txt"), HasSubstr(" out/earlier/bad-seed-9"));
+    EXPECT_EQ(stub("run out/earlier/bad-seed-9").code, 1);
+}
+
+TEST_F(CiTest, ThePageLinksFailuresAndEscapesText) {
+    write("<b>.textproto", "fail 3\n");
+    write("good.textproto", "");
+    ASSERT_EQ(stub("run . --seeds 1..1500 --out 'o #' --html pages/all.html").code, 1);
+    const std::string page = read("pages/all.html");
+    EXPECT_THAT(page, HasSubstr("1. election safety: two leaders"));
+    EXPECT_THAT(page,
+                testing::ContainsRegex("href=\"../o%20%23/-b--[0-9a-f]+-seed-3/failure.html"));
+    EXPECT_THAT(page, HasSubstr("title=\"seeds 1..15: 14 passed, 1 failed\""));
+    EXPECT_THAT(page, AllOf(HasSubstr("&lt;b&gt;.textproto"), Not(HasSubstr("<b>"))));
+    EXPECT_LT(page.size(), 20'000U);
+}
+
+TEST_F(CiTest, AKnownFailureHidesNoLaterOneOfItsRun) {
+    write("two.textproto", kTwoWrongSteps);
+    const std::string first = " --known-failure 'timeline: line 2'";
+    const Ended one = real("run two.textproto --seeds 1..2 --out out" + first);
+    EXPECT_EQ(one.code, 1);
+    EXPECT_THAT(one.out, HasSubstr("seeds 1..2, after a known failure: timeline: line 3: "));
+    EXPECT_THAT(one.out, HasSubstr("two.textproto" + first));
+    EXPECT_THAT(real("run out/two-seed-1 --quiet").out, HasSubstr("failure: timeline: line 3: "));
+    EXPECT_EQ(real("run two.textproto --end-at-known" + first).code, 0);
+    const Ended both =
+        real("run two.textproto --junit j.xml --known-failure 'timeline: be 8'" + first);
+    EXPECT_EQ(both.code, 0);
+    EXPECT_THAT(both.out, HasSubstr("\nKNOWN 'timeline: be 8' in two.textproto, seed 1: line 3"));
+    EXPECT_THAT(read("j.xml"), AllOf(HasSubstr("skipped=\"1\""), HasSubstr("<skipped message")));
+}
+
+TEST_F(CiTest, ARunGoesOnAfterABrokenSafetyRuleUnlessItIsToEnd) {
+    const std::string known =
+        "run --swarm --seed 20 --quiet --known-failure 'durable quorum' "
+        "--system " WAVETANK_STUDENT_WITH_BUG;
+    EXPECT_THAT(real(known).out, HasSubstr("after a known failure: state machine safety: "));
+    EXPECT_THAT(real(known + " --end-at-known").out,
+                AllOf(StartsWith("PASS"), HasSubstr("\nKNOWN ")));
+}
+
+TEST_F(CiTest, AKnownFailureOfAFileHoldsOnlyThere) {
+    const std::string late = R"(story: "x" duration: "1ms" liveness { leader_within: "1ms" })";
+    write("known.textproto", late + R"( known_failure { rule: "liveness" reason: "bug 7" })");
+    write("plain.textproto", late);
+    EXPECT_THAT(real("run known.textproto").out,
+                AllOf(StartsWith("PASS"), HasSubstr("KNOWN 'liveness' (bug 7) in known.text")));
+    EXPECT_THAT(real("run . --quiet").out,
+                AllOf(HasSubstr("FAILED ./plain"), Not(HasSubstr("FAILED ./known"))));
+    EXPECT_EQ(real("run known.textproto --set known_failure=").code, 1);
+    EXPECT_EQ(real("run known.textproto --matrix --row 1").code, 0);
+    EXPECT_THAT(real("measure known.textproto").err, HasSubstr("has a known failure"));
+    write("plain.textproto", late + R"( known_failure { rule: "livenes" })");
+    EXPECT_THAT(real("run plain.textproto").err, HasSubstr("did you mean \"liveness\"?"));
+}
+
+TEST_F(CiTest, KnownCrashesAreToldApart) {
+    write("bad.textproto", "abort 1\nfatal 2\nfail 4\n");
+    const std::string known = " --known-failure 'crash: CHECK failed: word'";
+    EXPECT_EQ(stub("run bad.textproto --seed 1" + known).code, 0);
+    EXPECT_EQ(stub("run bad.textproto --seed 1 --known-failure 'crash: signal 11'").code, 1);
+    EXPECT_THAT(stub("run bad.textproto --seed 2 --quiet --known-failure 'crash: signal 6'").out,
+                HasSubstr("FAILED bad.textproto, seed 2: answers: no answer\n"));
+    EXPECT_THAT(stub("run bad.textproto --seeds 1,3..9 -j 1 --stop-on-failure" + known).out,
+                HasSubstr("stopped by a failure after 3 of 8 runs"));
+}
+
+TEST_F(CiTest, AFailureIsGoneOnlyIfNoPartHasIt) {
+    write("bad.textproto", "abort 1\n");
+    const std::string known = " --known-failure 'crash: CHECK failed' ";
+    const Ended gone = stub("run bad.textproto --seeds 2..4" + known);
+    EXPECT_EQ(gone.code, 0);
+    EXPECT_THAT(gone.out, HasSubstr("GONE 'crash: CHECK failed' did not occur in 3 runs"));
+    EXPECT_EQ(stub("run bad.textproto --seeds 2..4 --strict-known --junit j.xml" + known).code, 1);
+    EXPECT_THAT(read("j.xml"), HasSubstr("type=\"gone\""));
+
+    const std::string all = "run bad.textproto --seeds 1..4 --strict-known" + known;
+    EXPECT_EQ(stub(all + "--shard 2/2 --json parts/2.json").code, 0);
+    EXPECT_EQ(stub(all + "--merge parts").code, 2);
+    EXPECT_EQ(stub(all + "--shard 1/2 --json parts/1.json").code, 0);
+    EXPECT_THAT(stub(all + "--merge parts").out,
+                AllOf(StartsWith("PASS"), HasSubstr("1 with a known failure")));
+    EXPECT_THAT(stub("run bad.textproto --seeds 1..4 --merge parts").err,
+                HasSubstr("other known failures"));
+}
+
+TEST_F(CiTest, AHuntNamesTheFileAndLeavesOutWhatIsKnown) {
+    write("late.textproto", R"(story: "x" duration: "1ms" liveness { leader_within: "1ms" })");
+    const std::string hunt = "hunt late.textproto --for 50ms -j1 --junit j.xml --html h.html";
+    const Ended found = real(hunt);
+    EXPECT_EQ(found.code, 1);
+    EXPECT_THAT(found.out, testing::ContainsRegex("\nFAILED late.textproto, seed.*: no leader"));
+    EXPECT_THAT(read("j.xml"), AllOf(HasSubstr("failures=\"1\""), HasSubstr("hunt/liveness.t")));
+    EXPECT_THAT(read("h.html"), HasSubstr("href=\"hunt/liveness.html\""));
+    const Ended known = real(hunt + " --known-failure 'liveness: no leader'");
+    EXPECT_EQ(known.code, 0) << known.out;
+    EXPECT_THAT(known.out, HasSubstr("\nKNOWN 'liveness: no leader' in "));
+    EXPECT_THAT(read("j.xml"), HasSubstr("<skipped"));
+    EXPECT_EQ(real(hunt + " --known-failure 'liveness: still joint'").code, 1);
+}
+
+TEST_F(CiTest, ANewRepositoryGetsToARedBuild) {
+    write_program("bin/wavetank", "exec " WAVETANK_PROGRAM " \"$@\"");
+    ASSERT_EQ(shell("wavetank new scenario scenarios/first.textproto").code, 0);
+    EXPECT_EQ(shell("wavetank new scenario scenarios/first").code, 74) << "it exists";
+    EXPECT_EQ(shell("test -f \"$(sed -n 's/^# proto-file: //p' scenarios/*)\"").code, 0);
+    write("test.sh", recipe("ci/test.sh for scenarios"));
+    EXPECT_EQ(shell("sh test.sh").code, 0);
+    EXPECT_EQ(shell("NIGHT=true TIME=10ms sh test.sh").code, 0);
+    const Ended red = shell(
+        R"(sed -i 's/within: "5s"/within: "100ms"/' scenarios/* && FLAVOR=gitlab sh test.sh)");
+    EXPECT_EQ(red.code, 1);
+    EXPECT_THAT(red.out, HasSubstr("FAILED scenarios/first.textproto, seeds 1..2: timeline: "));
+    EXPECT_THAT(names_in("out"), ElementsAre("failures", "hunt", "hunt.html", "hunt.xml",
+                                             "scenarios.html", "scenarios.xml"));
+}
+
+// Their builds are replaced by programs that exist.
+TEST_F(CiTest, TheRecipesForAnApplicationAndARaftKeepAnEarlyFailure) {
+    write_program("bin/wavetank", "exec " WAVETANK_PROGRAM " \"$@\"");
+    write_program("bin/cmake", "mkdir -p build && cp bin/wavetank build/jobs");
+    write_program("bin/make", "cp " WAVETANK_STUDENT " \"$1\"");
+    ASSERT_EQ(shell("wavetank new scenario scenarios/").code, 0);
+    for (const char* name : {"ci/test.sh for an application", "ci/test.sh for a Raft"}) {
+        write("test.sh", recipe(name));
+        EXPECT_EQ(shell("sh test.sh && NIGHT=true TIME=10ms sh test.sh").code, 0) << name;
+        write("scenarios/two.textproto", kTwoWrongSteps);
+        const Ended red = shell("sh test.sh");
+        EXPECT_EQ(red.code, 1) << name;
+        EXPECT_THAT(red.out, HasSubstr("\nPASS  swarm")) << name;
+        std::filesystem::remove(folder_ + "/scenarios/two.textproto");
+    }
+}
+
+// The programs that would install, download or compile only write down their calls.
+TEST_F(CiTest, TheRecipeBuildsThePackageOnce) {
+    write_program("bin/apt-get", "echo \"$*\" >>calls");
+    write_program("bin/cmake", "test \"$1\" = --build || mkdir -p \"$2/build/release\"");
+    write_program("bin/cpack", "echo built >wavetank_1_amd64.deb");
+    write_program("bin/curl", "echo \"$5\" >\"$4\"");
+    write_program(
+        "bin/git",
+        "test \"$1\" != clone || { mkdir \"$3/tools\"; cp \"$2/tools/packages\" \"$3/tools\"; }");
+    write("install.sh", recipe("ci/install.sh"));
+    const std::string install = " TMPDIR=$PWD sh install.sh";
+    EXPECT_NE(shell("WAVETANK_VERSION=a" + install).code, 0);
+    ASSERT_EQ(shell("WAVETANK_VERSION=a WAVETANK_SOURCE=" WAVETANK_SOURCE_DIR + install).code, 0);
+    EXPECT_EQ(read(".wavetank/a.deb"), "built\n");
+    EXPECT_THAT(read("calls"), AllOf(HasSubstr(" ninja-build "), HasSubstr("/.wavetank/a.deb")));
+    EXPECT_EQ(shell("WAVETANK_VERSION=a" + install).code, 0) << "the cache needs no sources";
+    ASSERT_EQ(shell("WAVETANK_VERSION=b WAVETANK_PACKAGE=place" + install).code, 0);
+    EXPECT_THAT(names_in(".wavetank"), ElementsAre("b.deb"));
+    EXPECT_EQ(read(".wavetank/b.deb"), "place\n");
+}
+
+}  // namespace
+}  // namespace wavetank
