@@ -49,7 +49,7 @@ void accept_known_death(std::span<const KnownFailure> known, RunRecord* record) 
         add(counts, finding.verdict);
     }
     record->verdict = verdict_of(counts);
-    std::ranges::stable_partition(record->findings, std::not_fn(is_known));
+    std::stable_partition(record->findings.begin(), record->findings.end(), std::not_fn(is_known));
 }
 
 std::string words_of(const KnownFailure& failure) {

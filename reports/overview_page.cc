@@ -57,7 +57,7 @@ class OverviewPage {
     void write(std::ostream& out) const {
         pugi::xml_document page;
         page.append_child(pugi::node_doctype).set_value("html");
-        pugi::xml_node html = add(page, "html");
+        pugi::xml_node html = page.append_child("html");
         html.append_attribute("lang") = "en";
         const std::string word = verdict_word(overview_.verdict, false);
         const pugi::xml_node head = add(html, "head");
