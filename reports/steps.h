@@ -23,6 +23,7 @@ struct StepsRoom {
 };
 // What is left of the first screen of a result.
 inline constexpr StepsRoom kStepsOnScreen{.columns = 74, .lines = 9};
+inline constexpr StepsRoom kStepsInLog{.columns = 74, .lines = 40};
 // If not all steps fit, those are shown that led to the failure, and the others are counted.
 std::string steps_table(const RunRecord& record, StepsRoom room = {});
 // Both, each line with a newline.

@@ -5,12 +5,13 @@
 
 #include "core/base/check.h"
 #include "scenario.pb.h"
+#include "scenarios/language/parse.h"
 
 namespace wavetank {
 
 std::unique_ptr<google::protobuf::Message> message_of(const std::string& text) {
     auto file = std::make_unique<scenario::Scenario>();
-    CHECK(google::protobuf::TextFormat::ParseFromString(text, file.get()));
+    CHECK(google::protobuf::TextFormat::ParseFromString(standard_scenario_text(text), file.get()));
     return file;
 }
 

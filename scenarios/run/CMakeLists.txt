@@ -3,8 +3,8 @@ wavetank_layer(NAME scenarios/run
             loaded_scenarios.cc merge_results.cc one_run.cc process_end.cc process_traces.cc run_plan.cc runner.cc
             scenario_libraries.cc selection.cc simulation_engine.cc varied_scenarios.cc
             worker_pool.cc worker_process.cc
-    DEPS core/application core/applications/key_value core/base core/process reports reports/export
-         scenarios/generate scenarios/language sim sim/explain sim/kernel sim/library sim/record
+    DEPS core/application core/applications/key_value core/base core/process core/text reports
+         reports/export scenarios/generate scenarios/language sim sim/explain sim/kernel sim/library sim/record
          sim/fault sim/workload
     LIBS fmt::fmt
     PROTOS worker.proto)

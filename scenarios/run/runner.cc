@@ -8,6 +8,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "reports/known_failures.h"
 #include "reports/record_format.h"
 #include "scenarios/run/contract_check.h"
 #include "scenarios/run/process_traces.h"
@@ -111,7 +112,8 @@ MadeRun rest_of_run(const ProcessEnd& end, const std::vector<std::string>& notes
             return {.record = std::move(judged.value()), .problems = {std::move(problem)}};
         }
     }
-    made.record.verdict = made.record.findings.empty() ? last.verdict : Verdict::Fail;
+    made.record.verdict =
+        std::ranges::all_of(made.record.findings, is_known) ? last.verdict : Verdict::Fail;
     made.record.findings.push_back(std::move(last));
     return made;
 }

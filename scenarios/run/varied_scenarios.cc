@@ -36,17 +36,7 @@ std::vector<Combination> combined(const std::vector<Combination>& before, const 
 // Those of a file, or the setting itself.
 Result<std::vector<std::string>> settings_in(const std::string& setting) {
     if (!setting.starts_with('@')) return std::vector{setting};
-    std::optional<std::string> text = read_file(setting.substr(1));
-    if (!text) return Error{"cannot read this file"};
-    if (text->starts_with("\xef\xbb\xbf")) text->erase(0, 3);
-    std::replace(text->begin(), text->end(), '\r', '\n');
-    std::vector<std::string> settings;
-    for (const std::string_view line : lines_of(*text)) {
-        const std::size_t first = line.find_first_not_of(" \t");
-        if (first != std::string_view::npos && line[first] != '#') settings.emplace_back(line);
-    }
-    if (settings.empty()) return Error{"the file has no line PATH=VALUE"};
-    return settings;
+    return read_settings_file(setting.substr(1));
 }
 
 Result<std::string> with_settings(std::string text, const std::vector<std::string>& settings) {

@@ -323,6 +323,7 @@ beyond_limit: true
 events_max: 3
 oracles: false
 conformance: false
+known_failure { rule: "crash" message: "m" reason: "r" ends_run: true }
 measure {
     seeds: 7
     warmup: "1s"

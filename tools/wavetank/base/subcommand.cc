@@ -76,6 +76,9 @@ Result<Arguments> read_arguments(const std::string& known, const std::vector<std
         const std::string option = name.substr(0, end);
         if (kind.empty()) all.add_options()(option.c_str(), "");
         if (kind == "=") all.add_options()(option.c_str(), options::value<std::string>());
+        if (kind == "=?") {
+            all.add_options()(option.c_str(), options::value<std::string>()->implicit_value(""));
+        }
         if (kind == "=+") all.add_options()(option.c_str(), options::value<List>());
     }
     options::options_description all_and_words;

@@ -53,8 +53,9 @@ struct Arguments {
     // The value of an option; empty if it was not given.
     std::string text(const std::string& option) const;
 };
-// `known` names all options, separated by spaces: "flag", "value=", or "list=+", which may be given
-// several times. For an unknown option, the error suggests the most similar known one.
+// `known` names all options, separated by spaces: "flag", "value=", "optional=?", or "list=+",
+// which may be given several times. For an unknown option, the error suggests the most similar
+// known one.
 Result<Arguments> read_arguments(const std::string& known, const std::vector<std::string>& words);
 
 // A subcommand. Its help has two parts: a first screen of at most 80 x 24 characters with the

@@ -25,8 +25,9 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kReplayHelp = R"(usage: wavetank replay SEED SCENARIO [OPTIONS]
-       wavetank replay SEED --swarm [OPTIONS]
+constexpr const char* kReplayHelp =
+    R"(usage: wavetank replay SCENARIO --seed N [OPTIONS]      (or: replay N SCENARIO)
+       wavetank replay --swarm --seed N [OPTIONS]
        wavetank replay FAILURE_FOLDER [OPTIONS]
 
 Repeats one run exactly, and tells its steps, faults and leaders in a dozen
@@ -53,6 +54,7 @@ more options:
   --system LIBRARY              as for 'run'
   --no-conformance              as for 'run'
   --set PATH=VALUE              as for 'run'
+  --known-failure RULE, --end-at-known   as for 'run'
   --matrix --row N              the scenario with the options of this row of
                                 'run --matrix'
   --record PATH                 compare with a folder that 'run --out' wrote, or
@@ -473,9 +475,10 @@ const Subcommand kReplayCommand{
     .name = "replay",
     .summary = "repeat one run, and show what happened in it",
     .options =
+        "seed= known-failure=+ end-at-known "
         "system= upgrade= no-conformance swarm matrix row= set=+ digest= record= "
         "compare-event-digests= write-event-digests= "
-        "narrate= only=+ until= server=+ details quiet debugger timeout=",
+        "narrate=? only=+ until= server=+ details quiet debugger timeout=",
     .run =
         [](const Program& program, const Arguments& arguments) {
             return show_with_runner(program, arguments, run_replay);
