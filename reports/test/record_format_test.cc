@@ -219,5 +219,34 @@ TEST(FailureFolder, EveryScenarioHasItsOwn) {
     EXPECT_EQ(folders.size(), 4U);
 }
 
+TEST(Outline, TellsALongRunInADozenLines) {
+    Outline outline;
+    uint64_t number = 0;
+    const auto tell = [&](TraceEvent event, bool same_event = false) {
+        event.number = number += same_event ? 0 : 1;
+        outline.on_event(event);
+    };
+    tell({.kind = TraceKind::Deliver, .words = "a message"});
+    tell({.server = ServerId(3), .topic = TraceTopic::Elected, .gist = "leads term 1"});
+    tell({.kind = TraceKind::Step, .words = "line 7: step { crash {} }", .gist = "line 7"});
+    tell({.kind = TraceKind::Fault, .words = "crash of server 3"}, true);
+    tell({.kind = TraceKind::Fault, .server = ServerId(3), .words = "crashes"}, true);
+    EXPECT_EQ(outline.text(),
+              "  event        time\n"
+              "      2     0.000 s  server 3 leads term 1\n"
+              "      3     0.000 s  line 7: crash of server 3\n");
+    for (int i = 0; i < 50; ++i) {
+        tell({.kind = TraceKind::Fault, .words = "isolate 1"});
+        tell({.server = ServerId(2), .topic = TraceTopic::Elected, .gist = "leads"});
+    }
+    tell({.kind = TraceKind::Fault, .words = "the faults end", .topic = TraceTopic::Recovery});
+    tell(
+        {.kind = TraceKind::Fault, .words = "a test of the recovery", .fault = FaultKind::Request});
+    const std::string text = outline.text();
+    EXPECT_EQ(std::ranges::count(text, '\n'), Outline::kLinesMax + 1) << text;
+    EXPECT_NE(text.find("0 steps, 46 faults, 46 leaders"), text.npos) << text;
+    EXPECT_TRUE(text.ends_with("the faults end\n")) << text;
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -201,6 +201,17 @@ TEST(WorkerPool, WhatWasToldBeforeACrashIsKept) {
     EXPECT_EQ(finding.event, 17U);
 }
 
+TEST(WorkerPool, APanicOfRustIsNamedByItsMessage) {
+    const auto panic = [](const std::string& message) {
+        return finding_of({.kind = ProcessEnd::Kind::Crashed,
+                           .status = SIGABRT,
+                           .output = "thread '<unnamed>' panicked at raft.rs:9:5:\n" + message +
+                                     "\nnote: run with `RUST_BACKTRACE=1`\n"});
+    };
+    EXPECT_THAT(panic("first bug").message, testing::StartsWith("first bug\n"));
+    EXPECT_NE(panic("first bug").site, panic("second bug").site);
+}
+
 TEST(WorkerPool, TheSiteOfACrashIsItsAssertionOrItsSignal) {
     const auto site = [](const char* printed, int signal) {
         return end_of({},

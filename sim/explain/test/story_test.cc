@@ -360,6 +360,45 @@ TEST(Story, OfAnApplicationTellsCommandsAndNoElections) {
     EXPECT_THAT(story, Not(ContainsRegex("leads term")));
 }
 
+// The message comes in event 5, and the library's term falls when its sync has ended.
+TEST(Story, OfALibraryBeginsWithTheCallThatWaitedForItsDisk) {
+    const ServerId server(2);
+    const std::vector<ServerId> voters{server};
+    Moments moments;
+    const auto shows_term = [&](uint64_t event, uint64_t term) {
+        moments.on_event(event, Instant());
+        moments.on_library_step({.server = server, .current_term = Term(term), .voters = voters});
+    };
+    shows_term(1, 7);
+    moments.on_event(5, Instant());
+    moments.on_input({.number = 4, .server = server, .words = "receives a snapshot"});
+    moments.on_library_load(server, LogIndex(13));
+    moments.on_event(TraceEvent{
+        .kind = TraceKind::Wake, .server = server, .words = "x", .topic = TraceTopic::Log});
+    shows_term(9, 6);
+    Finding finding{.oracle = std::string(kMonotonic), .event = 9};
+    finding.subject.add(server);
+    std::string text;
+    for (const StoryStep& step : steps_of(moments.all(), &finding)) {
+        text += fmt::format("{}: {}\n", step.fact.event, step.fact.what);
+    }
+    EXPECT_THAT(text, ContainsRegex("5: is follower in term 7.* members .2.\n"
+                                    "5: receives a snapshot, which came in event 4\n.*"
+                                    "9: waits for its disk, and loads a snapshot up to entry 13; "
+                                    "logs \"x\"; goes from term 7 to term 6\n"));
+}
+
+TEST(Story, OfATurnTellsTheInputThatTheFindingNames) {
+    Moments moments;
+    moments.on_event(5, Instant());
+    for (const char* words : {"first", "second", "third"}) {
+        moments.on_input({.number = 5, .server = ServerId(2), .words = words});
+    }
+    Finding finding{.oracle = std::string(kAnswers), .event = 5};
+    finding.subject.input = 2;
+    EXPECT_EQ(steps_of(moments.all(), &finding).front().fact.what, "second");
+}
+
 TEST(Story, IsShortAndInOrder) {
     Finding finding{.event = 1000};
     finding.subject.add(LogIndex(5));

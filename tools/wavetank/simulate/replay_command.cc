@@ -92,16 +92,16 @@ struct ReplayRequest {
 };
 
 // A number is an event, and a time has a unit.
-struct Place {
+struct PointOfRun {
     std::optional<uint64_t> event = {};
     std::optional<Instant> time = {};
 };
-Result<Place> read_place(const std::string& option, const std::string& text) {
+Result<PointOfRun> read_point(const std::string& option, const std::string& text) {
     if (const Result<uint64_t> event = read_number("", text); event.ok()) {
-        return Place{.event = event.value()};
+        return PointOfRun{.event = event.value()};
     }
     if (const std::optional<Duration> time = parse_duration(text)) {
-        return Place{.time = Instant{} + *time};
+        return PointOfRun{.time = Instant{} + *time};
     }
     return Error{fmt::format("{}: '{}' is neither an event, such as 553, nor a time, such as 1.5s",
                              option, text)};
@@ -114,9 +114,9 @@ std::optional<Error> read_narrated_range(const std::string& text, TraceFilter& f
                                 dots == text.npos ? text : text.substr(dots + 2)};
     for (const bool is_last : {false, true}) {
         if (ends[is_last ? 1 : 0].empty()) continue;
-        const Result<Place> place = read_place("--narrate", ends[is_last ? 1 : 0]);
-        if (!place.ok()) return place.error();
-        const auto& [event, time] = place.value();
+        const Result<PointOfRun> point = read_point("--narrate", ends[is_last ? 1 : 0]);
+        if (!point.ok()) return point.error();
+        const auto& [event, time] = point.value();
         if (event) (is_last ? filter.events.last : filter.events.first) = *event;
         if (time) (is_last ? filter.until : filter.from) = *time;
         if (time && dots == text.npos) {
@@ -163,10 +163,10 @@ std::optional<Error> read_narration(const Arguments& given, ReplayRequest& reque
 
 std::optional<Error> read_stop(const Arguments& given, ReplayRequest& request) {
     if (given.has("until")) {
-        const Result<Place> place = read_place("--until", given.text("until"));
-        if (!place.ok()) return place.error();
-        request.until = place.value().event.value_or(UINT64_MAX);
-        request.until_time = place.value().time;
+        const Result<PointOfRun> point = read_point("--until", given.text("until"));
+        if (!point.ok()) return point.error();
+        request.until = point.value().event.value_or(UINT64_MAX);
+        request.until_time = point.value().time;
     }
     if (!given.has("server")) return std::nullopt;
     for (const std::string& text : given.options.at("server")) {
