@@ -80,7 +80,8 @@ void Outline::on_event(const TraceEvent& event) {
         Item& item = items_.back();
         if (!item.label.empty()) {
             item.parts.clear();
-            words = std::exchange(item.label, "") + ": " + words;
+            const std::string label = std::exchange(item.label, "") + ": ";
+            if (!words.starts_with("fails: " + label)) words = label + words;
         }
         item.parts.push_back(std::move(words));
         return;
@@ -118,7 +119,12 @@ std::string Outline::line_of(const Item& item) {
 
 std::string Outline::text() const {
     constexpr std::size_t kLast = 4;
-    const std::vector<Item> items = items_.size() > kLinesMax ? condensed(items_) : items_;
+    std::vector<Item> items = items_.size() > kLinesMax ? condensed(items_) : items_;
+    // Then steps that only wait or set a mark are left out, the last ones first.
+    for (std::size_t i = items.size(); i > 0 && items.size() > kLinesMax; --i) {
+        if (!items[i - 1].label.empty())
+            items.erase(items.begin() + static_cast<std::ptrdiff_t>(i - 1));
+    }
     if (items.empty()) return "";
     const std::size_t gap_begin = items.size() > kLinesMax ? kLinesMax - kLast - 1 : items.size();
     std::string text = fmt::format("{:>7} {:>11}\n", "event", "time");

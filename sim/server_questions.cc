@@ -119,7 +119,9 @@ bool ServerQuestions::is_in(uint32_t position, ServerState state) const {
         case ServerState::Member:
             return present_configuration(world_).contains(node.id());
         case ServerState::CaughtUp:
-            return node.running() && node.facts().commit.value() == highest_commit();
+            // After a restart of all servers, each has the commit index 0.
+            return node.running() && current_leader(world_) && highest_commit() > 0 &&
+                   node.facts().commit.value() == highest_commit();
     }
     return false;
 }
@@ -176,6 +178,7 @@ std::string ServerQuestions::state_words(uint32_t position, ServerState asked) c
     }
     const ServerFacts facts = node.facts();
     if (asked == ServerState::CaughtUp) {
+        if (!current_leader(world_)) return "has no leader to catch up with";
         return fmt::format("has commit index {}, and the highest is {}", facts.commit.value(),
                            highest_commit());
     }

@@ -20,6 +20,7 @@
 #include "sim/observe/checks.h"
 #include "sim/observe/findings.h"
 #include "sim/operator_requests.h"
+#include "sim/record/check_reasons.h"
 #include "sim/record/oracles.h"
 #include "sim/recovery_time.h"
 #include "sim/start.h"
@@ -33,8 +34,6 @@ namespace {
 constexpr Duration kHealingPoll = milliseconds(5);
 // Beyond this, sums of times could overflow.
 constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
-constexpr std::string_view kCheckOfHistory =
-    "the order of operations that clients see (linearizability)";
 
 // Null for an empty path.
 std::unique_ptr<SystemLibrary> loaded(const std::string& path) {
@@ -112,6 +111,9 @@ class Simulation::Impl {
     void judge_history(Checks& checks);
     bool decide_by_log();
     void judge_evidence();
+    bool is_stuck() const {
+        return findings_.has_known("liveness") || findings_.has_known("progress");
+    }
 
     const Setup setup_;
     const std::unique_ptr<SystemLibrary> library_;  // null: the servers are our own core
@@ -452,8 +454,7 @@ void Simulation::Impl::fail_liveness() {
 }
 
 FinalState Simulation::Impl::final_state() const {
-    const bool is_stuck = findings_.has_known("liveness") || findings_.has_known("progress");
-    FinalState state{.rests = setup_.liveness.owed && !setup_.beyond_limit && !is_stuck};
+    FinalState state{.rests = setup_.liveness.owed && !setup_.beyond_limit && !is_stuck()};
     const bool equal = questions_.all_caught_up();
     const Configuration& members = present_configuration(world_);
     for (uint32_t i = 0; i < world_.servers(); ++i) {
@@ -529,6 +530,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
         checks.made_if(restarted, "the library of --upgrade", "no server started again");
     }
     if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
+    if (timeline_.is_cut_short()) checks.skipped("the later steps", "a step has waited in vain");
     // Our own core must carry out such requests after the recovery; a library need not answer them.
     if (setup_.nemesis && !abilities_.guards_admin_requests) {
         const RunCounts& counts = world_.counts();
@@ -573,12 +575,12 @@ std::vector<Check> Simulation::Impl::judge() {
         // One server is enough for a run: the others have the same storage.
         world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
         judge_history(checks);
-        if (findings_.known().empty()) judge_evidence();
+        if (!is_stuck() && !timeline_.is_cut_short()) judge_evidence();
         return checks.take();
     }
     checks.skipped(kCheckOfStates, cut_off);
     // A cluster that stops may also have lost a write, which is worse.
-    if (over && !findings_.unsafe()) {
+    if ((over || options_.judges_history_so_far) && !findings_.unsafe()) {
         judge_history(checks);
     } else {
         checks.skipped(kCheckOfHistory, cut_off);

@@ -42,6 +42,8 @@ struct RunOptions {
     uint64_t* events = nullptr;
     // If set, receives the figures of the run at its end (sim/meter.h).
     FigureValues* figures = nullptr;
+    // The clients' history is judged even if the run is finished before it is over.
+    bool judges_history_so_far = false;
 };
 
 class Simulation {

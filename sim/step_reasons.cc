@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/text.h"
 #include "sim/fault/targets.h"
 #include "sim/world/members.h"
 
@@ -192,6 +193,20 @@ std::optional<Reason> lag_of(const World& world, uint32_t position) {
                   "not applied"};
 }
 
+// It has no kind, because it differs from seed to seed for the same cause.
+Reason last_write_of(const std::string& key, const Clients& clients) {
+    const std::vector<Operation>& all = clients.history().operations();
+    for (auto at = all.rbegin(); at != all.rend(); ++at) {
+        if (at->command.read_only() || at->outcome == OperationOutcome::Fail) continue;
+        if (kv_operations({*at}).front().command.key != key) continue;
+        return {fmt::format("the last write of this key, '{}', began at {} and {}",
+                            words_of_command(at->command.body), rounded(at->invoked_at - Instant()),
+                            at->outcome == OperationOutcome::Ok ? "was answered" : "has no answer"),
+                ""};
+    }
+    return {"no client has written this key", ""};
+}
+
 }  // namespace
 
 std::vector<Reason> reasons_for(const FailedQuestion& failed, const World& world,
@@ -216,6 +231,7 @@ std::vector<Reason> reasons_for(const FailedQuestion& failed, const World& world
         if (of_process || add(trouble_of(world, position, server_words({position})))) continue;
         if (question.of && question.of->is_about_key()) add(lag_of(world, position));
     }
+    if (question.of && question.of->is_about_key()) add(last_write_of(question.of->key, clients));
 
     const bool needs_changes =
         is_about_members(question) ||

@@ -116,7 +116,7 @@ bool Timeline::due(const Step& step) {
         const std::string demand =
             fmt::format("waited {} for {}", to_string(step.within), question_words(*step.when));
         fail(step, failure_of(demand, *step.when, parts_.questions, servers_));
-        position_ = steps_.size();  // the following steps would make no sense
+        leave_out_the_rest();  // they would make no sense
         return false;
     }
     waiting_ = true;
@@ -199,14 +199,20 @@ void Timeline::trace_step(const Step& step) {
 }
 
 void Timeline::look() {
-    const auto broken = std::ranges::find_if(watches_, [](const Watch& watch) {
-        return !is_true(watch.always.holds, watch.cluster, watch.servers);
+    watches_.remove_if([&](const Watch& watch) {
+        const Expect& question = watch.always.holds;
+        if (is_true(question, watch.cluster, watch.servers)) return false;
+        if (has_new_failure_ && is_cut_short_) return true;
+        const std::string demand =
+            fmt::format("expected {} all the time", question_words(question));
+        if (fail(watch.step, failure_of(demand, question, watch.cluster, watch.servers)))
+            leave_out_the_rest();
+        return true;
     });
-    if (broken == watches_.end()) return;
-    const Expect& question = broken->always.holds;
-    const std::string demand = fmt::format("expected {} all the time", question_words(question));
-    fail(broken->step, failure_of(demand, question, broken->cluster, broken->servers));
-    watches_.clear();
+}
+
+void Timeline::leave_out_the_rest() {
+    is_cut_short_ = true;
     position_ = steps_.size();
 }
 
@@ -326,7 +332,8 @@ void Timeline::carry_out(const ChangeDisk& change, const Step& step) {
 void Timeline::carry_out(const Expect& expect, const Step& step) {
     if (!is_true(expect, parts_.questions, servers_)) {
         const std::string demand = "expected " + question_words(expect);
-        return fail(step, failure_of(demand, expect, parts_.questions, servers_));
+        fail(step, failure_of(demand, expect, parts_.questions, servers_));
+        return;
     }
     note_servers(step, expect);
     if (!parts_.world.tracing()) return;
@@ -339,8 +346,8 @@ void Timeline::carry_out(const Always& always, const Step& step) {
     const Expect& question = always.holds;
     if (!is_true(question, parts_.questions, servers_)) {
         const std::string demand = fmt::format("expected {} from now on", question_words(question));
-        fail(step, failure_of(demand, question, parts_.questions, servers_));
-        position_ = steps_.size();
+        if (fail(step, failure_of(demand, question, parts_.questions, servers_)))
+            leave_out_the_rest();
         return;
     }
     if (parts_.world.tracing()) {
@@ -358,7 +365,10 @@ Backups::Done Timeline::wait_for(const Step& step) {
     busy_ = true;
     return [this, &step](const std::string& problem) {
         busy_ = false;
-        if (!problem.empty()) return fail(step, {problem});
+        if (!problem.empty()) {
+            fail(step, {problem});
+            return;
+        }
         previous_done_ = parts_.world.now();
         advance();
     };
@@ -368,14 +378,19 @@ std::size_t Timeline::position_of(const Step& step) const {
     return static_cast<std::size_t>(&step - steps_.data());
 }
 
-void Timeline::fail(const Step& step, const Failure& failure) {
-    if (!first_failure_) first_failure_ = failure;
+// Returns false for a known failure after which the run goes on.
+bool Timeline::fail(const Step& step, const Failure& failure) {
     log_.set_failed(position_of(step), moment());
     const std::string message =
         labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));
     if (parts_.world.tracing()) parts_.world.trace({TraceKind::Check, {}, {}}, "fails: " + message);
     parts_.findings.now(moment().event, moment().at);
+    const uint64_t before = parts_.findings.count();
     parts_.findings.report("timeline", message);
+    const bool is_new = parts_.findings.count() > before;
+    if (!first_failure_ || (is_new && !has_new_failure_)) first_failure_ = failure;
+    has_new_failure_ |= is_new;
+    return parts_.findings.ends_run();
 }
 
 }  // namespace wavetank

@@ -47,6 +47,8 @@ class Timeline {
     bool watching() const { return !watches_.empty(); }
     // True after the last step, and after the time of each Always that has one.
     bool finished() const;
+    // True if the steps after a failed one were left out.
+    bool is_cut_short() const { return is_cut_short_; }
     // Ends the Always steps that are not for the recovery.
     void end_of_faults();
     // Nothing unless a step has failed. `story` is that of the scenario.
@@ -83,7 +85,8 @@ class Timeline {
     void carry_out(const ChangeDisk& change, const Step& step);
     void carry_out(const Expect& expect, const Step& step);
     Backups::Done wait_for(const Step& step);
-    void fail(const Step& step, const Failure& failure);
+    bool fail(const Step& step, const Failure& failure);
+    void leave_out_the_rest();
     std::size_t position_of(const Step& step) const;
     StepLog::Moment moment() const { return {parts_.world.now(), parts_.world.counts().events}; }
 
@@ -92,7 +95,9 @@ class Timeline {
     ServerQuestions servers_{parts_.world};
     StepLog log_{steps_};
     std::list<Watch> watches_;
-    std::optional<Failure> first_failure_;
+    std::optional<Failure> first_failure_;  // a known one only if there is no other
+    bool has_new_failure_ = false;
+    bool is_cut_short_ = false;
     std::size_t position_ = 0;
     bool waiting_ = false;
     bool busy_ = false;                    // with a step that takes time

@@ -9,6 +9,8 @@ namespace wavetank {
 namespace {
 
 constexpr int kCallsMax = 10'000;
+// A due() may be rounded, and a leader calls `pass` a little later each time.
+constexpr Duration kTick = milliseconds(1);
 
 std::string saved(Machine& machine) {
     std::string out;
@@ -59,10 +61,13 @@ class Machines {
         // An empty state has nothing to do, so it can only change by keeping the time.
         const auto empty = make();
         const std::string before = saved(*empty);
-        empty->pass(Instant{} + seconds(1));
-        keeps_time_ = saved(*empty) != before;
+        for (const Duration time : {seconds(1), seconds(40'000'001)}) {
+            empty->pass(Instant{} + time);
+            keeps_time_ |= saved(*empty) != before;
+        }
     }
 
+    Instant time() const { return time_; }
     // These return what is broken; empty if nothing is.
     std::string pass(Instant time, const std::vector<std::string>& queries);
     std::string take_snapshot();
@@ -113,18 +118,20 @@ std::string Machines::pass(Instant time, const std::vector<std::string>& queries
                 return "the query " + in_quotes(query) + " changes the state";
         }
         const Instant due = asked_->due();
-        const Instant early = due <= time ? due - nanoseconds(1) : time;
+        const Instant early = std::min(due, time + kTick * 2) - kTick * 2;
         if (std::string broken = early > time_ ? pass_early(early, queries) : ""; !broken.empty()) {
             return broken;
         }
     }
     pass_all(time);
     // It may do its work in parts.
-    for (int calls = 0; calls < kCallsMax && first_->due() <= time; ++calls) pass_all(time);
-    if (first_->due() > time) return "";
+    for (int calls = 0; calls < kCallsMax && first_->due() <= time_; ++calls) {
+        pass_all(time_ + kTick);
+    }
+    if (first_->due() > time_) return "";
     return "due() is wrong: it still says " + words_of(first_->due()) + " after " +
-           std::to_string(kCallsMax) + " calls of pass(" + words_of(time) +
-           "), so a leader would append entries without end";
+           std::to_string(kCallsMax) + " calls of pass() up to " + words_of(time_) +
+           ", so a leader would append entries without end";
 }
 
 Applied Machines::apply(const Command& command) {
@@ -179,12 +186,13 @@ std::string broken_contract(MakeMachine make, const ContractCommands& commands) 
         if (!drawn) return "";
         const std::string& text = *drawn;
         commands.before(text);
-        const Instant time = Instant{} + seconds(static_cast<int64_t>(index));
+        const Instant time =
+            std::max(machines.time(), Instant{} + seconds(static_cast<int64_t>(index)));
         const std::string which = " command " + std::to_string(index) + ", '" + text + "'";
         std::string broken = machines.pass(time, commands.queries());
         if (!broken.empty()) return broken + "; this was before" + which;
         const Applied applied =
-            machines.apply({text, LogIndex(index), time, SessionId(1 + index % 3)});
+            machines.apply({text, LogIndex(index), machines.time(), SessionId(1 + index % 3)});
         if (!applied.broken.empty()) return applied.broken + " after" + which + applied.more;
         if (!random) reply = applied.reply;
         if (index % 5 == 0) broken = machines.take_snapshot();

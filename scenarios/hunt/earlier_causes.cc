@@ -1,10 +1,41 @@
 // Releases before 0.2.0 made keys of the words of a message. Here they are only compared.
 #include "scenarios/hunt/earlier_causes.h"
 
+#include <algorithm>
+
 #include "reports/causes.h"
 #include "reports/reproduction.h"
+#include "scenarios/run/failed_step.h"
 
 namespace wavetank {
+namespace {
+
+bool demands_the_same(const Step& a, const Step& b) {
+    const auto question = [](const Step& step) -> std::optional<Expect> {
+        if (!step.action) return std::nullopt;
+        if (const auto* always = std::get_if<Always>(&*step.action)) return always->holds;
+        if (const auto* expect = std::get_if<Expect>(&*step.action)) return *expect;
+        return std::nullopt;
+    };
+    if (a.when || question(a)) {
+        return a.when == b.when && a.within == b.within && question(a) == question(b);
+    }
+    return a.action && b.action && a.action->index() == b.action->index();
+}
+
+// A small scenario keeps a wrong step when the user corrects it in the file. That the seed passes
+// now is not enough, because another build may have made another run of it.
+bool was_corrected(Runner& runner, const KnownCause& known, const Step& step,
+                   const std::vector<Selected>& scenarios) {
+    const auto scenario = std::ranges::find(scenarios, known.scenario, &Selected::name);
+    if (scenario == scenarios.end() || !scenario->setup) return false;
+    const Setup setup = setup_of(runner.engine(), *scenario, known.seed);
+    const auto is_same = [&](const Step& other) { return demands_the_same(step, other); };
+    return std::ranges::none_of(setup.timeline, is_same) &&
+           runner.run({runner.engine(), setup, known.seed}).record.verdict == Verdict::Pass;
+}
+
+}  // namespace
 
 std::string EarlierCauses::stored_key(const RunRecord& failure) const {
     std::string key = cause_key(failure);
@@ -17,7 +48,8 @@ std::string EarlierCauses::stored_key(const RunRecord& failure) const {
     return found == of_key.end() ? key : found->second;
 }
 
-EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results) {
+EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
+                                 const std::vector<Selected>& scenarios) {
     EarlierCauses earlier;
     for (const KnownCause& known : results.causes()) {
         earlier.stored.insert(known.cause);
@@ -29,6 +61,11 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results) {
         if (record.verdict == Verdict::Pass) earlier.passing.insert(known.cause);
         const Finding* finding = main_finding(record);
         if (record.verdict != Verdict::Fail || finding == nullptr) continue;
+        const std::vector<std::size_t> steps = failed_steps(setup.value(), *finding);
+        if (!steps.empty() &&
+            was_corrected(runner, known, setup.value().timeline[steps[0]], scenarios)) {
+            earlier.passing.insert(known.cause);
+        }
         // The step of a small scenario has another place than in the original one.
         if (finding->oracle == known.oracle && known.oracle != kTimelineOracle) {
             earlier.of_key.emplace(cause_key(record), known.cause);

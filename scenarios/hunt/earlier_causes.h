@@ -5,15 +5,17 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "scenarios/hunt/hunt_results.h"
 #include "scenarios/run/runner.h"
+#include "scenarios/run/selection.h"
 
 namespace wavetank {
 
 struct EarlierCauses {
-    // Those whose small scenario passes, so they seem to be fixed. A new failure with such a cause
-    // shows that it is not.
+    // Those whose small scenario passes, or whose step was corrected, so they seem to be fixed. A
+    // new failure with such a cause shows that it is not.
     std::set<std::string> passing;
     std::set<std::string> stored;               // all keys
     std::map<std::string, std::string> of_key;  // the stored key, by the key of today
@@ -22,7 +24,8 @@ struct EarlierCauses {
     std::string stored_key(const RunRecord& failure) const;
 };
 
-// Runs the small scenario of each cause.
-EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results);
+// Runs the small scenario of each cause. `scenarios` are those of the present hunt.
+EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
+                                 const std::vector<Selected>& scenarios);
 
 }  // namespace wavetank

@@ -52,7 +52,7 @@ Hunt::Hunt(Runner& runner, HuntResults& results, std::vector<Selected> scenarios
       scenarios_(std::move(scenarios)),
       options_(std::move(options)),
       first_(uint64_t{std::random_device()()} << (options_.guided ? 24 : 30)),
-      earlier_(try_earlier_causes(runner, results)) {
+      earlier_(try_earlier_causes(runner, results, scenarios_)) {
     for (const FailedSeeds& failed : failures()) causes_.insert(failed.cause);
     known_ = causes_.size();
     for (uint32_t file = 0; file < scenarios_.size(); ++file) {

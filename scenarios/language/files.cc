@@ -19,16 +19,6 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view kEnding = ".textproto";
 
-// The usual endings of Protobuf's text format, in any letter case, also before ".gz". Files that
-// begin with "._" are the attributes that macOS puts into archives.
-bool names_a_scenario(const fs::path& path) {
-    const fs::path unpacked = lower_case(path.extension().string()) == ".gz" ? path.stem() : path;
-    const std::string ending = lower_case(unpacked.extension().string());
-    const bool is_text_format =
-        ending == kEnding || ending == ".txtpb" || ending == ".pbtxt" || ending == ".textpb";
-    return is_text_format && !path.filename().string().starts_with("._");
-}
-
 // Follows links, but walks each folder only once, under its first name in sorted order.
 std::optional<Error> walk_folder(const fs::path& folder, std::set<fs::path>& walked,
                                  std::vector<std::string>& found) {
@@ -128,6 +118,16 @@ Result<std::string> find_by_name(const std::string& name,
 }
 
 }  // namespace
+
+// Files that begin with "._" are the attributes that macOS puts into archives.
+bool names_a_scenario(const std::string& file) {
+    const fs::path path = file;
+    const fs::path unpacked = lower_case(path.extension().string()) == ".gz" ? path.stem() : path;
+    const std::string ending = lower_case(unpacked.extension().string());
+    const bool is_text_format =
+        ending == kEnding || ending == ".txtpb" || ending == ".pbtxt" || ending == ".textpb";
+    return is_text_format && !path.filename().string().starts_with("._");
+}
 
 Result<std::vector<std::string>> find_scenarios(const std::vector<std::string>& paths,
                                                 const std::vector<std::string>& libraries) {

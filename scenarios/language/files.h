@@ -8,6 +8,9 @@
 
 namespace wavetank {
 
+// True for the usual endings of Protobuf's text format, in any letter case, also before ".gz".
+bool names_a_scenario(const std::string& file);
+
 // Returns the scenario files for `paths`. A file is taken as given, whatever its name. So is
 // "-", for standard input. For a folder, all *.textproto, *.txtpb, *.textpb and *.pbtxt files in it
 // and in its subfolders are taken, also with .gz and through links, sorted by path. A file that is

@@ -81,6 +81,19 @@ Setup with_numbered_steps(Setup setup) {
     return setup;
 }
 
+// Lines change when a scenario is printed, so a known failure that names one gets a label.
+void label_known_steps(Setup* setup) {
+    for (KnownFailure& known : setup->known_failures) {
+        if (known.rule != kTimelineOracle || !known.message.starts_with("line ")) continue;
+        const KnownFailure line{known.rule,
+                                known.message.substr(0, known.message.find_first_of(":,"))};
+        for (Step& step : setup->timeline) {
+            if (line.covers(known.rule, step.label)) step.label.insert(0, "former ");
+        }
+        known.message.insert(0, "former ");
+    }
+}
+
 // Adds to the first line of each step what became of it. Requires a printed scenario, in which only
 // steps begin a line in this way, and a record of it.
 std::string with_outcomes(const std::string& scenario, const FailedTimeline& timeline) {
@@ -199,6 +212,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
                         const TrialLimits& limits) {
     Setup setup = setup_of(runner.engine(), scenario, seed);
     setup.seeds.clear();
+    label_known_steps(&setup);
     const RunRecord failure = runner.run({runner.engine(), setup, seed}).record;
     if (main_finding(failure) == nullptr || failure.verdict != Verdict::Fail)
         return {.original = failure};

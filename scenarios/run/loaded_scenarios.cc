@@ -12,6 +12,7 @@
 #include <map>
 #include <set>
 
+#include "core/base/letters.h"
 #include "core/base/text.h"
 #include "core/text/text_file.h"
 #include "reports/failure_folder.h"
@@ -140,8 +141,9 @@ class Filtering {
     }
 
     bool takes(const std::string& file, const std::string& name) {
-        const std::string path =
-            std::filesystem::path(file.substr(folder_bytes_)).replace_extension();
+        std::filesystem::path unpacked = file.substr(folder_bytes_);
+        if (lower_case(unpacked.extension().string()) == ".gz") unpacked.replace_extension();
+        const std::string path = unpacked.replace_extension();
         const auto fits = [&](const std::string& pattern) {
             const std::string anywhere = "*" + pattern + "*";
             const auto is_in = [&](const std::string& text) {

@@ -183,7 +183,8 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
                                    {.trace = sink,
                                     .event_digests = keeps_digests ? &made.event_digests : nullptr,
                                     .on_finding = listener.found,
-                                    .figures = options.takes_figures ? &made.figures : nullptr},
+                                    .figures = options.takes_figures ? &made.figures : nullptr,
+                                    .judges_history_so_far = options.judges_history_so_far},
                                    stop);
     if (sink == &outline) listener.narrated(first.record.events, outline.text());
     made.record = std::move(first.record);
@@ -194,6 +195,8 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
     }
     if (first.out_of_time) {
         add_time_out(run.setup, made.record, "the run", &made.record);
+    } else if (options.judges_history_so_far) {
+        return made;
     } else if (twice || (repeats_failure && made.record.verdict == Verdict::Fail)) {
         compare_with_second(run, stop, made.record, made.event_digests);
     }

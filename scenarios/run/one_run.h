@@ -37,6 +37,7 @@ struct OneRunOptions {
     // message, or nothing on success.
     std::function<std::optional<std::string>(const OneRun&, const RunRecord&)> write_page = {};
     bool takes_figures = false;
+    bool judges_history_so_far = false;  // see RunOptions; there is no story or repetition then
 };
 
 struct MadeRun {

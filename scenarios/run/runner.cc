@@ -5,11 +5,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "reports/known_failures.h"
 #include "reports/record_format.h"
+#include "reports/reproduction.h"
 #include "scenarios/run/contract_check.h"
 #include "scenarios/run/process_traces.h"
 #include "sim/record/check_reasons.h"
@@ -24,6 +26,7 @@ constexpr uint64_t kSampledSeeds = 16;
 // A page or a story takes the time of at most this many runs.
 constexpr int64_t kRunsOfOtherWork = 5;
 constexpr std::chrono::seconds kLongRun(2);
+constexpr std::size_t kDeadRunsMax = 256;  // that are held back
 
 worker::RunNote note_of(const ToldLine& told) {
     worker::RunNote note;
@@ -118,6 +121,22 @@ MadeRun rest_of_run(const ProcessEnd& end, const std::vector<std::string>& notes
     return made;
 }
 
+bool passes_with(const std::vector<KnownFailure>& known, RunRecord record) {
+    accept_known_death(known, &record);
+    return record.verdict == Verdict::Pass;
+}
+
+// `before`: the same run, which was stopped in time.
+void add_history_before_death(const RunRecord& before, RunRecord* record) {
+    if (!has_digest(before)) {
+        record->checks.push_back({kCheckOfHistory, "the run ended its process"});
+        return;
+    }
+    std::vector<Finding> found = before.findings;
+    std::erase_if(found, is_known);
+    record->findings.insert(record->findings.begin(), found.begin(), found.end());
+}
+
 }  // namespace
 
 bool Runner::has_application() const {
@@ -197,7 +216,7 @@ RunOutcome Runner::outcome_of(TaskResult result) const {
     return outcome;
 }
 
-std::optional<Error> Runner::run_all(const RunBatch& batch) {
+std::optional<Error> Runner::run_in_pool(const RunBatch& batch) {
     if (signal_ != 0) return std::nullopt;
     PoolOptions options = pool_options();
     options.timeout = std::min(options.timeout, batch.timeout.value_or(options.timeout));
@@ -212,6 +231,56 @@ std::optional<Error> Runner::run_all(const RunBatch& batch) {
     if (!signal.ok()) return signal.error();
     signal_ = signal.value();
     return std::nullopt;
+}
+
+// The history of a run dies with its process. If that death is a known failure, the run would pass
+// with a lost write. So it is held back, and made again up to the event before.
+std::optional<Error> Runner::run_all(const RunBatch& batch) {
+    DeadRuns dead;
+    bool has_more = true;
+    RunBatch part = batch;
+    part.next = [&]() -> std::optional<RunTask> {
+        has_more = dead.size() >= kDeadRunsMax;
+        return has_more ? std::nullopt : batch.next();
+    };
+    part.done = [&](RunOutcome outcome) {
+        const Finding* death = death_in(outcome.record);
+        if (death == nullptr || death->event == 0 ||
+            !passes_with(batch.job(outcome.task).setup.known_failures, outcome.record)) {
+            return batch.done(std::move(outcome));
+        }
+        const std::pair key(outcome.task.file, outcome.task.seed);
+        dead.emplace(key, std::move(outcome));
+    };
+    while (std::exchange(has_more, false)) {
+        dead.clear();
+        if (auto error = run_in_pool(part); error || dead.empty()) return error;
+        if (auto error = judge_before_death(batch, dead)) return error;
+    }
+    return std::nullopt;
+}
+
+std::optional<Error> Runner::judge_before_death(const RunBatch& batch, const DeadRuns& dead) {
+    std::vector<RunTask> tasks;
+    for (const auto& [key, outcome] : dead) tasks.push_back(outcome.task);
+    std::size_t next = 0;
+    return run_in_pool(
+        {.next = [&] { return next < tasks.size() ? std::optional(tasks[next++]) : std::nullopt; },
+         .job =
+             [&](const RunTask& task) {
+                 const RunRecord& record = dead.find({task.file, task.seed})->second.record;
+                 return RunJob{
+                     batch.job(task).setup,
+                     {.last_event = death_in(record)->event, .judges_history_so_far = true}};
+             },
+         .done =
+             [&](const RunOutcome& again) {
+                 RunOutcome outcome = dead.find({again.task.file, again.task.seed})->second;
+                 add_history_before_death(again.record, &outcome.record);
+                 batch.done(std::move(outcome));
+             },
+         .tick = batch.tick,
+         .timeout = batch.timeout});
 }
 
 RunOutcome Runner::run(const OneRun& run, const OneRunOptions& options, const RunDisplay& display) {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -46,7 +47,7 @@ struct RunOutcome : MadeRun {
     std::string output;  // what the worker printed, printable; usually empty
 };
 
-// Many runs. All functions except `job` are called in this process.
+// Many runs. `job` is called in a worker, and may be called here, too; all others only here.
 struct RunBatch {
     std::function<std::optional<RunTask>()> next;  // nothing: no more runs
     std::function<RunJob(const RunTask&)> job;
@@ -102,6 +103,9 @@ class Runner {
 
  private:
     PoolOptions pool_options() const;
+    std::optional<Error> run_in_pool(const RunBatch& batch);
+    using DeadRuns = std::multimap<std::pair<uint32_t, uint64_t>, RunOutcome>;  // by file and seed
+    std::optional<Error> judge_before_death(const RunBatch& batch, const DeadRuns& dead);
     PoolOptions options_of_other_work(std::optional<Duration> time) const;
     TaskResult in_one_worker(const PoolOptions& options, const PoolHooks& hooks);
     std::string make_in_worker(const OneRun& run, const OneRunOptions& options,

@@ -356,6 +356,11 @@ std::vector<Fact> story_of(const Setup& setup, uint64_t seed, const Finding& fin
     simulation.run_until(finding.event);
     std::vector<Fact> facts;
     for (StoryStep& step : steps_of(moments.all(), &finding, runs_application(setup))) {
+        std::vector<ServerId>& servers = step.fact.subject.servers;
+        for (const ServerEvent& place : step.places) {
+            if (place.server && std::ranges::count(servers, place.server) == 0)
+                servers.push_back(place.server);
+        }
         facts.push_back(std::move(step.fact));
     }
     return facts;

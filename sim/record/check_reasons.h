@@ -1,4 +1,4 @@
-// Reasons for a missing check that the reports treat specially (Check::missing_because).
+// Checks, and reasons for a missing one (Check::missing_because), that several layers name.
 #pragma once
 
 #include <string_view>
@@ -9,5 +9,8 @@ namespace wavetank {
 constexpr std::string_view kConformanceIsOff = "conformance is turned off";
 // A check that is shown even if only one run lacks it.
 constexpr const char* kCheckOfReuse = "memory that the library damages, or shares between runs";
+
+inline constexpr const char* kCheckOfHistory =
+    "the order of operations that clients see (linearizability)";
 
 }  // namespace wavetank

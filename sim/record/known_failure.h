@@ -17,6 +17,7 @@ struct KnownFailure {
     // Whether this is the failure of a finding with this rule and message. Only the first line of
     // the message counts, because the others are states and logs, in which any words may occur. The
     // second line of a crash has its signal, so it counts too. "line 8" is no part of "line 80".
+    // The message of a step may refer to another step, which does not make it that one's failure.
     bool covers(std::string_view oracle, std::string_view text) const {
         if (oracle != rule) return false;
         if (message.empty()) return true;
@@ -27,9 +28,15 @@ struct KnownFailure {
         const auto cuts_number = [&](std::size_t at) {
             return at > 0 && at < text.size() && is_digit(at - 1) && is_digit(at);
         };
+        const bool is_line = message.starts_with("line ");
+        const auto is_reference = [&](std::size_t at) {
+            return rule == "timeline" && at > 0 &&
+                   (is_line || text.substr(0, at).ends_with("step \""));
+        };
         for (std::size_t at = text.find(message); at != std::string_view::npos;
              at = text.find(message, at + 1)) {
-            if (!cuts_number(at) && !cuts_number(at + message.size())) return true;
+            if (!cuts_number(at) && !cuts_number(at + message.size()) && !is_reference(at))
+                return true;
         }
         return false;
     }

@@ -45,6 +45,7 @@ TEST(TextFile, DamageIsNeverReadAsAShorterText) {
     const std::string packed = gzipped("one\ntwo\nthree\n");
     for (std::size_t size = 2; size < packed.size(); ++size) {
         EXPECT_THAT(plain_or_problem(packed.substr(0, size)), HasSubstr("cut or damaged")) << size;
+        EXPECT_THAT(plain_or_problem(packed + packed.substr(0, size)), HasSubstr("cut or damaged"));
     }
     std::string wrong_checksum = packed;
     wrong_checksum[packed.size() - 6] ^= 1;

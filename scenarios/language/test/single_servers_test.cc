@@ -82,6 +82,19 @@ TEST(ServerConditions, EachStateIsTrueOfTheRightServers) {
     EXPECT_EQ(after_election(cluster + questions), "pass");
 }
 
+TEST(ServerConditions, NobodyIsCaughtUpWithoutALeader) {
+    EXPECT_THAT(after_election(R"(step { crash { target { all: true } } }
+                    step { restart { target { all: true } } }
+                    step { expect { server { target { all: true } is: CAUGHT_UP } } })"),
+                HasSubstr("no leader to catch up with"));
+}
+
+TEST(ServerConditions, AWrongValueNamesTheLastWrite) {
+    EXPECT_THAT(after_election(R"(step { invoke { key: "x" value: "2" } }
+                    step { after: "1s" expect { key { name: "x" value: "1" } } })"),
+                HasSubstr("the last write of this key, 'put x 2', began at"));
+}
+
 TEST(ServerConditions, AFailureTellsWhatEachServerDoesInstead) {
     const std::string crash = "step { crash { target { servers: 3 } } }";
     const std::pair<const char*, const char*> cases[] = {
@@ -149,6 +162,10 @@ TEST(Always, FindsAViolationThatTheNextStepEndsInTheSameEvent) {
                 HasSubstr("server 2 is down"));
     EXPECT_THAT(outcome_of_text(R"(step { always { holds { no_leader: true } } }
                     step { when { leader_exists: true } crash { target { leader: true } } })"),
+                HasSubstr("is the leader"));
+    EXPECT_THAT(outcome_of_text(R"(step { always { holds { no_leader: true } until: "end" } }
+                    step { when { leader_exists: true } crash { target { leader: true } } }
+                    step { label: "end" mark {} })"),
                 HasSubstr("is the leader"));
 }
 

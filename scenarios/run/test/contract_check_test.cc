@@ -107,6 +107,21 @@ struct WithAge final : Leases {
     std::string query(std::string_view) const override { return to_string(now); }
     void state(Archive& archive) override { archive(ends, now); }
 };
+struct EndsAfterItsTime final : Leases {
+    void pass(Instant now) override { Leases::pass(now - nanoseconds(1)); }
+    std::string apply(const Command& command) override {
+        ends[std::string(command.text)] = command.time + seconds(2);
+        return "ok";
+    }
+};
+struct DueRoundedUp final : Leases {
+    Instant due() const override { return saturated(Leases::due(), milliseconds(1)); }
+};
+TEST(ContractCheck, AnInexactDueIsNotWrong) {
+    EXPECT_EQ(check<EndsAfterItsTime>(), "");
+    EXPECT_EQ(check<DueRoundedUp>(), "");
+}
+
 TEST(ContractCheck, AWrongDueIsNamed) {
     EXPECT_EQ(check<Leases>(), "");
     EXPECT_EQ(check<WithAge>(), "");

@@ -50,7 +50,7 @@ function(maelstrom_case case scenario)
              $<TARGET_FILE:wavetank> run ${CMAKE_CURRENT_SOURCE_DIR}/test/${scenario}.textproto
              --system ${library} --seed 1)
 endfunction()
-foreach(case null_for_missing_key own_message_ids names_from_n0 names_from_n1)
+foreach(case null_for_missing_key own_message_ids names_from_n0 names_from_n1 slow_init)
     maelstrom_case(${case} several_clients)
 endforeach()
 foreach(case error_13 error_20 error_21 error_22 error_30)

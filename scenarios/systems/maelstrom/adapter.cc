@@ -97,6 +97,8 @@ constexpr int64_t kDecade = 3650 * kDay;
 
 // Maelstrom waits as long for the answers to `init`.
 constexpr int64_t kInitTime = 10'000'000'000;
+// Clients wait for these answers, but not for long: a node may work without giving one.
+constexpr int64_t kClientsWaitMax = 1'000'000'000;
 constexpr std::size_t kShownMax = 200;
 
 class Node;
@@ -109,6 +111,8 @@ struct Cluster {
     MaelstromClients clients = {};
     wavetank::Complaints complaints = {};
     bool has_answered = false;  // any node, even `init`
+    uint32_t open_inits = 0;
+    std::string last_dropped = {};  // why
     // That has last answered a client. Most nodes answer only when they lead.
     const Node* leader = nullptr;
 
@@ -223,6 +227,7 @@ Node::Node(wt_host* host, Cluster* cluster)
 
 void Node::start() {
     wait();
+    ++cluster_->open_inits;
     json names = json::array();
     for (uint32_t id = 1; id <= host_->servers; ++id) names.push_back(cluster_->name_of(id));
     ask({.kind = MaelstromClients::kInit},
@@ -294,6 +299,7 @@ void Node::go_on() {
 // The message has no effect.
 void Node::drop(const std::string& type, const std::string& why) {
     if (cluster_->complaints.is_one_too_many(type)) give_up(why);
+    cluster_->last_dropped = why;
     wt_log(host_, ("the adapter drops this: the node " + why).c_str());
 }
 
@@ -303,6 +309,7 @@ void Node::check_silence() {
     }
     if (cluster_->has_answered || now_ - started_ < kInitTime) return;
     const std::string what = "has not answered init with init_ok for 10 s";
+    if (!cluster_->last_dropped.empty()) give_up(what + ": it " + cluster_->last_dropped);
     if (has_written_) give_up(what);
     if (logs_messages_)
         give_up(what + ": it writes that to standard error, not to standard output");
@@ -357,6 +364,9 @@ void Node::receive(std::string_view bytes) {
 }
 
 void Node::request(uint64_t request, const wt_operation& operation) {
+    if (cluster_->open_inits > 0 && wt_now(host_) + clock_offset_ - started_ < kClientsWaitMax) {
+        return wt_refuse(host_, request, 0);
+    }
     const auto text = [](wt_bytes bytes) {
         return std::string(static_cast<const char*>(bytes.data), bytes.size);
     };
@@ -409,7 +419,11 @@ void Node::answer(const std::string& client, const json& body, const std::string
     cluster_->complaints.understood(type);
     cluster_->has_answered = true;
     const auto request = cluster_->clients.close(asker);
-    if (!request || request->kind == MaelstromClients::kInit) return;
+    if (!request) return;
+    if (request->kind == MaelstromClients::kInit) {
+        --cluster_->open_inits;
+        return;
+    }
     if (type != "error" && type != type_of_success(request->kind)) {
         give_up("answers with the type '" + type + "'; it must be " +
                 type_of_success(request->kind) + " or error: " + line);

@@ -267,7 +267,7 @@ uint64_t event_with(const Setup& setup, const std::string& words) {
 }
 
 TEST(Story, EndsWithTheStateTheInputAndWhatTheServerDid) {
-    const Setup setup = setup_with_a_crash();
+    const wavetank::Setup setup = setup_with_a_crash();
     const std::string story = told(story_of(setup, 1, {.event = event_with(setup, "BECOMES")}));
     EXPECT_THAT(story, ContainsRegex("is candidate in term 1; last index 0, commit 0, members "
                                      "\\{1,2,3.*receives from server .: a vote in term 1.*then "
@@ -275,7 +275,7 @@ TEST(Story, EndsWithTheStateTheInputAndWhatTheServerDid) {
 }
 
 TEST(Story, TellsWhichMessageALateReplyAnswers) {
-    const Setup setup = setup_with_a_crash();
+    const wavetank::Setup setup = setup_with_a_crash();
     const uint64_t event = event_with(setup, ": RequestVoteReply term 1: granted");
     EXPECT_THAT(told(story_of(setup, 1, {.event = event})),
                 ContainsRegex("receives from server .: RequestVote in term 1.*learns that its last "
@@ -330,7 +330,7 @@ TEST(Story, NamesTheTransferThatIsUnderWay) {
 
 // Its disk is so slow that the followers write most entries first.
 TEST(Story, TheAuthorOfAnEntryIsTheLeader) {
-    Setup setup;
+    wavetank::Setup setup;
     setup.duration = seconds(2);
     setup.oracles = false;
     setup.options.writes_in_flight_max = 1;
@@ -351,7 +351,7 @@ TEST(Story, TheAuthorOfAnEntryIsTheLeader) {
 }
 
 TEST(Story, OfAnApplicationTellsCommandsAndNoElections) {
-    Setup setup = setup_with_a_crash();
+    wavetank::Setup setup = setup_with_a_crash();
     setup.judged_by_log = true;
     Finding finding{.oracle = "equality", .event = 1000};
     finding.subject.add(LogIndex(20));

@@ -266,7 +266,8 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         return kExitNotWritten;
     }
     for (const std::string& other : request.value().others) {
-        const std::set<std::string> outdated = try_earlier_causes(runner, results.value()).passing;
+        const std::set<std::string> outdated =
+            try_earlier_causes(runner, results.value(), {}).passing;
         if (const auto error = results.value().merge(other, outdated)) return *error;
     }
     HuntOptions options = request.value().options;

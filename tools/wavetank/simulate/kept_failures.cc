@@ -24,6 +24,11 @@ std::set<std::pair<std::string, uint64_t>> failures_to_keep(const Session& sessi
     return kept;
 }
 
+bool has_record(const std::string& folder) {
+    std::error_code none;
+    return std::filesystem::exists(folder + "/" + kRecordFile, none);
+}
+
 EarlierFolders put_aside_earlier(const Session& session,
                                  const std::function<bool(const RunRecord&)>& is_own) {
     std::map<std::string, const RunRecord*> failed;
@@ -35,21 +40,33 @@ EarlierFolders put_aside_earlier(const Session& session,
     EarlierFolders out;
     uint64_t moved = 0;
     uint64_t others = 0;
-    for (const auto& [folder, stored] : stored_failures(session)) {
-        const auto now = failed.find(folder);
-        const RunRecord* record = now == failed.end() ? nullptr : now->second;
-        if (record != nullptr && record->digest == stored.digest &&
-            cause_key(*record) == cause_key(stored)) {
-            out.unchanged.insert(folder);
-        } else if (record != nullptr && has_folder(session, *record)) {
-            continue;  // it is written again
-        } else if (!is_own(stored)) {
-            ++others;
-        } else if (auto problem = put_aside(folder)) {
+    const auto move = [&](const std::string& folder) {
+        std::optional<std::string> problem = put_aside(folder);
+        if (problem) {
             out.problem = std::move(problem);
         } else {
             ++moved;
         }
+    };
+    for (const auto& [folder, stored] : stored_failures(session)) {
+        const auto now = failed.find(folder);
+        const RunRecord* record = now == failed.end() ? nullptr : now->second;
+        if (record != nullptr && cause_key(*record) == cause_key(stored)) {
+            if (record->digest == stored.digest) out.unchanged.insert(folder);
+            if (record->digest == stored.digest || has_folder(session, *record)) {
+                failed.erase(now);
+                continue;
+            }
+        }
+        if (is_own(stored)) {
+            move(folder);
+        } else if (record == nullptr || !has_folder(session, *record)) {
+            ++others;
+        }
+    }
+    // What is still in the place of a new folder has another cause, or is of another system.
+    for (const auto& [folder, record] : failed) {
+        if (has_folder(session, *record) && has_record(folder)) move(folder);
     }
     if (moved > 0) {
         out.notes = fmt::format("{} moved to {}/{}\n",

@@ -16,6 +16,9 @@ namespace wavetank {
 // Scenario and seed of the `count` shortest runs of each cause.
 std::set<std::pair<std::string, uint64_t>> failures_to_keep(const Session& session, uint64_t count);
 
+// True if an earlier session has written this folder: records are written last.
+bool has_record(const std::string& folder);
+
 struct EarlierFolders {
     std::set<std::string> unchanged;  // their runs have ended in the same way again
     std::string notes;                // lines for the user

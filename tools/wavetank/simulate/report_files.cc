@@ -12,6 +12,7 @@
 
 #include "core/base/text.h"
 #include "reports/failure_folder.h"
+#include "scenarios/language/files.h"
 
 namespace wavetank {
 namespace {
@@ -54,6 +55,13 @@ Session session_from_now(const Runner& runner) {
 
 std::optional<std::string> try_report(const std::string& path) {
     if (path.empty()) return std::nullopt;
+    std::error_code none;
+    if (names_a_scenario(path) && std::filesystem::exists(path, none)) {
+        return fmt::format(
+            "'{}' is a scenario, so no report is written to it; does the option "
+            "before it lack its file?",
+            printable(path));
+    }
     const std::string folder = std::filesystem::path(path).parent_path().string();
     const std::optional<std::string> problem = folder.empty() ? std::nullopt : make_folder(folder);
     return problem ? problem : write_file(path, "");
@@ -65,7 +73,9 @@ void write_report(const std::string& path, std::optional<std::string>* problem,
     std::ofstream out(path, std::ios::binary);
     if (out) content(out);
     out.close();
-    if (!out) *problem = fmt::format("cannot write '{}': {}", path, std::strerror(errno));
+    if (out) return;
+    const std::string words = fmt::format("cannot write '{}': {}", path, std::strerror(errno));
+    *problem = *problem ? **problem + "\n" + words : words;
 }
 
 }  // namespace wavetank

@@ -100,7 +100,12 @@ const Selected& RunSession::scenario_of(const RunRecord& record) const {
     return scenarios_[numbers_.at(printable(record.scenario))];
 }
 
-// Called in a worker.
+// Never into an older folder, which may have to be put aside.
+bool RunSession::writes_files_at_once(const RunName& run) const {
+    return !request_.out_directory.empty() && (is_single() || request_.keep == UINT64_MAX) &&
+           !has_record(failure_folder(request_.out_directory, run));
+}
+
 RunJob RunSession::job_of(const RunTask& task, bool writes_files) const {
     const Selected& scenario = scenarios_[task.file];
     RunJob job{.setup = setup_of(runner_.engine(), scenario, task.seed),
@@ -188,6 +193,14 @@ void RunSession::print_next_drawn() {
 void RunSession::prepare_folders() {
     if (request_.out_directory.empty()) return;
     session_.kept_failures = failures_to_keep(session_, request_.keep);
+    std::set<const RunRecord*> written;
+    for (const RunEntry& entry : session_.runs) {
+        const RunRecord& record = entry.record;
+        if (has_folder(session_, record) && has_digest(record) &&
+            writes_files_at_once({record.scenario, record.seed})) {
+            written.insert(&record);
+        }
+    }
     const bool is_whole = !request_.is_shard && !request_.only_one;
     const EarlierFolders earlier = put_aside_earlier(session_, [&](const RunRecord& stored) {
         const auto number = numbers_.find(stored.scenario);
@@ -204,8 +217,8 @@ void RunSession::prepare_folders() {
         if (!has_folder(session_, record)) continue;
         const std::string folder =
             failure_folder(session_.failures, {record.scenario, record.seed});
-        const bool is_written = merges ? earlier.unchanged.contains(folder)
-                                       : writes_files_at_once() && has_digest(record);
+        const bool is_written =
+            merges ? earlier.unchanged.contains(folder) : written.contains(&record);
         if (is_written) continue;
         remove_files_of_run(folder);
         if (has_digest(record))
@@ -258,7 +271,7 @@ void RunSession::explain_the_rest() {
     }
 }
 
-// Tries to write all reports, even if one of them fails. Returns the last error, if any.
+// Tries to write all reports, even if one of them fails. Returns the errors, if any.
 std::optional<std::string> RunSession::write_reports() {
     std::optional<std::string> problem = write_failures();
     if (!problem) problem = file_problem_;
@@ -267,7 +280,7 @@ std::optional<std::string> RunSession::write_reports() {
                  [&](std::ostream& out) { write_junit(out, session_, reports.junit_flavor); });
     write_report(reports.html_file, &problem, [&](std::ostream& out) {
         write_overview_page(out, overview_of(session_), reports.html_file);
-        if (verdict_of(session_) != Verdict::Pass)
+        if (out.flush() && verdict_of(session_) != Verdict::Pass)
             notes_ += fmt::format("{} shows all runs in a browser\n", reports.html_file);
     });
     write_report(request_.json_file, &problem,
@@ -310,7 +323,10 @@ std::optional<Error> RunSession::make_runs() {
              if (request_.stop_on_failure && counts_.failed > 0) return std::nullopt;
              return plan_.next(time_is_up());
          },
-         .job = [this](const RunTask& task) { return job_of(task, writes_files_at_once()); },
+         .job =
+             [this](const RunTask& task) {
+                 return job_of(task, writes_files_at_once({scenarios_[task.file].name, task.seed}));
+             },
          .done = [this](RunOutcome result) { take(std::move(result)); },
          .tick = [this] { show_progress(); }});
     session_.wall =

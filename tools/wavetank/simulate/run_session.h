@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/failure_folder.h"
 #include "reports/session.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
@@ -37,7 +38,7 @@ class RunSession {
     std::optional<Error> make_runs();
     std::optional<Error> merge_runs();
     RunJob job_of(const RunTask& task, bool writes_files) const;
-    bool writes_files_at_once() const { return is_single() || request_.keep == UINT64_MAX; }
+    bool writes_files_at_once(const RunName& run) const;
     const Selected& scenario_of(const RunRecord& record) const;
     const std::string& command_words(uint32_t file);
     void take(RunOutcome result);

@@ -199,6 +199,83 @@ TEST_F(CiTest, AKnownFailureHidesNoLaterOneOfItsRun) {
     EXPECT_THAT(read("j.xml"), AllOf(HasSubstr("skipped=\"1\""), HasSubstr("<skipped message")));
 }
 
+TEST_F(CiTest, AKnownAlwaysHidesNoOtherStep) {
+    write("a.textproto", R"(story: "x"
+        step { always { holds { server { target { servers: 1 } is: UP } } } }
+        step { always { holds { server { target { servers: 2 } is: UP } } } }
+        step { crash { target { servers: 1 } } }
+        step { after: "1s" crash { target { servers: 2 } } })");
+    const Ended ended = real("run a.textproto --known-failure 'timeline: line 2'");
+    EXPECT_EQ(ended.code, 1);
+    EXPECT_THAT(ended.out, HasSubstr("server 2 is down"));
+}
+
+TEST_F(CiTest, AReferenceToAKnownStepIsNotItsFailure) {
+    write("a.textproto", R"(story: "x"
+        step { at: "1s" change_members { remove { servers: [1, 2, 3] } } }
+        step { when { changes_done: 1 } within: "1s" })");
+    const Ended ended = real("run a.textproto --quiet --known-failure 'timeline: line 2'");
+    EXPECT_EQ(ended.code, 1);
+    EXPECT_THAT(ended.out, testing::ContainsRegex("line 3: .*line 2"));
+}
+
+TEST_F(CiTest, AKnownFailureDoesNotLetARunWithoutAnswersPass) {
+    write("a.textproto", R"(story: "x" known_failure { rule: "timeline" message: "no server" }
+        step { crash { target { all: true } } } step { crash { target { leader: true } } })");
+    EXPECT_THAT(real("run a.textproto --known-failure 'timeline: line 2'").out,
+                StartsWith("UNKNOWN"));
+}
+
+TEST_F(CiTest, ShrinkKeepsAKnownLineAtItsStep) {
+    write("two.textproto", kTwoWrongSteps);
+    const Ended small = real("shrink two.textproto --seed 1 --known-failure 'timeline: line 2'");
+    EXPECT_THAT(small.out, AllOf(HasSubstr("voters: 8"), Not(HasSubstr("voters: 9"))));
+}
+
+TEST_F(CiTest, AKnownCrashHidesNoWrongHistory) {
+    write("bad.textproto", "lose 1\n");
+    EXPECT_THAT(stub("run bad.textproto --quiet --known-failure 'crash: CHECK failed'").out,
+                AllOf(StartsWith("FAIL"), HasSubstr("linearizability: a write is lost")));
+}
+
+TEST_F(CiTest, AFolderOfAnotherCauseIsNotReplaced) {
+    write("bad.textproto", "fail 1\n");
+    stub("run bad.textproto --out out");
+    const std::string page = read("out/bad-seed-1/failure.html");
+    stub("run bad.textproto --out out");
+    EXPECT_THAT(names_in("out"), ElementsAre("bad-seed-1"));
+    EXPECT_EQ(names_in("out/bad-seed-1").size(), 5U);
+    write("bad.textproto", "unknown 1\n");
+    stub("run bad.textproto --out out");
+    EXPECT_THAT(read("out/earlier/bad-seed-1/record.json"), HasSubstr("two leaders"));
+    EXPECT_EQ(read("out/earlier/bad-seed-1/failure.html"), page);
+    EXPECT_EQ(names_in("out/bad-seed-1").size(), 5U);
+}
+
+TEST_F(CiTest, AReportNeverReplacesAScenario) {
+    write("a.textproto", "fail 1\n");
+    write("b.textproto", "");
+    EXPECT_THAT(stub("run --junit a.textproto b.textproto").err, HasSubstr("is a scenario"));
+    EXPECT_EQ(read("a.textproto"), "fail 1\n");
+    EXPECT_THAT(stub("run b.textproto --junit /dev/full --json /dev/full").err,
+                testing::ContainsRegex("cannot write.*\n.*cannot write"));
+}
+
+TEST_F(CiTest, APatternDoesNotFitTheEndingOfAPackedFile) {
+    write("a.textproto", "");
+    write("b.textproto", "fail 1\n");
+    ASSERT_EQ(shell("gzip b.textproto").code, 0);
+    EXPECT_EQ(stub("run . --exclude proto").code, 1);
+}
+
+TEST_F(CiTest, AHuntForgetsAStepThatWasCorrected) {
+    const std::string hunt = "hunt a.textproto --for 50ms -j1";
+    write("a.textproto", R"(story: "x" duration: "0s" step { expect { voters: 9 } })");
+    EXPECT_EQ(real(hunt).code, 1);
+    write("a.textproto", R"(story: "x" duration: "0s" step { expect { voters: 3 } })");
+    EXPECT_EQ(real(hunt).code, 0);
+}
+
 TEST_F(CiTest, ARunGoesOnAfterABrokenSafetyRuleUnlessItIsToEnd) {
     const std::string known =
         "run --swarm --seed 20 --quiet --known-failure 'durable quorum' "
@@ -251,6 +328,7 @@ TEST_F(CiTest, AFailureIsGoneOnlyIfNoPartHasIt) {
                 AllOf(StartsWith("PASS"), HasSubstr("1 with a known failure")));
     EXPECT_THAT(stub("run bad.textproto --seeds 1..4 --merge parts").err,
                 HasSubstr("other known failures"));
+    EXPECT_THAT(stub(all + "--merge parts --end-at-known").err, HasSubstr("other known failures"));
 }
 
 TEST_F(CiTest, AHuntNamesTheFileAndLeavesOutWhatIsKnown) {

@@ -1,10 +1,10 @@
 // `wavetank` with a stub engine. A scenario file has a word for each seed that must not pass, such
 // as
-//   fail 3 / unknown 4 / abort 5 / hang 6 / waver 7 / fatal 8
+//   fail 3 / unknown 4 / abort 5 / hang 6 / waver 7 / fatal 8 / lose 9
 // one on each line ("waver": the run differs when repeated; "fatal": an oracle finds something, and
-// the process aborts in the same event). With "mistake" anywhere, the file is
-// not a valid scenario. A run has ten events. The swarm uses the same words for every seed. A
-// matrix has two rows; in the second one, seed 9 fails.
+// the process aborts in the same event; "lose": it aborts, and its history so far is wrong). With
+// "mistake" anywhere, the file is not a valid scenario. A run has ten events. The swarm uses the
+// same words for every seed. A matrix has two rows; in the second one, seed 9 fails.
 #include <unistd.h>
 
 #include <cstdlib>
@@ -91,6 +91,7 @@ class StubEngine : public Engine {
         while (record.events < std::min(kEvents, stop.event)) {
             const uint64_t number = ++record.events;
             CHECK(word != "abort" || number < 5);
+            CHECK(word != "lose" || number < 5);
             if (word == "fatal" && number == 5) {
                 const Finding found{.oracle = "answers", .message = "no answer", .event = number};
                 if (options.on_finding) options.on_finding(found);
@@ -115,6 +116,11 @@ class StubEngine : public Engine {
                                        .message = "two leaders",
                                        .at = Instant{7'000'000},
                                        .event = 7});
+            record.verdict = Verdict::Fail;
+        } else if (word == "lose" && options.judges_history_so_far) {
+            record.findings.push_back({.oracle = "linearizability",
+                                       .verdict = Verdict::Fail,
+                                       .message = "a write is lost"});
             record.verdict = Verdict::Fail;
         } else if (word == "unknown") {
             record.findings.push_back({.oracle = "linearizability",

@@ -4,6 +4,7 @@
 The first node has the store. The others pass requests on to it, and it answers the clients.
 """
 import json
+import select
 import sys
 import time
 from typing import Any, Optional
@@ -42,6 +43,8 @@ class Node:
             if CASE == "steady_clock":
                 time.sleep(0.1)
                 assert 0.1 <= time.monotonic() - self.started < 0.2, "the clock has jumped"
+            if CASE == "slow_init":
+                assert not select.select([0], [], [], 0.1)[0], "a request comes before init_ok"
             self.send(sender, {"type": "init_ok", "in_reply_to": body["msg_id"]})
             return
         self.check_name()
