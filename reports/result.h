@@ -16,7 +16,7 @@ struct ResultStyle {
     bool is_explained = false;    // this is the output of `wavetank explain`
     std::size_t lines_after = 0;  // that the caller prints on the same screen
     bool is_log = false;          // nothing is left out to fit on a screen
-    bool is_outlined = false;     // `replay` has told the run before this
+    bool is_outlined = false;     // `replay` also tells the run
 };
 // "PASS", "FAIL" or "UNKNOWN": the first word of every result.
 std::string verdict_word(Verdict verdict, bool colour);

@@ -275,11 +275,15 @@ Result<Expectation> read_expectation(const ReplayRequest& request) {
 
 // The run, with the server's states and the event digests up to its last event, also if it dies.
 MadeRun replayed(const Program& program, Runner& runner, const OneRun& run,
-                 const OneRunOptions& options, bool here) {
+                 const OneRunOptions& options, bool here, std::string* outline) {
     bool any = false;
     const auto narrated = [&](uint64_t, const std::string& text) {
         any = true;
-        program.out << text << std::flush;
+        if (options.outlines) {
+            *outline = "\n" + text;
+        } else {
+            program.out << text << std::flush;
+        }
     };
     const auto printed = [&](std::string_view text) { program.err << text << std::flush; };
     MadeRun made =
@@ -388,7 +392,8 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         .outlines = wants_outline(request),
         .narration_width = program.out_width};
     const OneRun run{.engine = *program.engine, .setup = setup, .seed = *request.run.seed};
-    const MadeRun made = replayed(program, runner, run, options, request.debugger);
+    std::string outline;  // comes last, because scripts read the verdict in the first line
+    const MadeRun made = replayed(program, runner, run, options, request.debugger, &outline);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     print_states(program, request, made);
     const RunRecord& record = made.record;
@@ -404,7 +409,11 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
                                    {.colour = program.out_has_colour, .brief = request.quiet});
         return exit_code(record.verdict);
     }
-    if (record.events >= request.until) return tell_stop(program, request, record);
+    if (record.events >= request.until) {
+        const auto code = tell_stop(program, request, record);
+        program.out << outline;
+        return code;
+    }
     if (request.details && record.verdict != Verdict::Pass) {
         program.out << problem_text(session, session.runs[0]);
     }
@@ -418,9 +427,10 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         // failure.
         const bool told = request.narrate || compares || !request.servers.empty();
         const bool brief = request.quiet || (told && record.verdict == Verdict::Pass);
-        program.out << result_text(
-            session,
-            {.colour = program.out_has_colour, .brief = brief, .is_outlined = options.outlines});
+        program.out << result_text(session, {.colour = program.out_has_colour,
+                                             .brief = brief,
+                                             .is_outlined = options.outlines})
+                    << outline;
     }
     if (request.compares) return same ? kExitPassed : kExitFailed;
     return exit_code(record.verdict);

@@ -262,17 +262,17 @@ TEST_F(CiTest, AReportNeverReplacesAScenario) {
 }
 
 TEST_F(CiTest, APatternDoesNotFitTheEndingOfAPackedFile) {
-    write("a.textproto", "");
-    write("b.textproto", "fail 1\n");
+    write("a.textproto", R"(story: "x" duration: "1s")");
+    write("b.textproto", kTwoWrongSteps);
     ASSERT_EQ(shell("gzip b.textproto").code, 0);
-    EXPECT_EQ(stub("run . --exclude proto").code, 1);
+    EXPECT_EQ(real("run . --exclude proto").code, 1);
 }
 
 TEST_F(CiTest, AHuntForgetsAStepThatWasCorrected) {
     const std::string hunt = "hunt a.textproto --for 50ms -j1";
-    write("a.textproto", R"(story: "x" duration: "0s" step { expect { voters: 9 } })");
+    write("a.textproto", R"(story: "x" duration: "0s" step { at: "2s" expect { voters: 9 } })");
     EXPECT_EQ(real(hunt).code, 1);
-    write("a.textproto", R"(story: "x" duration: "0s" step { expect { voters: 3 } })");
+    write("a.textproto", R"(story: "x" duration: "0s" step { at: "2s" expect { voters: 3 } })");
     EXPECT_EQ(real(hunt).code, 0);
 }
 
