@@ -64,7 +64,7 @@ class Outline : public TraceSink {
         uint64_t event;
         Instant at;
         std::vector<std::string> parts;
-        uint64_t count = 1;  // of the events that it tells
+        uint64_t count = 1;      // of the events that it tells
         std::string label = {};  // of a step that has done nothing yet
     };
     static std::vector<Item> condensed(const std::vector<Item>& items);

@@ -395,7 +395,7 @@ TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
     setup.machine = make_machine<WrongReads>;
     const RunRecord record = run_simulation(setup, 1);
     EXPECT_EQ(record.verdict, Verdict::Fail);
-    EXPECT_TRUE(has_finding(record, "linearizable replies", "an answer to a query is out of date"))
+    EXPECT_TRUE(has_finding(record, "linearizable replies", "was not true at any time"))
         << what_was_found(record);
 }
 

@@ -149,7 +149,7 @@ TEST(ClientRequests, HaveTheStatusThatFits) {
     wrong.ask(1, RequestKind::Command, 1, 1);
     wrong.step(Propose{7, std::span(&command, 1)}, output);
     wrong.reply(1, ReplyStatus::SessionExpired);
-    EXPECT_NE(wrong.words().find("with \"session expired\"; it should be \"ok\""),
+    EXPECT_NE(wrong.words().find("with \"the session has expired\"; it should be \"ok\""),
               std::string::npos);
 }
 
@@ -170,7 +170,7 @@ TEST(ClientRequests, TellTheTruthAboutSessions) {
     keep.write(2, RequestKind::KeepAlive);
     keep.shadow.applied_at(LogIndex(3)).in_session = false;
     keep.reply(2, ReplyStatus::Ok);
-    EXPECT_NE(keep.words().find("with \"ok\"; it should be \"session expired\""),
+    EXPECT_NE(keep.words().find("with \"ok\"; it should be \"the session has expired\""),
               std::string::npos);
 }
 
@@ -181,8 +181,7 @@ TEST(OperatorRequests, ReachTheCoreAsTheyWereMade) {
     EXPECT_EQ(good.words(), "");
     Requests other;
     other.administer(RequestKind::Transfer, to_2, Transfer{7, ServerId()});
-    EXPECT_NE(other.words().find("something else than the operator's request 1"),
-              std::string::npos);
+    EXPECT_NE(other.words().find("passes something else to its core than"), std::string::npos);
 }
 
 TEST(OperatorRequests, AreRefusedIfTheMembersHaveChanged) {

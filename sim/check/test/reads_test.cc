@@ -105,7 +105,7 @@ TEST(ReadIndex, IsAnsweredOnce) {
     story.done(1, {7, true, LogIndex(1), false});
     story.expect_clean();
     story.done(1, {7, true, LogIndex(1), false});
-    story.expect("read index", "was no such request, or it has answered before");
+    story.expect("read index", "no such read is open");
 }
 
 TEST(ReadIndex, AFollowerAsksItsLeader) {

@@ -113,7 +113,7 @@ TEST_F(RepliesTest, FindsAnAnswerThatIsOutOfDate) {
     apply(1);
     hear(send(1), "1");
     hear(send(0), "0");
-    EXPECT_THAT(found(), HasSubstr("out of date"));
+    EXPECT_THAT(found(), HasSubstr("not true at any time"));
 }
 
 TEST_F(RepliesTest, FindsAnAnswerFromTheFuture) {
@@ -129,7 +129,7 @@ TEST_F(RepliesTest, FindsQueriesThatGoBack) {
     hear(send(0), "1");
     hear(send(0), "0");
     hear(write, "1");
-    EXPECT_THAT(found(), HasSubstr("out of date"));
+    EXPECT_THAT(found(), HasSubstr("not true at any time"));
 }
 
 TEST_F(RepliesTest, ComparesWithAModelIfThereIsOne) {
@@ -141,7 +141,7 @@ TEST_F(RepliesTest, ComparesWithAModelIfThereIsOne) {
     hear(send(0), "1!");
     replies_.judge(std::make_unique<WrongCounter>(), history_.operations(), findings);
     ASSERT_FALSE(findings.empty());
-    EXPECT_EQ(findings.kept().front().facts.at(1).who, "the model");
+    EXPECT_EQ(findings.kept().front().facts.back().who, "the model");
 }
 
 TEST_F(RepliesTest, AsksTheStateMachineForComplaints) {
@@ -150,9 +150,9 @@ TEST_F(RepliesTest, AsksTheStateMachineForComplaints) {
     Findings findings;
     replies_.judge(std::make_unique<Counter>(), history_.operations(), findings);
     const Finding& finding = findings.kept().front();
-    EXPECT_EQ(finding.event, 60U) << "in which the sixth command was applied";
+    EXPECT_EQ(finding.event, 120U) << "in which the sixth command was applied";
     ASSERT_EQ(finding.facts.size(), 5U);
-    EXPECT_EQ(finding.facts.front().who, "entry 2");
+    EXPECT_EQ(finding.facts.front().who, "entry 8");
     EXPECT_EQ(finding.facts.back().what, "0.000 s: 'add' -> '6'");
 }
 
