@@ -96,13 +96,15 @@ TEST(Result, ALogHasEveryCause) {
 
 TEST(KnownFailure, CoversOnlyItsRuleAndTheFirstLine) {
     const KnownFailure step{.rule = "timeline", .message = "line 8"};
-    EXPECT_TRUE(step.covers("timeline", "line 80, as line 8: waited"));
+    EXPECT_TRUE(step.covers("timeline", "line 8: waited"));
+    EXPECT_FALSE(step.covers("timeline", "line 80, as line 8: waited"));
     EXPECT_FALSE(step.covers("timeline", "line 80: waited"));
     EXPECT_FALSE(step.covers("timeline", "line 9: waited\nline 8"));
     EXPECT_FALSE(step.covers("liveness", "line 8"));
     const KnownFailure crash{.rule = "crash", .message = "1 (Hangup)"};
     EXPECT_TRUE(crash.covers("crash", "last words\nsignal 1 (Hangup)"));
     EXPECT_FALSE(crash.covers("crash", "signal 11 (Hangup)"));
+    EXPECT_TRUE(crash.covers("crash", "signal 11 (Hangup), then 1 (Hangup)"));
     EXPECT_FALSE(crash.covers("crash", "last words\nits output:\nsignal 1 (Hangup)"));
 }
 
