@@ -159,9 +159,10 @@ std::string LibraryServer::describe() const {
     if (!running()) return "  down\n";
     const ServerFacts now = facts();
     return fmt::format(
-        "  {}{} in term {}\n  members: {}\n  log: up to {}, committed {}, applied {}\n",
+        "  {}{} in term {}\n  members: {}\n  log: up to {}, committed {}, applied {}\n{}",
         name_of(now.role), node_.paused() ? " (paused)" : "", now.term.value(),
-        now.members.to_string(), now.last.value(), now.commit.value(), now.applied.value());
+        now.members.to_string(), now.last.value(), now.commit.value(), now.applied.value(),
+        library_->threads_of(server_));
 }
 
 bool LibraryServer::start(const Recovered&) {
@@ -170,7 +171,7 @@ bool LibraryServer::start(const Recovered&) {
     applied_ = LogIndex();
     seen_ = wt_state{};
     members_ = first_members_;
-    library_ = library_ == nullptr ? libraries_.first : libraries_.later;
+    library_ = (library_ == nullptr ? libraries_.first : libraries_.later)->for_a_start();
     next_sync_ = disk_free_ = world_.now();
     alarm_.reset();
     disk_has_failed_ = has_ended_ = stops_ = false;

@@ -157,7 +157,7 @@ class LibraryServer final : public HostedServer {
     Node& node_;
     const std::shared_ptr<Cluster> cluster_;
     const Libraries& libraries_ = cluster_->libraries;
-    const SystemLibrary* library_ = nullptr;  // that the server runs, or ran last
+    std::shared_ptr<const SystemLibrary> library_;  // that the server runs, or ran last
     const Configuration first_members_;
     const MakeMachine make_machine_;
     const CrashRule on_crash_;

@@ -52,4 +52,12 @@ SystemLibrary::~SystemLibrary() {
     if (handle_ != nullptr) ::dlclose(handle_);
 }
 
+std::shared_ptr<const SystemLibrary> SystemLibrary::for_a_start() const {
+    return {std::shared_ptr<void>(), this};
+}
+
+std::string SystemLibrary::threads_of(void*) const {
+    return {};
+}
+
 }  // namespace wavetank

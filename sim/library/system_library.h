@@ -35,6 +35,11 @@ class SystemLibrary {
     decltype(&wavetank_sync_failed) sync_failed = nullptr;
     decltype(&wavetank_destroy) destroy = nullptr;
 
+    // The functions for one start of a server. This object must outlive the result.
+    std::shared_ptr<const SystemLibrary> for_a_start() const;
+    // Lines about what the threads of `server` wait for; empty if the library has none.
+    std::string threads_of(void* server) const;
+
     // `fault` is WT_DISK_ERRORS or WT_DISK_DAMAGE.
     bool handles(int fault) const { return disk_faults != nullptr && (disk_faults() & fault) != 0; }
     // `orders` is WT_NO_OLD_IDS, WT_NO_TRANSFERS or WT_NO_LEADER_REMOVAL.

@@ -198,6 +198,7 @@ std::optional<Error> LocalCluster::start(ServerId id, bool joins,
                                       "--data",
                                       place(id, "")};
     if (joins) words.emplace_back("--join");
+    if (records_) words.insert(words.end(), {"--record", recording_of(id)});
     if (!while_leading.empty()) words.insert(words.end(), {"--while-leading", while_leading});
     if (!is_loopback(deployment_.find(id)->host)) words.emplace_back("--insecure");
     if (variables_) {

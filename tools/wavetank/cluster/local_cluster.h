@@ -82,6 +82,10 @@ class LocalCluster {
     using Variables = std::function<std::vector<std::string>()>;
     void set_variables(Variables variables) { variables_ = std::move(variables); }
 
+    // Each server that starts from now on records what it gets, in recording_of(id).
+    void record() { records_ = true; }
+    std::string recording_of(ServerId id) const { return place(id, ".recording"); }
+
     // Starts the server. An error if it is running already, or if the system refuses. The first
     // start also creates its database: for a founding member or, if the cluster's file says SPARE,
     // for a server that waits to be added. Later starts do not: a server that has lost its database
@@ -123,6 +127,7 @@ class LocalCluster {
     Deployed deployment_;
     Inside inside_;  // may be empty, like the next
     Variables variables_;
+    bool records_ = false;
 };
 
 }  // namespace wavetank
