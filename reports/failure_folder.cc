@@ -32,7 +32,7 @@ bool has_folder(const Session& session, const RunRecord& record) {
 }
 
 std::string page_of_failure(const Session& session, const RunRecord& record) {
-    if (!has_folder(session, record)) return "";
+    if (!has_folder(session, record) || !session.real_runs.empty()) return "";
     const Finding* finding = main_finding(record);
     if (!has_digest(record) && (finding == nullptr || finding->event == 0)) return "";
     const std::string page =
@@ -59,7 +59,7 @@ Result<std::optional<RunName>> recorded_run(const std::string& scenario_file) {
 bool is_failure_of_library(const std::string& folder) {
     const auto system = system_from_json(read_file(folder + "/" + kRecordFile).value_or(""));
     if (!system.ok()) return false;
-    if (system.value()) return !system.value()->empty();
+    if (system.value()) return system.value()->starts_with("--system");
     // Earlier releases have the option only in their commands.
     const std::string commands = read_file(folder + "/" + kReproduceFile).value_or("");
     for (const std::string_view line : lines_of(commands)) {

@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/text.h"
+#include "reports/failure_folder.h"
 
 namespace wavetank {
 namespace {
@@ -67,6 +69,23 @@ NextCommand stack_command(const Session& session, const RunEntry& entry) {
     return {"its stack", "gdb -batch -ex run -ex bt --args " + program};
 }
 
+std::vector<NextCommand> commands_of_real_run(const Session& session, const RunEntry& entry) {
+    const RunRecord& record = entry.record;
+    const std::string folder = failure_folder(session.real_runs, {record.scenario, record.seed});
+    Session simulated;
+    simulated.program = session.program;
+    std::vector<NextCommand> out;
+    if (std::error_code none; std::filesystem::exists(folder, none)) {
+        out = {
+            {"what the servers did", fmt::format("{} replay --recorded {}/*.recording",
+                                                 shell_quoted(session.program), path_word(folder))},
+            {"their logs", fmt::format("tail {}/*.log", path_word(folder))}};
+    }
+    out.push_back({"run it again", reproduction_command(session, entry)});
+    out.push_back({"the same in the simulator", reproduction_command(simulated, entry)});
+    return out;
+}
+
 }  // namespace
 
 std::string path_word(const std::string& path) {
@@ -114,6 +133,7 @@ std::string reproduction_command(const Session& session, const RunEntry& entry) 
 }
 
 std::vector<NextCommand> explaining_commands(const Session& session, const RunEntry& entry) {
+    if (!session.real_runs.empty()) return commands_of_real_run(session, entry);
     const std::string again = reproduction_command(session, entry);
     const NextCommand shrink{"the smallest scenario that fails like this",
                              command_line("shrink", session, entry) + longer_timeout(session)};
@@ -155,7 +175,7 @@ std::string reproduction_guide(const Session& session, const RunEntry& entry) {
         if (next.command == again) continue;
         out += fmt::format("\n# {}:\n{}\n", next.purpose, next.command);
     }
-    if (!has_digest(entry.record)) return out;
+    if (!has_digest(entry.record) || !session.real_runs.empty()) return out;
     return out + fmt::format("\n# Is it still the same to the last event?\n{} --digest {}\n",
                              replay_command_line(session, entry), digest_text(entry.record.digest));
 }

@@ -114,12 +114,15 @@ std::string headline(const Session& session, const std::vector<Cause>& causes) {
     if (session.planned == 1 && session.runs.size() == 1) {
         const RunEntry& run = session.runs[0];
         if (!has_digest(run.record)) return out;
+        if (!session.real_runs.empty())
+            return out + fmt::format(": {:.2f} s on real servers", as_seconds(run.wall));
         out += fmt::format(": {} simulated", rounded(run.record.ended - Instant()));
         if (run.wall == Duration()) return out;
         return out + fmt::format(" in {:.2f} s", as_seconds(run.wall));
     }
-    out += fmt::format(", {} in {:.1f} s", counted(run_count(session), "run", "runs"),
-                       as_seconds(session.wall));
+    out +=
+        fmt::format(", {}{} in {:.1f} s", counted(run_count(session), "run", "runs"),
+                    session.real_runs.empty() ? "" : " on real servers", as_seconds(session.wall));
     const uint64_t passed = session.known.passed();
     const std::string known = passed == 0 ? "" : fmt::format("; {} with a known failure", passed);
     if (causes.empty()) return out + known;
@@ -168,6 +171,7 @@ std::string passed_text(const Session& session, bool is_outlined) {
     if (single && died(session.runs[0].record)) return out;  // by a known failure
     out += single ? facts_of_run(session.runs[0].record) : facts_of_many(session);
     for (const std::string& line : checks_never_made(session)) out += paragraph(line);
+    if (!session.real_runs.empty()) return out;  // it does not repeat
     out += fmt::format("{}digest {}\n", kIndent,
                        digest_text(single ? session.runs[0].record.digest : digest_of(session)));
     if (single) {

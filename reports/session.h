@@ -30,6 +30,9 @@ struct Session {
     std::string system;                // the option --system and its value; empty: our own core
     std::string selection;             // the arguments that select all of its scenarios
     std::string story;                 // the description of the scenario, if there is only one
+    // Empty, unless the servers are real. Then no run repeats, and each one that did not pass has
+    // a folder here with their logs and recordings.
+    std::string real_runs;
     BuildInfo build;
     // What the runs are results of, besides the build. Only results of the same may be merged.
     uint64_t tested = 0;  // a digest of the application and of the libraries of --system

@@ -22,7 +22,14 @@ std::unique_ptr<RaftOracles> oracles_for(Cluster cluster, const Setup& setup, Fi
     return std::make_unique<RaftOracles>(std::move(cluster), findings, conformance);
 }
 
+// Real servers show no steps. Their oracles see the replay of their recordings.
+class NoOracles final : public OracleGroup {
+ public:
+    void list_checks(Checks&) const override {}
+};
+
 std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
+    if (setup.system.real) return std::make_unique<NoOracles>();
     if (!setup.system.empty()) {
         return std::make_unique<LibraryGroup>(findings, setup.system.is_store);
     }
@@ -49,7 +56,8 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
       service_(service_of(setup)),
       client_rules_(client_rules_of(setup)) {
     if (!setup.conformance) findings.ignore_conformance();
-    const bool watches = !setup.workload.watches.never() && setup.system.empty();
+    const bool watches =
+        !setup.workload.watches.never() && setup.system.empty() && !setup.system.real;
     if (setup.judged_by_log || watches) replies_.emplace();
     if (!setup.system.empty() && !setup.system.is_store) library_log_.emplace();
     const auto begins_cluster = [](const Step& step) {
@@ -145,6 +153,7 @@ void Judge::on_reply(ServerId server, const ClientReply& reply) {
 // --- Clients ---
 
 void Judge::on_conditions(bool calm, int64_t drift_ppm) {
+    if (setup_.system.real) return;
     judge_service();
     service_.on_conditions(calm, world_->now(), drift_ppm);
     if (calm) backlogs_.shrink(logs_of(*world_));
@@ -222,7 +231,9 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
                 server.id);
         }
     }
-    if (!saw_applied_) return checks.skipped(kCheckOfStates, "no server has shown a state");
+    if (!saw_applied_ && !setup_.system.real) {
+        return checks.skipped(kCheckOfStates, "no server has shown a state");
+    }
     // Only servers at the same index were compared. Entries for the time may have left each at
     // another one.
     checks.made_if(compared > digests.size(), kCheckOfStates,
@@ -231,8 +242,9 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
 
 void Judge::list_checks(Checks& checks) const {
     servers_->list_checks(checks);
-    const std::string why =
-        restored_ ? "a disk was restored from an older copy" : service_.unchecked_because();
+    const std::string why = setup_.system.real ? "real machines have no known speed"
+                            : restored_        ? "a disk was restored from an older copy"
+                                               : service_.unchecked_because();
     checks.made_if(why.empty(), "waiting clients", why);
 }
 

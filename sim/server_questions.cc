@@ -156,7 +156,7 @@ bool ServerQuestions::holds_at(uint32_t position, const Expect& question) const 
         return number && question.min <= *number && *number <= question.max;
     }
     if (of.kind == QuestionKind::Follows) {
-        const ServerId leader = world_.node(position).replica().raft().leader();
+        const ServerId leader = world_.node(position).known_leader();
         const std::vector<uint32_t> allowed = servers_in_question(of.leader, world_, names_);
         return leader && std::ranges::count(allowed, leader.value() - 1) > 0;
     }
@@ -199,7 +199,7 @@ std::string ServerQuestions::seen_at(uint32_t position, const Expect& question) 
                                    : fmt::format("has {} {}", what, *number);
     }
     if (of.kind == QuestionKind::Follows) {
-        const ServerId leader = world_.node(position).replica().raft().leader();
+        const ServerId leader = world_.node(position).known_leader();
         if (!leader) return "knows no leader";
         if (leader == world_.node(position).id()) return "is a leader itself";
         return fmt::format("follows server {}", leader.value());

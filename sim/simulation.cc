@@ -95,6 +95,7 @@ class Simulation::Impl {
 
     void apply_link_setups();
     void start_nemesis();
+    bool await_real_event();
     void look_at_limits();
     void cut_short(const std::string& why);
     void write_if_needed();
@@ -166,7 +167,9 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
       seed_(seed),
       options_(options),
       judge_(setup_, findings_, availability_),
-      world_(world_setup(setup, {library_.get(), upgrade_ ? upgrade_.get() : library_.get()}), seed,
+      world_(world_setup(setup, {library_.get(), upgrade_ ? upgrade_.get() : library_.get()},
+                         options.real),
+             seed,
              options.observer != nullptr ? options.observer
              : setup.oracles             ? &judge_
                                          : nullptr,
@@ -174,7 +177,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
       clients_(world_, setup.workload, extra_clients_for(setup.timeline),
                setup.oracles ? &judge_ : nullptr),
       timeline_({world_, agenda_, faults_, clients_, questions_, findings_, backups_,
-                 setup.beyond_limit, meter_.get()},
+                 setup.beyond_limit, meter_.get(), options.real},
                 setup.timeline) {
     findings_.tell(options.on_finding);
     findings_.count_inputs_with(&world_.inputs());
@@ -186,6 +189,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     set_distances(setup_, &world_.network());
     clients_.warm_up_until(Instant{} + setup_.measure.warmup);
     clients_.time_with(meter_.get());
+    if (options.real != nullptr) options.real->attach(world_, agenda_);
     world_.start_all();
     clients_.start();
     if (setup_.nemesis) start_nemesis();
@@ -232,6 +236,7 @@ bool Simulation::Impl::step() {
         give_up(fmt::format("more than {} events; is there a loop?", setup_.events_max));
         return false;
     }
+    if (options_.real != nullptr && !await_real_event()) return false;
     const World::Stepped stepped = world_.step();
     if (!stepped.any) {
         give_up("no event is left, because no server has set a timer");
@@ -254,6 +259,21 @@ bool Simulation::Impl::step() {
     if (findings_.ends_run()) phase_ = Phase::Over;
     if (phase_ != Phase::Over) look_at_limits();
     return phase_ != Phase::Over;
+}
+
+// Returns false if the run cannot go on.
+bool Simulation::Impl::await_real_event() {
+    const auto& problem = options_.real->problem();
+    const bool asks = timeline_.waiting() || timeline_.watching() || phase_ != Phase::Faults;
+    if (!problem) options_.real->await_event(asks);
+    if (!problem) return true;
+    if (problem->is_crash) {
+        findings_.report("crash", problem->words);
+        phase_ = Phase::Over;
+    } else {
+        cut_short(problem->words);
+    }
+    return false;
 }
 
 void Simulation::Impl::look_at_limits() {
@@ -448,6 +468,8 @@ void Simulation::Impl::fail_liveness() {
                            to_string(owed.caught_up_within), questions_.unrest(),
                            faults_.replacing() ? "; the operator still replaces a server" : "");
     }
+    const std::string excuse = options_.real != nullptr ? options_.real->excuse() : "";
+    if (!excuse.empty()) return findings_.unknown("liveness", what + "; " + excuse);
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
     findings_.report("liveness", what, questions_.who_waits(), std::move(subject));
@@ -523,6 +545,9 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
     if (!setup_.measure.limits.empty()) {
         checks.skipped("limits of figures", "only the command measure judges them");
+    }
+    if (options_.real != nullptr && timeline_.has_watched()) {
+        checks.skipped("`always` at every moment", "real servers are asked every few milliseconds");
     }
     if (upgrade_) {
         bool restarted = false;

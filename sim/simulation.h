@@ -17,7 +17,8 @@
 
 namespace wavetank {
 
-class Observer;  // sim/observe/observation.h
+class Observer;     // sim/observe/observation.h
+class RealServers;  // sim/real_servers.h
 
 // The longest time that a scenario may plan: 57 years.
 constexpr Duration kRunMax = seconds(int64_t{500'000} * 3600);
@@ -44,6 +45,8 @@ struct RunOptions {
     FigureValues* figures = nullptr;
     // The clients' history is judged even if the run is finished before it is over.
     bool judges_history_so_far = false;
+    // The servers of a setup with SystemSetup::real. Such a run does not repeat.
+    RealServers* real = nullptr;
 };
 
 class Simulation {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/library/library_server.h"
+#include "sim/real_servers.h"
 #include "sim/world/past.h"
 
 namespace wavetank {
@@ -30,6 +31,14 @@ uint32_t own_priority(const Setup& setup, ServerId server) {
         if (own.server == server) priority = own.priority;
     }
     return priority;
+}
+
+Node::MakeServer servers_of(const Setup& setup, const Libraries& libraries, RealServers* real) {
+    CHECK(setup.system.real == (real != nullptr));
+    if (real != nullptr) {
+        return [real](World&, Node& node, const Node::Setup&) { return real->make(node); };
+    }
+    return setup.system.empty() ? Node::MakeServer(Node::own_server) : library_servers(libraries);
 }
 
 }  // namespace
@@ -93,7 +102,7 @@ void set_distances(const Setup& setup, Network* network) {
     }
 }
 
-WorldSetup world_setup(const Setup& setup, const Libraries& libraries) {
+WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServers* real) {
     WorldSetup world;
     world.servers = setup.servers;
     world.clients = Clients::positions(setup.workload, extra_clients_for(setup.timeline));
@@ -101,8 +110,7 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries) {
     world.client_network = setup.client_network;
     world.encoded_links = setup.encoded_links;
     const Configuration members = initial_members(setup);
-    const Node::MakeServer server =
-        setup.system.empty() ? Node::MakeServer(Node::own_server) : library_servers(libraries);
+    const Node::MakeServer server = servers_of(setup, libraries, real);
     std::optional<Past> past;
     if (setup.past_entries > 0) past = past_of(setup.past_entries, members, setup.machine());
     for (uint32_t i = 0; i < setup.servers; ++i) {

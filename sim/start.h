@@ -10,6 +10,8 @@
 
 namespace wavetank {
 
+class RealServers;  // sim/real_servers.h
+
 // As many as operations of the timeline can be open at the same time.
 uint32_t extra_clients_for(const std::vector<Step>& timeline);
 Cluster cluster_of(const Setup& setup);
@@ -20,6 +22,6 @@ bool has_witnesses(const Setup& setup);
 // Gives each link the time between the regions of its ends.
 void set_distances(const Setup& setup, Network* network);
 // `libraries`: those of setup.system. They must outlive the world.
-WorldSetup world_setup(const Setup& setup, const Libraries& libraries);
+WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServers* real = nullptr);
 
 }  // namespace wavetank

@@ -1,4 +1,4 @@
-// Servers of a shared library (core/system) instead of our own core.
+// Servers of a shared library (core/system), or real processes, instead of our simulated core.
 #pragma once
 
 #include <string>
@@ -18,6 +18,13 @@ struct SystemSetup {
     // The names of the scenario's random faults that it cannot have (without_own_faults).
     std::vector<std::string> faults_left_out = {};
 
+    // Our own core in real processes (sim/real_servers.h), on these hosts or else on this machine.
+    bool real = false;
+    std::vector<std::string> hosts = {};
+    // What the scenario needs and real servers do not have, with its line; empty: nothing.
+    std::string not_real = {};
+
+    // True if there is no library.
     bool empty() const { return library.empty(); }
 };
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <type_traits>
 
+#include "core/base/text.h"
 #include "sim/step_reasons.h"
 #include "sim/timeline_advice.h"
 
@@ -13,6 +14,8 @@ namespace wavetank {
 namespace {
 
 constexpr std::size_t kServersToldMax = 5;
+// Real servers get this much longer than `within`, or twice its time, to tell late from never.
+constexpr Duration kRealGraceMin = seconds(2);
 
 std::string range_words(const Expect& expect) {
     if (expect.min == expect.max) return fmt::format("{}", expect.min);
@@ -101,17 +104,22 @@ bool Timeline::due(const Step& step) {
         remind(earliest);
         return false;
     }
-    if (!step.when) return true;
+    if (!step.when) {
+        if (parts_.real != nullptr) parts_.real->refresh();
+        return true;
+    }
     if (!condition_started_) {
         condition_started_ = true;
         condition_since_ = parts_.world.now();
     }
-    if (is_true(*step.when, parts_.questions, servers_)) {
+    if (condition_is_true(step)) {
         note_servers(step, *step.when);
         return true;
     }
     repeat_transfer(*step.when);
-    const Instant limit = condition_since_ + step.within;
+    const Duration grace =
+        parts_.real != nullptr ? std::max(step.within, kRealGraceMin) : Duration();
+    const Instant limit = condition_since_ + step.within + grace;
     if (parts_.world.now() >= limit) {
         const std::string demand =
             fmt::format("waited {} for {}", to_string(step.within), question_words(*step.when));
@@ -122,6 +130,23 @@ bool Timeline::due(const Step& step) {
     waiting_ = true;
     remind(limit);
     return false;
+}
+
+// What real servers have shown may be out of date, so they are asked again before a step acts.
+bool Timeline::condition_is_true(const Step& step) {
+    const Expect& question = step.when.value();
+    if (!is_true(question, parts_.questions, servers_)) return false;
+    if (parts_.real == nullptr) return true;
+    parts_.real->refresh();
+    if (!is_true(question, parts_.questions, servers_)) return false;
+    const Duration waited = parts_.world.now() - condition_since_;
+    if (waited <= step.within) return true;
+    parts_.findings.unknown(
+        "timeline", labelled(step, fmt::format("waited {} for {}, and {} are allowed; this machine "
+                                               "may be too slow or too busy",
+                                               rounded(waited), question_words(question),
+                                               to_string(step.within))));
+    return true;
 }
 
 // A new leader refuses transfers until it has committed an entry, and an operator then asks again.
@@ -205,6 +230,16 @@ void Timeline::look() {
         if (has_new_failure_ && is_cut_short_) return true;
         const std::string demand =
             fmt::format("expected {} all the time", question_words(question));
+        if (parts_.real != nullptr) parts_.real->refresh();
+        // The statuses of real servers are from different moments.
+        if (parts_.real != nullptr && is_true(question, watch.cluster, watch.servers)) {
+            parts_.findings.unknown(
+                "timeline",
+                labelled(
+                    watch.step,
+                    demand + "; one look at the servers did not show that, but the next one did"));
+            return false;
+        }
         if (fail(watch.step, failure_of(demand, question, watch.cluster, watch.servers)))
             leave_out_the_rest();
         return true;
@@ -354,6 +389,7 @@ void Timeline::carry_out(const Always& always, const Step& step) {
         parts_.world.trace({TraceKind::Check, {}, {}},
                            fmt::format("expects {} from now on", question_words(question)));
     }
+    has_watched_ = true;
     watches_.push_back({step, always, parts_.questions, servers_});
     if (!always.lasts) return;
     parts_.agenda.at(parts_.world.now() + *always.lasts, [this, &step] {
@@ -385,6 +421,13 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
         labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));
     if (parts_.world.tracing()) parts_.world.trace({TraceKind::Check, {}, {}}, "fails: " + message);
     parts_.findings.now(moment().event, moment().at);
+    const std::string excuse = parts_.real != nullptr ? parts_.real->excuse() : "";
+    if (!excuse.empty()) {
+        parts_.findings.unknown("timeline", message + "; " + excuse);
+        if (!first_failure_) first_failure_ = failure;
+        leave_out_the_rest();
+        return true;
+    }
     const uint64_t before = parts_.findings.count();
     parts_.findings.report("timeline", message);
     const bool is_new = parts_.findings.count() > before;

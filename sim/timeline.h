@@ -14,6 +14,7 @@
 #include "sim/meter.h"
 #include "sim/observe/findings.h"
 #include "sim/questions.h"
+#include "sim/real_servers.h"
 #include "sim/record/run_record.h"
 #include "sim/server_questions.h"
 #include "sim/step_log.h"
@@ -33,6 +34,7 @@ class Timeline {
         Backups& backups;
         bool beyond_limit = false;  // see Setup
         Meter* meter = nullptr;
+        RealServers* real = nullptr;
     };
     Timeline(const Parts& parts, std::vector<Step> steps);
 
@@ -45,6 +47,7 @@ class Timeline {
     // is true.
     void look();
     bool watching() const { return !watches_.empty(); }
+    bool has_watched() const { return has_watched_; }
     // True after the last step, and after the time of each Always that has one.
     bool finished() const;
     // True if the steps after a failed one were left out.
@@ -71,6 +74,7 @@ class Timeline {
     };
 
     bool due(const Step& step);
+    bool condition_is_true(const Step& step);
     void trace_step(const Step& step);
     void remind(Instant when);
     void repeat_transfer(const Expect& awaited);
@@ -96,6 +100,7 @@ class Timeline {
     StepLog log_{steps_};
     std::list<Watch> watches_;
     std::optional<Failure> first_failure_;  // a known one only if there is no other
+    bool has_watched_ = false;
     bool has_new_failure_ = false;
     bool is_cut_short_ = false;
     std::size_t position_ = 0;

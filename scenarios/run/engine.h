@@ -44,6 +44,8 @@ class Engine {
     virtual ~Engine() = default;
     // The servers of a shared library that take part; empty: our own core.
     virtual SystemSetup system() const { return {}; }
+    // With real servers: where runs that do not pass leave their logs and recordings.
+    virtual std::string real_runs() const { return ""; }
     // False if no run checks the rules of conformance, whatever its scenario says.
     virtual bool conformance() const { return true; }
     // All scenario files at these paths; those of a folder are sorted.

@@ -2,6 +2,7 @@
 #include "scenarios/run/runner.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -314,6 +315,7 @@ Session Runner::new_session() const {
     Session session;
     session.program = options_.program;
     session.system = words_of(engine_.system());
+    session.real_runs = engine_.real_runs();
     session.build = options_.build;
     session.timeout = options_.timeout;
     session.without_conformance = !engine_.conformance();
@@ -337,6 +339,10 @@ uint64_t Runner::digest_of_tested() const {
 }
 
 std::string words_of(const SystemSetup& system) {
+    if (system.real) {
+        if (system.hosts.empty()) return "--real";
+        return "--real --hosts " + shell_quoted(fmt::format("{}", fmt::join(system.hosts, ",")));
+    }
     if (system.empty()) return "";
     const std::string upgrade =
         system.upgrade.empty() ? "" : " --upgrade " + shell_quoted(system.upgrade);

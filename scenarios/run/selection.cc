@@ -82,10 +82,29 @@ bool is_in_library(const std::string& file) {
            });
 }
 
+// Real servers leave out only files of folders.
+std::optional<Error> refuse_named_files(const Engine& engine, const Selection& selection,
+                                        const std::vector<LoadedScenario>& files) {
+    if (!engine.system().real) return std::nullopt;
+    std::string refused;
+    for (const LoadedScenario& file : files) {
+        const std::string need = engine.need_of(file.setup);
+        const std::string stem = std::filesystem::path(file.file).stem();
+        const auto names_it = [&](const std::string& path) {
+            return path == file.file || std::filesystem::path(path).stem() == stem;
+        };
+        if (need.empty() || std::ranges::none_of(selection.paths, names_it)) continue;
+        refused += fmt::format("{}{}: error: real servers cannot play it: it needs {}",
+                               refused.empty() ? "" : "\n", printable(file.file), need);
+    }
+    return refused.empty() ? std::nullopt : std::optional(Error{refused});
+}
+
 // Leaves out the scenarios that this application, or servers of a library, cannot take part in. An
 // error if none is left.
-std::optional<Error> leave_out(const Engine& engine, std::vector<LoadedScenario>* files,
-                               SelectedScenarios* out) {
+std::optional<Error> leave_out(const Engine& engine, const Selection& selection,
+                               std::vector<LoadedScenario>* files, SelectedScenarios* out) {
+    if (auto error = refuse_named_files(engine, selection, *files)) return error;
     const std::size_t all = files->size();
     std::string example;
     std::erase_if(*files, [&](const LoadedScenario& file) {
@@ -165,7 +184,7 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
     auto changed = varied(engine, std::move(loaded.value().scenarios), selection.changes);
     if (!changed.ok()) return changed.error();
     std::vector<LoadedScenario>& files = changed.value();
-    if (const auto error = leave_out(engine, &files, &out)) return *error;
+    if (const auto error = leave_out(engine, selection, &files, &out)) return *error;
     tell_other_files(loaded.value().other_files, &out);
     if (const std::size_t count = loaded.value().filtered_out; count > 0) {
         out.left_out += counted(count, "scenario is", "scenarios are") + " left out by name\n";

@@ -191,9 +191,7 @@ void Faults::carry_out(const TransferLeadership& transfer) {
                            transfer.to.kind == TargetKind::MinorityWithLeader;
     if (to_itself) report(transfer.to, "the leader cannot take over from itself");
     const ServerId to = targets.empty() ? ServerId() : world_.node(targets.front()).id();
-    const Node& node = world_.node(*leader);
-    const bool early =
-        node.abilities().shows_core && !has_committed_in_its_term(node.replica().raft());
+    const bool early = world_.node(*leader).is_new_leader();
     const uint64_t request =
         requests_.ask(*leader, RequestKind::Transfer, encode(TransferRequest{to}), acting_step());
     const ClientReply* answer = request == 0 ? nullptr : world_.answer_to(request);
@@ -204,7 +202,7 @@ void Faults::carry_out(const TransferLeadership& transfer) {
 
 void Faults::repeat_early_transfer() {
     if (!early_transfer_ || current_leader(world_) != early_transfer_->leader) return;
-    if (!has_committed_in_its_term(world_.node(early_transfer_->leader).replica().raft())) return;
+    if (world_.node(early_transfer_->leader).is_new_leader()) return;
     const std::optional<EarlyTransfer> early = std::exchange(early_transfer_, std::nullopt);
     trace({FaultEvent::Transfer}, "leadership transfer requested again from", {early->leader});
     requests_.forget_last_transfer();

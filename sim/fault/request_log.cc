@@ -20,10 +20,6 @@ Reason plain_reason(const std::string& words) {
 
 }  // namespace
 
-bool has_committed_in_its_term(const Raft& leader) {
-    return leader.log().term_at(leader.commit_index()) == leader.current_term();
-}
-
 uint64_t RequestLog::ask(uint32_t leader, RequestKind kind, std::string_view body,
                          const std::string& step) {
     Reason obstacle = obstacle_at(leader, kind);
@@ -66,7 +62,7 @@ Reason RequestLog::obstacle_at(uint32_t leader, RequestKind kind) const {
     if (is_change && raft.requested_members()) {
         return {unfinished(kind) + " was not finished; wait for changes_done", "unfinished change"};
     }
-    if (!has_committed_in_its_term(raft)) {
+    if (node.is_new_leader()) {
         return plain_reason("the leader had not committed an entry of its own term yet");
     }
     const bool pending =

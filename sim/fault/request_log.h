@@ -19,9 +19,6 @@ struct Reason {
     std::string kind;  // the same without lines and servers
 };
 
-// False for a new leader, which refuses requests until then.
-bool has_committed_in_its_term(const Raft& leader);
-
 class RequestLog {
  public:
     // `world` must outlive this object.

@@ -129,6 +129,8 @@ class Network {
     const LinkQuality& standing(Direction direction) const {
         return link_of(direction).standing->quality;
     }
+    const LinkProfile& present(Direction direction) const { return *link_of(direction).profile; }
+    Duration distance(Direction direction) const { return link_of(direction).distance; }
 
  private:
     struct Link {

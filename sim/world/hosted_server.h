@@ -1,6 +1,7 @@
-// What runs on a node: our own core (own_server.h), or the Raft of a library (sim/library). The
-// node has the clock, the timer and the speed of the disk, and decides when the server crashes. The
-// server has everything else, also what is stored, which stays while it is down.
+// What runs on a node: our own core (own_server.h), the Raft of a library (sim/library), or a real
+// process (sim/real_servers.h). The node has the clock, the timer and the speed of the disk, and
+// decides when the server crashes. The server has everything else, also what is stored, which stays
+// while it is down.
 //
 // One place chooses the kind of server (sim/start.cc). All others ask for an ability.
 #pragma once
@@ -71,6 +72,8 @@ class HostedServer {
     virtual void request(const ClientRequest& request) = 0;
     virtual void wake() = 0;
     virtual void take_snapshot() = 0;
+    // For a server that also has inputs that the node does not hold back.
+    virtual void set_paused(bool /*paused*/) {}
     // The inputs in between are one turn. It may keep back their output until the end.
     virtual void begin_turn() {}
     virtual void end_turn() {}
@@ -84,6 +87,10 @@ class HostedServer {
     // Why it must stop after the present event, for example "cannot write to its disk"; or null.
     virtual const char* must_stop() = 0;
     virtual ServerFacts facts() const = 0;
+    // Whom it takes for the leader; zero also if it does not show that.
+    virtual ServerId known_leader() const { return {}; }
+    // True if it leads, and refuses admin requests until it has committed an entry of its term.
+    virtual bool is_new_leader() const { return false; }
     // Of its state machine and sessions.
     virtual uint64_t machine_digest() const = 0;
     // True if it has gone on after an error of its disk.

@@ -58,6 +58,8 @@ class Node {
     bool working() const { return running_ && !paused_ && !drive_.stalled(); }
     // Facts that every Raft implementation can provide. Requires running().
     ServerFacts facts() const { return server_->facts(); }
+    ServerId known_leader() const { return server_->known_leader(); }
+    bool is_new_leader() const { return server_->is_new_leader(); }
     // Digest of its state machine and sessions. Requires running().
     uint64_t machine_digest() const { return server_->machine_digest(); }
     // These require Abilities::shows_core; the first also running().
@@ -82,8 +84,8 @@ class Node {
     // The node crashes at its next event, at a point that is drawn from the seed.
     void mark_for_crash() { marked_for_crash_ = true; }
     bool marked_for_crash() const { return marked_for_crash_; }
-    void pause() { paused_ = true; }
-    void resume() { paused_ = false; }
+    void pause() { server_->set_paused(paused_ = true); }
+    void resume() { server_->set_paused(paused_ = false); }
     // Requires !running() and Abilities::starts_empty. The node then has an empty disk, and starts
     // as a new server that waits to be added.
     void wipe();

@@ -35,6 +35,12 @@ class OwnServer final : public HostedServer, public Environment {
     const char* on_disk_idle() override;
     const char* must_stop() override;
     ServerFacts facts() const override;
+    ServerId known_leader() const override { return replica_->raft().leader(); }
+    bool is_new_leader() const override {
+        const Raft& raft = replica_->raft();
+        return raft.role() == Role::Leader &&
+               raft.log().term_at(raft.commit_index()) != raft.current_term();
+    }
     uint64_t machine_digest() const override { return replica_->machine_digest(); }
     void check_leftovers() override { disk_->check_leftovers(); }
     const Replica* replica() const override { return replica_.get(); }

@@ -137,6 +137,12 @@ class World {
     void on_library_load(ServerId server, LogIndex index, bool starts);
     void on_library_disk_error(ServerId server, DiskError error, bool first);
     void on_library_transfer() { ++counts_.transfers_done; }
+    // For real servers: one has shown new facts, or has carried out an admin request.
+    void on_real_status(uint32_t position, bool wins);
+    void on_real_request(RequestKind kind) {
+        if (kind == RequestKind::ChangeMembers) ++counts_.changes_done;
+        if (kind == RequestKind::Transfer) ++counts_.transfers_done;
+    }
     // Called before a write reaches its disk. Returns true if the server must crash at the end of
     // this event.
     using Fate = std::function<bool(uint32_t position, const Write& write)>;
@@ -236,6 +242,7 @@ class World {
     void take_turn(Node& node, const std::vector<EventQueue::What>& inputs);
     void trace_lost(Network::Direction direction, const char* what);
     void trace_fault(const Node& node, FaultKind kind, const char* what);
+    void count_election(ServerId server, Term term);
     void count_news(const News& news);
     void count_step(const Input& input, const Output& output, const Raft& raft);
     // A server has this configuration in force, and knows this commit index.

@@ -1,4 +1,4 @@
-// Messages and steps of servers that a library implements (sim/library).
+// Messages and steps of servers that do not show their core: libraries and real processes.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -51,17 +51,27 @@ void World::deliver_bytes(Node& node, uint32_t number) {
     bytes_flights_.give_back(number);
 }
 
+void World::count_election(ServerId server, Term term) {
+    ++counts_.elections_won;
+    if (!tracing()) return;
+    const std::string words = fmt::format("leads term {}", term.value());
+    TraceLine line{TraceKind::Wake, server, {}};
+    line.topic = TraceTopic::Elected;
+    line.gist = words;
+    trace(std::move(line), words);
+}
+
+void World::on_real_status(uint32_t position, bool wins) {
+    const ServerFacts facts = nodes_[position]->facts();
+    if (wins) count_election(nodes_[position]->id(), facts.term);
+    note_configuration(facts);
+    ++condition_version_;
+}
+
 void World::on_library_step(const LibraryStep& step) {
     const ServerFacts facts = nodes_[step.server.value() - 1]->facts();
     digest_.add(facts.term.value() << 32 ^ facts.commit.value());
-    if (step.wins) ++counts_.elections_won;
-    if (step.wins && tracing()) {
-        const std::string words = fmt::format("leads term {}", facts.term.value());
-        TraceLine line{TraceKind::Wake, step.server, {}};
-        line.topic = TraceTopic::Elected;
-        line.gist = words;
-        trace(std::move(line), words);
-    }
+    if (step.wins) count_election(step.server, facts.term);
     member_history_.on_step(step.server, facts, now_);
     const LogIndex known = committed_.index;
     note_configuration(facts);

@@ -5,6 +5,7 @@
 //   show                     returns the cuts
 //   cut\n1 2 drop\n...       also cuts these links (cuts.h describes the lines)
 //   heal\n...                ends all cuts, then makes the given ones
+//   delay\n1 2 500\n...      ends all delays, then makes the given ones
 #pragma once
 
 #include <string>
@@ -17,6 +18,7 @@ namespace wavetank {
 inline const std::string kOrderShow = "show";
 inline const std::string kOrderCut = "cut";
 inline const std::string kOrderHeal = "heal";
+inline const std::string kOrderDelay = "delay";
 inline const std::string kDone = "done\n";
 inline constexpr std::size_t kControlBytesMax = std::size_t{1} << 20;
 // The longest path that the system allows for a socket.

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <sstream>
 
@@ -65,6 +66,40 @@ Result<Cuts> parse_cuts(std::string_view text) {
         cuts[link] = cut.value();
     }
     return cuts;
+}
+
+std::string to_string(const Delays& delays) {
+    std::string text;
+    for (const auto& [link, times] : delays) {
+        text += fmt::format("{} {}", link.from.value(), link.to.value());
+        for (const Duration time : times) text += fmt::format(" {}", time.nanos);
+        text += "\n";
+    }
+    return text;
+}
+
+Result<Delays> parse_delays(std::string_view text) {
+    constexpr Duration kDelayMax = seconds(86'400);
+    Delays delays;
+    std::istringstream lines{std::string(text)};
+    for (std::string line; std::getline(lines, line);) {
+        if (line.empty()) continue;
+        std::istringstream words(line);
+        std::string from;
+        std::string to;
+        words >> from >> to;
+        Link link;
+        std::vector<Duration> times;
+        for (Duration time; words >> time.nanos;) times.push_back(time);
+        const auto is_wrong = [&](Duration time) { return time < Duration() || time > kDelayMax; };
+        if (!read_id(from, &link.from) || !read_id(to, &link.to) || !words.eof() || times.empty() ||
+            std::ranges::any_of(times, is_wrong)) {
+            return Error{
+                fmt::format("'{}' is no delay; write FROM TO NANOSECONDS..., up to a day", line)};
+        }
+        delays[link] = std::move(times);
+    }
+    return delays;
 }
 
 std::vector<Link> links_between(const std::vector<std::vector<ServerId>>& groups) {

@@ -13,6 +13,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/result.h"
+#include "core/base/time.h"
 
 namespace wavetank {
 
@@ -37,6 +38,12 @@ Result<Cut> parse_cut(std::string_view word);
 std::string to_string(const Cuts& cuts);
 // The error names the line.
 Result<Cuts> parse_cuts(std::string_view text);
+
+// The times that data needs on links. Each piece takes one of those of its link, at random, but no
+// piece overtakes another. As text there is one line for each link, in nanoseconds: "1 2 500 700".
+using Delays = std::map<Link, std::vector<Duration>>;
+std::string to_string(const Delays& delays);
+Result<Delays> parse_delays(std::string_view text);
 
 // The links between servers of different groups, in both directions. Servers that are in no group
 // keep their links.

@@ -5,10 +5,12 @@
 
 namespace wavetank {
 
-PipePair::PipePair(tcp::socket client, Link link, const Cuts& cuts, Duration delay)
+PipePair::PipePair(tcp::socket client, Link link, const Cuts& cuts, const Delays& delays,
+                   Duration delay)
     : client_(std::move(client)),
       server_(client_.get_executor()),
       cuts_(cuts),
+      delays_(delays),
       delay_(delay.nanos),
       pipes_{Pipe{.from = &client_,
                   .to = &server_,
@@ -65,7 +67,7 @@ void PipePair::pass_on(Pipe& pipe) {
         end();
     } else if (pipe.dropped) {
         read(pipe);
-    } else if (delay_.count() > 0) {
+    } else if (delay_.count() > 0 || delays_.contains(pipe.link) || !pipe.delayed.empty()) {
         delay(pipe);
     } else {
         write(pipe);
@@ -73,7 +75,11 @@ void PipePair::pass_on(Pipe& pipe) {
 }
 
 void PipePair::delay(Pipe& pipe) {
-    pipe.delayed.push_back({std::chrono::steady_clock::now() + delay_,
+    std::chrono::nanoseconds time = delay_;
+    if (const auto own = delays_.find(pipe.link); own != delays_.end()) {
+        time += std::chrono::nanoseconds(own->second[random_() % own->second.size()].nanos);
+    }
+    pipe.delayed.push_back({std::chrono::steady_clock::now() + time,
                             {pipe.piece.data(), pipe.piece.data() + pipe.size}});
     pipe.delayed_bytes += pipe.size;
     if (pipe.delayed.size() == 1) write_delayed(pipe);

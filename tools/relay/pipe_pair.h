@@ -9,6 +9,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <random>
 #include <vector>
 
 #include "core/base/time.h"
@@ -19,9 +20,9 @@ namespace wavetank {
 
 class PipePair : public std::enable_shared_from_this<PipePair> {
  public:
-    // `client` is the side that has connected; it sends on `link`. `cuts` is checked whenever data
-    // arrives, and must outlive this object.
-    PipePair(tcp::socket client, Link link, const Cuts& cuts, Duration delay);
+    // `client` is the side that has connected; it sends on `link`. `cuts` and `delays` are checked
+    // whenever data arrives, and must outlive this object. `delay` is added to every delay.
+    PipePair(tcp::socket client, Link link, const Cuts& cuts, const Delays& delays, Duration delay);
 
     // Connects to the server, and starts to forward data.
     void start(const tcp::endpoint& server);
@@ -61,7 +62,9 @@ class PipePair : public std::enable_shared_from_this<PipePair> {
     tcp::socket client_;
     tcp::socket server_;
     const Cuts& cuts_;
+    const Delays& delays_;
     const std::chrono::nanoseconds delay_;
+    std::minstd_rand random_{std::random_device()()};
     std::array<Pipe, 2> pipes_;
     bool connected_ = false;
     bool ended_ = false;

@@ -56,6 +56,7 @@ class TcpRelay final : public Relay {
     asio::io_context io_{1};
     const Duration delay_;
     Cuts cuts_;
+    Delays delays_;
     std::list<Door> doors_;
     local::acceptor control_;
 };
@@ -114,7 +115,7 @@ void TcpRelay::welcome(Door& door, tcp::socket socket) {
         door.pairs.pop_front();
     }
     const Link& link = door.route.link;
-    const auto pair = std::make_shared<PipePair>(std::move(socket), link, cuts_, delay_);
+    const auto pair = std::make_shared<PipePair>(std::move(socket), link, cuts_, delays_, delay_);
     for (const Link& either : {link, Link{link.to, link.from}}) {
         const auto cut = cuts_.find(either);
         if (cut == cuts_.end() || cut->second != Cut::Reset) continue;
@@ -149,6 +150,12 @@ std::string TcpRelay::obey(const std::string& words) {
     const std::size_t end = words.find('\n');
     const std::string order = words.substr(0, end);
     if (order == kOrderShow) return kDone + to_string(cuts_);
+    if (order == kOrderDelay) {
+        Result<Delays> delays = parse_delays(words.substr(end + 1));
+        if (!delays.ok()) return "error " + delays.error().message + "\n";
+        delays_ = std::move(delays.value());
+        return kDone + to_string(cuts_);
+    }
     if (order != kOrderCut && order != kOrderHeal) {
         return fmt::format("error there is no order '{}'\n", order);
     }

@@ -2,11 +2,12 @@ add_subdirectory(base)
 add_subdirectory(simulate)
 add_subdirectory(cluster)
 add_subdirectory(load)
+add_subdirectory(real)
 
 wavetank_layer(NAME tools/wavetank
     SOURCES application_main.cc
     DEPS core/application core/applications/key_value scenarios/run tools/wavetank/base tools/wavetank/cluster
-         tools/wavetank/load tools/wavetank/simulate
+         tools/wavetank/load tools/wavetank/real tools/wavetank/simulate
     TEST_DEPS core/storage)
 
 add_executable(wavetank main.cc)

@@ -8,6 +8,7 @@
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/load/commands.h"
+#include "tools/wavetank/real/real_command.h"
 #include "tools/wavetank/simulate/commands.h"
 
 namespace wavetank {
@@ -82,6 +83,7 @@ std::vector<const Subcommand*> with_usual(std::vector<const Subcommand*> own) {
 
 std::vector<const Subcommand*> all_commands() {
     std::vector<const Subcommand*> all = simulation_commands();
+    std::ranges::replace(all, &kRunCommand, &run_in_both_worlds());
     all.insert(all.end(), {&kClusterCommand, &kClientCommand, &kTortureCommand, &kServeCommand,
                            &kBenchCommand, &kCalibrateCommand, &kInspectCommand, &kBackupCommand,
                            &kRestoreCommand, &kRecoverCommand});

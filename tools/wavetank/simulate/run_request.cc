@@ -143,6 +143,11 @@ more options:
   --matrix SCENARIO...  run each scenario with a table of options in which every
                         two values occur together. The factors are below. With
                         matrix { leave_out: "loss" } a scenario keeps its loss
+  --real                play the scenarios on real processes, with TCP and real
+                        disks, one run at a time; see docs/real-runs.md
+  --hosts A,B,C         with --real: on these hosts, which ssh reaches
+  --dir DIR             with --real: the folder for the servers' data; default:
+                        the one for temporary files
   --system LIBRARY      the servers are those of a shared library; see
                         docs/own-raft.md
   --upgrade LIBRARY     with --system: what each server runs after its first

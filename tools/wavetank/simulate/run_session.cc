@@ -109,8 +109,8 @@ bool RunSession::writes_files_at_once(const RunName& run) const {
 RunJob RunSession::job_of(const RunTask& task, bool writes_files) const {
     const Selected& scenario = scenarios_[task.file];
     RunJob job{.setup = setup_of(runner_.engine(), scenario, task.seed),
-               .options = {.tells_story = true, .trace_file = request_.trace_file}};
-    if (request_.out_directory.empty() || !writes_files) return job;
+               .options = {.tells_story = repeats(), .trace_file = request_.trace_file}};
+    if (request_.out_directory.empty() || !writes_files || !repeats()) return job;
     const std::string folder =
         failure_folder(request_.out_directory, {.scenario = scenario.name, .seed = task.seed});
     job.options.event_digests_file = folder + "/" + kEventDigestsFile;
@@ -221,7 +221,7 @@ void RunSession::prepare_folders() {
             merges ? earlier.unchanged.contains(folder) : written.contains(&record);
         if (is_written) continue;
         remove_files_of_run(folder);
-        if (has_digest(record))
+        if (has_digest(record) && repeats())
             tasks.push_back({numbers_.at(printable(record.scenario)), record.seed});
     }
     std::size_t next = 0;
@@ -377,7 +377,7 @@ int RunSession::run() {
     session_.extra_seeds = plan_.extra_seeds();
     complete(session_, all_marks());
     prepare_folders();
-    if (runner_.signal() == 0) explain_the_rest();
+    if (runner_.signal() == 0 && repeats()) explain_the_rest();
     session_.stopped_by_signal = runner_.signal() != 0;
     const std::optional<std::string> problem = write_reports();
     print_result();

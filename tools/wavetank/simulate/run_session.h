@@ -34,6 +34,8 @@ class RunSession {
     void print_head();
     void print_result();
     bool time_is_up() const;
+    // False on real servers: nothing is learned from making a run again.
+    bool repeats() const { return session_.real_runs.empty(); }
     void show_progress();
     std::optional<Error> make_runs();
     std::optional<Error> merge_runs();

@@ -82,7 +82,7 @@ Result<int> with_runner(const Program& program, const Arguments& arguments, Comm
     std::optional<SimulationEngine> engine;
     Program with_system = program;
     const bool conformance = !arguments.has("no-conformance");
-    if (system.value() || !conformance) {
+    if ((system.value() || !conformance) && !program.engine->system().real) {
         with_system.engine =
             &engine.emplace(program.machine != nullptr ? program.machine : make_machine<KvMachine>,
                             system.value().value_or(SystemSetup()), conformance);

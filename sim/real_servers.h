@@ -1,0 +1,43 @@
+// Servers that are real processes (tools/wavetank/real), as a run sees them. The run is the usual
+// one: the same timeline, faults, clients and checks of their history. Only its events wait for the
+// real clock, its links between servers are mirrored to real ones, and what it knows of a server is
+// that server's last status.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "sim/world/agenda.h"
+#include "sim/world/node.h"
+
+namespace wavetank {
+
+class RealServers {
+ public:
+    virtual ~RealServers() = default;
+
+    // For Node::Setup::server.
+    virtual std::unique_ptr<HostedServer> make(Node& node) = 0;
+    // To be called before the first server starts. Both must outlive all later calls.
+    virtual void attach(World& world, Agenda& agenda) = 0;
+
+    // Returns when the next event of the world is due; what has arrived meanwhile is among the
+    // events. `closely`: a question waits, so the servers are asked for their status more often.
+    virtual void await_event(bool closely) = 0;
+    // Asks all servers for their status, and waits for it. Within one event it does so only once,
+    // unless a server got an admin request since.
+    virtual void refresh() = 0;
+
+    // Why real time may be the reason that an expectation is not met now; empty if it is not.
+    virtual std::string excuse() const = 0;
+
+    // Why the run cannot go on.
+    struct Problem {
+        std::string words;
+        bool is_crash = false;  // of a server; otherwise the machine or the tool is at fault
+    };
+    virtual const std::optional<Problem>& problem() const = 0;
+};
+
+}  // namespace wavetank

@@ -1,0 +1,13 @@
+# Plays scenarios on real servers: the simulator's timeline and clients, and a cluster of processes.
+wavetank_layer(NAME tools/wavetank/real
+    SOURCES process_server.cc real_cluster.cc real_command.cc real_engine.cc real_links.cc real_needs.cc
+            scenario_processes.cc
+    DEPS core/base core/config core/env core/tcp core/tcp/client reports scenarios/run sim sim/fault
+         sim/network sim/world tools/relay tools/wavetank/base tools/wavetank/cluster tools/wavetank/simulate
+    LIBS fmt::fmt)
+
+if(wavetank_IS_TOP_LEVEL)
+    add_test(NAME real_runs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/real_runs.sh $<TARGET_FILE:wavetank>
+             ${PROJECT_SOURCE_DIR}/scenarios/library)
+    set_tests_properties(real_runs PROPERTIES TIMEOUT 600)
+endif()

@@ -1,0 +1,226 @@
+// Signals, requests and replies.
+#include "tools/wavetank/real/process_server.h"
+
+#include <fmt/format.h>
+#include <sys/wait.h>
+
+#include <csignal>
+#include <cstring>
+
+#include "tools/wavetank/real/real_cluster.h"
+
+namespace wavetank {
+namespace {
+
+// The clients of a run are numbered from 1, and its operator is 0.
+constexpr ClientId kRealOperator{uint64_t{1} << 40};
+constexpr ClientId kStatusClient{kRealOperator.value() + 1};
+constexpr ClientId kSnapshotClient{kRealOperator.value() + 2};
+
+Dialer::Setup dialer_for(const Deployed& deployed, ServerId id) {
+    const ClientLoop::Setup client = client_setup(deployed, nullptr);
+    return {.ours = {client.cluster, ServerId()},
+            .server = id,
+            .address = client.servers.at(id),
+            .credentials = client.credentials,
+            .pause_min = milliseconds(2),
+            .pause_max = milliseconds(2),
+            .silence_max = seconds(3600)};  // a pause may be long
+}
+
+bool is_bug_signal(int signal) {
+    return signal == SIGABRT || signal == SIGSEGV || signal == SIGBUS || signal == SIGILL ||
+           signal == SIGFPE || signal == SIGTRAP;
+}
+
+}  // namespace
+
+ProcessServer::ProcessServer(RealCluster& cluster, Node& node)
+    : cluster_(cluster),
+      node_(node),
+      id_(node.id()),
+      pipe_(cluster.io(), dialer_for(cluster.processes().deployment(), id_), *this,
+            [](const std::string&) {}) {}
+
+bool ProcessServer::start(const Recovered&) {
+    const RealCluster::Standstill standstill(cluster_);
+    cluster_.mirror_links();
+    cluster_.note_start();
+    latest_ = shown_ = {};
+    answered_ = {};
+    is_lost_ = false;
+    state_ = State::Starting;
+    if (const auto problem = cluster_.processes().start(id_)) cluster_.give_up({problem->message});
+    if (cluster_.is_here()) child_ = cluster_.processes().process(id_).find().value_or(0);
+    return true;
+}
+
+void ProcessServer::crash() {
+    const RealCluster::Standstill standstill(cluster_);
+    cluster_.mirror_links();
+    // A server that has crashed by itself must not pass for one that was killed.
+    if (cluster_.is_here() || is_lost_) look_at_process();
+    const KeptProcess process = cluster_.processes().process(id_);
+    process.signal(SIGKILL);
+    if (!process.await_end(RealCluster::kPatience)) {
+        cluster_.give_up({fmt::format("server {} does not end after kill -9", id_.value())});
+    }
+    state_ = State::Down;
+    pipe_.close();
+    asked_.reset();
+    unsynced_.reset();
+    admin_requests_.clear();
+}
+
+void ProcessServer::set_paused(bool paused) {
+    cluster_.await_starts();
+    const RealCluster::Standstill standstill(cluster_);
+    cluster_.mirror_links();
+    const KeptProcess process = cluster_.processes().process(id_);
+    const bool done = process.signal(paused ? SIGSTOP : SIGCONT) &&
+                      (!paused || process.await_stop(RealCluster::kPatience));
+    if (!done) {
+        look_at_process();
+        cluster_.give_up({fmt::format("server {} cannot be paused or resumed", id_.value())});
+    }
+    state_ = paused ? State::Paused : State::Running;
+    asked_.reset();
+    unsynced_.reset();
+}
+
+bool ProcessServer::send(const ClientRequest& request) {
+    const Result<bool> accepted = pipe_.ask(request);
+    if (!accepted.ok()) cluster_.give_up({accepted.error().message});
+    pipe_.flush();
+    return accepted.ok() && accepted.value();
+}
+
+void ProcessServer::request(const ClientRequest& request) {
+    cluster_.await_starts();
+    cluster_.mirror_links();
+    if (request.client) {
+        send(request);
+        return;
+    }
+    ClientRequest own = request;
+    own.client = kRealOperator;
+    admin_requests_[own.request] = own.kind;
+    send(own);
+    cluster_.after_admin_request(*this);
+}
+
+void ProcessServer::take_snapshot() {
+    cluster_.await_starts();
+    ClientRequest request;
+    request.client = kSnapshotClient;
+    request.request = ++status_requests_;
+    request.kind = RequestKind::TakeSnapshot;
+    asked_.reset();
+    send(request);
+    cluster_.after_admin_request(*this);
+}
+
+void ProcessServer::ask_status() {
+    if (is_lost_ && state_ != State::Down) look_at_process();
+    if (asked_ || !answers()) return;
+    ClientRequest request;
+    request.client = kStatusClient;
+    request.request = ++status_requests_;
+    request.kind = RequestKind::Status;
+    asked_ = std::chrono::steady_clock::now();
+    if (!send(request)) asked_.reset();
+}
+
+void ProcessServer::look_at_process() {
+    const KeptProcess process = cluster_.processes().process(id_);
+    siginfo_t end{};
+    const bool is_child = child_ > 0 && ::waitid(P_PID, static_cast<id_t>(child_), &end,
+                                                 WEXITED | WNOHANG | WNOWAIT) == 0;
+    if (is_child ? end.si_pid == 0 : !process.gone()) return;
+    const bool by_signal = is_child && end.si_code != CLD_EXITED;
+    const std::string how = by_signal ? fmt::format("was ended by signal {} ({})", end.si_status,
+                                                    ::strsignal(end.si_status))
+                                      : "has ended by itself";
+    cluster_.give_up({fmt::format("server {} {}\nthe end of its log:\n{}", id_.value(), how,
+                                  process.end_of_log()),
+                      by_signal && is_bug_signal(end.si_status)});
+}
+
+void ProcessServer::on_lost(ServerId, bool) {
+    is_lost_ = true;
+    asked_.reset();
+}
+
+void ProcessServer::on_reply(ClientReply reply) {
+    if (reply.client == kStatusClient) {
+        if (!asked_ || reply.request != status_requests_) return;
+        std::optional<ServerStatus> status = decode_server_status(reply.body);
+        if (status) return on_status(std::move(*status));
+        cluster_.give_up({fmt::format("the status of server {} cannot be read", id_.value())});
+    } else if (reply.client == kRealOperator) {
+        on_admin_reply(std::move(reply));
+    } else if (reply.client != kSnapshotClient) {
+        cluster_.as_event([this, reply = std::move(reply)] { node_.reply(reply); });
+    }
+}
+
+// At once, because the step that has asked waits for a refusal.
+void ProcessServer::on_admin_reply(ClientReply reply) {
+    const auto open = admin_requests_.extract(reply.request);
+    if (open && reply.status == ReplyStatus::Ok) cluster_.world().on_real_request(open.mapped());
+    reply.client = ClientId();
+    node_.reply(std::move(reply));
+    cluster_.as_event([] {});
+}
+
+void ProcessServer::on_status(ServerStatus status) {
+    const WallTime now = std::chrono::steady_clock::now();
+    answered_ = std::exchange(asked_, std::nullopt).value_or(now);
+    is_lost_ = false;
+    latest_ = std::move(status);
+    if (state_ != State::Running) return;
+    cluster_.note_delay(now - answered_, "a server's answer");
+    if (unsynced_) cluster_.note_delay(now - unsynced_->since, "a write to a disk");
+    if (unsynced_ && latest_.durable >= std::min(unsynced_->last, latest_.last)) unsynced_.reset();
+    if (!unsynced_ && latest_.durable < latest_.last) unsynced_ = {latest_.last, now};
+}
+
+bool ProcessServer::show() {
+    if (!answers() || latest_ == shown_) return false;
+    state_ = State::Running;
+    shown_ = latest_;
+    const bool wins = shown_.role == Role::Leader && led_ != shown_.term;
+    if (wins) {
+        led_ = shown_.term;
+        own_entry_ = shown_.last;
+    }
+    cluster_.world().on_real_status(node_.position(), wins);
+    return true;
+}
+
+const ServerStatus& ProcessServer::shown() const {
+    if (starting()) cluster_.await_starts();
+    return shown_;
+}
+
+ServerFacts ProcessServer::facts() const {
+    const ServerStatus& now = shown();
+    return {now.role, now.term, now.commit,        now.applied,
+            now.base, now.last, now.configuration, now.configured_at};
+}
+
+bool ProcessServer::is_new_leader() const {
+    return shown().role == Role::Leader && shown_.commit < own_entry_;
+}
+
+std::string ProcessServer::describe() const {
+    if (state_ == State::Down) return "  down\n";
+    return fmt::format(
+        "  {}{} in term {}\n  members: {}\n  log: up to {}, on its disk {}, committed {}, applied "
+        "{}\n",
+        name_of(shown_.role), state_ == State::Paused ? " (paused)" : "", shown_.term.value(),
+        shown_.configuration.to_string(), shown_.last.value(), shown_.durable.value(),
+        shown_.commit.value(), shown_.applied.value());
+}
+
+}  // namespace wavetank

@@ -1,0 +1,192 @@
+// One thread: the servers' replies are only read while it waits.
+#include "tools/wavetank/real/real_cluster.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/text.h"
+
+namespace wavetank {
+namespace {
+
+using std::chrono::steady_clock;
+
+// How often the servers are asked for their status: while a question waits, and otherwise.
+constexpr std::chrono::milliseconds kCloseLook(3);
+constexpr std::chrono::milliseconds kCalmLook(20);
+// A run without any event would be taken for a hang.
+constexpr Duration kCalmEvent = milliseconds(100);
+// A delay of a third of the election timeout, or of this time, can change the course of a run.
+constexpr Duration kHarmfulDelay = milliseconds(500);
+// A real server goes on after a request or its start, also if the next step comes at once.
+constexpr Duration kTooSoon = milliseconds(20);
+
+Duration span_of(std::chrono::nanoseconds time) {
+    return nanoseconds(time.count());
+}
+
+}  // namespace
+
+RealCluster::RealCluster(const LocalCluster& processes, const Setup& setup)
+    : processes_(processes),
+      is_here_(setup.system.hosts.empty()),
+      election_timeout_(setup.options.election_timeout_min) {}
+
+RealCluster::Standstill::Standstill(RealCluster& cluster) : cluster_(cluster) {
+    if (cluster_.standstills_++ == 0) cluster_.still_since_ = steady_clock::now();
+}
+
+RealCluster::Standstill::~Standstill() {
+    if (--cluster_.standstills_ > 0) return;
+    const std::chrono::nanoseconds time = steady_clock::now() - cluster_.still_since_;
+    cluster_.epoch_ += time;
+    cluster_.note_standstill(time);
+}
+
+std::unique_ptr<HostedServer> RealCluster::make(Node& node) {
+    auto server = std::make_unique<ProcessServer>(*this, node);
+    servers_.push_back(server.get());
+    return server;
+}
+
+void RealCluster::attach(World& world, Agenda& agenda) {
+    world_ = &world;
+    agenda_ = &agenda;
+    epoch_ = steady_clock::now();
+}
+
+Instant RealCluster::clock() const {
+    return Instant() + span_of((standstills_ > 0 ? still_since_ : steady_clock::now()) - epoch_);
+}
+
+void RealCluster::give_up(Problem problem) {
+    if (!problem_) problem_ = std::move(problem);
+}
+
+void RealCluster::mirror_links() {
+    if (const auto error = links_.mirror(world_->network())) give_up({error->message});
+}
+
+void RealCluster::note_delay(std::chrono::nanoseconds time, const char* what) {
+    if (span_of(time) > longest_.time) longest_ = {span_of(time), what};
+}
+
+// At the beginning no server waits for another one, but the first of them may win an election.
+void RealCluster::note_standstill(std::chrono::nanoseconds time) {
+    if (world_->counts().events == 0 && span_of(time) < election_timeout_) return;
+    longest_start_ = std::max(longest_start_, span_of(time));
+}
+
+void RealCluster::note_start() {
+    if (!first_start_) first_start_ = steady_clock::now();
+    if (world_->counts().events > 0) last_request_ = world_->now();
+}
+
+void RealCluster::wait_until(WallTime deadline) {
+    if (armed_ != deadline) {
+        armed_ = deadline;
+        timer_.expires_at(deadline);
+        timer_.async_wait([this](const auto& cancelled) {
+            if (!cancelled) armed_.reset();
+        });
+    }
+    io_.restart();
+    io_.run_one();
+}
+
+void RealCluster::await_statuses(const std::vector<ProcessServer*>& servers) {
+    const WallTime begun = steady_clock::now();
+    for (WallTime tick = begun; !problem_; wait_until(tick)) {
+        const ProcessServer* silent = nullptr;
+        for (ProcessServer* server : servers) {
+            if (!server->answers() || server->has_status_since(begun)) continue;
+            silent = server;
+            server->ask_status();
+        }
+        if (silent == nullptr) return;
+        const WallTime now = steady_clock::now();
+        if (tick <= now) tick = now + kCloseLook;
+        if (span_of(now - begun) < kPatience) continue;
+        give_up({fmt::format("server {} runs, but has not answered for {}",
+                             silent->node().id().value(), to_string(kPatience))});
+    }
+}
+
+void RealCluster::await_starts() {
+    if (!first_start_) return;
+    const WallTime first = *std::exchange(first_start_, std::nullopt);
+    const Standstill standstill(*this);
+    std::vector<ProcessServer*> starting = servers_;
+    std::erase_if(starting, [](const ProcessServer* server) { return !server->starting(); });
+    await_statuses(starting);
+    for (ProcessServer* server : starting) server->show();
+    note_standstill(steady_clock::now() - first);
+}
+
+void RealCluster::after_admin_request(ProcessServer& server) {
+    last_request_ = world_->now();
+    refreshed_.reset();
+    await_statuses({&server});
+}
+
+void RealCluster::refresh() {
+    if (std::exchange(refreshed_, world_->counts().events) == world_->counts().events) return;
+    await_starts();
+    mirror_links();
+    await_statuses(servers_);
+    for (ProcessServer* server : servers_) server->show();
+}
+
+void RealCluster::look(bool closely) {
+    const WallTime now = steady_clock::now();
+    if (now >= last_look_ + (closely ? kCloseLook : kCalmLook)) {
+        last_look_ = now;
+        for (ProcessServer* server : servers_) server->ask_status();
+    }
+    bool has_news = clock() >= last_event_ + kCalmEvent;
+    for (ProcessServer* server : servers_) has_news |= server->show();
+    if (!has_news) return;
+    last_event_ = clock();
+    as_event([] {});
+}
+
+void RealCluster::await_event(bool closely) {
+    // A signal comes at any moment of a process, so also in an event.
+    for (const ProcessServer* server : servers_) {
+        if (server->node().marked_for_crash()) world_->crash(server->node().position());
+    }
+    await_starts();
+    mirror_links();
+    while (!problem_) {
+        io_.restart();
+        io_.poll();
+        look(closely);
+        const Instant next = world_->time_of_next_event();
+        const Instant now = clock();
+        if (next <= now) return note_delay(std::chrono::nanoseconds((now - next).nanos), "a timer");
+        const WallTime next_look = last_look_ + (closely ? kCloseLook : kCalmLook);
+        const Duration due = std::min(next, last_event_ + kCalmEvent) - Instant();
+        const WallTime deadline = std::min(next_look, epoch_ + std::chrono::nanoseconds(due.nanos));
+        wait_until(deadline);
+        note_delay(steady_clock::now() - deadline, "a timer");
+    }
+}
+
+std::string RealCluster::excuse() const {
+    constexpr const char* kBusy = "this machine may be too slow or too busy";
+    const Duration harmful = std::min(election_timeout_ / 3, kHarmfulDelay);
+    if (longest_.time >= harmful) {
+        return fmt::format("{}: {} was {} late", kBusy, longest_.what, rounded(longest_.time));
+    }
+    if (longest_start_ >= harmful) {
+        return fmt::format("{}: starting or stopping servers took {}", kBusy,
+                           rounded(longest_start_));
+    }
+    if (last_request_ && world_->now() < *last_request_ + kTooSoon) {
+        return "a real server does not wait for the step after a request or its restart";
+    }
+    return "";
+}
+
+}  // namespace wavetank

@@ -1,0 +1,141 @@
+#!/bin/bash
+# real_runs.sh WAVETANK LIBRARY: `run --real` as a user calls it.
+# A busy machine may make a run UNKNOWN. So a run that must pass or fail may instead name that
+# reason, and the script says so; the opposite verdict is always wrong.
+set -euo pipefail
+program=$1 library=$2
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+cd "$folder"
+
+fail() {
+    echo "FAILED: $*"
+    cat out err
+    exit 1
+}
+says() { cat out err | tr -s ' \n' ' ' | grep -qE -- "$1" || fail "nothing matches: $1"; }
+# ends CODE ARGUMENTS...: a real run, which must end with this code.
+ends() {
+    local code=0
+    "$program" run --real --dir "$folder/work" "${@:2}" >out 2>err || code=$?
+    [[ $code == "$1" ]] || fail "exit code $code of: ${*:2}"
+}
+# The same, but returns 1 if the machine was too slow for a verdict.
+judged() {
+    local code=0
+    "$program" run --real --dir "$folder/work" "${@:2}" >out 2>err || code=$?
+    [[ $code == "$1" ]] && return 0
+    [[ $code == 2 ]] || fail "exit code $code of: ${*:2}"
+    says "too slow or too busy"
+    echo "NOT JUDGED on this busy machine: ${*:2}"
+    return 1
+}
+# scenario NAME LINES...: with long timeouts, so that short delays do no harm.
+scenario() {
+    printf '%s\n' 'story: "A test."' 'duration: "0s"' \
+        'options { election_timeout_min: "1500ms" election_timeout_max: "2s" heartbeat_interval: "50ms" }' \
+        "${@:2}" >"$1.textproto"
+}
+servers() { pgrep -f -- "serve .*--data $folder/work/" || true; }
+# await WHAT COMMAND...
+await() {
+    for _ in {1..3000}; do
+        "${@:2}" && return
+        sleep 0.02
+    done
+    fail "waited a minute for $1"
+}
+all_are_up() { [[ $(cat work/*/*/[123].log 2>/dev/null | grep -c 'leader') -ge 3 ]]; }
+one_is_paused() { ps -o stat= -p "$(servers | paste -sd,)" 2>/dev/null | grep -q T; }
+none_is_left() { [[ -z $(servers) ]]; }
+
+refusals() {
+    mkdir some
+    scenario some/lossy 'client_network { loss: "1%" }' 'network {' '  loss: "1%" }'
+    scenario some/clock 'step { wait {} }' 'step { change_clock { target { servers: 1 } step: "1s" } }'
+    scenario some/counts 'step { expect { metric: MESSAGES max: 5 } }'
+    scenario some/rots 'disk { storage: SQLITE }' 'nemesis { crash: 1' 'rot_disk: 1 }'
+    scenario some/long 'step { after: "1h" wait {} }'
+    ends 64 some/lossy.textproto && says 'lost \(line 6\)'
+    ends 64 some/clock.textproto && says 'simulated clock \(line 5\)'
+    ends 64 some/counts.textproto && says 'messages between servers \(line 4\)'
+    ends 64 some/rots.textproto && says 'rot_disk \(line 6\)'
+    ends 64 some/long.textproto && says '--timeout allows'
+    ends 64 some && says 'nothing can run here'
+    ends 64 --swarm
+    scenario some/calm 'servers: 1' 'step { when { operations_ok: 5 } }'
+    ends 64 some/calm.textproto some/clock.textproto
+    if judged 0 some; then says '5 of 6 scenarios are left out'; fi
+    [[ -z $(ls work) ]] || fail "files are left: $(ls work)"
+}
+
+# Each step shows its effect, so a fault that is not carried out makes the run fail.
+faults() {
+    scenario faults 'servers: 4' 'members { voters: [1, 2, 3] }' \
+        'step { when { operations_ok: 5 } partition { shape: ISOLATE target { leader: true name: "old" } } }' \
+        'step { when { server { target { leader: true except: "old" } is: LEADER } } heal_network {} }' \
+        'step { when { caught_up: true } mark {} }' \
+        'step { pause { target { leader: true } } }' \
+        'step { when { metric: TERM min: 1 since_mark: true } resume { target { all: true } } }' \
+        'step { when { one_leader: true } mark {} }' \
+        'step { when { operations_ok: 5 since_mark: true } change_members { add { servers: 4 } } }' \
+        'step { when { changes_done: 1 } transfer { to { servers: 4 } } }' \
+        'step { when { leader_is: 4 } crash { target { servers: 1 } restart_after: "10ms" } }' \
+        'step { when { transfers_done: 1 } expect { voters: 4 } }'
+    if judged 0 faults.textproto --junit junit.xml --json result.json --details; then
+        says 'checked.*linearizab'
+        grep -q -- '--real' result.json || fail "the result does not say that the servers were real"
+        grep -q 'failures="0"' junit.xml || fail "no JUnit"
+    fi
+    scenario slow 'clients { count: 1 think { constant: "0s" } }' 'network { latency { constant: "100ms" } }' \
+        'step { when { operations_ok: 1 } mark {} }' \
+        'step { after: "1s" expect { metric: OPERATIONS_OK max: 12 since_mark: true } }'
+    judged 0 slow.textproto || true
+}
+
+verdicts() {
+    scenario wrong 'step { when { leader_exists: true } expect { voters: 2 } }'
+    if judged 1 wrong.textproto --out kept; then says 'line 4: expected voters to be 2; it is 3'; fi
+    says 'replay --recorded kept/real/wrong-seed-1/'
+    [[ -s kept/real/wrong-seed-1/1.log && -d kept/real/wrong-seed-1/1.recording ]] || fail "nothing is kept"
+    scenario late 'servers: 1' 'step { when { operations_ok: 50 } within: "1ms" }'
+    ends 2 late.textproto && says 'too slow or too busy'
+}
+
+# in_background SCENARIO: sets `run`.
+in_background() {
+    "$program" run --real --dir "$folder/work" "$1.textproto" >out 2>err &
+    run=$!
+}
+ended() {
+    local code=0
+    wait "$run" || code=$?
+    [[ $code == "$1" ]] || fail "exit code $code instead of $1"
+}
+
+disturbances() {
+    rm -rf work
+    scenario calm 'step { when { one_leader: true } mark {} }' 'step { after: "100s" wait {} }'
+    for signal in ABRT:1 KILL:2; do
+        in_background calm
+        await "a leader" all_are_up
+        kill "-${signal%:*}" "$(servers | head -1)"
+        ended "${signal#*:}" && says 'server [123] was ended by signal'
+        rm -rf work
+    done
+    scenario paused 'step { pause { target { servers: 1 } } }' 'step { after: "100s" wait {} }'
+    for signal in TERM:143 KILL:137; do
+        in_background paused
+        await "a paused server" one_is_paused
+        kill "-${signal%:*}" "$run"
+        ended "${signal#*:}"
+        await "the end of all servers" none_is_left
+    done
+}
+
+ulimit -c 0
+refusals
+faults
+verdicts
+disturbances
+judged 0 "$library/partitions/minority_with_leader.textproto" "$library/persistence/term_survives_restart.textproto" || true
