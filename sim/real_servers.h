@@ -13,6 +13,8 @@
 
 namespace wavetank {
 
+inline constexpr const char* kMachineMayBeSlow = "this machine may be too slow or too busy";
+
 class RealServers {
  public:
     virtual ~RealServers() = default;

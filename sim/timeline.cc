@@ -65,6 +65,33 @@ std::string answer_words(const Expect& question, const Questions& cluster,
     return fmt::format("{}, and {} more", words, told.size() - kServersToldMax);
 }
 
+// True for a state that a cluster usually leaves within a round trip.
+bool is_fleeting(const Expect& question) {
+    if (question.of) {
+        const bool is_state = question.of->kind == ServerQuestion::Kind::Is;
+        return is_state && question.of->state == ServerState::Candidate;
+    }
+    switch (question.metric) {
+        case Metric::Joint:
+        case Metric::Behind:
+        case Metric::Learners:  // while they catch up to become voters
+            return question.min > 0;
+        case Metric::Leaders:
+            return question.min > 1;
+        default:
+            return false;
+    }
+}
+
+// For a count that a faster machine would have reached.
+const char* excuse_of_speed(const Expect& question, uint64_t value) {
+    constexpr uint64_t kSlowerMax = 10;
+    const bool is_work =
+        question.metric == Metric::OperationsOk || question.metric == Metric::Commit;
+    const bool is_near = value > 0 && value < question.min && value >= question.min / kSlowerMax;
+    return is_work && is_near ? kMachineMayBeSlow : "";
+}
+
 // How the message of another step refers to this one.
 std::string reference_to(const Step& step) {
     const bool has_own_label = step.written && !step.written->label.empty();
@@ -123,7 +150,10 @@ bool Timeline::due(const Step& step) {
     if (parts_.world.now() >= limit) {
         const std::string demand =
             fmt::format("waited {} for {}", to_string(step.within), question_words(*step.when));
-        fail(step, failure_of(demand, *step.when, parts_.questions, servers_));
+        Failure failure = failure_of(demand, *step.when, parts_.questions, servers_);
+        if (is_fleeting(*step.when))
+            failure.excuse = "real servers may pass this state between two looks";
+        fail(step, failure);
         leave_out_the_rest();  // they would make no sense
         return false;
     }
@@ -141,11 +171,10 @@ bool Timeline::condition_is_true(const Step& step) {
     if (!is_true(question, parts_.questions, servers_)) return false;
     const Duration waited = parts_.world.now() - condition_since_;
     if (waited <= step.within) return true;
-    parts_.findings.unknown(
-        "timeline", labelled(step, fmt::format("waited {} for {}, and {} are allowed; this machine "
-                                               "may be too slow or too busy",
-                                               rounded(waited), question_words(question),
-                                               to_string(step.within))));
+    parts_.findings.unknown("timeline",
+                            labelled(step, fmt::format("waited {} for {}, and {} are allowed; {}",
+                                                       rounded(waited), question_words(question),
+                                                       to_string(step.within), kMachineMayBeSlow)));
     return true;
 }
 
@@ -175,6 +204,7 @@ Timeline::Failure Timeline::failure_of(const std::string& demand, const Expect& 
     if (!question.of) {
         const uint64_t value = cluster.answer(question.metric, question.since_mark);
         failed.too_high = value > question.max;
+        failure.excuse = excuse_of_speed(question, value);
         advice = advice_on(question, value, parts_.world);
         if (question.metric == Metric::Behind && failed.too_high) {
             for (const ServerId id : cluster.behind()) failed.servers.push_back(id.value() - 1);
@@ -421,7 +451,8 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
         labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));
     if (parts_.world.tracing()) parts_.world.trace({TraceKind::Check, {}, {}}, "fails: " + message);
     parts_.findings.now(moment().event, moment().at);
-    const std::string excuse = parts_.real != nullptr ? parts_.real->excuse() : "";
+    std::string excuse = parts_.real != nullptr ? failure.excuse : "";
+    if (parts_.real != nullptr && excuse.empty()) excuse = parts_.real->excuse();
     if (!excuse.empty()) {
         parts_.findings.unknown("timeline", message + "; " + excuse);
         if (!first_failure_) first_failure_ = failure;

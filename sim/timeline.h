@@ -71,6 +71,7 @@ class Timeline {
         std::string fact;
         std::string reason = {};
         std::string signature = {};  // empty: the fact
+        std::string excuse = {};     // why it does not count for real servers; empty: it does
     };
 
     bool due(const Step& step);

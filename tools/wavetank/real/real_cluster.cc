@@ -174,13 +174,13 @@ void RealCluster::await_event(bool closely) {
 }
 
 std::string RealCluster::excuse() const {
-    constexpr const char* kBusy = "this machine may be too slow or too busy";
     const Duration harmful = std::min(election_timeout_ / 3, kHarmfulDelay);
     if (longest_.time >= harmful) {
-        return fmt::format("{}: {} was {} late", kBusy, longest_.what, rounded(longest_.time));
+        return fmt::format("{}: {} was {} late", kMachineMayBeSlow, longest_.what,
+                           rounded(longest_.time));
     }
     if (longest_start_ >= harmful) {
-        return fmt::format("{}: starting or stopping servers took {}", kBusy,
+        return fmt::format("{}: starting or stopping servers took {}", kMachineMayBeSlow,
                            rounded(longest_start_));
     }
     if (last_request_ && world_->now() < *last_request_ + kTooSoon) {

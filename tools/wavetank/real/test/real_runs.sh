@@ -56,12 +56,18 @@ refusals() {
     scenario some/counts 'step { expect { metric: MESSAGES max: 5 } }'
     scenario some/rots 'disk { storage: SQLITE }' 'nemesis { crash: 1' 'rot_disk: 1 }'
     scenario some/long 'step { after: "1h" wait {} }'
-    ends 64 some/lossy.textproto && says 'lost \(line 6\)'
-    ends 64 some/clock.textproto && says 'simulated clock \(line 5\)'
-    ends 64 some/counts.textproto && says 'messages between servers \(line 4\)'
-    ends 64 some/rots.textproto && says 'rot_disk \(line 6\)'
-    ends 64 some/long.textproto && says '--timeout allows'
-    ends 64 some && says 'nothing can run here'
+    ends 64 some/lossy.textproto
+    says 'lost \(line 6\)'
+    ends 64 some/clock.textproto
+    says 'simulated clock \(line 5\)'
+    ends 64 some/counts.textproto
+    says 'messages between servers \(line 4\)'
+    ends 64 some/rots.textproto
+    says 'rot_disk \(line 6\)'
+    ends 64 some/long.textproto
+    says '--timeout allows'
+    ends 64 some
+    says 'nothing can run here'
     ends 64 --swarm
     scenario some/calm 'servers: 1' 'step { when { operations_ok: 5 } }'
     ends 64 some/calm.textproto some/clock.textproto
@@ -99,7 +105,15 @@ verdicts() {
     says 'replay --recorded kept/real/wrong-seed-1/'
     [[ -s kept/real/wrong-seed-1/1.log && -d kept/real/wrong-seed-1/1.recording ]] || fail "nothing is kept"
     scenario late 'servers: 1' 'step { when { operations_ok: 50 } within: "1ms" }'
-    ends 2 late.textproto && says 'too slow or too busy'
+    ends 2 late.textproto
+    says 'too slow or too busy'
+    scenario few 'servers: 1' 'clients { count: 1 operations_max: 5 }' \
+        'step { when { operations_ok: 5 } expect { operations_ok: 20 } }'
+    ends 2 few.textproto
+    says 'it is 5;.* too slow or too busy'
+    scenario fleeting 'servers: 1' 'step { when { joint: true } within: "1ms" }'
+    ends 2 fleeting.textproto
+    says 'between two looks'
 }
 
 # in_background SCENARIO: sets `run`.
@@ -120,7 +134,8 @@ disturbances() {
         in_background calm
         await "a leader" all_are_up
         kill "-${signal%:*}" "$(servers | head -1)"
-        ended "${signal#*:}" && says 'server [123] was ended by signal'
+        ended "${signal#*:}"
+        says 'server [123] was ended by signal'
         rm -rf work
     done
     scenario paused 'step { pause { target { servers: 1 } } }' 'step { after: "100s" wait {} }'
