@@ -247,5 +247,27 @@ TEST(CutsTest, GroupsAreLinks) {
                                                         {ServerId(3), ServerId(1)}}));
 }
 
+TEST_F(RelayTest, NoBytesOvertakeThoseOfADelayThatHasEnded) {
+    const Socket client = Socket::connected(port_);
+    const Socket server = server_.accept();
+    tell(kOrderDelay + "\n" + to_string(Delays{{kForth, {seconds(3600)}}}), {});
+    client.say("a");
+    server.say("back");
+    EXPECT_EQ(client.hear(4), "back");
+    tell(kOrderDelay + "\n", {});
+    client.say("b");
+    server.say("more");
+    EXPECT_EQ(client.hear(4), "more");
+    EXPECT_TRUE(server.nothing_to_hear());
+}
+
+TEST(Delays, ComeBackFromText) {
+    const Delays delays = {{kForth, {milliseconds(1), seconds(2)}}, {kBack, {Duration()}}};
+    EXPECT_TRUE(parse_delays(to_string(delays)).value() == delays);
+    for (const char* wrong : {"1 2", "1 2 -5", "1 2 5ms", "0 2 5", "1 2 99999999999999999"}) {
+        EXPECT_FALSE(parse_delays(wrong).ok()) << wrong;
+    }
+}
+
 }  // namespace
 }  // namespace wavetank
