@@ -77,7 +77,7 @@ void take_usage(const Consumption& before, const Consumption& after, ThroughputS
     const ProcessorTimes during{.busy = after.machine->busy - before.machine->busy,
                                 .stolen = after.machine->stolen - before.machine->stolen};
     sample->steal_percent = steal_percent(during, nanoseconds(span));
-    if (!sample->server_cpu) return;
+    if (!sample->server_cpu || after.servers.elsewhere) return;
     const Duration others = during.busy - *sample->server_cpu - sample->client_cpu;
     // Ticks are coarse, so the sum may be a little above what there is.
     const int64_t percent = std::clamp<int64_t>(others.nanos * 100 / available, 0, 100);

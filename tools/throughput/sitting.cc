@@ -38,6 +38,13 @@ std::string lengths_text(const Plan& plan) {
     return has_timed_table(plan) ? counted + "; in tables without a number, " + timed : counted;
 }
 
+std::string place_text(const SittingSetup& setup) {
+    if (setup.local) return "processes of this machine, over loopback";
+    if (setup.hosts.empty()) return "on other machines, or started before";
+    return fmt::format("on {}, in turn; a larger cluster has several on a host",
+                       counted(setup.hosts.size(), "host", "hosts"));
+}
+
 Result<ThroughputSession> head_of(const SittingSetup& setup) {
     const Plan& plan = setup.plan;
     const bool open_loop = std::any_of(plan.tables.begin(), plan.tables.end(),
@@ -45,15 +52,17 @@ Result<ThroughputSession> head_of(const SittingSetup& setup) {
     ThroughputSession session{
         .started = now_utc(), .references = plan.references, .bars = plan.bars};
     session.conditions.emplace_back("build", to_string(setup.build));
-    for (auto& condition : machine_conditions()) session.conditions.push_back(condition);
+    session.conditions.insert(session.conditions.end(), setup.hosts.begin(), setup.hosts.end());
+    for (const auto& [name, text] : machine_conditions()) {
+        session.conditions.emplace_back((setup.hosts.empty() ? "" : "load generator's ") + name,
+                                        text);
+    }
     if (setup.local) {
         const Result<std::string> disk = disk_condition(setup.directory);
         if (!disk.ok()) return disk.error();
         session.conditions.emplace_back("disk", disk.value());
     }
-    session.conditions.emplace_back("servers", setup.local
-                                                   ? "processes of this machine, over loopback"
-                                                   : "on other machines, or started before");
+    session.conditions.emplace_back("servers", place_text(setup));
     session.conditions.emplace_back(
         "method",
         fmt::format("{}; latencies from {}", lengths_text(plan),

@@ -17,6 +17,8 @@
 
 namespace wavetank::bench {
 
+using Conditions = decltype(ThroughputSession::conditions);
+
 struct SittingSetup {
     Plan plan;
     std::vector<SystemUnderLoad*> systems;  // at least one
@@ -29,6 +31,8 @@ struct SittingSetup {
     // If set, each cell also gets this sample, after all measurements. `predictor` says how.
     std::function<ThroughputSample(const ThroughputCell&)> predict = {};
     std::string predictor = {};
+    // The hardware of the hosts on which the servers are started, in their order. Not with `local`.
+    Conditions hosts = {};
 };
 
 // Returns all results. Returns an error if the run could not begin or continue. The result file

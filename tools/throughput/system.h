@@ -21,6 +21,7 @@ struct Usage {
     std::optional<uint64_t> commits;
     std::optional<Duration> server_cpu;
     std::optional<uint64_t> memory_peak_bytes;
+    bool elsewhere = false;  // the servers do not use the processors of this machine
 };
 
 class SystemUnderLoad {

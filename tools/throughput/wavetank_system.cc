@@ -61,15 +61,18 @@ void ask_disks(const LoadTarget& target, Usage* usage) {
 
 }  // namespace
 
-std::string LocalWavetank::description() const {
+std::string description_of(const LocalWavetank::Setup& setup, bool tls) {
     return fmt::format(
         "{} in sessions of their own, SQLite pages of {} bytes, {}{}{}otherwise the defaults",
-        kind_of_load(setup_.examples), setup_.page_bytes,
-        setup_.log_files ? "" : "the log in the database, ",
-        setup_.tls.empty() ? "" : "mutual TLS 1.3, ",
-        setup_.delay == Duration{}
+        kind_of_load(setup.examples), setup.page_bytes,
+        setup.log_files ? "" : "the log in the database, ", tls ? "mutual TLS 1.3, " : "",
+        setup.delay == Duration{}
             ? ""
-            : "a delay of " + to_string(setup_.delay) + " each way between servers, ");
+            : "a delay of " + to_string(setup.delay) + " each way between servers, ");
+}
+
+std::string LocalWavetank::description() const {
+    return description_of(setup_, !setup_.tls.empty());
 }
 
 std::optional<Error> LocalWavetank::start(uint32_t servers) {

@@ -50,6 +50,9 @@ class LocalWavetank : public SystemUnderLoad {
     LoadTarget target_;
 };
 
+// The load and the settings of such servers, for the conditions.
+std::string description_of(const LocalWavetank::Setup& setup, bool tls);
+
 // A cluster that already runs. It is not started or stopped, and keeps its data between
 // measurements.
 class DeployedWavetank : public SystemUnderLoad {

@@ -64,6 +64,16 @@ TEST(Runner, OnlyTheMeasuredTimeIsCounted) {
     EXPECT_EQ(sample.problem, "");
 }
 
+TEST(Runner, TimeOfServersElsewhereIsNotTakenFromThisMachine) {
+    Sitting sitting;
+    sitting.second.elsewhere = true;
+    EXPECT_FALSE(sitting.run(plan_of({3}, {200}), true));
+    ASSERT_EQ(sitting.samples.size(), 2u);
+    EXPECT_TRUE(sitting.samples[0].others_percent.has_value());
+    EXPECT_FALSE(sitting.samples[1].others_percent.has_value());
+    EXPECT_EQ(sitting.samples[1].server_cpu, microseconds(100));
+}
+
 TEST(Runner, SystemsTakeTurnsAndRepeatsLieApart) {
     Sitting sitting;
     Plan plan = plan_of({3}, {4, 200});

@@ -24,6 +24,7 @@ class ScriptedSystem : public SystemUnderLoad {
     std::optional<Error> start(uint32_t servers) override {
         calls_->push_back(fmt::format("{} start {}", name_, servers));
         usage_ = {};
+        usage_.elsewhere = elsewhere;
         usage_.syncs = 0;
         usage_.server_cpu = Duration{};
         if (servers == refused_size) return Error{"no leader"};
@@ -51,6 +52,7 @@ class ScriptedSystem : public SystemUnderLoad {
     }
     void stop() override { calls_->push_back(name_ + " stop"); }
 
+    bool elsewhere = false;
     uint32_t refused_size = 0;
     uint64_t broken_payload = 0;
 
