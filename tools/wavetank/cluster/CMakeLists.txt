@@ -6,12 +6,25 @@ wavetank_layer(NAME tools/wavetank/cluster
             command_guard.cc server_log.cc
             join.cc joined_server.cc roster_client.cc roster_files.cc roster_keeper.cc
             backup_command.cc data_copy.cc no_leader.cc recover_command.cc restore_command.cc server_store.cc
+            certificates.cc cluster_files.cc host_agent.cc host_channel.cc host_group.cc hosted_cluster.cc
+            program_copy.cc ssh_host.cc this_machine.cc
     DEPS core/backup core/base core/client core/config core/discovery core/env core/http core/application core/applications/election core/applications/key_value core/server core/storage core/tcp
          core/tcp/client core/tls tools/relay tools/wavetank/base
-    LIBS fmt::fmt)
+    LIBS OpenSSL::SSL fmt::fmt)
 
 # The tests with real servers run the smallest program that has them.
 if(wavetank_IS_TOP_LEVEL)
     add_dependencies(tools_wavetank_cluster_test wavetank_server)
     target_compile_definitions(tools_wavetank_cluster_test PRIVATE WAVETANK_STUB="$<TARGET_FILE:wavetank_server>")
+
+    # Real sshd in network namespaces. The program is wavetank_server with one more command.
+    add_executable(hosted_cluster_user test/hosted_cluster_user.cc)
+    target_link_libraries(hosted_cluster_user PRIVATE wavetank_tools_wavetank_cluster)
+    target_compile_options(hosted_cluster_user PRIVATE -O0)
+    foreach(part cluster refusals temporary bench silent_link)
+        add_test(NAME hosts_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/hosts_test.sh ${part}
+                 $<TARGET_FILE:wavetank> $<TARGET_FILE:hosted_cluster_user>)
+        set_tests_properties(hosts_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+    endforeach()
+    set_tests_properties(hosts_silent_link PROPERTIES LABELS slow)
 endif()

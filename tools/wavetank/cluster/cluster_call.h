@@ -1,5 +1,5 @@
 // The arguments for the subcommands of `wavetank cluster`, and the subcommands that deal with
-// links.
+// links and files.
 #pragma once
 
 #include <string>
@@ -15,6 +15,7 @@ struct ClusterCall {
     std::string directory;
     std::vector<std::string> words;  // after the verb
     std::vector<ServerId> servers;   // servers named by these words; all if none is named
+    bool for_all = false;  // these were all servers of the file, before hosts were found missing
     LocalCluster::Size size;
     Duration timeout = seconds(20);
     bool cuttable = false;
@@ -23,6 +24,7 @@ struct ClusterCall {
     std::string while_leading = {};
     Cut how = Cut::Drop;
     std::string restore = {};  // a backup
+    std::string data = {};     // the folder on the hosts
 };
 
 // Prints the reason and returns the exit code.
@@ -36,5 +38,9 @@ int heal(const Program& program, const ClusterCall& call, const LocalCluster& cl
 // Runs the relay until a signal arrives.
 int run_relay(const Program& program, const ClusterCall& call, const LocalCluster& cluster);
 void show_cuts(const Program& program, const LocalCluster& cluster);
+
+int print_logs(const Program& program, const ClusterCall& call, const LocalCluster& cluster);
+// Removes the files of a stopped cluster from its hosts.
+int remove_files(const Program& program, const ClusterCall& call, const LocalCluster& cluster);
 
 }  // namespace wavetank

@@ -1,4 +1,4 @@
-// `wavetank cluster`: a cluster of processes on this machine, to try things out.
+// `wavetank cluster`: a cluster of processes on this machine, or on hosts that ssh reaches.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,6 +12,7 @@
 #include "tools/wavetank/cluster/client_operators.h"
 #include "tools/wavetank/cluster/cluster_call.h"
 #include "tools/wavetank/cluster/commands.h"
+#include "tools/wavetank/cluster/host_agent.h"
 #include "tools/wavetank/cluster/network_clusters.h"
 #include "tools/wavetank/cluster/roster_client.h"
 
@@ -20,16 +21,16 @@ namespace {
 
 constexpr const char* kClusterHelp = R"(usage: wavetank cluster VERB --dir DIR [ID...] [OPTIONS]
 
-Runs a cluster of server processes on this machine, with all files in DIR. The
-servers keep running when this command ends. Without ID it is for all servers.
+Runs server processes on this machine or, with --hosts, on hosts that ssh
+reaches. They keep running when this command ends. Without ID it is for all.
 
   start       start the servers; make the cluster first if DIR has none
   stop, kill  stop servers gracefully, or at once (kill -9)
-  pause, resume
-              freeze processes (SIGSTOP), and let them continue
+  pause, resume  freeze processes (SIGSTOP), and let them continue
   partition   cut the links between groups of servers, such as 1,2 3,4,5
   heal        restore all links
   status      show processes, roles, HTTP addresses and cut links
+  logs        print the logs of the servers
   find, ping  without --dir: look for clusters on the local network
 
 examples:
@@ -37,20 +38,25 @@ examples:
   wavetank client --cluster /tmp/five/cluster.textproto status
   wavetank cluster kill --dir /tmp/five leader
   wavetank cluster partition --dir /tmp/five leader
-  wavetank cluster stop --dir /tmp/five
+  wavetank cluster start --dir far --hosts db1,db2,db3
 )";
 
 constexpr const char* kMoreClusterHelp = R"(
 more verbs:
   reload         make servers read the cluster's file again (SIGHUP), for new
                  servers and new addresses
+  remove         remove the files of a stopped cluster from its hosts
   find           list the clusters that are announced on the local network
   find NAME      print the file of this cluster, with the servers' addresses
   ping [NAME...] send a ping to the first cluster; each cluster replies, and
                  passes it on to another one that it knows, until all have it
 
 options of start:
-  --servers N    size of a new cluster; default 3
+  --hosts LIST   for a new cluster: its hosts, as for ssh (db1,alice@db2). The
+                 servers go round them. db1=10.0.0.1 gives the address at which
+                 clients and servers reach a host; default: the one of ssh
+  --data DIR     with --hosts: the folder there; default ~/.wavetank
+  --servers N    size of a new cluster; default 3, or one for each host
   --port P       port of the first server of a new cluster; the others follow;
                  default 7001. Each server answers HTTP at its port + 100
   --tls DIR      for a new cluster: use mutual TLS 1.3 with the certificates in
@@ -72,7 +78,7 @@ options of start:
   --while-leading COMMAND
                  these servers run a shell command while they lead (see
                  'wavetank serve --help=all')
-  --timeout T    how long start and stop wait; default 20s
+  --timeout T    how long to wait for servers, and for each login; default 20s
 
 options of partition:
   --one-way      cut only what the first group sends to the others
@@ -83,6 +89,12 @@ options of partition:
 Servers in no group keep all their links: after 'partition 1,2 4,5', server 3
 connects both groups. A single group is cut off from all others. `leader` is the
 present leader. Clients still reach all servers. Cuts add up until 'heal'.
+
+With --hosts, this program is copied there, and needs its libraries there, too.
+ssh must log in without a question. The servers use TLS with new certificates in
+DIR/tls, and answer no HTTP, unless --tls is given. DIR remembers the hosts for
+the other verbs. If a host cannot be reached, they go on with the others, and
+end with 1. See docs/real-hosts.md.
 
 To add server 4, append this line to DIR/cluster.textproto, with a free port:
   servers { id: 4 host: "127.0.0.1" port: 7004 role: SPARE }
@@ -127,6 +139,10 @@ int restore_each(const Program& program, const ClusterCall& call, const LocalClu
     });
     for (const ServerId id : call.servers) {
         if (cluster.deployment().find(id)->role == DeployedRole::Spare) continue;
+        if (cluster.on_hosts() && cluster.was_started(id)) {
+            return not_done(program, Error{cluster.name_of_server(id) +
+                                           " was started before; --restore is for a new cluster"});
+        }
         const int code =
             run_command(own == program.commands.end() ? kRestoreCommand : **own, program,
                         {"--cluster", cluster.file(), "--id", std::to_string(id.value()), "--data",
@@ -171,7 +187,7 @@ int send_signal(const Program& program, const ClusterCall& call, const LocalClus
     for (const ServerId id : call.servers) {
         if (cluster.process(id).signal(signal)) continue;
         // A call for all servers only means those that are running.
-        if (means_all(call, cluster)) continue;
+        if (call.for_all) continue;
         code = not_done(program, Error{fmt::format("server {} does not run", id.value())});
     }
     return code;
@@ -186,11 +202,19 @@ int end(const Program& program, const ClusterCall& call, const LocalCluster& clu
         return not_done(program, Error{fmt::format("server {} still runs after {}", id.value(),
                                                    to_string(call.timeout))});
     }
-    if (means_all(call, cluster)) {
-        cluster.relay().signal(SIGKILL);  // it has no data to save
-        cluster.relay().await_end(call.timeout);
+    if (!call.for_all) return code;
+    for (const KeptProcess& relay : cluster.relays()) {
+        relay.signal(SIGKILL);  // it has no data to save
+        relay.await_end(call.timeout);
     }
     return code;
+}
+
+int reload(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
+    for (const ServerId id : call.servers) {
+        if (const auto problem = cluster.send_files(id)) return not_done(program, *problem);
+    }
+    return send_signal(program, call, cluster, SIGHUP);
 }
 
 int pause(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
@@ -204,24 +228,29 @@ int pause(const Program& program, const ClusterCall& call, const LocalCluster& c
 }
 
 std::string process_of(const KeptProcess& kept) {
-    const auto process = kept.find();
-    if (!process) return "not running";
-    return fmt::format("{}{}", *process, kept.paused() ? " (paused)" : "");
+    const Result<ProcessState> state = kept.look();
+    if (!state.ok()) return "unknown";
+    if (state.value().id == 0) return "not running";
+    return fmt::format("{}{}", state.value().id, state.value().paused ? " (paused)" : "");
 }
 
 int status(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
     std::vector<std::vector<std::string>> rows = {{"server", "process", "HTTP", "log file"}};
+    if (cluster.on_hosts()) rows[0].insert(rows[0].begin() + 1, "host");
+    const auto add = [&](const std::string& name, const KeptProcess& kept,
+                         const std::string& http) {
+        rows.push_back({name, process_of(kept), http, kept.look().ok() ? kept.log : ""});
+        if (cluster.on_hosts()) rows.back().insert(rows.back().begin() + 1, kept.host->name());
+    };
     for (const ServerId id : cluster.servers()) {
-        const KeptProcess kept = cluster.process(id);
         const DeployedServer& server = *cluster.deployment().find(id);
-        rows.push_back({fmt::to_string(id.value()), process_of(kept),
-                        server.http_port == 0
-                            ? ""
-                            : "http://" + to_string(Address{server.host, server.http_port}),
-                        kept.log});
+        // With TLS, a gateway answers only on its own host.
+        const Address http{cluster.on_hosts() ? "127.0.0.1" : server.host, server.http_port};
+        add(fmt::to_string(id.value()), cluster.process(id),
+            http.port == 0 ? "" : "http://" + to_string(http));
     }
     if (cluster.cuttable()) {
-        rows.push_back({"relay", process_of(cluster.relay()), "", cluster.relay().log});
+        for (const KeptProcess& relay : cluster.relays()) add("relay", relay, "");
     }
     for (const std::string& line : table_lines(rows)) program.out << line << "\n";
     for (const ServerId id : cluster.left_over()) {
@@ -259,10 +288,9 @@ constexpr Verb kVerbs[] = {
          return send_signal(program, call, cluster, SIGCONT);
      },
      true},
-    {"reload",
-     [](const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
-         return send_signal(program, call, cluster, SIGHUP);
-     }},
+    {"reload", reload},
+    {"logs", print_logs, true},
+    {"remove", remove_files, true},
     {"partition", partition},
     {"heal", heal},
     {"status", status},
@@ -290,6 +318,14 @@ Error unknown_verb(const std::string& word) {
 Result<ClusterCall> read_cluster_call(const Arguments& given) {
     ClusterCall call{.directory = given.text("dir"), .size = {.http = true}};
     if (call.directory.empty()) return Error{"--dir is missing"};
+    if (given.has("hosts")) {
+        const Result<std::vector<std::string>> hosts = read_hosts(given.text("hosts"));
+        if (!hosts.ok()) return hosts.error();
+        call.size.hosts = hosts.value();
+        call.size.servers = static_cast<uint32_t>(hosts.value().size());
+    }
+    call.data = given.text("data");
+    if (given.has("data") && !given.has("hosts")) return Error{"--data needs --hosts"};
     if (auto error =
             read_option(given, "servers", &call.size.servers, {.min = 1, .max = kLocalServersMax}))
         return *error;
@@ -340,6 +376,12 @@ std::optional<Error> read_servers(const LocalCluster& cluster, const Verb& verb,
 // An error if the options ask for a new cluster of some size, but there is a cluster already.
 std::optional<Error> check_size(const Arguments& given, const ClusterCall& call,
                                 const LocalCluster& cluster) {
+    if (given.has("hosts") &&
+        !cluster.hosts().matches({.hosts = call.size.hosts, .data = call.data})) {
+        return Error{fmt::format(
+            "{} holds a cluster already, {}; --hosts and --data are for a new one", call.directory,
+            cluster.on_hosts() ? "in another place" : "on this machine")};
+    }
     const std::vector<DeployedServer>& servers = cluster.deployment().servers;
     const bool same =
         (!given.has("servers") || servers.size() == call.size.servers) &&
@@ -352,16 +394,27 @@ std::optional<Error> check_size(const Arguments& given, const ClusterCall& call,
                     call.directory, servers.size(), servers.front().port)};
 }
 
+Result<LocalCluster> create_cluster(const ClusterCall& call) {
+    if (call.size.hosts.empty()) return LocalCluster::create(call.directory, call.size);
+    const Result<Deployment> deployment = LocalCluster::new_deployment(call.size);
+    if (!deployment.ok()) return deployment.error();
+    const Result<HostGroup> hosts =
+        HostGroup::reach({.hosts = call.size.hosts, .data = call.data, .patience = call.timeout});
+    if (!hosts.ok()) return hosts.error();
+    return LocalCluster::create_in(hosts.value(), call.directory, deployment.value(),
+                                   LocalCluster::Ports::AsGiven);
+}
+
 Result<LocalCluster> find_cluster(const Program& program, const Verb& verb, const ClusterCall& call,
                                   const Arguments& given) {
     const bool there = std::filesystem::exists(LocalCluster::file_in(call.directory));
     if (!call.size.tls.empty() && (there || verb.run != start)) {
         return Error{"--tls is for a new cluster; one that is there has it in its file, or not"};
     }
-    if (!there && verb.run == start) return LocalCluster::create(call.directory, call.size);
-    Result<LocalCluster> cluster = LocalCluster::open(call.directory);
+    if (!there && verb.run == start) return create_cluster(call);
+    Result<LocalCluster> cluster = LocalCluster::open(call.directory, call.timeout);
     if (!cluster.ok()) {
-        auto processes = LocalCluster::of_processes(call.directory);
+        auto processes = LocalCluster::of_processes(call.directory, call.timeout);
         if (!verb.needs_no_file || !processes) return cluster;
         program.err << fmt::format("{}\nwarning: going on with the process ids in {}\n",
                                    cluster.error().message, call.directory);
@@ -374,15 +427,38 @@ Result<LocalCluster> find_cluster(const Program& program, const Verb& verb, cons
     return cluster;
 }
 
+// Does the verb for the servers whose hosts answer, and names the other hosts.
+int run_where_reached(const Program& program, const Verb& verb, ClusterCall call,
+                      const LocalCluster& cluster) {
+    call.for_all = means_all(call, cluster);
+    // These name the hosts of their relays themselves.
+    if (verb.run == partition || verb.run == heal) return verb.run(program, call, cluster);
+    const std::optional<Error> unreached = cluster.check_hosts(call.servers);
+    if (unreached) {
+        not_done(program, *unreached);
+        std::erase_if(call.servers, [&](ServerId id) { return cluster.check_hosts({id}); });
+        if (verb.run == remove_files || (call.servers.empty() && verb.run != status)) {
+            return kExitFailed;
+        }
+    }
+    const int code = verb.run(program, call, cluster);
+    if (const auto lost = cluster.check_hosts(call.servers)) return not_done(program, *lost);
+    return unreached ? kExitFailed : code;
+}
+
 Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     if (arguments.words.empty()) return Error{"which verb? For example: start, status or stop"};
     if (is_network_verb(arguments.words.front())) return run_network_verb(program, arguments);
+    if (arguments.words.front() == kAgentVerb) return run_agent();
+    if (arguments.words.front() == kHostRelayVerb) return run_host_relay(arguments);
     const Verb* verb = find_verb(arguments.words.front());
     if (verb == nullptr) return unknown_verb(arguments.words.front());
     Result<ClusterCall> call = read_cluster_call(arguments);
     if (!call.ok()) return call.error();
     const bool is_new = !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
     const Result<LocalCluster> cluster = find_cluster(program, *verb, call.value(), arguments);
+    const bool made_on_hosts = is_new && verb->run == start && arguments.has("hosts");
+    if (!cluster.ok() && made_on_hosts) return not_done(program, cluster.error());
     if (!cluster.ok()) return cluster.error();
     for (const std::string& notice : cluster.value().deployment().notices) {
         program.err << notice << "\n";
@@ -396,12 +472,14 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
                                        call.value().servers[i].value());
         }
     }
-    const int code = verb->run(program, call.value(), cluster.value());
+    const int code = run_where_reached(program, *verb, call.value(), cluster.value());
     // A backup was refused. Without the new file, the corrected command can make another one.
-    std::error_code ignored;
-    if (is_new && code != kExitPassed && !call.value().restore.empty() &&
-        !std::filesystem::exists(cluster.value().data_of(call.value().servers.front()))) {
-        std::filesystem::remove(cluster.value().file(), ignored);
+    if (is_new && code != kExitPassed && !call.value().restore.empty()) {
+        const ServerId first = call.value().servers.front();
+        if (!std::filesystem::exists(cluster.value().data_of(first)) &&
+            !cluster.value().was_started(first)) {
+            cluster.value().undo_creation();
+        }
     }
     return code;
 }
@@ -409,11 +487,11 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
 }  // namespace
 
 const Subcommand kClusterCommand{.name = "cluster",
-                                 .summary = "start and stop a real cluster on this machine",
+                                 .summary = "start and stop a real cluster, here or on hosts",
                                  .options =
                                      "dir= restore= servers= port= timeout= how= tls= "
                                      "while-leading= announce= cuttable join one-way "
-                                     "spread",
+                                     "spread hosts= data=",
                                  .run = run_cluster,
                                  .help = kClusterHelp,
                                  .more_help = [] { return std::string(kMoreClusterHelp); }};

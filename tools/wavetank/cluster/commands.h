@@ -15,7 +15,7 @@ struct Deployment;
 
 extern const Subcommand kServeCommand;    // runs one server of a real cluster
 extern const Subcommand kClientCommand;   // executes one operation on a real cluster
-extern const Subcommand kClusterCommand;  // a cluster of processes on this machine
+extern const Subcommand kClusterCommand;  // a cluster of processes, here or on hosts
 extern const Subcommand kInspectCommand;  // shows and verifies what is on a server's disk
 extern const Subcommand kBackupCommand;   // these three: see backups.h
 extern const Subcommand kRestoreCommand;

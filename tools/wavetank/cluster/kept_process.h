@@ -1,11 +1,15 @@
 // KeptProcess: a program that continues when this one ends. A file stores its process id. To check
 // whether the process is still running, /proc is read as well: the file may be old, and another
 // process may have the same id now.
+//
+// On a host that cannot be reached, no process is found, and all are gone. Only `look` tells the
+// difference.
 #pragma once
 
 #include <sys/types.h>
 
 #include <chrono>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -28,16 +32,31 @@ class Deadline {
     std::chrono::steady_clock::time_point at_;
 };
 
+class ServerHost;  // server_host.h
+std::shared_ptr<ServerHost> this_machine();
+
+struct ProcessState {
+    pid_t id = 0;         // zero: it is not running
+    bool gone = true;     // see KeptProcess::gone
+    bool paused = false;  // all its threads, by SIGSTOP
+    Duration cpu = {};    // user and system time so far
+    uint64_t memory_peak_bytes = 0;
+};
+
 struct KeptProcess {
     std::string pid_file;
     std::string log;   // its output is appended to this file
     std::string mark;  // a word on its command line that no other process has
+    std::shared_ptr<ServerHost> host = this_machine();  // has the process and these files
 
+    Result<ProcessState> look() const;
     // The process id, if the process is running.
     std::optional<pid_t> find() const;
     // Starts `words[0]` in a new session, so that Ctrl-C in our terminal does not reach it.
-    // Requires that the process is not running, and that `mark` is among the words.
-    std::optional<Error> start(const std::vector<std::string>& words) const;
+    // Requires that the process is not running, and that `mark` is among the words. A `tied`
+    // process, which must be no shell, is killed with the calling thread or, on another host, with
+    // the connection.
+    std::optional<Error> start(const std::vector<std::string>& words, bool tied = false) const;
     // Sends the signal. False if the process is not running.
     bool signal(int signal) const;
     // False while the process still holds any resource: ports, locks, files. It may hold them after
@@ -49,10 +68,6 @@ struct KeptProcess {
     bool await_stop(Duration patience) const;
     bool paused() const;  // by SIGSTOP
     std::string end_of_log() const;
-
- private:
-    // The process id in the file; zero if there is none.
-    pid_t noted() const;
 };
 
 }  // namespace wavetank

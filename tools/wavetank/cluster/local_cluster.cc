@@ -2,7 +2,6 @@
 #include "tools/wavetank/cluster/local_cluster.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -21,11 +20,17 @@ namespace {
 
 constexpr Duration kLocalPatience = milliseconds(200);
 
-std::vector<ServerId> servers_with_pid_file(const std::string& directory) {
+// How long to wait for a status. Another host may be far away, so each round waits longer there.
+Duration next_patience(Duration last, bool on_hosts) {
+    return on_hosts ? std::min(last * 2, seconds(2)) : last;
+}
+
+// With hosts, the process ids are not in this directory.
+std::vector<ServerId> started_servers(const std::string& directory, bool on_hosts) {
     std::vector<ServerId> ids;
     std::error_code failure;
     for (const auto& file : std::filesystem::directory_iterator(directory, failure)) {
-        if (file.path().extension() != ".pid") continue;
+        if (file.path().extension() != (on_hosts ? ".host" : ".pid")) continue;
         const auto number =
             read_number("a server", file.path().stem().string(), {.min = 1, .max = UINT32_MAX});
         if (!number.ok()) continue;  // the relay
@@ -85,6 +90,11 @@ std::optional<Error> LocalCluster::check_ports(const Deployment& deployment) {
 Result<LocalCluster> LocalCluster::create(const std::string& directory, const Size& size) {
     const Result<Deployment> deployment = new_deployment(size);
     if (!deployment.ok()) return deployment.error();
+    if (!size.hosts.empty()) {
+        const Result<HostGroup> hosts = HostGroup::reach({.hosts = size.hosts});
+        if (!hosts.ok()) return hosts.error();
+        return create_in(hosts.value(), directory, deployment.value(), Ports::AsGiven);
+    }
     if (auto problem = check_ports(deployment.value())) return *problem;
     return create(directory, deployment.value(), {});
 }
@@ -92,8 +102,16 @@ Result<LocalCluster> LocalCluster::create(const std::string& directory, const Si
 Result<LocalCluster> LocalCluster::create(const std::string& directory,
                                           const Deployment& deployment,
                                           const std::vector<Deployment>& seen) {
+    for (const std::string& file : {file_in(directory), hosts_file_in(directory)}) {
+        if (std::filesystem::exists(file)) return Error{fmt::format("{} exists already", file)};
+    }
+    return write_and_open(directory, deployment, seen);
+}
+
+Result<LocalCluster> LocalCluster::write_and_open(const std::string& directory,
+                                                  const Deployment& deployment,
+                                                  const std::vector<Deployment>& seen) {
     const std::string file = file_in(directory);
-    if (std::filesystem::exists(file)) return Error{fmt::format("{} exists already", file)};
     std::error_code failure;
     std::filesystem::create_directories(directory, failure);
     if (failure) return Error{fmt::format("cannot create {}: {}", directory, failure.message())};
@@ -107,18 +125,33 @@ Result<LocalCluster> LocalCluster::create(const std::string& directory,
     return open(directory);
 }
 
-Result<LocalCluster> LocalCluster::open(const std::string& directory) {
-    Result<Deployed> deployment = load_deployed(file_in(directory));
-    if (!deployment.ok()) return deployment.error();
-    return LocalCluster(std::filesystem::weakly_canonical(directory).string(),
-                        std::move(deployment.value()));
+Result<LocalCluster> LocalCluster::with_its_hosts(const std::string& directory, Deployed deployment,
+                                                  Duration patience) {
+    const std::string absolute = std::filesystem::weakly_canonical(directory);
+    const std::string file = hosts_file_in(directory);
+    const Result<HostGroup> hosts =
+        std::filesystem::exists(file) ? HostGroup::load(file, patience) : HostGroup::here(absolute);
+    if (!hosts.ok()) return hosts.error();
+    return LocalCluster(absolute, std::move(deployment), hosts.value());
 }
 
-std::optional<LocalCluster> LocalCluster::of_processes(const std::string& directory) {
+Result<LocalCluster> LocalCluster::open(const std::string& directory, Duration patience) {
+    Result<Deployed> deployment = load_deployed(file_in(directory));
+    if (!deployment.ok()) return deployment.error();
+    return with_its_hosts(directory, std::move(deployment.value()), patience);
+}
+
+std::optional<LocalCluster> LocalCluster::of_processes(const std::string& directory,
+                                                       Duration patience) {
     Deployed known;
-    for (const ServerId id : servers_with_pid_file(directory)) known.servers.emplace_back().id = id;
+    std::error_code unknown;
+    const bool on_hosts = std::filesystem::exists(hosts_file_in(directory), unknown);
+    for (const ServerId id : started_servers(directory, on_hosts))
+        known.servers.emplace_back().id = id;
     if (known.servers.empty()) return std::nullopt;
-    return LocalCluster(std::filesystem::weakly_canonical(directory).string(), std::move(known));
+    Result<LocalCluster> cluster = with_its_hosts(directory, std::move(known), patience);
+    if (!cluster.ok()) return std::nullopt;
+    return std::move(cluster.value());
 }
 
 std::optional<Error> LocalCluster::renumber(uint64_t number) {
@@ -145,12 +178,25 @@ std::string LocalCluster::place(ServerId id, const char* ending) const {
     return fmt::format("{}/{}{}", directory_, id.value(), ending);
 }
 
+std::string LocalCluster::place_on_host(ServerId id, const char* ending) const {
+    return fmt::format("{}/{}{}", host_of(id)->paths().folder, id.value(), ending);
+}
+
 KeptProcess LocalCluster::process(ServerId id) const {
-    return {.pid_file = place(id, ".pid"), .log = place(id, ".log"), .mark = place(id, "")};
+    const std::string data = place_on_host(id, "");
+    return {.pid_file = data + ".pid", .log = data + ".log", .mark = data, .host = host_of(id)};
+}
+
+std::optional<Error> LocalCluster::remove_data(ServerId id) const {
+    return host_of(id)->remove(place_on_host(id, ""));
+}
+
+bool LocalCluster::was_started(ServerId id) const {
+    return std::filesystem::exists(on_hosts() ? place(id, ".host") : log_of(id));
 }
 
 std::vector<ServerId> LocalCluster::left_over() const {
-    std::vector<ServerId> ids = servers_with_pid_file(directory_);
+    std::vector<ServerId> ids = started_servers(directory_, on_hosts());
     std::erase_if(ids, [&](ServerId id) { return deployment_.find(id) || !process(id).find(); });
     return ids;
 }
@@ -180,72 +226,86 @@ std::optional<Error> LocalCluster::make_database(ServerId id) const {
     return std::nullopt;
 }
 
+Result<std::vector<std::string>> LocalCluster::prepare_here(ServerId id, bool joins) const {
+    if (!joins && !was_started(id)) {
+        if (auto problem = make_database(id)) return *problem;
+    }
+    if (is_loopback(deployment_.find(id)->host)) return std::vector<std::string>();
+    return std::vector<std::string>{"--insecure"};
+}
+
 std::optional<Error> LocalCluster::start(ServerId id, bool joins,
                                          const std::string& while_leading) const {
     const KeptProcess kept = process(id);
     if (const auto running = kept.find()) {
-        return Error{fmt::format("server {} runs already, as process {}", id.value(), *running)};
+        return Error{fmt::format("{} runs already, as process {}", name_of_server(id), *running)};
     }
-    if (!joins && !std::filesystem::exists(kept.log)) {
-        if (auto problem = make_database(id)) return problem;
-    }
-    std::vector<std::string> words = {std::filesystem::read_symlink("/proc/self/exe").string(),
-                                      "serve",
-                                      "--id",
-                                      std::to_string(id.value()),
-                                      "--cluster",
-                                      file_of(id),
-                                      "--data",
-                                      place(id, "")};
+    const auto options = on_hosts() ? prepare_host(id, joins) : prepare_here(id, joins);
+    if (!options.ok()) return options.error();
+    const HostPaths there = kept.host->paths();
+    std::vector<std::string> words = {
+        there.program, "serve",
+        "--id",        std::to_string(id.value()),
+        "--cluster",   there.folder + file_of(id).substr(directory_.size()),
+        "--data",      kept.mark};
     if (joins) words.emplace_back("--join");
-    if (records_) words.insert(words.end(), {"--record", recording_of(id)});
+    if (records_) words.insert(words.end(), {"--record", place_on_host(id, ".recording")});
     if (!while_leading.empty()) words.insert(words.end(), {"--while-leading", while_leading});
-    if (!is_loopback(deployment_.find(id)->host)) words.emplace_back("--insecure");
+    words.insert(words.end(), options.value().begin(), options.value().end());
     if (variables_) {
         const std::vector<std::string> variables = variables_();
         words.insert(words.begin(), variables.begin(), variables.end());
         words.insert(words.begin(), "/usr/bin/env");
     }
-    if (!inside_) return kept.start(words);
-    // If this process ends before setpriv has asked the kernel to end the new process with it, the
-    // shell sees another parent process, and exits.
-    const std::string parent = std::to_string(::getpid());
-    words.insert(words.begin(), {"/usr/bin/setpriv", "--pdeathsig", "KILL", "/bin/sh", "-c",
-                                 "test $PPID = " + parent + " && exec \"$@\"", "sh"});
-    return inside_(id, [&] { return kept.start(words); });
+    if (!inside_) return kept.start(words, hosts_.temporary);
+    return inside_(id, [&] { return kept.start(words, true); });
+}
+
+std::optional<Error> LocalCluster::why_not_running(ServerId id) const {
+    constexpr uint64_t kFreeBytesMin = uint64_t{1} << 20;
+    const KeptProcess kept = process(id);
+    if (kept.find()) return std::nullopt;
+    const Result<uint64_t> room = kept.host->free_bytes();
+    if (!room.ok()) return room.error();
+    // A server on a full disk cannot log that.
+    return Error{fmt::format("{} does not run{}; the end of its log {}:\n{}", name_of_server(id),
+                             room.value() < kFreeBytesMin ? ", and its disk is full" : "", kept.log,
+                             kept.end_of_log())};
 }
 
 std::optional<Error> LocalCluster::await_answer(ServerId id, Duration patience) const {
-    const KeptProcess kept = process(id);
-    for (const Deadline deadline(patience); !deadline.passed();) {
-        if (status_of(deployment_, id, kLocalPatience)) return std::nullopt;
-        if (kept.find()) continue;
-        return Error{fmt::format("server {} does not run; the end of its log {}:\n{}", id.value(),
-                                 kept.log, kept.end_of_log())};
+    Duration each = kLocalPatience;
+    for (const Deadline deadline(patience); !deadline.passed();
+         each = next_patience(each, on_hosts())) {
+        if (status_of(deployment_, id, each)) return std::nullopt;
+        if (auto ended = why_not_running(id)) return ended;
     }
     const DeployedServer& server = *deployment_.find(id);
-    return Error{fmt::format("server {} runs, but does not answer at {} after {}", id.value(),
-                             to_string(Address{server.host, server.port}), to_string(patience))};
+    return Error{fmt::format("{} runs, but does not answer at {} after {}{}", name_of_server(id),
+                             to_string(Address{server.host, server.port}), to_string(patience),
+                             on_hosts() ? "; this machine must reach that port (--hosts "
+                                          "NAME=ADDRESS gives a host another address)"
+                                        : "")};
 }
 
 Result<ServerStatus> LocalCluster::await_leader(Duration patience) const {
-    for (const Deadline deadline(patience); !deadline.passed();) {
+    Duration each = kLocalPatience;
+    for (const Deadline deadline(patience); !deadline.passed();
+         each = next_patience(each, on_hosts())) {
         for (const ServerId id : servers()) {
-            auto status = status_of(deployment_, id, kLocalPatience);
+            auto status = status_of(deployment_, id, each);
             if (status && status->leader && deployment_.find(status->leader) == nullptr) {
-                status = status_of_joined(deployment_, status->leader, kLocalPatience);
+                status = status_of_joined(deployment_, status->leader, each);
             }
             if (status && status->role == Role::Leader) return *status;
         }
         std::this_thread::sleep_for(kLook);
     }
     for (const ServerId id : servers()) {
-        const KeptProcess kept = process(id);
-        if (kept.find()) continue;
-        return Error{fmt::format("server {} does not run; the end of its log:\n{}", id.value(),
-                                 kept.end_of_log())};
+        if (auto ended = why_not_running(id)) return *ended;
     }
-    return Error{fmt::format("no server leads after {}", to_string(patience))};
+    return Error{fmt::format("no server leads after {}{}", to_string(patience),
+                             on_hosts() ? "; the hosts must reach each other's ports" : "")};
 }
 
 }  // namespace wavetank

@@ -14,6 +14,7 @@
 #include "core/text/quoting.h"
 #include "reports/throughput/throughput_comparison.h"
 #include "tools/throughput/calibration.h"
+#include "tools/throughput/machine.h"
 #include "tools/throughput/plan.h"
 #include "tools/throughput/result_file.h"
 #include "tools/throughput/sitting.h"
@@ -21,6 +22,7 @@
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/cluster/deployed.h"
+#include "tools/wavetank/load/bench_hosts.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/prediction.h"
@@ -53,7 +55,11 @@ examples:
 
 constexpr const char* kMoreBenchHelp = R"(
 more options:
-  --servers LIST      sizes of the cluster; default 3
+  --servers LIST      sizes of the cluster; default 3, or the number of hosts
+  --hosts LIST        start the servers on these hosts, as 'wavetank cluster
+                      start' does, with TLS; the load comes from this machine
+  --port P            with --hosts: the servers use the ports from P on;
+                      default: free ones from 7001 on
   --reads PERCENT     this share of the messages are gets; default 0
   --delay TIME        each message between two servers takes this much longer,
                       through a relay in this process; at most 200ms
@@ -74,7 +80,8 @@ more options:
   --time-limit TIME   with --messages: end a measurement after this time, also
                       if not all messages were sent; default 60s
   --data DIR          the folder for the servers' data, and so the disk that is
-                      measured; default: the current folder
+                      measured; default: the current folder. With --hosts it is
+                      a folder there; default ~/.wavetank
   --page-bytes N      page size of the servers' databases, a power of two from
                       512 to 65536; default 8192. Use more for large messages
   --log-in-database   the servers keep the log in SQLite, not in its own files
@@ -93,6 +100,10 @@ wait, and their latencies show it.
 --warmup-messages and --time-limit imply --messages 10000, unless a number is
 given. None of these three can be combined with --duration or --rate.
 
+With --hosts, the default is the message-count table and the payload table,
+unless a plan, payloads, a rate, a duration or numbers of messages are given.
+Servers and their data end with this command, or with the connection to them.
+
 With --cluster, servers are neither started nor stopped, and keep the messages.
 The result file must not exist. Also an interrupted measurement can be shown.
 --plot needs gnuplot (Debian: gnuplot-nox). Its script stays beside the figure,
@@ -102,6 +113,7 @@ more examples:
   wavetank bench cluster --messages 100,2000 --payload 4 --servers 3,13
   wavetank bench cluster --payload 200 --rate 1000,5000,20000 --plot rates.svg
   wavetank bench cluster --cluster /tmp/three/cluster.textproto
+  wavetank bench cluster --hosts db1,db2,db3 --data /mnt/ssd
   wavetank bench cluster --delay 2ms --reads 50 --servers 3,5 --predict
   wavetank bench show monday.sqlite friday.sqlite
 
@@ -147,6 +159,35 @@ bench::Plan default_plan(bool has_rate) {
     table.concurrency = has_rate ? std::vector<uint64_t>{256} : std::vector<uint64_t>{1, 64, 256};
     bench::Plan plan;
     plan.tables.push_back(std::move(table));
+    return plan;
+}
+
+// The tables of bench/plans/tables.textproto.
+bench::Plan count_and_payload_plan() {
+    bench::Plan plan;
+    plan.tables = {{.title = "Message count",
+                    .payload_bytes = {4},
+                    .concurrency = {1, 64},
+                    .messages = {100, 2'000}},
+                   {.title = "Payload size",
+                    .payload_bytes = {4, 200, 640},
+                    .concurrency = {1, 64},
+                    .messages = {1'000}}};
+    plan.warmup_messages = 128;
+    return plan;
+}
+
+Result<bench::Plan> plan_before_options(const Arguments& arguments) {
+    if (arguments.has("plan")) return bench::load_plan(arguments.text("plan"));
+    bench::Plan plan = default_plan(arguments.has("rate"));
+    if (!arguments.has("hosts")) return plan;
+    const auto given = [&](const char* option) { return arguments.has(option); };
+    if (std::ranges::none_of(std::array{"payload", "rate", "duration", "messages"}, given)) {
+        plan = count_and_payload_plan();
+    }
+    const Result<std::vector<std::string>> hosts = read_hosts(arguments.text("hosts"));
+    if (!hosts.ok()) return hosts.error();
+    for (bench::PlanTable& table : plan.tables) table.servers = {hosts.value().size()};
     return plan;
 }
 
@@ -231,8 +272,7 @@ std::optional<Error> read_numbers(const Arguments& arguments, bench::Plan* plan)
 }
 
 Result<bench::Plan> read_plan(const Arguments& arguments) {
-    Result<bench::Plan> plan = default_plan(arguments.has("rate"));
-    if (arguments.has("plan")) plan = bench::load_plan(arguments.text("plan"));
+    Result<bench::Plan> plan = plan_before_options(arguments);
     if (!plan.ok()) return plan;
     for (const ListOption& option : kLists) {
         if (!arguments.has(option.name)) continue;
@@ -300,10 +340,10 @@ Result<Duration> read_delay(const Arguments& arguments) {
                              to_string(kDelayMax))};
 }
 
-// Returns the running cluster, or new servers of our own, which store their data in `folder`.
-Result<std::unique_ptr<bench::SystemUnderLoad>> make_system(const Program& program,
-                                                            const Arguments& arguments,
-                                                            const std::string& folder) {
+// New servers of our own, which store their data in `folder`.
+Result<bench::LocalWavetank::Setup> read_server_setup(const Program& program,
+                                                      const Arguments& arguments,
+                                                      const std::string& folder) {
     const Result<uint32_t> page_bytes = read_page_bytes(arguments);
     if (!page_bytes.ok()) return page_bytes.error();
     const Result<Duration> delay = read_delay(arguments);
@@ -312,16 +352,69 @@ Result<std::unique_ptr<bench::SystemUnderLoad>> make_system(const Program& progr
         return Error{
             "--reads is for the key-value store; an application's examples have their weights"};
     }
+    return bench::LocalWavetank::Setup{
+        .program = std::filesystem::read_symlink("/proc/self/exe").string(),
+        .directory = folder,
+        .page_bytes = page_bytes.value(),
+        .log_files = !arguments.has("log-in-database"),
+        .tls = arguments.has("tls") ? std::filesystem::absolute(arguments.text("tls")).string()
+                                    : std::string(),
+        .examples = program.examples,
+        .delay = delay.value()};
+}
+
+// What --hosts and --port ask for.
+struct WantedHosts {
+    HostGroup::Setup group;  // without hosts if the servers run on this machine
+    std::optional<uint16_t> first_port;
+};
+
+Result<WantedHosts> read_wanted_hosts(const Arguments& arguments, const bench::Plan& plan) {
+    if (!arguments.has("hosts")) {
+        if (arguments.has("port")) return Error{"--port needs --hosts"};
+        return WantedHosts();
+    }
+    for (const char* option : {"cluster", "delay"}) {
+        if (auto error = exclusive(arguments, "hosts", option)) return *error;
+    }
+    Result<std::vector<std::string>> hosts = read_hosts(arguments.text("hosts"));
+    if (!hosts.ok()) return hosts.error();
+    std::size_t needed = 1;
+    for (const ThroughputCell& cell : bench::cells_of(plan)) {
+        needed = std::max<std::size_t>(needed, cell.servers);
+    }
+    hosts.value().resize(std::min(needed, hosts.value().size()));
+    WantedHosts wanted{{.hosts = hosts.value(), .data = arguments.text("data"), .temporary = true}};
+    uint16_t port = 0;
+    if (auto error =
+            read_option(arguments, "port", &port, {.min = 1, .max = UINT16_MAX - needed})) {
+        return *error;
+    }
+    if (port != 0) wanted.first_port = port;
+    return wanted;
+}
+
+// Connects to the hosts, and puts their hardware into `hardware`.
+Result<std::unique_ptr<bench::SystemUnderLoad>> make_hosted_system(
+    const WantedHosts& wanted, const bench::LocalWavetank::Setup& servers,
+    bench::Conditions* hardware) {
+    const Result<HostGroup> hosts = HostGroup::reach(wanted.group);
+    if (!hosts.ok()) return hosts.error();
+    const Result<bench::Conditions> found = bench::hardware_of(hosts.value());
+    if (!found.ok()) return found.error();
+    *hardware = found.value();
+    return std::unique_ptr<bench::SystemUnderLoad>(
+        new bench::HostedWavetank({hosts.value(), servers, wanted.first_port}));
+}
+
+// Returns the running cluster, or new servers on this machine.
+Result<std::unique_ptr<bench::SystemUnderLoad>> make_system(const Program& program,
+                                                            const Arguments& arguments,
+                                                            const std::string& folder) {
+    const auto servers = read_server_setup(program, arguments, folder);
+    if (!servers.ok()) return servers.error();
     if (!arguments.has("cluster")) {
-        return std::unique_ptr<bench::SystemUnderLoad>(new bench::LocalWavetank(
-            {.program = std::filesystem::read_symlink("/proc/self/exe").string(),
-             .directory = folder,
-             .page_bytes = page_bytes.value(),
-             .log_files = !arguments.has("log-in-database"),
-             .tls = arguments.has("tls") ? std::filesystem::absolute(arguments.text("tls")).string()
-                                         : std::string(),
-             .examples = program.examples,
-             .delay = delay.value()}));
+        return std::unique_ptr<bench::SystemUnderLoad>(new bench::LocalWavetank(servers.value()));
     }
     for (const char* option : {"page-bytes", "data", "log-in-database", "servers", "delay"}) {
         if (!arguments.has(option)) continue;
@@ -355,9 +448,10 @@ Result<std::optional<Predictor>> make_predictor(const Program& program, Argument
     const Predictor::Load load{read_delay(arguments).value(), plan.reads_percent};
     std::string file = arguments.text("calibration");
     if (!arguments.has("calibration")) {
-        if (arguments.has("cluster")) {
-            return Error{
-                "--predict with --cluster needs --calibration, with the times of that cluster"};
+        for (const char* option : {"cluster", "hosts"}) {
+            if (!arguments.has(option)) continue;
+            return Error{fmt::format(
+                "--predict with --{} needs --calibration, with the times of that cluster", option)};
         }
         arguments.options.erase("delay");
         const auto system = make_system(program, arguments, folder);
@@ -374,6 +468,11 @@ Result<std::optional<Predictor>> make_predictor(const Program& program, Argument
     return std::optional(std::move(predictor.value()));
 }
 
+int not_measured(const Program& program, const Error& why) {
+    program.err << fmt::format("{} bench: {}\n", shown_name(program), why.message);
+    return kExitFailed;
+}
+
 Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
     const Result<BenchOutput> output = bench_output(arguments);
     if (!output.ok()) return output.error();
@@ -384,20 +483,29 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
     if (!plan.ok()) return plan.error();
     for (const std::string& notice : plan.value().notices) program.err << notice << "\n";
     program.err << warmup_notice(arguments, plan.value());
-    const bool local = !arguments.has("cluster");
-    if (!local) use_size_of(arguments.text("cluster"), &plan.value());
+    const Result<WantedHosts> wanted = read_wanted_hosts(arguments, plan.value());
+    if (!wanted.ok()) return wanted.error();
+    const bool on_hosts = arguments.has("hosts");
+    if (arguments.has("cluster")) use_size_of(arguments.text("cluster"), &plan.value());
     if (arguments.has("dry-run")) {
         program.out << plan_text(plan.value());
         return kExitPassed;
     }
     const Result<bench::ScratchFolder> folder = bench::ScratchFolder::make(
-        arguments.has("data") ? arguments.text("data") : std::string("."));
+        arguments.has("data") && !on_hosts ? arguments.text("data") : std::string("."));
     if (!folder.ok()) return folder.error();
     const std::string directory = std::filesystem::absolute(folder.value().path()).string();
-    const auto system = make_system(program, arguments, directory);
+    auto system = make_system(program, arguments, directory);
     if (!system.ok()) return system.error();
     const auto predictor = make_predictor(program, arguments, plan.value(), directory);
     if (!predictor.ok()) return predictor.error();
+    bench::Conditions hardware;
+    if (on_hosts) {
+        const EndBySignal signals(program.err, directory, "nothing was measured yet");
+        system = make_hosted_system(
+            wanted.value(), read_server_setup(program, arguments, directory).value(), &hardware);
+        if (!system.ok()) return not_measured(program, system.error());
+    }
     const Result<std::string> out = result_file(arguments);
     if (!out.ok()) return out.error();
     program.err << "results go to " << out.value() << "\n" << std::flush;
@@ -408,10 +516,11 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
                                 .systems = {system.value().get()},
                                 .build = build_info(),
                                 .directory = folder.value().path(),
-                                .local = local,
+                                .local = !on_hosts && !arguments.has("cluster"),
                                 .result_file = out.value(),
                                 .progress = program.err,
-                                .progress_is_terminal = program.err_is_terminal};
+                                .progress_is_terminal = program.err_is_terminal,
+                                .hosts = hardware};
     if (const std::optional<Predictor>& simulator = predictor.value()) {
         sitting.predict = [&](const ThroughputCell& cell) { return simulator->predict(cell); };
         sitting.predictor = simulator->description();
@@ -444,10 +553,24 @@ Result<int> bench_show(const Program& program, const Arguments& arguments) {
     return report_bench(program, side_by_side(sessions), output.value());
 }
 
+int bench_hardware(const Program& program, const Arguments& arguments) {
+    std::string text;
+    for (const auto& [name, words] : bench::machine_conditions()) {
+        text += fmt::format("{}: {}; ", name, words);
+    }
+    const Result<std::string> disk = bench::disk_condition(arguments.text("data"));
+    if (!disk.ok()) return not_measured(program, disk.error());
+    const auto problem = write_file(arguments.text("out"), text + "disk: " + disk.value());
+    return problem ? not_measured(program, Error{*problem}) : kExitPassed;
+}
+
 Result<int> run_bench(const Program& program, const Arguments& arguments) {
     const std::vector<std::string>& words = arguments.words;
     if (!words.empty() && words[0] == "cluster") return bench_cluster(program, arguments);
     if (!words.empty() && words[0] == "show") return bench_show(program, arguments);
+    if (!words.empty() && words[0] == bench::kHardwareVerb && arguments.has("data")) {
+        return bench_hardware(program, arguments);
+    }
     return Error{words.empty() ? "write bench cluster, or bench show FILE"
                                : fmt::format("'{}' is neither cluster nor show", words[0])};
 }
@@ -460,7 +583,7 @@ const Subcommand kBenchCommand{
     .options =
         "plan= payload= concurrency= rate= servers= repeats= warmup= duration= data= page-bytes= "
         "log-in-database tls= cluster= out= format= plot= messages= warmup-messages= time-limit= "
-        "reads= delay= predict calibration= dry-run",
+        "reads= delay= predict calibration= dry-run hosts= port=",
     .run = run_bench,
     .help = kBenchHelp,
     .more_help = [] { return std::string(kMoreBenchHelp); }};

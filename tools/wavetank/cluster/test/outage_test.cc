@@ -51,6 +51,15 @@ class OutageTest : public ProgramFolder {
     }
 };
 
+TEST_F(OutageTest, LogsOutlastTheServerAndRemoveLeavesThisMachineAlone) {
+    describe(1);
+    ASSERT_EQ(cluster("start").code, 0);
+    ASSERT_EQ(cluster("kill").code, 0);
+    EXPECT_EQ(cluster("remove").code, 64);
+    EXPECT_THAT(read("1.log"), HasSubstr("leads term"));
+    EXPECT_EQ(cluster("logs 1").out, read("1.log"));
+}
+
 TEST_F(OutageTest, AServerOutlivesTheReaderOfItsLog) {
     describe(1);
     const int reader = open_log_pipe();
