@@ -17,7 +17,7 @@ before_a_release=(headers tsan slow rolling-upgrade asan-ubsan clang newest comp
 # Also what is optional for tools/test, so that CMake leaves out no test.
 step_packages() {
     install_packages
-    install_packages_of scenarios/systems/packages bench/compare/packages
+    install_packages_of scenarios/systems/packages bench/compare/packages tools/packages_for_hosts
     tools/need javac default-jdk-headless
     tools/need rustc rustc
 }

@@ -70,7 +70,8 @@ install_packages_of() {
     # Debian runs these as services, but the tests start their own.
     local package
     for package in "${missing[@]}"; do
-        [[ -d /run/systemd/system && $package =~ ^(nginx|beanstalkd) ]] || continue
+        [[ $package == openssh-server ]] && package=ssh
+        [[ -d /run/systemd/system && $package =~ ^(nginx|beanstalkd|ssh$) ]] || continue
         "${as_root[@]}" systemctl disable --now "${BASH_REMATCH[1]}" ||
             say "packages: the service ${BASH_REMATCH[1]} could not be turned off"
     done

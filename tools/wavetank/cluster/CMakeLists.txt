@@ -21,7 +21,7 @@ if(wavetank_IS_TOP_LEVEL)
     add_executable(hosted_cluster_user test/hosted_cluster_user.cc)
     target_link_libraries(hosted_cluster_user PRIVATE wavetank_tools_wavetank_cluster)
     target_compile_options(hosted_cluster_user PRIVATE -O0)
-    foreach(part cluster refusals temporary bench silent_link)
+    foreach(part cluster refusals temporary bench scenario silent_link)
         add_test(NAME hosts_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/hosts_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:hosted_cluster_user>)
         set_tests_properties(hosts_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)

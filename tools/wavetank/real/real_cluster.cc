@@ -30,7 +30,6 @@ Duration span_of(std::chrono::nanoseconds time) {
 
 RealCluster::RealCluster(const LocalCluster& processes, const Setup& setup)
     : processes_(processes),
-      is_here_(setup.system.hosts.empty()),
       election_timeout_(setup.options.election_timeout_min) {}
 
 RealCluster::Standstill::Standstill(RealCluster& cluster) : cluster_(cluster) {
@@ -61,7 +60,10 @@ Instant RealCluster::clock() const {
 }
 
 void RealCluster::give_up(Problem problem) {
-    if (!problem_) problem_ = std::move(problem);
+    if (problem_) return;
+    // The processes of a lost host seem to have ended.
+    const std::optional<Error> lost = processes_.check_hosts(processes_.servers());
+    problem_ = lost ? Problem{lost->message} : std::move(problem);
 }
 
 void RealCluster::mirror_links() {
@@ -174,6 +176,7 @@ void RealCluster::await_event(bool closely) {
 }
 
 std::string RealCluster::excuse() const {
+    if (const auto lost = processes_.check_hosts(processes_.servers())) return lost->message;
     const Duration harmful = std::min(election_timeout_ / 3, kHarmfulDelay);
     if (longest_.time >= harmful) {
         return fmt::format("{}: {} was {} late", kMachineMayBeSlow, longest_.what,

@@ -37,7 +37,7 @@ class RealCluster final : public RealServers {
     // --- For its servers ---
     asio::io_context& io() { return io_; }
     const LocalCluster& processes() const { return processes_; }
-    bool is_here() const { return is_here_; }
+    bool is_here() const { return !processes_.on_hosts(); }
     World& world() { return *world_; }
     // `what` becomes an event of the present real time.
     void as_event(std::function<void()> what) { agenda_->at(clock(), std::move(what)); }
@@ -78,7 +78,6 @@ class RealCluster final : public RealServers {
     void note_standstill(std::chrono::nanoseconds time);
 
     const LocalCluster& processes_;
-    const bool is_here_;
     const Duration election_timeout_;  // the shortest
     asio::io_context io_{1};
     asio::steady_timer timer_{io_};

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "reports/session.h"
+#include "tools/wavetank/cluster/host_group.h"
 #include "tools/wavetank/real/real_engine.h"
 #include "tools/wavetank/simulate/commands.h"
 
@@ -56,6 +57,11 @@ Result<int> run_real(const Program& program, const Arguments& arguments) {
     Duration timeout = kRunTimeout;
     if (auto error = read_option(arguments, "timeout", &timeout)) return *error;
     RealEngine::Places places;
+    if (arguments.has("hosts")) {
+        Result<std::vector<std::string>> hosts = read_hosts(arguments.text("hosts"));
+        if (!hosts.ok()) return hosts.error();
+        places.hosts = std::move(hosts.value());
+    }
     const Result<std::string> work = make_work_folder(arguments);
     if (!work.ok()) return work.error();
     places.work = work.value();

@@ -55,7 +55,10 @@ Result<std::unique_ptr<ScenarioProcesses>> ScenarioProcesses::make(const Setup& 
     if (!port.ok()) return port.error();
     Deployment deployment = deployment_of(setup, port.value());
     deployment.cluster = uint64_t{1} + std::random_device()();
-    if (auto problem = made->begin_here(deployment)) return *problem;
+    Result<LocalCluster> created = LocalCluster::create_on(setup.system.hosts, folder, deployment);
+    if (!created.ok()) return created.error();
+    made->cluster_.emplace(std::move(created.value())).record();
+    if (auto problem = made->start_links()) return *problem;
     return made;
 }
 
@@ -77,13 +80,10 @@ Result<uint16_t> ScenarioProcesses::reserve_ports(uint32_t count) {
     return Error{fmt::format("there are no {} free ports from {} on", count, kFirstRealPort)};
 }
 
-std::optional<Error> ScenarioProcesses::begin_here(const Deployment& deployment) {
-    Result<LocalCluster> created = LocalCluster::create(folder_, deployment, {});
-    if (!created.ok()) return created.error();
-    LocalCluster& cluster = cluster_.emplace(std::move(created.value()));
-    cluster.surround_with([](ServerId, const auto& start) { return start(); });
-    if (auto problem = cluster.make_cuttable()) return problem;
-    const Result<Relay::Setup> routes = cluster.relay_setup();
+std::optional<Error> ScenarioProcesses::start_links() {
+    if (auto problem = cluster().make_cuttable()) return problem;
+    if (cluster().on_hosts()) return cluster().start_relay();
+    const Result<Relay::Setup> routes = cluster().relay_setup();
     if (!routes.ok()) return routes.error();
     Result<std::unique_ptr<Relay>> relay = Relay::make(routes.value());
     if (!relay.ok()) return relay.error();
@@ -100,11 +100,12 @@ void ScenarioProcesses::kill_servers() {
 
 std::optional<Error> ScenarioProcesses::end_and_keep(const std::string& folder) {
     kill_servers();
+    if (auto problem = cluster().fetch_recordings()) return problem;
     std::error_code failure;
     std::filesystem::create_directories(folder, failure);
     if (failure) return Error{fmt::format("cannot create {}: {}", folder, failure.message())};
     for (const ServerId id : cluster().servers()) {
-        if (auto problem = move_file(cluster().process(id).log, folder)) return problem;
+        if (auto problem = move_file(cluster().log_of(id), folder)) return problem;
         if (auto problem = move_file(cluster().recording_of(id), folder)) return problem;
     }
     return std::nullopt;
@@ -112,6 +113,7 @@ std::optional<Error> ScenarioProcesses::end_and_keep(const std::string& folder) 
 
 ScenarioProcesses::~ScenarioProcesses() {
     kill_servers();
+    if (cluster_) cluster_->remove_from_hosts();
     if (relay_) {
         relay_->stop();
         relay_thread_.join();

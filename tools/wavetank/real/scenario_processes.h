@@ -29,7 +29,7 @@ class ScenarioProcesses {
 
  private:
     Result<uint16_t> reserve_ports(uint32_t count);
-    std::optional<Error> begin_here(const Deployment& deployment);
+    std::optional<Error> start_links();
     void kill_servers();
 
     std::string folder_;

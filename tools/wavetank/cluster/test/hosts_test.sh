@@ -1,5 +1,5 @@
 #!/bin/bash
-# hosts_test.sh PART WAVETANK USER: --hosts of `cluster` and `bench`, with real ssh and sshd. USER is
+# hosts_test.sh PART WAVETANK USER: --hosts of `cluster`, `bench` and `run`, with real ssh and sshd. USER is
 # the program of hosted_cluster_user.cc.
 set -euo pipefail
 part=$1 program=$2 user=$3
@@ -263,6 +263,28 @@ bench() {
     kill -INT $bencher
     nothing_left
     says interrupted
+}
+
+# The machine may be too busy for a verdict, but never so that the servers are blamed.
+scenario() {
+    local code=0 player
+    printf '%s\n' 'story: "A test."' 'duration: "0s"' 'network { latency { constant: "1ms" } }' \
+        'options { election_timeout_min: "1500ms" election_timeout_max: "2s" }' \
+        'step { when { operations_ok: 5 } partition { shape: ISOLATE target { leader: true name: "old" } } }' \
+        'step { when { server { target { leader: true except: "old" } is: LEADER } } heal_network {} }' \
+        'step { crash { target { named: "old" } restart_after: "10ms" } }' >cut.textproto
+    "$program" run cut.textproto --real --hosts a,b,c --dir work >out 2>err || code=$?
+    if ((code == 2)); then says 'too slow|too busy'; else says '^PASS .* on real servers'; fi
+    nothing_left
+    ends 2 run cut.textproto --real --hosts a,192.0.2.1 --dir work
+    says 'host 192.0.2.1'
+
+    printf '%s\n' 'story: "A test."' 'duration: "100s"' >calm.textproto
+    "$program" run calm.textproto --real --hosts a,b,c --dir work >out 2>err &
+    player=$!
+    eventually running 6
+    kill -KILL $player
+    nothing_left
 }
 
 "$part"
