@@ -8,13 +8,18 @@
  * clock, in virtual time. Each seed gives other faults, and the same seed repeats a run exactly.
  * Any language with a C ABI will do. The rules:
  *
- *  - Never block, sleep, start threads, or use files or sockets. Ask the host (part 1). The time
- *    and the random numbers of the C and C++ standard libraries are the host's, too.
+ *  - Do not use the machine's files or sockets. Ask the host (part 1). The time and the random
+ *    numbers of the C and C++ standard libraries are the host's, too.
+ *  - The host calls one of your functions at a time, and never from within one of its own. If your
+ *    library starts threads, sleeps or waits, read docs/threads.md of the manual.
  *  - Time stands still while one of your functions runs, except in wt_sync.
  *  - A server can crash without notice, also in the middle of a function: what it did after that
  *    moment has no effect. The next wavetank_create with the same id finds what its disk has kept.
  *  - All state belongs to one server. Servers share no globals, and nothing may depend on addresses
- *    or on the order of a hash table, because then a seed does not repeat a run.
+ *    or on the order of a hash table, because then a seed does not repeat a run. For the same
+ *    reason, a message must contain no addresses and no bytes that were never set, such as padding.
+ *
+ * The kits (docs/kits.md) add timers, a journal, a store for log and snapshot, and calls.
  */
 #pragma once
 
@@ -26,10 +31,10 @@
 extern "C" {
 #endif
 
-#define WAVETANK_SYSTEM_VERSION 4
+#define WAVETANK_SYSTEM_VERSION 5
 
 /* Bytes that belong to whoever passes them. They are valid until the called function returns, or,
- * if they were returned, until the next call. */
+ * if they were returned, until the next call. They need not be aligned. */
 typedef struct wt_bytes {
     const void* data;
     size_t size;
@@ -38,6 +43,7 @@ typedef struct wt_bytes {
 /* ---- Part 1: what the host does for a server. Later versions add members at the end. ---- */
 
 #define WT_FAILED (-1)
+#define WT_NO_FILE (-2)
 
 typedef struct wt_host wt_host;
 struct wt_host {
@@ -62,33 +68,42 @@ struct wt_host {
      * share, such as Go's. */
     int64_t (*elapsed)(wt_host*);
     uint64_t (*random)(wt_host*);
-    /* Calls wavetank_wake when this server's clock reaches `when`. A later call replaces it. */
+    /* Calls wavetank_wake when this server's clock reaches `when`, once. A later call replaces it.
+     * The alarm is late if the server is paused or waits in `sync`. INT64_MAX means never. */
     void (*wake_at)(wt_host*, int64_t when);
 
     /* Sends a message to another server. It may be lost, late, repeated or out of order, but its
-     * bytes do not change. */
+     * bytes do not change. It may arrive after its sender or its receiver has restarted. It can
+     * have any size. `to` must be an id of the scenario: at most `servers`, or one that was added.
+     */
     void (*send)(wt_host*, uint32_t to, wt_bytes message);
 
     /* The files of this server's disk. A write is visible to `read` at once, but durable only after
-     * `sync`. A crash loses any unsynced writes, or some sectors of 512 bytes of them.
+     * `sync`. A crash loses any unsynced writes and truncations, or some sectors of 512 bytes of a
+     * write. So a later write may survive an earlier one; a gap reads as zeros. Bytes that were not
+     * written to never change. A write creates its file, also if it has no bytes. For `read` and
+     * `truncate`, a missing file is empty. There are no folders: a name is any text.
      * These functions return 0, and `read` the number of bytes. If the disk has failed, they return
      * WT_FAILED (`read`: (size_t)WT_FAILED), but only if you export wavetank_disk_faults. */
     int (*write)(wt_host*, const char* file, uint64_t offset, wt_bytes data);
     int (*truncate)(wt_host*, const char* file, uint64_t size); /* makes a file shorter */
     size_t (*read)(wt_host*, const char* file, uint64_t offset, void* to, size_t size);
-    /* Returns when everything written so far is durable. This takes time: `now` has moved on. */
+    /* Returns when everything written so far is durable, in all files, and all their names. This
+     * takes time: `now` has moved on. The server gets no other event meanwhile. */
     int (*sync)(wt_host*);
     /* Returns at once. When everything written so far is durable, wavetank_synced is called with
-     * this token. */
+     * this token. Syncs end in the order in which they began. */
     void (*sync_later)(wt_host*, uint64_t token);
 
     /* The replicated state machine, which the host keeps for you. Call this for each committed
      * command, in the order of the log. It returns the reply for the client. After a restart the
      * state machine is empty, so load a snapshot, or apply the log again from its beginning.
+     * `command` is exactly what wavetank_request has got. `index` rises, may leave out entries of
+     * your own, and is the same on all servers. The state machine notices a client's repetitions.
      * A question (see wavetank_request) changes nothing. With index 0 it is answered from the
      * present state, without an entry in the log. */
     wt_bytes (*apply)(wt_host*, uint64_t index, wt_bytes command);
-    /* The present state, for a snapshot. */
+    /* The present state, for a snapshot. Store its index, its term and the members with it. */
     wt_bytes (*save)(wt_host*);
     /* Replaces the state by one that `save` has returned, after entry `index` was applied. */
     void (*load)(wt_host*, uint64_t index, wt_bytes saved);
@@ -105,8 +120,24 @@ struct wt_host {
     void (*log)(wt_host*, const char* line);
 
     /* Since version 3: this server ends here because its disk has failed, or is damaged. What it
-     * does after this call has no effect. It is started again when the disk is repaired. */
+     * does after this call has no effect, and the messages of the present event are lost. It is
+     * started again when the disk is repaired. With a sound disk, this call fails the run. */
     void (*stop)(wt_host*);
+
+    /* Since version 5. These fail as `write` and `read` do, and then change nothing. If the file
+     * does not exist, they return WT_NO_FILE.
+     *
+     * `rename` replaces the file `to`, if there is one. A creation, rename or removal is visible at
+     * once, but durable only after `sync`. A crash keeps or loses each of them as a whole. Those of
+     * one name stay in their order; those of different names do not. A rename may survive although
+     * the unsynced data of its file does not, so the file is empty or torn. To replace a file
+     * safely: write another one, sync, rename, sync. */
+    int (*rename)(wt_host*, const char* from, const char* to);
+    int (*remove)(wt_host*, const char* file);
+    int64_t (*file_size)(wt_host*, const char* file);
+    /* The names of all files, sorted, each followed by a zero byte. They are valid until the next
+     * list_files. */
+    int (*list_files)(wt_host*, wt_bytes* names);
 };
 
 /* ---- Part 2: what you export. ---- */
@@ -119,7 +150,8 @@ void wavetank_receive(void* server, uint32_t from, wt_bytes message);
 void wavetank_wake(void* server);
 /* A client sends a command for the log. Its first 8 bytes contain `request`, which is unique in the
  * run. is_question: it changes nothing, so you need not put it into the log. But its answer must
- * contain every write that was answered before. */
+ * contain every write that was answered before. Any server may be asked, also one that is no
+ * member. A client that gets no answer asks again, with a new `request`. */
 void wavetank_request(void* server, uint64_t request, wt_bytes command, int is_question);
 
 /* Instead of wavetank_request, for a whole key-value store with a state machine of its own (since
@@ -139,18 +171,29 @@ void wavetank_operation(void* server, uint64_t request, const wt_operation* oper
 enum { WT_FOLLOWER = 0, WT_CANDIDATE = 1, WT_LEADER = 2 };
 typedef struct wt_state {
     uint64_t term;
-    uint32_t role;
-    uint64_t commit;  /* commit index */
-    uint64_t applied; /* index of the last applied entry */
-    uint64_t last;    /* index of the last entry in the log */
+    uint32_t role;    /* during a pre-vote: WT_FOLLOWER */
+    uint64_t commit;  /* commit index; the first entry of a log has index 1 */
+    uint64_t applied; /* index of the last applied entry, also if that was no command */
+    uint64_t last;    /* index of the last entry in the log, or of the snapshot if it is empty */
     /* The rest may stay 0. */
-    uint64_t first;  /* index of the first entry in the log, if a snapshot has replaced some */
-    uint32_t vote;   /* who got this server's vote in `term`; like `term` */
-    uint64_t voters; /* the present voters: bit 0 is server 1. 0: they are 1..servers */
+    uint64_t first; /* index of the first entry in the log, if a snapshot has replaced some */
+    uint32_t vote;  /* who got this server's vote in `term`; like `term` */
+    /* The servers whose majority this server needs now: bit 0 is server 1. 0: they are 1..servers.
+     * In most Rafts these are the latest in the log, committed or not. If yours uses a change only
+     * when it is applied, show it then. Leave out learners. With wavetank_order, both fields are
+     * needed: the host takes a change as committed when `commit` reaches `voters_index`. */
+    uint64_t voters;
     uint64_t voters_index; /* index of the entry that made them the voters */
 } wt_state;
-/* Called after each event. Scenarios need it ("crash the leader"), and so do some checks. What it
- * shows need not be durable yet. A whole store may leave everything 0. */
+/* Called after each event, with a state of zeros; it must change nothing. Scenarios need it ("crash
+ * the leader"), and so do some checks. A whole store may leave everything 0.
+ *
+ * What it shows need not be durable yet. But the host assumes:
+ *  - A crash keeps the term and vote that a server shows after it has sent a message, unless a sync
+ *    is in progress, or it has unsynced writes and has shown both before.
+ *  - A crash keeps the voters that a server has shown before one of its syncs began.
+ *  - When the faults have ended, all voters of the leader reach its `last`, in `last`, `commit` and
+ *    `applied`. */
 void wavetank_look(void* server, wt_state* state);
 
 /* ---- Optional functions. ---- */
@@ -160,7 +203,7 @@ void wavetank_synced(void* server, uint64_t token);
 
 /* Shows an entry of the log, from `first` to `last`. With it, the checks find many bugs before they
  * do harm: logs that do not match, and commits that no majority has. The data may also be a number
- * that differs between entries. */
+ * that differs between entries. An entry must look the same on all servers, and after a restart. */
 typedef struct wt_entry {
     uint64_t term;
     wt_bytes data;
@@ -169,7 +212,9 @@ void wavetank_entry(void* server, uint64_t index, wt_entry* entry);
 
 /* An operator's order to this server, which mostly is the leader: transfer the leadership to server
  * `who`, add or remove the voter `who`, or take a snapshot. Answer it with `reply` when it is done,
- * or with `refuse`. Without this function, scenarios have no such orders.
+ * or with `refuse`. Without this function, scenarios have no such orders. A server that is to be
+ * added was started before. WT_ADD is done when it is a voter, so promote it if it joins as a
+ * learner. Any server may get WT_SNAPSHOT; `who` is 0 then.
  *
  * With it, a server may lose its disk for good. It never starts again. It is removed, and a new
  * server with another id is added. So adding and removing must work.
@@ -193,9 +238,9 @@ int wavetank_unsupported_orders(void);
  * function there are none.
  *
  * WT_DISK_ERRORS: each function for files can fail for some time. A failed `sync` loses some of the
- * writes before it for ever, also if a later one succeeds. So never acknowledge them. Most Rafts
- * end the server (`stop`). One that goes on is started again when all faults have ended, or
- * earlier.
+ * writes before it for ever, also if a later one succeeds. So never acknowledge them. Renames and
+ * removals stay unsynced. Most Rafts end the server (`stop`). One that goes on is started again
+ * when all faults have ended, or earlier.
  *
  * WT_DISK_DAMAGE: a server that starts may read a changed byte. It must notice this by a checksum,
  * and call `stop`. Nothing is lost: it finds the right data when it starts later. The last data in
@@ -242,6 +287,18 @@ static inline int wt_truncate(wt_host* h, const char* file, uint64_t size) {
 }
 static inline size_t wt_read(wt_host* h, const char* file, uint64_t offset, void* to, size_t size) {
     return h->read(h, file, offset, to, size);
+}
+static inline int wt_rename(wt_host* h, const char* from, const char* to) {
+    return h->rename(h, from, to);
+}
+static inline int wt_remove(wt_host* h, const char* file) {
+    return h->remove(h, file);
+}
+static inline int64_t wt_file_size(wt_host* h, const char* file) {
+    return h->file_size(h, file);
+}
+static inline int wt_list_files(wt_host* h, wt_bytes* names) {
+    return h->list_files(h, names);
 }
 static inline int wt_sync(wt_host* h) {
     return h->sync(h);

@@ -13,6 +13,11 @@ void LibraryDisk::change(Change change) {
     advance();
 }
 
+void LibraryDisk::change(Rename rename) {
+    queue_.emplace_back(std::move(rename));
+    advance();
+}
+
 void LibraryDisk::begin_sync() {
     queue_.emplace_back(Sync{});
 }
@@ -25,6 +30,10 @@ void LibraryDisk::end_sync() {
     }
     disk_.sync_directory();
     unsynced_.clear();
+    if (!directory_.is_synced()) {
+        directory_.sync();
+        drop_unnamed_inodes();
+    }
     next();
 }
 
@@ -40,17 +49,26 @@ void LibraryDisk::next() {
 }
 
 void LibraryDisk::advance() {
-    while (!queue_.empty() && std::holds_alternative<Change>(queue_.front())) {
-        carry_out(std::get<Change>(queue_.front()));
+    while (!queue_.empty() && !std::holds_alternative<Sync>(queue_.front())) {
+        carry_out(queue_.front());
         queue_.pop_front();
     }
 }
 
+void LibraryDisk::carry_out(const Queued& queued) {
+    if (const auto* change = std::get_if<Change>(&queued)) {
+        carry_out(*change);
+    } else if (const auto* rename = std::get_if<Rename>(&queued)) {
+        directory_.rename(rename->from, rename->to);
+    }
+}
+
 void LibraryDisk::carry_out(const Change& change) {
-    Unsynced& all = unsynced_.try_emplace(change.file, Unsynced{change.place, false}).first->second;
+    const LibraryDirectory::Inode& inode = directory_.open(change.file);
+    Unsynced& all = unsynced_.try_emplace(inode, Unsynced{change.place, false}).first->second;
     all.from = std::min(all.from, change.place);
     all.has_data |= change.bytes.find_first_not_of('\0') != std::string::npos;
-    SimDisk::File& file = *disk_.open(change.file, true);
+    SimDisk::File& file = *disk_.open(inode, true);
     if (change.cuts) {
         disk_.truncate(file, change.place);
     } else {
@@ -59,11 +77,27 @@ void LibraryDisk::carry_out(const Change& change) {
 }
 
 void LibraryDisk::crash(CrashRule rule) {
-    for (const auto& each : queue_) {
-        if (const auto* change = std::get_if<Change>(&each)) carry_out(*change);
-    }
+    for (const Queued& each : queue_) carry_out(each);
     queue_.clear();
     lose_unsynced(rule);
+    directory_.crash([this, rule](const LibraryDirectory::Change& change) {
+        if (!change.from) return disk_.exists(change.inode);
+        ++draws_;
+        return rule == CrashRule::Torn && below(mix(mix(seed_, draws_), draws_), 2) == 0;
+    });
+    drop_unnamed_inodes();
+}
+
+// Requires that everything is durable.
+void LibraryDisk::drop_unnamed_inodes() {
+    std::set<LibraryDirectory::Inode> named;
+    for (const auto& [name, inode] : directory_.durable()) named.insert(inode);
+    for (const std::string& inode : disk_.names()) {
+        if (named.contains(inode)) continue;
+        disk_.remove(inode);
+        writes_.erase(inode);
+    }
+    disk_.sync_directory();
 }
 
 // The file has changed from this place on. If no data was stored there, what an earlier sync has
@@ -84,10 +118,18 @@ void LibraryDisk::lose_unsynced(CrashRule rule) {
     }
 }
 
+// A failed sync may have lost an inode whose name a later sync has stored. That file is empty.
+std::map<std::string, std::string> LibraryDisk::durable_files() const {
+    std::map<std::string, std::string> inodes = disk_.image().files;
+    std::map<std::string, std::string> files;
+    for (const auto& [name, inode] : directory_.durable()) files[name] = std::move(inodes[inode]);
+    return files;
+}
+
 std::map<std::string, std::string> LibraryDisk::damaged_files(uint64_t chance) const {
     std::map<std::string, std::string> files = durable_files();
     const auto older_part = [this](const std::string& file, const std::string& bytes) {
-        const auto writes = writes_.find(file);
+        const auto writes = writes_.find(directory_.durable().at(file));
         return writes == writes_.end() ? bytes.size()
                                        : std::min(*writes->second.rbegin(), bytes.size());
     };

@@ -5,18 +5,20 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <variant>
 
 #include "sim/disk/disk_quality.h"
 #include "sim/disk/sim_disk.h"
+#include "sim/library/library_directory.h"
 
 namespace wavetank {
 
 class LibraryDisk {
  public:
-    explicit LibraryDisk(uint64_t seed) : disk_(seed) {}
+    explicit LibraryDisk(uint64_t seed) : seed_(seed), disk_(seed) {}
 
     // A write at `place`, or the new size of the file.
     struct Change {
@@ -26,17 +28,23 @@ class LibraryDisk {
         bool cuts = false;
     };
     void change(Change change);
+    // Requires that `from` exists.
+    struct Rename {
+        std::string from;
+        std::optional<std::string> to;  // nothing: the file is removed
+    };
+    void change(Rename rename);
     // Syncs are done in their order.
     void begin_sync();
     // The oldest sync is done. Requires that there is one.
     void end_sync();
-    // The same, but it has failed. What a crash could lose now is lost, and no later sync stores
-    // it.
+    // The same, but it has failed. The data that a crash could lose now is lost, and no later sync
+    // stores it. Renames and removals stay unsynced.
     void fail_sync(CrashRule rule);
 
     void crash(CrashRule rule);
     // After a crash, nothing else is left.
-    std::map<std::string, std::string> durable_files() const { return disk_.image().files; }
+    std::map<std::string, std::string> durable_files() const;
     // The same, as a disk returns it that changes one byte. That is never in the last data of a
     // file, because nobody could tell it from a write that a crash has interrupted.
     std::map<std::string, std::string> damaged_files(uint64_t chance) const;
@@ -47,16 +55,22 @@ class LibraryDisk {
         uint64_t from;  // the lowest place
         bool has_data;  // false: they only cut the file, or filled it with zeros
     };
+    struct Sync {};
+    using Queued = std::variant<Sync, Change, Rename>;
+    void carry_out(const Queued& queued);
     void carry_out(const Change& change);
+    void drop_unnamed_inodes();
     void note_writes(const std::string& file, uint64_t from, bool stored);
     void lose_unsynced(CrashRule rule);
     void next();
     void advance();
 
-    struct Sync {};
-    SimDisk disk_;
+    uint64_t seed_;
+    uint64_t draws_ = 0;
+    LibraryDirectory directory_;
+    SimDisk disk_;  // its files are the inodes, as are the keys of `unsynced_` and `writes_`
     // Empty, or it begins with the sync that is in progress.
-    std::deque<std::variant<Sync, Change>> queue_;
+    std::deque<Queued> queue_;
     std::map<std::string, Unsynced> unsynced_;
     // Where the data of each sync begins that is still in the file. What is behind the last of
     // these places may look like a write that a crash has interrupted.

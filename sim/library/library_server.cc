@@ -75,6 +75,12 @@ LibraryServer::Host LibraryServer::make_host() {
         world.trace(std::move(logged), line);
     };
     host.stop = [](wt_host* h) { self(h).stop(); };
+    host.rename = [](wt_host* h, const char* from, const char* to) {
+        return self(h).rename({from, to});
+    };
+    host.remove = [](wt_host* h, const char* file) { return self(h).rename({file, std::nullopt}); };
+    host.file_size = [](wt_host* h, const char* file) { return self(h).file_size(file); };
+    host.list_files = [](wt_host* h, wt_bytes* names) { return self(h).list_files(names); };
     return host;
 }
 
@@ -316,6 +322,8 @@ void LibraryServer::carry_out() {
 void LibraryServer::carry_out(const Act& act) {
     if (const auto* change = std::get_if<LibraryDisk::Change>(&act)) {
         disk_.change(*change);
+    } else if (const auto* rename = std::get_if<LibraryDisk::Rename>(&act)) {
+        disk_.change(*rename);
     } else if (const auto* sync = std::get_if<Sync>(&act)) {
         disk_.begin_sync();
         syncing_.push_back(*sync);
@@ -488,9 +496,9 @@ int LibraryServer::write(const char* file, uint64_t offset, std::string_view byt
 
 int LibraryServer::truncate(const char* file, uint64_t size) {
     if (fails(errors_.write, DiskError::Write)) return WT_FAILED;
-    std::string& content = files_[file];
-    if (size >= content.size()) return 0;
-    content.resize(size);
+    const auto found = files_.find(file);
+    if (found == files_.end() || size >= found->second.size()) return 0;
+    found->second.resize(size);
     acts_.emplace_back(LibraryDisk::Change{.file = file, .place = size, .bytes = {}, .cuts = true});
     return 0;
 }
@@ -502,6 +510,32 @@ std::size_t LibraryServer::read(const char* file, uint64_t offset, void* to, std
     const auto found = files_.find(file);
     if (found == files_.end() || found->second.size() <= offset) return 0;
     return found->second.copy(static_cast<char*>(to), size, offset);
+}
+
+int LibraryServer::rename(const LibraryDisk::Rename& rename) {
+    if (fails(errors_.write, DiskError::Write)) return WT_FAILED;
+    if (!files_.contains(rename.from)) return WT_NO_FILE;
+    if (rename.to == rename.from) return 0;
+    auto file = files_.extract(rename.from);
+    if (rename.to) files_[*rename.to] = std::move(file.mapped());
+    unsynced_bytes_ += rename.from.size() + 1;  // of the directory
+    acts_.emplace_back(rename);
+    return 0;
+}
+
+int64_t LibraryServer::file_size(const char* file) {
+    if (fails(errors_.read, DiskError::Read)) return WT_FAILED;
+    const auto found = files_.find(file);
+    return found == files_.end() ? WT_NO_FILE : std::ssize(found->second);
+}
+
+int LibraryServer::list_files(wt_bytes* names) {
+    *names = {"", 0};
+    if (fails(errors_.read, DiskError::Read)) return WT_FAILED;
+    names_.clear();
+    for (const auto& [name, content] : files_) names_.append(name).push_back('\0');
+    *names = bytes_of(names_);
+    return 0;
 }
 
 int LibraryServer::sync(std::optional<uint64_t> token) {

@@ -103,7 +103,8 @@ class LibraryServer final : public HostedServer {
         bool refuses = false;
     };
     struct Stop {};
-    using Act = std::variant<LibraryDisk::Change, Sync, SendMessage, Applied, Answer, Stop>;
+    using Act = std::variant<LibraryDisk::Change, LibraryDisk::Rename, Sync, SendMessage, Applied,
+                             Answer, Stop>;
 
     // What the library asks for.
     int64_t now();
@@ -113,6 +114,9 @@ class LibraryServer final : public HostedServer {
     int write(const char* file, uint64_t offset, std::string_view bytes);
     int truncate(const char* file, uint64_t size);
     std::size_t read(const char* file, uint64_t offset, void* to, std::size_t size);
+    int rename(const LibraryDisk::Rename& rename);
+    int64_t file_size(const char* file);
+    int list_files(wt_bytes* names);
     int sync(std::optional<uint64_t> token);
     wt_bytes apply(LogIndex index, std::string_view command);
     wt_bytes save();
@@ -169,6 +173,7 @@ class LibraryServer final : public HostedServer {
     void* server_ = nullptr;  // null while it is down
 
     std::map<std::string, std::string> files_;  // as the library sees them
+    std::string names_;                         // returned by list_files
     std::optional<ReplicatedState> state_;
     LogIndex applied_;
     std::string answer_;  // returned by apply and save

@@ -6,8 +6,10 @@
 
 #include <cstring>
 #include <map>
+#include <set>
 
 #include "core/applications/key_value/kv.h"
+#include "core/base/hash.h"
 #include "core/env/administration.h"
 #include "sim/library/library_command.h"
 #include "sim/world/test/small_world.h"
@@ -399,6 +401,176 @@ TEST_F(LibraryServerTest, EndOfACutFileIsNotDamaged) {
     world_->change_disk(0, {.kind = DiskChangeKind::Rot});
     world_->start(0);
     EXPECT_EQ(found, (std::vector<std::string>{"", "ab"}));
+}
+
+std::string names_on(wt_host* host) {
+    wt_bytes names{};
+    EXPECT_EQ(wt_list_files(host, &names), 0);
+    std::string text(static_cast<const char*>(names.data), names.size);
+    std::replace(text.begin(), text.end(), '\0', ';');
+    return text;
+}
+
+TEST_F(LibraryServerTest, FilesAreRenamedRemovedAndListed) {
+    std::vector<std::string> found;
+    script.start = [&](wt_host* host) {
+        if (host->id != 1) return;
+        found.push_back(names_on(host) + content(host));
+        if (found.size() > 1) return;
+        EXPECT_EQ(wt_truncate(host, "never", 0), 0);
+        EXPECT_EQ(wt_file_size(host, "never"), WT_NO_FILE);
+        EXPECT_EQ(wt_rename(host, "never", "file"), WT_NO_FILE);
+        EXPECT_EQ(wt_remove(host, "never"), WT_NO_FILE);
+        for (const char* name : {"new", "file", "gone"}) wt_write(host, name, 0, name, 3);
+        wt_write(host, "empty", 0, "", 0);
+        EXPECT_EQ(wt_rename(host, "new", "file"), 0);
+        EXPECT_EQ(wt_rename(host, "file", "file"), 0);
+        EXPECT_EQ(wt_remove(host, "gone"), 0);
+        wt_write(host, "file", 3, "er", 2);
+        EXPECT_EQ(wt_file_size(host, "file"), 5);
+        EXPECT_EQ(wt_file_size(host, "empty"), 0);
+        wt_sync(host);
+        EXPECT_EQ(wt_remove(host, "file"), 0);
+        EXPECT_EQ(names_on(host), "empty;");
+    };
+    world_->start_all();
+    run_until(kSync * 2);
+    world_->crash(0);
+    world_->start(0);
+    EXPECT_EQ(found, (std::vector<std::string>{"", "empty;file;newer"}));
+}
+
+TEST_F(LibraryServerTest, NamesFailWithTheDisk) {
+    std::vector<int64_t> results;
+    script.start = [](wt_host* host) {
+        wt_write(host, "file", 0, "x", 1);
+        if (host->id == 1) wake_at(host, kSync);
+    };
+    script.wake = [&](wt_host* host) {
+        wt_bytes names{};
+        results = {wt_rename(host, "file", "other"), wt_remove(host, "file"),
+                   wt_file_size(host, "file"), wt_list_files(host, &names)};
+        wake_at(host, now_of(host) + kSync * 2);
+    };
+    world_->start_all();
+    world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.write = true}});
+    run_until(kSync * 2);
+    EXPECT_EQ(results, (std::vector<int64_t>{WT_FAILED, WT_FAILED, 1, 0}));
+    world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.read = true}});
+    run_until(kSync * 4);
+    EXPECT_EQ(results, (std::vector<int64_t>{0, WT_NO_FILE, WT_FAILED, WT_FAILED}));
+}
+
+// A disk with the durable file "a".
+struct DiskWithAFile : LibraryDisk {
+    explicit DiskWithAFile(uint64_t seed) : LibraryDisk(seed) {
+        write("a", "old");
+        sync();
+    }
+    void write(const char* file, const char* text, uint64_t at = 0) {
+        change(Change{file, at, text});
+    }
+    void rename(const char* from, const char* to) { change(Rename{from, to}); }
+    void remove(const char* file) { change(Rename{file, std::nullopt}); }
+    void sync() {
+        begin_sync();
+        end_sync();
+    }
+};
+using Outcomes = std::set<std::string>;
+// All that a crash can leave, without the zeros in files.
+Outcomes after_a_crash(void (*act)(DiskWithAFile&), CrashRule rule = CrashRule::Torn) {
+    Outcomes all;
+    for (uint64_t seed = 1; seed <= 400; ++seed) {
+        DiskWithAFile disk(seed);
+        act(disk);
+        disk.crash(rule);
+        std::string text;
+        for (const auto& [name, bytes] : disk.durable_files()) text += name + "=" + bytes + ";";
+        std::erase(text, '\0');
+        all.insert(text);
+    }
+    return all;
+}
+
+TEST(LibraryDiskTest, RenameIsAtomicAndDurableAfterASync) {
+    static const auto replace = [](DiskWithAFile& disk) {
+        disk.write("b", "new");
+        disk.sync();
+        disk.rename("b", "a");
+    };
+    EXPECT_EQ(after_a_crash(replace), (Outcomes{"a=old;b=new;", "a=new;"}));
+    EXPECT_EQ(after_a_crash(replace, CrashRule::LoseAll), Outcomes{"a=old;b=new;"});
+    const auto with_sync = [](DiskWithAFile& disk) {
+        replace(disk);
+        disk.sync();
+    };
+    EXPECT_EQ(after_a_crash(with_sync), Outcomes{"a=new;"});
+}
+
+TEST(LibraryDiskTest, RenamedFileWithoutASyncMayBeEmptyOrTorn) {
+    Outcomes all = after_a_crash([](DiskWithAFile& disk) {
+        disk.write("b", "xy", SimDisk::kSectorBytes - 1);
+        disk.rename("b", "a");
+    });
+    EXPECT_GT(std::erase_if(all, [](const auto& each) { return each.starts_with("a=old;"); }), 0U);
+    EXPECT_EQ(all, (Outcomes{"a=;", "a=x;", "a=y;", "a=xy;"}));
+}
+
+TEST(LibraryDiskTest, ChangesOfOneNameStayInOrder) {
+    const auto renames = [](DiskWithAFile& disk) {
+        disk.rename("a", "b");
+        disk.rename("b", "c");
+        disk.remove("c");
+    };
+    EXPECT_EQ(after_a_crash(renames), (Outcomes{"a=old;", "b=old;", "c=old;", ""}));
+    const auto creates_again = [](DiskWithAFile& disk) {
+        disk.remove("a");
+        disk.write("a", "n");
+    };
+    EXPECT_EQ(after_a_crash(creates_again), (Outcomes{"a=old;", "", "a=;", "a=n;"}));
+}
+
+TEST(LibraryDiskTest, ChangesOfDifferentNamesHaveNoOrder) {
+    const auto act = [](DiskWithAFile& disk) {
+        disk.write("b", "new");
+        disk.sync();
+        disk.rename("b", "c");
+        disk.remove("a");
+    };
+    EXPECT_EQ(after_a_crash(act), (Outcomes{"a=old;b=new;", "a=old;c=new;", "b=new;", "c=new;"}));
+}
+
+TEST(LibraryDiskTest, RenameDuringASyncIsNotPartOfIt) {
+    const auto act = [](DiskWithAFile& disk) {
+        disk.begin_sync();
+        disk.rename("a", "b");
+        disk.end_sync();
+    };
+    EXPECT_EQ(after_a_crash(act), (Outcomes{"a=old;", "b=old;"}));
+}
+
+TEST(LibraryDiskTest, FailedSyncLosesDataButNoRename) {
+    const auto act = [](DiskWithAFile& disk) {
+        disk.write("b", "new");
+        disk.rename("b", "a");
+        disk.begin_sync();
+        disk.fail_sync(CrashRule::Torn);
+        disk.sync();
+    };
+    EXPECT_EQ(after_a_crash(act), (Outcomes{"a=;", "a=new;"}));
+}
+
+TEST(LibraryDiskTest, EndOfARenamedFileIsNotDamaged) {
+    DiskWithAFile disk(1);
+    disk.write("a", "end", 3);
+    disk.rename("a", "b");
+    disk.sync();
+    for (uint64_t i = 0; i < 50; ++i) {
+        const std::string found = disk.damaged_files(mix(i, 1)).at("b");
+        EXPECT_NE(found.substr(0, 3), "old");
+        EXPECT_EQ(found.substr(3), "end");
+    }
 }
 
 TEST_F(LibraryServerTest, ObserverSeesWhichMessageArrives) {
