@@ -20,7 +20,9 @@ ABOVE = {"core": ("sim/", "reports/", "scenarios/", "tools/", "bench/"),
 MODEL_FOR_TESTS = "sim/storage/memory_storage.h"
 # Where <wavetank/NAME.h> is in the sources; other headers keep their paths below wavetank/.
 INSTALLED = "tools/wavetank/include/wavetank/"
-INSTALLED_ELSEWHERE = {"system.h": "core/system/wavetank_system.h"}
+INSTALLED_ELSEWHERE = {"system.h": "core/system/wavetank_system.h",
+                       "kit.h": "scenarios/systems/kits/wavetank/kit.h",
+                       "kit.hpp": "scenarios/systems/kits/wavetank/kit.hpp"}
 
 
 class Target:

@@ -5,16 +5,16 @@ if(NOT wavetank_IS_TOP_LEVEL OR NOT LIBRAFT_INCLUDE_DIR OR NOT LIBRAFT_LIBRARY)
     return()
 endif()
 function(libraft_adapter target name)
-    add_library(${target} MODULE adapter.c disk.c)
-    set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name} C_STANDARD 99
+    add_library(${target} MODULE adapter.cc)
+    set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name} CXX_STANDARD 20
         LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/systems)
-    target_include_directories(${target} PRIVATE ${PROJECT_BINARY_DIR}/library/include ${LIBRAFT_INCLUDE_DIR})
+    target_include_directories(${target} PRIVATE ../kits ${PROJECT_BINARY_DIR}/library/include ${LIBRAFT_INCLUDE_DIR})
     target_link_libraries(${target} PRIVATE ${LIBRAFT_LIBRARY})
 endfunction()
 libraft_adapter(libraft_system raft_adapter)
 # Does not show its log. So a run goes on when a commit breaks a rule, until it does harm.
 libraft_adapter(libraft_without_log_system raft_adapter_without_log)
-target_compile_definitions(libraft_without_log_system PRIVATE wavetank_entry=not_exported)
+target_compile_definitions(libraft_without_log_system PRIVATE LIBRAFT_HIDES_ITS_LOG)
 
 # Version 0.15 has the bugs that docs/bugs-found.md describes.
 function(libraft_bug name scenario finding target)

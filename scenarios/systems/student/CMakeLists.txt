@@ -21,6 +21,8 @@ student_system(student_that_storms that_storms.c)
 student_system(student_that_spins that_storms.c STUDENT_SPINS)
 student_system(student_without_empty_entry raft.c STUDENT_WITHOUT_EMPTY_ENTRY)
 student_system(student_without_transfers without_transfers.c)
+student_system(student_that_renames that_renames.c)
+student_system(student_that_renames_too_early that_renames.c STUDENT_RENAMES_TOO_EARLY)
 
 add_test(NAME student_system COMMAND wavetank run --swarm --system $<TARGET_FILE:student> --seeds 1..500 --jobs 1)
 
@@ -32,6 +34,15 @@ function(student_bug name seeds finding)
 endfunction()
 student_bug(ignores_disk_errors 1..200 "the term of server . fell")
 student_bug(refuses_too_late 1..60 "refuses a request that is")
+
+# Only the crash rules of a rename tell these two apart.
+set(crashes run ${CMAKE_CURRENT_SOURCE_DIR}/crashes_in_elections.textproto --seeds 1..30 --jobs 1)
+add_test(NAME student_renames_after_a_sync COMMAND wavetank ${crashes} --system $<TARGET_FILE:student_that_renames>)
+add_test(NAME student_renames_too_early COMMAND wavetank ${crashes} --details
+         --system $<TARGET_FILE:student_that_renames_too_early>)
+set_tests_properties(student_renames_too_early PROPERTIES PASS_REGULAR_EXPRESSION "the term of server . fell from [0-9]+ to 0")
+add_test(NAME student_renames_too_early_on_a_kind_disk COMMAND wavetank ${crashes} --set disk.on_crash=LOSE_ALL
+         --system $<TARGET_FILE:student_that_renames_too_early>)
 
 add_test(NAME student_has_time_for_an_election COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/long_election_timeout.textproto
          --system $<TARGET_FILE:student> --seed 3296)

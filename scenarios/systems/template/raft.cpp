@@ -1,148 +1,104 @@
 // A Raft that elects a leader (paper 5.2). It has no log yet, so it refuses all clients.
-// What the exported functions must do is described in wavetank_system.h.
-#include <bit>
+// What a server must do is described in wavetank_system.h, and the kit in wavetank/kit.hpp.
+// RequestVote is a call, and a heartbeat is a plain message. Each consists of a term.
 #include <cstdint>
+#include <wavetank/kit.hpp>
 
 #include "wavetank_system.h"
 
 namespace {
 
-enum class Kind : uint64_t { RequestVote = 1, Vote, Heartbeat };
-struct Message {
-    Kind kind;
-    uint64_t term;
-};
+uint64_t term_in(wt::Bytes message) {
+    uint64_t term = 0;
+    wt::unpack(message, term);
+    return term;
+}
 
-class Server {
+class Raft : public wt::Server {
  public:
-    explicit Server(wt_host* host) : host_(host) {
-        const size_t got = wt_read(host, "vote", 0, &saved_, sizeof saved_);
-        if (got == static_cast<size_t>(WT_FAILED)) wt_stop(host);
+    explicit Raft(wt_host* its_host) : Server(its_host) { wait_for_leader(); }
+
+    // RequestVote. The reply is the term in which the vote is granted, or 0.
+    void serve(uint32_t from, uint64_t call, wt::Bytes request) override {
+        const uint64_t term = term_in(request);
+        if (term > store_->term) follow(term);
+        if (term < store_->term || store_->vote != 0) return answer(call, wt::pack(0));
+        save(term, from);
+        wait_for_leader();
+        answer(call, wt::pack(term));
+    }
+
+    void receive(uint32_t from, wt::Bytes heartbeat) override {
+        const uint64_t term = term_in(heartbeat);
+        if (term < store_->term) return;
+        follow(term);
+        leader_ = from;
         wait_for_leader();
     }
 
-    void wake() {
-        if (role_ == WT_LEADER) {
-            lead();
-        } else {
-            campaign();
-        }
-    }
+    // Next: put the command into the log (store_.append).
+    void request(uint64_t request, wt::Bytes, bool) override { wt_refuse(host, request, leader_); }
 
-    void receive(uint32_t from, const Message& message) {
-        if (message.term > saved_.term) follow(message.term);
-        if (message.term < saved_.term) return;
-        if (message.kind == Kind::RequestVote && (saved_.vote == 0 || saved_.vote == from)) {
-            save({message.term, from});
-            wait_for_leader();
-            send(from, Kind::Vote);
-        } else if (message.kind == Kind::Vote && role_ == WT_CANDIDATE) {
-            count_vote(from);
-        } else if (message.kind == Kind::Heartbeat) {
-            follow(message.term);
-            leader_ = from;
-            wait_for_leader();
-        }
-    }
-
-    // Next: put the command into a log.
-    void request(uint64_t request) { wt_refuse(host_, request, leader_); }
-
-    void look(wt_state* state) const {
-        state->term = saved_.term;
-        state->vote = static_cast<uint32_t>(saved_.vote);
-        state->role = role_;
+    void look(wt_state& state) override {
+        state.term = store_->term;
+        state.vote = store_->vote;
+        state.role = role_;
     }
 
  private:
-    struct Saved {  // on disk
-        uint64_t term = 0;
-        uint64_t vote = 0;
-    };
-
-    void save(const Saved& saved) {
-        saved_ = saved;
-        const bool written = wt_write(host_, "vote", 0, &saved_, sizeof saved_) == 0;
-        if (!written || wt_sync(host_) != 0) wt_stop(host_);  // what follows has no effect
+    // If the disk fails, the server ends here: what it does afterwards has no effect.
+    void save(uint64_t term, uint32_t vote) {
+        store_.vote(term, vote);
+        store_.sync();
     }
 
     void wait_for_leader() {
-        const int64_t min = host_->election_timeout_min;
-        const auto spread = static_cast<uint64_t>(host_->election_timeout_max - min + 1);
-        wt_wake_at(host_, wt_now(host_) + min + static_cast<int64_t>(wt_random(host_) % spread));
-    }
-
-    void send(uint32_t to, Kind kind) {
-        const Message message{kind, saved_.term};
-        wt_send(host_, to, &message, sizeof message);
-    }
-
-    void send_to_all(Kind kind) {
-        for (uint32_t to = 1; to <= host_->servers; ++to) {
-            if (to != host_->id) send(to, kind);
-        }
+        cancel(timer_);
+        timer_ = after(wt_election_timeout(host), [this] { campaign(); });
     }
 
     void campaign() {
         role_ = WT_CANDIDATE;
-        leader_ = 0;
-        votes_ = 0;
-        save({saved_.term + 1, host_->id});
+        leader_ = votes_ = 0;
+        save(store_->term + 1, host->id);
         wait_for_leader();
-        send_to_all(Kind::RequestVote);
-        count_vote(host_->id);
+        const auto on_reply = [this](std::optional<wt::Bytes> reply) {
+            if (role_ == WT_CANDIDATE && reply && term_in(*reply) == store_->term) count_vote();
+        };
+        for (uint32_t to = 1; to <= host->servers; ++to) {
+            if (to != host->id)
+                call(to, wt::pack(store_->term), host->election_timeout_max, on_reply);
+        }
+        count_vote();
     }
 
-    void count_vote(uint32_t from) {
-        votes_ |= uint64_t{1} << (from - 1);
-        if (static_cast<uint32_t>(std::popcount(votes_)) * 2 > host_->servers) lead();
+    void count_vote() {
+        if (++votes_ * 2 > host->servers) lead();
     }
 
     void lead() {
         role_ = WT_LEADER;
-        leader_ = host_->id;
-        send_to_all(Kind::Heartbeat);
-        wt_wake_at(host_, wt_now(host_) + host_->heartbeat_interval);
+        leader_ = host->id;
+        for (uint32_t to = 1; to <= host->servers; ++to) {
+            if (to != host->id) send(to, wt::pack(store_->term));
+        }
+        cancel(timer_);
+        timer_ = after(host->heartbeat_interval, [this] { lead(); });
     }
 
     void follow(uint64_t term) {
-        if (term > saved_.term) save({term, 0});
+        if (term > store_->term) save(term, 0);
         if (role_ == WT_LEADER) wait_for_leader();
         role_ = WT_FOLLOWER;
     }
 
-    wt_host* host_;
-    Saved saved_;
+    wt::Store store_{*this, "store"};  // term and vote; it has room for a log and a snapshot
     uint32_t role_ = WT_FOLLOWER;
     uint32_t leader_ = 0;
-    uint64_t votes_ = 0;  // bit i: server i + 1 has voted for this one
+    uint32_t votes_ = 0;
+    uint64_t timer_ = 0;  // of the next heartbeat, or of the election timeout
 };
-
-Server* of(void* server) {
-    return static_cast<Server*>(server);
-}
 
 }  // namespace
 
-void* wavetank_create(wt_host* host) {
-    if (host->version < WAVETANK_SYSTEM_VERSION || host->servers > 64) return nullptr;
-    return new Server(host);
-}
-int wavetank_disk_faults() {
-    return WT_DISK_ERRORS;
-}
-void wavetank_receive(void* server, uint32_t from, wt_bytes message) {
-    of(server)->receive(from, *static_cast<const Message*>(message.data));
-}
-void wavetank_wake(void* server) {
-    of(server)->wake();
-}
-void wavetank_request(void* server, uint64_t request, wt_bytes, int) {
-    of(server)->request(request);
-}
-void wavetank_look(void* server, wt_state* state) {
-    of(server)->look(state);
-}
-void wavetank_destroy(void* server) {
-    delete of(server);
-}
+WT_EXPORT_SERVER(Raft)

@@ -1,60 +1,57 @@
 // A Raft that elects a leader (paper 5.2). It has no log yet, so it refuses all clients.
-// What the exported functions must do is described in wavetank_system.h.
+// What the exported functions must do is described in wavetank_system.h, and the kit in
+// wavetank_system.rs. RequestVote is a call, and a heartbeat is a plain message. Each consists of a term.
 
 #[path = "wavetank_system.rs"]
 mod wavetank;
-use wavetank::{Bytes, Host, State, CANDIDATE, FOLLOWER, LEADER};
+use wavetank::{Bytes, Call, Events, Host, State, Store, CANDIDATE, FOLLOWER, LEADER};
 
-const REQUEST_VOTE: u64 = 1;
-const VOTE: u64 = 2;
-const HEARTBEAT: u64 = 3;
+// Of the next heartbeat if the server leads, otherwise of its election timeout.
+const TIMER: u64 = 0;
 
 pub struct Server {
     host: Host,
-    term: u64, // on disk
-    vote: u64, // on disk
+    events: Events,
+    store: Store, // term and vote; it has room for a log and a snapshot
     role: u32,
     leader: u32,
-    votes: u64, // bit i: server i + 1 has voted for this one
+    votes: u32,
+}
+
+fn term_in(message: &[u8]) -> u64 {
+    u64::from_le_bytes(message.try_into().unwrap())
 }
 
 impl Server {
-    fn save(&mut self, term: u64, vote: u64) {
-        self.term = term;
-        self.vote = vote;
-        self.host.write("vote\0", 0, &[term.to_le_bytes(), vote.to_le_bytes()].concat());
-        self.host.sync();
+    // If the disk fails, the server ends here: what it does afterwards has no effect.
+    fn save(&mut self, term: u64, vote: u32) {
+        self.store.set_vote(term, vote);
+        self.store.sync();
     }
 
-    fn wait_for_leader(&self) {
-        let (min, max) = self.host.election_timeout();
-        let spread = (max - min + 1) as u64;
-        self.host.wake_after(min + (self.host.random() % spread) as i64);
+    fn wait_for_leader(&mut self) {
+        self.events.set_timer(TIMER, self.host.random_election_timeout());
     }
 
-    fn send(&self, to: u32, kind: u64) {
-        self.host.send(to, &[kind.to_le_bytes(), self.term.to_le_bytes()].concat());
-    }
-
-    fn send_to_all(&self, kind: u64) {
-        for to in (1..=self.host.servers()).filter(|to| *to != self.host.id()) {
-            self.send(to, kind);
-        }
+    fn others(&self) -> Vec<u32> {
+        (1..=self.host.servers()).filter(|id| *id != self.host.id()).collect()
     }
 
     fn campaign(&mut self) {
         self.role = CANDIDATE;
         self.leader = 0;
         self.votes = 0;
-        self.save(self.term + 1, self.host.id().into());
+        self.save(self.store.term() + 1, self.host.id());
         self.wait_for_leader();
-        self.send_to_all(REQUEST_VOTE);
-        self.count_vote(self.host.id());
+        for to in self.others() {
+            self.events.call(to, &self.store.term().to_le_bytes(), self.host.election_timeout().1);
+        }
+        self.count_vote();
     }
 
-    fn count_vote(&mut self, from: u32) {
-        self.votes |= 1 << (from - 1);
-        if self.votes.count_ones() * 2 > self.host.servers() {
+    fn count_vote(&mut self) {
+        self.votes += 1;
+        if self.votes * 2 > self.host.servers() {
             self.lead();
         }
     }
@@ -62,12 +59,14 @@ impl Server {
     fn lead(&mut self) {
         self.role = LEADER;
         self.leader = self.host.id();
-        self.send_to_all(HEARTBEAT);
-        self.host.wake_after(self.host.heartbeat_interval());
+        for to in self.others() {
+            self.host.send(to, &self.store.term().to_le_bytes());
+        }
+        self.events.set_timer(TIMER, self.host.heartbeat_interval());
     }
 
     fn follow(&mut self, term: u64) {
-        if term > self.term {
+        if term > self.store.term() {
             self.save(term, 0);
         }
         if self.role == LEADER {
@@ -76,25 +75,41 @@ impl Server {
         self.role = FOLLOWER;
     }
 
-    fn receive(&mut self, from: u32, message: &[u8]) {
-        let word = |at: usize| u64::from_le_bytes(message[at..at + 8].try_into().unwrap());
-        let (kind, term) = (word(0), word(8));
-        if term > self.term {
+    // The reply is the term in which the vote is granted, or 0.
+    fn on_request_vote(&mut self, from: u32, term: u64) -> u64 {
+        if term > self.store.term() {
             self.follow(term);
         }
-        if term < self.term {
-            return;
+        if term < self.store.term() || self.store.vote() != 0 {
+            return 0;
         }
-        if kind == REQUEST_VOTE && (self.vote == 0 || self.vote == from.into()) {
-            self.save(term, from.into());
-            self.wait_for_leader();
-            self.send(from, VOTE);
-        } else if kind == VOTE && self.role == CANDIDATE {
-            self.count_vote(from);
-        } else if kind == HEARTBEAT {
+        self.save(term, from);
+        self.wait_for_leader();
+        term
+    }
+
+    fn on_heartbeat(&mut self, from: u32, term: u64) {
+        if term >= self.store.term() {
             self.follow(term);
             self.leader = from;
             self.wait_for_leader();
+        }
+    }
+
+    fn handle_calls(&mut self) {
+        while let Some(event) = self.events.next_call() {
+            match event {
+                Call::Request { from, call, data } => {
+                    let granted = self.on_request_vote(from, term_in(&data));
+                    self.events.answer(call, &granted.to_le_bytes());
+                }
+                Call::Reply { data, .. } => {
+                    if self.role == CANDIDATE && term_in(&data) == self.store.term() {
+                        self.count_vote();
+                    }
+                }
+                Call::Failed { .. } => {}
+            }
         }
     }
 }
@@ -105,33 +120,43 @@ fn of<'a>(server: *mut Server) -> &'a mut Server {
 
 #[no_mangle]
 pub extern "C" fn wavetank_create(host: Host) -> *mut Server {
-    let saved = host.read("vote\0", 0, 16);
-    let word = |at: usize| {
-        let bytes = saved.get(at..at + 8);
-        bytes.map_or(0, |bytes| u64::from_le_bytes(bytes.try_into().unwrap()))
-    };
-    let (term, vote) = (word(0), word(8));
-    let server = Server { host, term, vote, role: FOLLOWER, leader: 0, votes: 0 };
+    if host.version() < wavetank::VERSION {
+        return std::ptr::null_mut();
+    }
+    let (events, store) = (Events::new(host), Store::open(host, "store"));
+    let mut server = Server { host, events, store, role: FOLLOWER, leader: 0, votes: 0 };
     server.wait_for_leader();
     Box::into_raw(Box::new(server))
 }
 
 #[no_mangle]
+pub extern "C" fn wavetank_disk_faults() -> i32 {
+    wavetank::DISK_ERRORS | wavetank::DISK_DAMAGE
+}
+
+#[no_mangle]
 pub extern "C" fn wavetank_receive(server: *mut Server, from: u32, message: Bytes) {
-    of(server).receive(from, message.get());
+    let server = of(server);
+    if !server.events.receive(from, message.get()) {
+        server.on_heartbeat(from, term_in(message.get()));
+    }
+    server.handle_calls();
 }
 
 #[no_mangle]
 pub extern "C" fn wavetank_wake(server: *mut Server) {
     let server = of(server);
-    if server.role == LEADER {
-        server.lead();
-    } else {
-        server.campaign();
+    while server.events.due_timer().is_some() {
+        if server.role == LEADER {
+            server.lead();
+        } else {
+            server.campaign();
+        }
     }
+    server.handle_calls();
 }
 
-// Next: put the command into a log.
+// Next: put the command into the log (Store::append).
 #[no_mangle]
 pub extern "C" fn wavetank_request(server: *mut Server, request: u64, _command: Bytes, _: i32) {
     let server = of(server);
@@ -141,8 +166,8 @@ pub extern "C" fn wavetank_request(server: *mut Server, request: u64, _command: 
 #[no_mangle]
 pub extern "C" fn wavetank_look(server: *mut Server, state: &mut State) {
     let server = of(server);
-    state.term = server.term;
-    state.vote = server.vote as u32;
+    state.term = server.store.term();
+    state.vote = server.store.vote();
     state.role = server.role;
 }
 

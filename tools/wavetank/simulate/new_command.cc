@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <fstream>
 
 #include "core/base/text.h"
+#include "core/process/installation.h"
 #include "reports/failure_folder.h"
 #include "reports/reproduction.h"
 #include "scenarios/run/scenario_libraries.h"
@@ -22,7 +22,8 @@ default is first.textproto. An existing file is not replaced.
 
 'new system' writes a project into the new folder DIR: a Raft that can elect a
 leader, as a shared library, with a scenario that tests it. Continue from there,
-or replace it by the Raft that you have.
+or replace it by the Raft that you have. The project uses the kit of its
+language: docs/kits.md, or docs/go.md for goroutines.
 
   --language LANGUAGE  c, cpp, rust or go
 
@@ -72,25 +73,32 @@ std::string path_of(const Program& program) {
     return shell_quoted(std::filesystem::absolute(program.name).lexically_normal().string());
 }
 
-std::string makefile(const SystemTemplate& chosen, const std::string& program) {
-    const std::string headers = chosen.header.name == nullptr ? "" : chosen.header.name;
+// The script of the kit for Go: in this installation, in the sources, or else on the PATH.
+std::string go_build_script() {
+    if (const auto installed = installed_path("bin/wavetank_build_go")) return *installed;
+    for (const std::filesystem::path library : scenario_libraries()) {
+        std::error_code missing;
+        const auto script = std::filesystem::canonical(library / "../systems/go/build.sh", missing);
+        if (!missing) return script.string();
+    }
+    return "wavetank_build_go";
+}
+
+std::string makefile(const SystemTemplate& chosen, const Program& program, bool is_go) {
     return fmt::format(R"(# `make` builds the library, `make test` simulates it.
 WAVETANK = {}
-
-libraft.so: {} {} wavetank_system.h
-	{} $@ $<
-
+{}
+{}
 test: libraft.so
 	$(WAVETANK) run election.textproto --system ./libraft.so --seeds 1..100
 )",
-                       program, chosen.source.name, headers, chosen.compile);
+                       path_of(program),
+                       is_go ? "BUILD_GO = " + shell_quoted(go_build_script()) + "\n" : "",
+                       chosen.rules);
 }
 
-bool write(const std::filesystem::path& folder, const char* name, const std::string& text) {
-    std::ofstream file(folder / name);
-    file << text;
-    file.close();
-    return !file.fail();
+bool write(const std::filesystem::path& file, const std::string& text) {
+    return !make_folder(file.parent_path()) && !write_file(file, text);
 }
 
 // It is near the scenario library, in the sources and in an installation.
@@ -148,11 +156,9 @@ Result<int> run_new(const Program& program, const Arguments& given) {
                                    problem ? problem.message() : "it exists");
         return kExitNotWritten;
     }
-    bool written = write(folder, "Makefile", makefile(*chosen, path_of(program)));
-    for (const TemplateFile* file :
-         {&kSystemHeader, &kElectionScenario, &chosen->source, &chosen->header}) {
-        if (file->name != nullptr) written &= write(folder, file->name, file->text);
-    }
+    const bool is_go = language == "go";
+    bool written = write(folder / "Makefile", makefile(*chosen, program, is_go));
+    for (const TemplateFile& file : chosen->files) written &= write(folder / file.name, file.text);
     if (!written) {
         program.err << fmt::format("cannot write all files to '{}'\n", given.words[1]);
         return kExitNotWritten;
@@ -161,7 +167,13 @@ Result<int> run_new(const Program& program, const Arguments& given) {
         "{0}/{1} elects a leader. Test it:\n  make -C {0} test\nNext: give it a log. What to write "
         "is "
         "in {0}/wavetank_system.h\n",
-        path_word(given.words[1]), chosen->source.name);
+        path_word(given.words[1]), chosen->files.front().name);
+    if (is_go) {
+        program.out << fmt::format(
+            "For a Raft with goroutines, timers or mutexes, begin with {0}/goroutines/main.go\n"
+            "instead. It uses the kit for Go (docs/go.md):\n  make -C {0} test-goroutines\n",
+            path_word(given.words[1]));
+    }
     return kExitPassed;
 }
 

@@ -1,4 +1,4 @@
-// The files that `wavetank new system` writes, from scenarios/systems/template and core/system.
+// The files that `wavetank new system` writes, from scenarios/systems and core/system.
 #pragma once
 
 #include <span>
@@ -6,17 +6,14 @@
 namespace wavetank {
 
 struct TemplateFile {
-    const char* name;
+    const char* name;  // its path in the project
     const char* text;
 };
 struct SystemTemplate {
-    const char* language;  // as in --language
-    const char* compile;   // the command; the library and the source file follow
-    TemplateFile source;
-    TemplateFile header;  // besides wavetank_system.h; no name: none
+    const char* language;                 // as in --language
+    const char* rules;                    // of its Makefile; the first one builds libraft.so
+    std::span<const TemplateFile> files;  // the first one is the Raft
 };
 std::span<const SystemTemplate> system_templates();
-extern const TemplateFile kSystemHeader;
-extern const TemplateFile kElectionScenario;
 
 }  // namespace wavetank

@@ -157,7 +157,7 @@ TEST_F(SystemTest, ShrunkScenariosArePossible) {
         std::string instead;
     };
     for (const Bug& bug :
-         {Bug{"two_votes", " && (s->saved.vote == 0 || s->saved.vote == from)", ""},
+         {Bug{"two_votes", " || s->store->vote != 0", ""},
           Bug{"needs_all", "votes * 2 > s->host->servers", "votes == s->host->servers"}}) {
         const std::string name = bug.name;
         std::filesystem::copy(folder_ + "/good", folder_ + "/" + name);

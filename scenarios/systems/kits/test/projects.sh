@@ -1,0 +1,64 @@
+#!/bin/sh
+# Builds the projects of `wavetank new system`. Those in C, C++ and Rust are the same Raft on the same
+# kit, so their runs must be equal, also with faults of the disks.
+#     projects.sh WAVETANK c_and_cpp|rust|go
+set -eu
+wavetank=$1
+here=$(cd "$(dirname "$0")" && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+fail() {
+    echo "error: $*" >&2
+    exit 1
+}
+need() {
+    command -v "$1" >/dev/null && return
+    echo "skipped: needs $1"
+    exit 77
+}
+new() { "$wavetank" new system --language "$1" "my $1" >said; }
+# digest LANGUAGE [ARGUMENTS OF MAKE]
+digest() {
+    folder="my $1"
+    shift
+    make -s -C "$folder" "$@" >built 2>&1 || fail "$(cat built)"
+    ! grep -i warning built >&2 || fail "$folder has warnings"
+    "$wavetank" run "$here/elections.textproto" --system "$folder/libraft.so" --seeds 1..10 --jobs 1 \
+        >ran || fail "$(cat ran)"
+    grep -o 'digest.*' ran
+}
+same_as_c() {
+    got=$(digest "$@")
+    [ "$got" = "$of_c" ] || fail "$*: $got, but C has $of_c"
+}
+
+case $2 in
+c_and_cpp)
+    new c && of_c=$(digest c)
+    new cpp && same_as_c cpp
+    # Such a symbol would keep the library's globals in the process after a run.
+    ! nm -DC "my cpp/libraft.so" | grep ' u ' || fail "the kit for C++ has unique symbols"
+    ;;
+rust)
+    need rustc
+    new c && of_c=$(digest c)
+    new rust && same_as_c rust CARGO=
+    # The rest of the kit for Rust.
+    cat "$here/wrappers.rs.in" >>"my rust/raft.rs"
+    sed -i 's/^pub extern "C" fn wavetank_create.*/&\n    try_wrappers(host);/' "my rust/raft.rs"
+    make -s -C "my rust" test CARGO=
+    need cargo
+    rm -r "my rust"
+    new rust && same_as_c rust CARGO="cargo --offline"
+    [ -f "my rust/target/release/libraft.so" ] || fail "cargo was not used"
+    ;;
+go)
+    need go
+    new go
+    grep -q test-goroutines said || fail "the kit for goroutines is not offered"
+    make -s -C "my go" test-goroutines
+    ;;
+*) fail "unknown part '$2'" ;;
+esac

@@ -1,0 +1,41 @@
+# The files of `wavetank new system` become strings of the program, in system_templates.cc.
+set(systems ${PROJECT_SOURCE_DIR}/scenarios/systems)
+
+# Sets `constant` to the name of the string that holds this file.
+function(embed file)
+    file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR} ${file})
+    string(MAKE_C_IDENTIFIER ${name} name)
+    set(constant ${name} PARENT_SCOPE)
+    if(NOT texts MATCHES "char ${name}\\[")
+        file(READ ${file} text)
+        set(texts "${texts}constexpr char ${name}[] = R\"=-=(${text})=-=\";\n" PARENT_SCOPE)
+        set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+    endif()
+endfunction()
+
+# A file of template/ or kits/ keeps its path below that folder, without the ending .in.
+macro(system_template language)
+    string(APPEND lists "constexpr TemplateFile files_${language}[] = {\n")
+    foreach(file ${ARGN} template/election.textproto)
+        embed(${systems}/${file})
+        string(REGEX REPLACE "^(template|kits)/|\\.in$" "" name ${file})
+        string(APPEND lists "    {\"${name}\", ${constant}},\n")
+    endforeach()
+    if(NOT ${language} STREQUAL go)  # the kit includes the header by its installed name
+        string(APPEND lists [[    {"wavetank/system.h", "#include \"../wavetank_system.h\"\n"},]] "\n")
+    endif()
+    embed(${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h)
+    string(APPEND lists "    {\"wavetank_system.h\", ${constant}}};\n")
+    embed(${systems}/template/${language}.mk)
+    string(APPEND templates "    {\"${language}\", ${constant}, files_${language}},\n")
+endmacro()
+
+set(texts "")
+set(lists "")
+set(templates "")
+file(GLOB_RECURSE kit CONFIGURE_DEPENDS RELATIVE ${systems} ${systems}/kits/wavetank/*.h)
+system_template(c template/raft.c ${kit})
+system_template(cpp template/raft.cpp ${kit} kits/wavetank/kit.hpp)
+system_template(rust template/raft.rs template/Cargo.toml kits/build.rs.in kits/wavetank_system.rs ${kit})
+system_template(go template/raft.go template/goroutines/main.go)
+configure_file(system_templates.cc.in ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc @ONLY)
