@@ -1,6 +1,6 @@
 /* Raft in one file, as a student would write it from figure 2 of the paper, for Wavetank.
  * Three bugs can be added. STUDENT_VOTES_FOR_ANYONE: voters do not compare logs (paper 5.4.1).
- * STUDENT_IGNORES_DISK_ERRORS: a server acknowledges what it could not write, or reads wrongly.
+ * STUDENT_IGNORES_DISK_ERRORS: a server acknowledges what it could not write, or read.
  * STUDENT_REFUSES_TOO_LATE: a leader refuses what it has not committed when it steps down. */
 #include <stdlib.h>
 #include <string.h>

@@ -167,7 +167,7 @@ TEST_F(SystemTest, ShrunkScenariosArePossible) {
         ASSERT_EQ(run("make", "-s -B -C " + folder_ + "/" + name).code, 0);
         const std::string library = "./" + name + "/libraft.so";
         const Ended shrunk =
-            wavetank("shrink 3 good/election.textproto --to small.textproto", library.c_str());
+            wavetank("shrink 4 good/election.textproto --to small.textproto", library.c_str());
         ASSERT_EQ(shrunk.code, 0) << shrunk.err;
         EXPECT_THAT(shrunk.out, HasSubstr(" --system " + library + "\n"));
         EXPECT_EQ(wavetank("run small.textproto", library.c_str()).code, 1) << name;

@@ -9,6 +9,7 @@ static const int64_t kTimeout = 400000000;
 /* Outside the simulated servers, so that it survives their crashes. */
 static struct made {
     uint64_t call;
+    uint64_t previous; /* to the same peer */
     int64_t deadline;
     int served, ended;
 } made[CALLS_MAX];
@@ -25,6 +26,7 @@ typedef struct {
     uint64_t answers;                    /* given so far */
     uint64_t answered[SERVERS_MAX + 1];  /* the last reply of each peer */
     uint64_t served[SERVERS_MAX + 1][2]; /* the start of each peer, and its last request */
+    uint64_t called[SERVERS_MAX + 1];    /* the last call to each peer */
 } server;
 
 static void answer(server* s, uint64_t request, uint64_t place) {
@@ -39,6 +41,9 @@ static void on_request(server* s, const wt_call_event* event) {
     wt_kit_require(made[request[0]].served++ == 0, "a request is served twice");
     uint64_t* last = s->served[event->peer];
     wt_kit_require(last[0] != request[1] || last[1] < request[0], "requests are out of order");
+    for (uint64_t i = made[request[0]].previous; i != 0 && !made[i].served; i = made[i].previous) {
+        wt_kit_require(made[i].ended, "the request of an open call is left out");
+    }
     last[0] = request[1];
     last[1] = request[0];
     uint64_t* late = s->late[request[0] % LATE_MAX];
@@ -80,6 +85,8 @@ static void call_somebody(server* s) {
     const int64_t timeout = wt_random(s->host) % 4 == 0 ? kTimeout / 20 : kTimeout;
     const uint64_t request[2] = {++count, s->start};
     wt_kit_require(count < CALLS_MAX, "the scenario is too long for this test");
+    made[count].previous = s->called[to];
+    s->called[to] = count;
     made[count].deadline = wt_now(s->host) + timeout;
     made[count].call = wt_call(s->calls, to, wt_of(request, sizeof request), timeout);
     s->own[made[count].call] = count;
