@@ -2,9 +2,10 @@
  * What the functions must do is described in wavetank_system.h, and the kit in wavetank/kit/.
  * RequestVote is a call, and a heartbeat is a plain message. Each consists of a term. */
 #include <stdlib.h>
-#include <wavetank/kit.h>
 
 #include "wavetank_system.h"
+
+#include "wavetank/kit.h"
 
 enum { TIMER }; /* of the next heartbeat if the server leads, otherwise of its election timeout */
 
@@ -111,9 +112,9 @@ void wavetank_wake(void* me) {
     handle_calls(s);
 }
 
-void wavetank_receive(void* me, uint32_t from, wt_bytes message) {
+void wavetank_receive(void* me, uint32_t from, wt_bytes bytes) {
     server* s = me;
-    if (!wt_calls_receive(s->calls, from, message)) on_heartbeat(s, from, wt_take(&message));
+    if (!wt_calls_receive(s->calls, from, bytes)) on_heartbeat(s, from, wt_take(&bytes));
     handle_calls(s);
 }
 

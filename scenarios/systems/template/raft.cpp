@@ -2,9 +2,10 @@
 // What a server must do is described in wavetank_system.h, and the kit in wavetank/kit.hpp.
 // RequestVote is a call, and a heartbeat is a plain message. Each consists of a term.
 #include <cstdint>
-#include <wavetank/kit.hpp>
 
 #include "wavetank_system.h"
+
+#include "wavetank/kit.hpp"
 
 namespace {
 

@@ -160,7 +160,8 @@ TEST_F(SystemTest, ShrunkScenariosArePossible) {
          {Bug{"two_votes", " || s->store->vote != 0", ""},
           Bug{"needs_all", "votes * 2 > s->host->servers", "votes == s->host->servers"}}) {
         const std::string name = bug.name;
-        std::filesystem::copy(folder_ + "/good", folder_ + "/" + name);
+        std::filesystem::copy(folder_ + "/good", folder_ + "/" + name,
+                              std::filesystem::copy_options::recursive);
         std::string code = good;
         ASSERT_NE(code.find(bug.code), std::string::npos);
         write(name + "/raft.c", code.replace(code.find(bug.code), bug.code.size(), bug.instead));

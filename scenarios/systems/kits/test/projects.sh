@@ -36,22 +36,28 @@ same_as_c() {
 
 case $2 in
 c_and_cpp)
-    new c && of_c=$(digest c)
-    new cpp && same_as_c cpp
+    new c
+    of_c=$(digest c)
+    new cpp
+    same_as_c cpp
+    cc -fsyntax-only "my c/raft.c" || fail "the project needs an include path"
     # Such a symbol would keep the library's globals in the process after a run.
     ! nm -DC "my cpp/libraft.so" | grep ' u ' || fail "the kit for C++ has unique symbols"
     ;;
 rust)
     need rustc
-    new c && of_c=$(digest c)
-    new rust && same_as_c rust CARGO=
+    new c
+    of_c=$(digest c)
+    new rust
+    same_as_c rust CARGO=
     # The rest of the kit for Rust.
     cat "$here/wrappers.rs.in" >>"my rust/raft.rs"
     sed -i 's/^pub extern "C" fn wavetank_create.*/&\n    try_wrappers(host);/' "my rust/raft.rs"
     make -s -C "my rust" test CARGO=
     need cargo
     rm -r "my rust"
-    new rust && same_as_c rust CARGO="cargo --offline"
+    new rust
+    same_as_c rust CARGO="cargo --offline"
     [ -f "my rust/target/release/libraft.so" ] || fail "cargo was not used"
     ;;
 go)

@@ -6,8 +6,8 @@
  * mutex. The functions named wt_kit_* are internal. */
 #pragma once
 
-#include <wavetank/kit/buffer.h>
-#include <wavetank/kit/calls.h>
-#include <wavetank/kit/journal.h>
-#include <wavetank/kit/store.h>
-#include <wavetank/kit/timers.h>
+#include "kit/buffer.h"
+#include "kit/calls.h"
+#include "kit/journal.h"
+#include "kit/store.h"
+#include "kit/timers.h"

@@ -2,8 +2,6 @@
 // each part promises. Derive a class from wt::Server, and write WT_EXPORT_SERVER(ThatClass).
 #pragma once
 
-#include <wavetank/kit.h>
-
 #include <algorithm>
 #include <deque>
 #include <functional>
@@ -16,6 +14,8 @@
 #include <type_traits>
 #include <utility>
 #include <vector>
+
+#include "kit.h"
 
 namespace wt {
 

@@ -3,7 +3,11 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+
+/* A project of `wavetank new system` has included its own copy. */
+#ifndef WAVETANK_SYSTEM_VERSION
 #include <wavetank/system.h>
+#endif
 
 /* Define it as empty to get an object file for another language, as the kit for Rust does. */
 #ifndef WT_KIT

@@ -2,7 +2,7 @@
  * A number is 8 bytes, little endian. Bytes follow their size. */
 #pragma once
 
-#include <wavetank/kit/base.h>
+#include "base.h"
 
 typedef struct wt_buffer {
     char* data;

@@ -18,8 +18,8 @@
  * A message is the fields of wt_kit_packet, as in buffer.h, after WT_KIT_MAGIC. */
 #pragma once
 
-#include <wavetank/kit/buffer.h>
-#include <wavetank/kit/timers.h>
+#include "buffer.h"
+#include "timers.h"
 
 enum {
     WT_CALL_REQUEST = 1, /* `peer` calls. Pass `call` to wt_answer, now or later */

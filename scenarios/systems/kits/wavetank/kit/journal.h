@@ -9,7 +9,7 @@
  * records, their checksum, and the checksum of these four numbers. Then each record, as bytes. */
 #pragma once
 
-#include <wavetank/kit/buffer.h>
+#include "buffer.h"
 
 /* What an error of the disk, or damage, does. In both cases the journal writes nothing more. */
 enum {

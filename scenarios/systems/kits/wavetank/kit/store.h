@@ -7,7 +7,7 @@
  * A record, in the fields of buffer.h: its kind, two numbers, and bytes. */
 #pragma once
 
-#include <wavetank/kit/journal.h>
+#include "journal.h"
 
 typedef struct wt_stored_entry {
     uint64_t term;

@@ -7,7 +7,7 @@
  */
 #pragma once
 
-#include <wavetank/kit/base.h>
+#include "base.h"
 
 /* The timer of calls.h. All other numbers are yours. */
 #define WT_KIT_TIMER UINT64_MAX
