@@ -157,17 +157,18 @@ TEST_F(SystemTest, ShrunkScenariosArePossible) {
         std::string instead;
     };
     for (const Bug& bug :
-         {Bug{"two_votes", " && (s->saved.vote == 0 || s->saved.vote == from)", ""},
+         {Bug{"two_votes", " || s->store->vote != 0", ""},
           Bug{"needs_all", "votes * 2 > s->host->servers", "votes == s->host->servers"}}) {
         const std::string name = bug.name;
-        std::filesystem::copy(folder_ + "/good", folder_ + "/" + name);
+        std::filesystem::copy(folder_ + "/good", folder_ + "/" + name,
+                              std::filesystem::copy_options::recursive);
         std::string code = good;
         ASSERT_NE(code.find(bug.code), std::string::npos);
         write(name + "/raft.c", code.replace(code.find(bug.code), bug.code.size(), bug.instead));
         ASSERT_EQ(run("make", "-s -B -C " + folder_ + "/" + name).code, 0);
         const std::string library = "./" + name + "/libraft.so";
         const Ended shrunk =
-            wavetank("shrink 3 good/election.textproto --to small.textproto", library.c_str());
+            wavetank("shrink 4 good/election.textproto --to small.textproto", library.c_str());
         ASSERT_EQ(shrunk.code, 0) << shrunk.err;
         EXPECT_THAT(shrunk.out, HasSubstr(" --system " + library + "\n"));
         EXPECT_EQ(wavetank("run small.textproto", library.c_str()).code, 1) << name;
