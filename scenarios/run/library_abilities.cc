@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include <csignal>
+#include <cstdio>
 
+#include "core/base/text.h"
 #include "scenarios/run/isolated.h"
 #include "sim/library/system_library.h"
 #include "worker.pb.h"
@@ -48,6 +50,9 @@ Result<SystemSetup> load_in_worker(const std::string& path) {
     }
     const auto& loaded = std::get<worker::LoadedLibrary>(result);
     if (!loaded.error().empty()) return Error{loaded.error()};
+    for (const std::string& sentence : SystemLibrary::unsimulated_calls(path)) {
+        std::fputs(fmt::format("warning: {}\n", printable(sentence)).c_str(), stderr);
+    }
     SystemSetup system{.library = path};
     int place = 0;
     for (const LibraryAbility& ability : kLibraryAbilities) {

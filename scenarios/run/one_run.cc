@@ -98,8 +98,8 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
                                   first.events, second.events);
     if (!run.setup.system.empty()) {
         finding.message +=
-            "; does the library use addresses, memory that it has not set, threads, files or "
-            "globals?";
+            "; does the library use addresses, memory that it has not set, real threads, files "
+            "or globals, or the time or random numbers in the constructor of a global?";
     } else if (runs_application(run.setup)) {
         finding.message += "; the application is not deterministic";
     }

@@ -1,13 +1,9 @@
-// A shared library calls functions of others through a table of addresses, which the loader has
-// filled in. This replaces some of them (System V ABI, "Global Offset Table").
+// Replaces entries in the tables through which libraries call the C library.
 #include "sim/library/library_libc.h"
 
 #include <dlfcn.h>
-#include <elf.h>
-#include <link.h>
-#include <sys/mman.h>
 #include <sys/time.h>
-#include <unistd.h>
+#include <sys/types.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -15,7 +11,8 @@
 #include <ctime>
 #include <string_view>
 
-#include "core/base/check.h"
+#include "core/base/hash.h"
+#include "sim/loader/relocations.h"
 
 namespace wavetank {
 namespace {
@@ -31,10 +28,9 @@ uint64_t draw() {
 }
 
 constexpr int64_t kSecond = 1'000'000'000;
-constexpr int64_t kEpoch = 1'700'000'000 * kSecond;  // the wall clock when a run begins
 
 int64_t wall() {
-    return kEpoch + (now() - kLibraryClockStart.nanos);
+    return now() + kLibraryWallAhead.nanos;
 }
 int clock_of_host(clockid_t clock, timespec* out) {
     const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
@@ -43,8 +39,16 @@ int clock_of_host(clockid_t clock, timespec* out) {
     return 0;
 }
 int time_of_day_of_host(timeval* out, void*) {
-    *out = {wall() / kSecond, wall() % kSecond / 1000};
+    const int64_t nanos = wall();
+    *out = {nanos / kSecond, nanos % kSecond / 1000};
     return 0;
+}
+int timespec_of_host(timespec* out, int base) {
+    clock_of_host(base == TIME_UTC ? CLOCK_REALTIME : CLOCK_MONOTONIC, out);
+    return base;
+}
+clock_t ticks_of_host() {
+    return (now() - kLibraryClockMin.nanos) / (kSecond / CLOCKS_PER_SEC);
 }
 time_t time_of_host(time_t* out) {
     const time_t seconds = wall() / kSecond;
@@ -75,26 +79,26 @@ int getentropy_of_host(void* out, std::size_t size) {
 uint32_t word_of_host() {
     return static_cast<uint32_t>(draw());
 }
+uint32_t word_below(uint32_t bound) {
+    return bound == 0 ? 0 : static_cast<uint32_t>(below(draw(), bound));
+}
 uint32_t word_of_device(void*) {
     return word_of_host();
 }
 
-template <class Function>
-void* address_of(Function* function) {
-    return reinterpret_cast<void*>(function);
-}
-
-// Null if the function is not one of these.
-void* replacement_of(std::string_view name, bool only_clocks) {
+// Zero if the function is not one of these.
+uintptr_t replacement_of(std::string_view name, bool only_clocks) {
     struct Replacement {
         std::string_view name;
-        void* function;
+        uintptr_t function;
         bool is_clock = false;
     };
     static const Replacement kReplacements[] = {
         {"clock_gettime", address_of(clock_of_host), true},
         {"gettimeofday", address_of(time_of_day_of_host), true},
         {"time", address_of(time_of_host), true},
+        {"timespec_get", address_of(timespec_of_host), true},
+        {"clock", address_of(ticks_of_host), true},
         {"rand", address_of(random_of_host)},
         {"random", address_of(long_random_of_host)},
         {"srand", address_of(ignore_seed)},
@@ -102,6 +106,7 @@ void* replacement_of(std::string_view name, bool only_clocks) {
         {"getrandom", address_of(getrandom_of_host)},
         {"getentropy", address_of(getentropy_of_host)},
         {"arc4random", address_of(word_of_host)},
+        {"arc4random_uniform", address_of(word_below)},
         {"arc4random_buf", address_of(fill_at_random)},
         {"_ZNSt6chrono3_V212steady_clock3nowEv", address_of(now), true},
         {"_ZNSt6chrono3_V212system_clock3nowEv", address_of(wall), true},
@@ -110,53 +115,27 @@ void* replacement_of(std::string_view name, bool only_clocks) {
     for (const Replacement& each : kReplacements) {
         if (each.name == name && (each.is_clock || !only_clocks)) return each.function;
     }
-    return nullptr;
-}
-
-// The table may have become read-only after the library was loaded.
-void replace(void** place, void* function) {
-    const auto page = static_cast<uintptr_t>(::sysconf(_SC_PAGESIZE));
-    const uintptr_t begin = reinterpret_cast<uintptr_t>(place) / page * page;
-    CHECK(::mprotect(reinterpret_cast<void*>(begin), page, PROT_READ | PROT_WRITE) == 0);
-    *place = function;
+    return 0;
 }
 
 void redirect(void* handle, bool only_clocks) {
-    link_map* map = nullptr;
-    CHECK(::dlinfo(handle, RTLD_DI_LINKMAP, &map) == 0);
-    const ElfW(Sym)* symbols = nullptr;
-    const char* names = nullptr;
-    struct Table {
-        const ElfW(Rela) * begin;
-        std::size_t bytes;
-    } tables[2] = {};
-    for (const ElfW(Dyn)* entry = map->l_ld; entry->d_tag != DT_NULL; ++entry) {
-        const auto address = entry->d_un.d_ptr;
-        if (entry->d_tag == DT_SYMTAB) symbols = reinterpret_cast<const ElfW(Sym)*>(address);
-        if (entry->d_tag == DT_STRTAB) names = reinterpret_cast<const char*>(address);
-        if (entry->d_tag == DT_RELA) tables[0].begin = reinterpret_cast<const ElfW(Rela)*>(address);
-        if (entry->d_tag == DT_RELASZ) tables[0].bytes = entry->d_un.d_val;
-        if (entry->d_tag == DT_JMPREL) {
-            tables[1].begin = reinterpret_cast<const ElfW(Rela)*>(address);
-        }
-        if (entry->d_tag == DT_PLTRELSZ) tables[1].bytes = entry->d_un.d_val;
-    }
-    for (const Table& table : tables) {
-        for (std::size_t i = 0; i < table.bytes / sizeof(ElfW(Rela)); ++i) {
-            const ElfW(Rela)& entry = table.begin[i];
-            const std::size_t symbol = ELF64_R_SYM(entry.r_info);
-            if (symbol == 0 || symbols[symbol].st_shndx != SHN_UNDEF) continue;
-            void* function = replacement_of(names + symbols[symbol].st_name, only_clocks);
-            if (function == nullptr) continue;
-            replace(reinterpret_cast<void**>(map->l_addr + entry.r_offset), function);
-        }
-    }
+    for_each_relocation(handle, [&](const Relocation& entry) {
+        const uintptr_t function = entry.is_import ? replacement_of(entry.name, only_clocks) : 0;
+        if (function != 0) overwrite(entry.place, function);
+    });
 }
 
 }  // namespace
 
 void redirect_libc(void* handle) {
-    redirect(handle, false);
+    static const std::vector<void*> kOfProgram = loaded_with(::dlopen(nullptr, RTLD_NOW));
+    for (void* library : loaded_with(handle)) {
+        if (std::ranges::count(kOfProgram, library) == 0) redirect(library, false);
+    }
+}
+
+uintptr_t libc_replacement(std::string_view name) {
+    return replacement_of(name, false);
 }
 
 void redirect_own_clocks() {

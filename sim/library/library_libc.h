@@ -1,7 +1,10 @@
 // Time and random numbers of the C library, for the servers of a system library: they come from the
-// host, so that code which uses them still repeats a run. Only the library's own calls are changed,
-// not those of this program.
+// host, so that code which uses them still repeats a run. The calls of this program are not
+// changed.
 #pragma once
+
+#include <cstdint>
+#include <string_view>
 
 #include "core/base/time.h"
 #include "core/system/wavetank_system.h"
@@ -12,12 +15,16 @@ namespace wavetank {
 // and never below the second one. In milliseconds, both fit into 31 bits.
 constexpr Duration kLibraryClockStart = seconds(int64_t{24} * 3600);
 constexpr Duration kLibraryClockMin = kLibraryClockStart / 2;
+// The wall clock minus a library's clock. A run begins in November 2023.
+constexpr Duration kLibraryWallAhead = seconds(1'700'000'000) - kLibraryClockStart;
 
-// Redirects the calls of a library that was loaded with this handle (dlopen). Calls that it makes
-// through other shared libraries are not redirected, except those of std::chrono and
-// std::random_device.
+// Redirects the calls of a library that was loaded with this handle (dlopen), and of all that it
+// needs. Libraries that this program needs itself stay as they are; but calls of std::chrono and
+// std::random_device are redirected where they are made.
 void redirect_libc(void* handle);
-// The same for this program's own calls, but only for clocks. There is no way back.
+// The address of the function that takes the place of this one; zero if none does.
+uintptr_t libc_replacement(std::string_view name);
+// Redirects this program's own calls, but only for clocks. There is no way back.
 void redirect_own_clocks();
 
 // While this exists, the code of this host's server runs.

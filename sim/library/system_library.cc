@@ -3,12 +3,31 @@
 
 #include <dlfcn.h>
 #include <fmt/format.h>
+#include <sys/single_threaded.h>
 
 #include <filesystem>
 
 #include "sim/library/library_libc.h"
+#include "sim/library/threaded_library.h"
+#include "sim/loader/unsimulated_calls.h"
 
 namespace wavetank {
+namespace {
+
+Result<void*> handle_of(const std::string& file) {
+    void* handle = ::dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
+    if (handle == nullptr) return Error{::dlerror()};
+    redirect_libc(handle);
+    return handle;
+}
+
+bool has_other_threads() {
+    if (__libc_single_threaded != 0) return false;
+    std::error_code ignored;
+    return std::distance(std::filesystem::directory_iterator("/proc/self/task", ignored), {}) > 1;
+}
+
+}  // namespace
 
 template <class Function>
 bool SystemLibrary::find(const char* name, Function* function) {
@@ -16,48 +35,73 @@ bool SystemLibrary::find(const char* name, Function* function) {
     return *function != nullptr;
 }
 
-Result<std::unique_ptr<SystemLibrary>> SystemLibrary::load(const std::string& path) {
-    // Without a slash, the loader would look in other folders.
-    void* handle = ::dlopen(std::filesystem::absolute(path).c_str(), RTLD_NOW | RTLD_LOCAL);
-    if (handle == nullptr) return Error{fmt::format("cannot load '{}': {}", path, ::dlerror())};
-    std::unique_ptr<SystemLibrary> library(new SystemLibrary(handle));
-    redirect_libc(handle);
+const char* SystemLibrary::find_all(bool has_threads) {
     const char* missing = nullptr;
-    if (!library->find("wavetank_create", &library->create)) missing = "wavetank_create";
-    if (!library->find("wavetank_receive", &library->receive)) missing = "wavetank_receive";
-    if (!library->find("wavetank_wake", &library->wake)) missing = "wavetank_wake";
-    if (!library->find("wavetank_operation", &library->operation) &&
-        !library->find("wavetank_request", &library->request)) {
+    decltype(&wavetank_create) plain_create = nullptr;
+    if (!find("wavetank_create", &plain_create)) missing = "wavetank_create";
+    create = plain_create;
+    if (!find("wavetank_receive", &receive)) missing = "wavetank_receive";
+    if (!find("wavetank_wake", &wake) && !has_threads) missing = "wavetank_wake";
+    if (!find("wavetank_operation", &operation) && !find("wavetank_request", &request)) {
         missing = "wavetank_request";
     }
-    if (!library->find("wavetank_look", &library->look)) missing = "wavetank_look";
-    library->find("wavetank_synced", &library->synced);
-    library->find("wavetank_entry", &library->entry);
-    library->find("wavetank_order", &library->order);
-    library->find("wavetank_unsupported_orders", &library->unsupported_orders);
-    library->find("wavetank_disk_faults", &library->disk_faults);
-    library->find("wavetank_sync_failed", &library->sync_failed);
-    library->find("wavetank_destroy", &library->destroy);
-    if (library->disk_faults != nullptr && library->synced != nullptr &&
-        library->sync_failed == nullptr) {
+    if (!find("wavetank_look", &look)) missing = "wavetank_look";
+    find("wavetank_synced", &synced);
+    find("wavetank_entry", &entry);
+    find("wavetank_order", &order);
+    find("wavetank_unsupported_orders", &unsupported_orders);
+    find("wavetank_disk_faults", &disk_faults);
+    find("wavetank_sync_failed", &sync_failed);
+    find("wavetank_destroy", &destroy);
+    if (disk_faults != nullptr && synced != nullptr && sync_failed == nullptr) {
         missing = "wavetank_sync_failed";
     }
-    if (missing != nullptr) {
+    return missing;
+}
+
+Result<std::unique_ptr<SystemLibrary>> SystemLibrary::load(const std::string& path) {
+    // Without a slash, the loader would look in other folders.
+    const std::string file = std::filesystem::absolute(path);
+    const bool has_threads = asks_for_threads(file);
+    const Result<void*> handle = has_threads ? handle_of_a_copy(file) : handle_of(file);
+    if (!handle.ok())
+        return Error{fmt::format("cannot load '{}': {}", path, handle.error().message)};
+    std::unique_ptr<SystemLibrary> library(new SystemLibrary(handle.value()));
+    if (has_threads) library->threaded_path_ = file;
+    if (const char* missing = library->find_all(has_threads)) {
         return Error{fmt::format("'{}' does not export {}; see wavetank_system.h", path, missing)};
     }
     return library;
 }
 
+std::vector<std::string> SystemLibrary::unsimulated_calls(const std::string& path) {
+    const std::string file = std::filesystem::absolute(path);
+    return unsimulated_calls_of(file, asks_for_threads(file));
+}
+
+uint64_t SystemLibrary::libraries_kept() {
+    return LibraryCopy::libraries_added();
+}
+
+// A real thread of the library would crash when its code is gone.
 SystemLibrary::~SystemLibrary() {
-    if (handle_ != nullptr) ::dlclose(handle_);
+    if (handle_ != nullptr && threaded_path_.empty() && !has_other_threads()) ::dlclose(handle_);
 }
 
-std::shared_ptr<const SystemLibrary> SystemLibrary::for_a_start() const {
-    return {std::shared_ptr<void>(), this};
+std::shared_ptr<const SystemLibrary> SystemLibrary::for_a_start(World& world) const {
+    if (threaded_path_.empty()) return {std::shared_ptr<void>(), this};
+    const auto start = std::make_shared<SystemLibrary>();
+    start->threaded_path_ = threaded_path_;
+    pass_to_threads(*this, threaded_path_, world, start.get());
+    return start;
 }
 
-std::string SystemLibrary::threads_of(void*) const {
-    return {};
+bool SystemLibrary::has_started(void* server) const {
+    return threaded_path_.empty() || threaded_server_of(server).has_started();
+}
+
+std::string SystemLibrary::threads_of(void* server) const {
+    return threaded_path_.empty() ? "" : threaded_server_of(server).describe();
 }
 
 }  // namespace wavetank

@@ -1,18 +1,27 @@
 // A shared library that implements a Raft server with core/system/wavetank_system.h.
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/base/result.h"
 #include "core/system/wavetank_system.h"
 
 namespace wavetank {
 
+class World;
+
 class SystemLibrary {
  public:
     // The error says what is missing.
     static Result<std::unique_ptr<SystemLibrary>> load(const std::string& path);
+    // What the library imports although it is not simulated, in sentences. It is not loaded.
+    static std::vector<std::string> unsimulated_calls(const std::string& path);
+    // How many libraries stay in this process on purpose. They keep nothing from run to run.
+    static uint64_t libraries_kept();
     // For functions that are part of the program.
     SystemLibrary() = default;
     // Closes the library. If the loader then drops it, it starts anew when it is loaded again.
@@ -20,7 +29,7 @@ class SystemLibrary {
     SystemLibrary(const SystemLibrary&) = delete;
     SystemLibrary& operator=(const SystemLibrary&) = delete;
 
-    decltype(&wavetank_create) create = nullptr;
+    std::function<decltype(wavetank_create)> create;
     decltype(&wavetank_receive) receive = nullptr;
     decltype(&wavetank_wake) wake = nullptr;
     decltype(&wavetank_request) request = nullptr;      // or
@@ -35,8 +44,11 @@ class SystemLibrary {
     decltype(&wavetank_sync_failed) sync_failed = nullptr;
     decltype(&wavetank_destroy) destroy = nullptr;
 
-    // The functions for one start of a server. This object must outlive the result.
-    std::shared_ptr<const SystemLibrary> for_a_start() const;
+    // The functions for one start of a server. This object must outlive the result. A library with
+    // threads gets new globals, and tells the trace of `world` what its threads do.
+    std::shared_ptr<const SystemLibrary> for_a_start(World& world) const;
+    // False while the wavetank_create of a library with threads waits. It shows nothing then.
+    bool has_started(void* server) const;
     // Lines about what the threads of `server` wait for; empty if the library has none.
     std::string threads_of(void* server) const;
 
@@ -51,8 +63,12 @@ class SystemLibrary {
     explicit SystemLibrary(void* handle) : handle_(handle) {}
     template <class Function>
     bool find(const char* name, Function* function);
+    // Returns the name of one that is missing; or null.
+    const char* find_all(bool has_threads);
 
     void* handle_ = nullptr;
+    // Of a library with threads; otherwise empty. Its handle is of a copy, which is never closed.
+    std::string threaded_path_;
 };
 
 // What a server runs at its first start, and at all later ones.

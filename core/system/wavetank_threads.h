@@ -1,0 +1,33 @@
+/* Threads for a Raft under Wavetank (<wavetank/system.h>); the manual is docs/threads.md.
+ *
+ * A library that exports the function below may start threads, lock, wait and sleep. So may the
+ * libraries that it is linked with. Nothing else has to be linked. These rules then replace those
+ * of <wavetank/system.h>:
+ *
+ *  - Each start of a server has its own globals and its own heap. Their constructors run before
+ *    wavetank_create. A crash frees everything: neither wavetank_destroy nor a destructor is
+ * called.
+ *  - Each call of wavetank_create, _receive, _request, _operation, _order, _wake, _synced and
+ *    _sync_failed has a new thread. It may wait, and the next calls begin meanwhile, but none
+ *    before wavetank_create has returned. wavetank_wake is optional.
+ *  - Every thread may call the host. wt_sync stops only the calling thread, and wt_stop does not
+ *    return. The bytes of wt_apply and wt_save are valid until that thread calls one again.
+ *  - wavetank_look and wavetank_entry run while all threads stand still, and must not wait. They
+ *    pass through the locks of C and C++, so they can call functions that lock.
+ */
+#pragma once
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Returns 0, or a sum of what the scheduler must not do. That shows whether a failure needs a race.
+ *
+ * WT_NO_SWITCHES: a thread is never interrupted so that another one runs at the same instant.
+ * WT_NO_HOLD_UPS: a thread is never stopped for some time while it could run. */
+enum { WT_NO_SWITCHES = 1, WT_NO_HOLD_UPS = 2 };
+__attribute__((visibility("default"))) int wavetank_threads(void);
+
+#ifdef __cplusplus
+}
+#endif

@@ -1,0 +1,33 @@
+// A shared library calls functions of others through a table of addresses, which the loader has
+// filled in (System V ABI, "Global Offset Table"). This finds its entries, and replaces them.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+namespace wavetank {
+
+struct Relocation {
+    uint32_t type = 0;
+    std::string_view name;   // of its symbol; may be empty
+    bool is_import = false;  // the library does not define the symbol
+    int64_t addend = 0;
+    uintptr_t* place = nullptr;
+};
+
+// `handle` is what dlopen has returned.
+void for_each_relocation(void* handle, const std::function<void(const Relocation&)>& visit);
+// Also if the table has become read-only.
+void overwrite(uintptr_t* place, uintptr_t value);
+
+// The handles of a loaded library, and of all that it needs. They are valid as long as `handle`.
+std::vector<void*> loaded_with(void* handle);
+
+template <class Function>
+uintptr_t address_of(Function* function) {
+    return reinterpret_cast<uintptr_t>(function);
+}
+
+}  // namespace wavetank

@@ -1,0 +1,212 @@
+// The words contain no address, so they are the same in each run of a seed.
+#include "sim/threads/thread_words.h"
+
+#include <cxxabi.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <set>
+
+#include "core/base/text.h"
+
+namespace wavetank {
+namespace {
+
+// Without result, parameters and template arguments.
+std::string short_name(std::string_view mangled) {
+    std::string whole(mangled.substr(0, mangled.find(".llvm")));
+    int status = 0;
+    if (whole.starts_with("_Z")) {
+        char* text = abi::__cxa_demangle(whole.c_str(), nullptr, nullptr, &status);
+        if (text != nullptr) whole = text;
+        std::free(text);
+    }
+    std::string name;
+    int depth = 0;
+    for (const char c : whole) {
+        if (c == '(' || c == '<' || c == '[') ++depth;
+        if (depth == 0) name += c;
+        if (depth > 0 && (c == ')' || c == '>' || c == ']')) --depth;
+    }
+    for (const std::string_view noise : {" const", "::operator"}) {
+        for (std::size_t at = 0; (at = name.find(noise)) != name.npos;)
+            name.erase(at, noise.size());
+    }
+    // What is left of "(anonymous namespace)::".
+    for (std::size_t at = 0; (at = name.find("::::")) != name.npos;) name.erase(at, 2);
+    name.erase(name.find_last_not_of(' ') + 1);
+    name.erase(0, name.rfind(' ') + 1);
+    name.erase(0, name.find_first_not_of(':'));
+    constexpr std::size_t kHashOfRust = std::string_view("::h0123456789abcdef").size();
+    const std::size_t hash = name.rfind("::h");
+    const bool has_hash = hash != name.npos && name.size() - hash == kHashOfRust &&
+                          name.find_first_not_of("0123456789abcdef", hash + 3) == name.npos;
+    return has_hash ? name.substr(0, hash) : name;
+}
+
+// By the beginning of its mangled name, in C++ or Rust.
+bool is_of_standard_library(std::string_view mangled) {
+    if (!mangled.starts_with("_Z")) return mangled.starts_with("_R") || mangled.starts_with("__");
+    mangled.remove_prefix(std::min(mangled.find_first_not_of("_ZNKRL"), mangled.size()));
+    if (mangled.starts_with('S')) return true;
+    const std::size_t digits = std::min(mangled.find_first_not_of("0123456789"), mangled.size());
+    constexpr std::string_view kCrates[] = {"3std", "4core", "5alloc"};
+    const auto is_in = [&](std::string_view crate) { return mangled.starts_with(crate); };
+    return std::ranges::any_of(kCrates, is_in) || mangled.substr(digits).starts_with("__") ||
+           mangled.substr(digits).starts_with("_$LT$");
+}
+
+struct NamedCall {
+    std::string function;  // may be empty
+    std::string place;     // "libraft.so+0x1a2b"
+};
+
+// The innermost ones of the library's own code. That may also have been inlined into a template of
+// the standard library; then there is only a place.
+std::vector<NamedCall> named_calls(ThreadScheduler& threads, int number) {
+    constexpr std::size_t kCallsMax = 3;
+    const auto place_of = [](const LibraryCopy::Place& call) {
+        return fmt::format("{}+{:#x}", call.file, call.offset);
+    };
+    std::vector<NamedCall> named;
+    const std::vector<LibraryCopy::Place> calls = threads.calls_of(number);
+    for (const LibraryCopy::Place& call : calls) {
+        std::string name = short_name(call.function);
+        if (name.empty() || is_of_standard_library(call.function) || named.size() == kCallsMax)
+            continue;
+        named.push_back({std::move(name), place_of(call)});
+    }
+    if (named.empty() && !calls.empty()) named.push_back({"", place_of(calls.front())});
+    return named;
+}
+
+std::string innermost_call(ThreadScheduler& threads, int number) {
+    const std::vector<NamedCall> calls = named_calls(threads, number);
+    if (calls.empty()) return "";
+    return calls.front().function.empty() ? calls.front().place : calls.front().function;
+}
+
+std::string line_of_calls(ThreadScheduler& threads, int number) {
+    std::string line;
+    for (const NamedCall& call : named_calls(threads, number)) {
+        if (!line.empty()) {
+            line += ", from " + call.function;
+        } else if (call.function.empty()) {
+            line = "    at " + call.place;
+        } else {
+            line = fmt::format("    in {} ({})", call.function, call.place);
+        }
+    }
+    return line.empty() ? line : line + "\n";
+}
+
+std::string words_of_wait(ThreadScheduler& threads, const SimThread& thread) {
+    if (!thread.waits) return &thread == &threads.self() ? "runs" : "is ready to run";
+    constexpr const char* kWords[] = {"is held up",
+                                      "yields",
+                                      "waits for the disk",
+                                      "waits for a mutex",
+                                      "waits to lock for reading",
+                                      "waits to lock for writing",
+                                      "waits for a condition variable",
+                                      "waits for a semaphore",
+                                      "waits for a futex (a future, an atomic, or a lock of Rust)",
+                                      "waits for an initialization",
+                                      "waits at a barrier",
+                                      "waits for the end",
+                                      "sleeps"};
+    static_assert(std::size(kWords) == ThreadWait::Sleep + 1);
+    const ThreadWait& wait = thread.wait;
+    std::string words = kWords[wait.kind];
+    if (wait.owner != nullptr && *wait.owner != 0) {
+        const SimThread* owner = threads.find(*wait.owner);
+        words += wait.kind >= ThreadWait::Once ? " of " : ", held by ";
+        words += owner != nullptr && !owner->ended
+                     ? name_of(*owner)
+                     : fmt::format("thread {}, which has ended", *wait.owner);
+    }
+    if (wait.until != Instant::never()) {
+        words += fmt::format(", for another {}", rounded(wait.until - threads.now()));
+    }
+    if (thread.locks > 0) words += "; it holds " + counted(thread.locks, "lock", "locks");
+    return words;
+}
+
+}  // namespace
+
+std::string name_of(const SimThread& thread) {
+    if (!thread.name.empty()) {
+        return fmt::format("thread {} \"{}\"", thread.number, printable(thread.name));
+    }
+    if (thread.call != nullptr) return fmt::format("thread {} ({})", thread.number, thread.call);
+    return fmt::format("thread {}", thread.number);
+}
+
+std::string in_function(ThreadScheduler& threads) {
+    const std::string call = innermost_call(threads, threads.self().number);
+    return call.empty() ? "" : " in " + call;
+}
+
+// Hundreds of calls of one function may wait at the same place. They are listed once.
+std::string list_of_threads(ThreadScheduler& threads, const std::vector<int>& first) {
+    std::vector<int> order = first;
+    for (const auto& [number, thread] : threads.all()) {
+        if (!thread.ended && std::ranges::count(first, number) == 0) order.push_back(number);
+    }
+    struct Item {
+        const SimThread* thread;
+        std::string words;
+        std::string calls;
+        std::size_t others = 0;
+    };
+    std::vector<Item> items;
+    for (const int number : order) {
+        const SimThread& thread = *threads.find(number);
+        Item item{&thread, words_of_wait(threads, thread), line_of_calls(threads, number)};
+        const auto alike = std::ranges::find_if(items, [&](const Item& known) {
+            return known.thread->call == thread.call && known.thread->name == thread.name &&
+                   known.words == item.words && known.calls == item.calls;
+        });
+        if (alike == items.end()) {
+            items.push_back(std::move(item));
+        } else {
+            ++alike->others;
+        }
+    }
+    std::string list;
+    for (const Item& item : items) {
+        const std::string more =
+            item.others == 0 ? "" : fmt::format(" (and {} more like it)", item.others);
+        list += fmt::format("  {}{} {}\n{}", name_of(*item.thread), more, item.words, item.calls);
+    }
+    return list;
+}
+
+void print_fatal_error(ThreadScheduler& threads, std::string_view why,
+                       const std::vector<int>& first) {
+    const std::string text = fmt::format("fatal error: {}\nthe threads of server {}:\n{}", why,
+                                         threads.server(), list_of_threads(threads, first));
+    std::fputs(text.c_str(), stderr);
+}
+
+void end_process(ThreadScheduler& threads, std::string_view why) {
+    print_fatal_error(threads, why);
+    std::abort();
+}
+
+// The headline has only the functions, so that the same deadlock is one cause in all seeds.
+void end_by_deadlock(ThreadScheduler& threads, const std::vector<int>& cycle) {
+    std::set<std::string> functions;
+    for (const int number : cycle) functions.insert(innermost_call(threads, number));
+    functions.erase("");
+    print_fatal_error(threads,
+                      fmt::format("deadlock of {}{}{}", counted(cycle.size(), "thread", "threads"),
+                                  functions.empty() ? "" : " in ", fmt::join(functions, " and ")),
+                      cycle);
+    std::abort();
+}
+
+}  // namespace wavetank
