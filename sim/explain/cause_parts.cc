@@ -1,5 +1,7 @@
 // The end of a story: the input that decided, the state in which it found the server, and what the
 // server did with it.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "sim/explain/teller.h"
@@ -69,6 +71,16 @@ std::string words_of_results(const std::vector<const Handled*>& all) {
     return words.empty() ? "changes nothing and sends nothing" : words;
 }
 
+// The last ones have run closest to the finding.
+std::string words_of_threads(const Handled& handled) {
+    constexpr std::ptrdiff_t kThreadsMax = 3;
+    const std::vector<std::string>& all = handled.threads;
+    if (all.empty()) return "";
+    const auto first = all.end() - std::min(std::ssize(all), kThreadsMax);
+    return fmt::format("runs {}{}; ", first == all.begin() ? "" : "..., ",
+                       fmt::join(first, all.end(), ", "));
+}
+
 }  // namespace
 
 void tell_cause(Teller& teller) {
@@ -93,7 +105,8 @@ void tell_cause(Teller& teller) {
         if (asked != nullptr) tell_arrival(teller, *asked, asked->last_came);
     }
     const char* then = last.ended > last.began ? "waits for its disk, and " : "then ";
-    teller.choose(Teller::Cause, {who, then + words_of_results(deciding), last.ended},
+    teller.choose(Teller::Cause,
+                  {who, then + words_of_threads(last) + words_of_results(deciding), last.ended},
                   {last.ended, server});
 }
 
@@ -104,6 +117,32 @@ void tell_state(Teller& teller) {
     if (state.empty()) return;
     teller.choose(Teller::Cause, {phrase("server {}", server), state, teller.end()},
                   {teller.end(), server});
+}
+
+// Of each server, the last one of a thread that has run for its last input, and the last one at
+// all.
+void tell_interruptions(Teller& teller) {
+    for (const auto& [server, handled] : teller.course().inputs.last()) {
+        const auto all = teller.course().interruptions.find(server);
+        if (!teller.names(server) || handled.empty()) continue;
+        if (all == teller.course().interruptions.end()) continue;
+        const Interruption* last = nullptr;
+        const Interruption* of_input = nullptr;
+        for (const Interruption& each : all->second) {
+            if (!each.overtaken) continue;
+            last = &each;
+            if (std::ranges::count(handled.back().threads, each.thread) > 0) of_input = &each;
+        }
+        for (const Interruption* each : {of_input, last}) {
+            if (each == nullptr) continue;
+            Fact fact{phrase("server {}", server), each->words, each->event};
+            if (each->ended != each->event && each->ended != UINT64_MAX) {
+                fact.what += phrase(", until event {}", each->ended);
+            }
+            teller.choose(each == of_input ? Teller::Detail : Teller::Fault, std::move(fact),
+                          {each->event, server});
+        }
+    }
 }
 
 void tell_open_requests(Teller& teller) {

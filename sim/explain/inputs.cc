@@ -1,6 +1,7 @@
 // A library only shows its state, so its results are the differences between two states.
 #include "sim/explain/inputs.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/observe/findings.h"
@@ -75,6 +76,12 @@ void Inputs::attach(uint64_t event, ServerId server, const Said* said) {
 
 void Inputs::add_result(uint64_t event, ServerId server, std::string words) {
     if (Handled* handled = present(event, server)) handled->results.push_back(std::move(words));
+}
+
+void Inputs::on_thread(uint64_t event, ServerId server, const std::string& thread) {
+    Handled* handled = present(event, server);
+    if (handled == nullptr || std::ranges::count(handled->threads, thread) > 0) return;
+    handled->threads.push_back(thread);
 }
 
 void Inputs::on_step(uint64_t event, const Observation& now) {

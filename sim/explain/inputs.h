@@ -33,8 +33,9 @@ struct Handled {
     std::string state;           // before; empty: unknown
     bool ends_turn = false;
     std::vector<std::string> results = {};
-    std::size_t sends_at = 0;             // the number of results up to a library's last message
-    std::vector<ServerId> answered = {};  // servers to which it has sent a reply
+    std::size_t sends_at = 0;               // the number of results up to a library's last message
+    std::vector<std::string> threads = {};  // of a library, in the order in which they first ran
+    std::vector<ServerId> answered = {};    // servers to which it has sent a reply
 };
 
 class Inputs {
@@ -46,6 +47,7 @@ class Inputs {
     // The present input of the server is this message or request.
     void attach(uint64_t event, ServerId server, const Said* said);
     void add_result(uint64_t event, ServerId server, std::string words);
+    void on_thread(uint64_t event, ServerId server, const std::string& thread);
     void on_step(uint64_t event, const Observation& now);
     void on_library_step(uint64_t event, const LibraryStep& now);
     void on_library_send(uint64_t event, const Messages::Bytes& message);

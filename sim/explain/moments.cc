@@ -79,6 +79,7 @@ void Moments::on_crash(ServerId server) {
     add({.kind = Moment::Kind::Down, .server = server});
     course_.inputs.on_crash(server);
     made_.erase(server);
+    course_.interruptions.erase(server);
 }
 
 void Moments::on_wiped(ServerId server) {
@@ -330,6 +331,26 @@ void Moments::on_reply(ServerId server, const ClientReply& reply) {
         phrase("answers {}: {}", words_of(Party{{}, reply.client}), words_of_answer(reply)));
 }
 
+void Moments::note_thread(const TraceEvent& line) {
+    constexpr std::size_t kKeptMax = 32;
+    const std::string& thread = line.gist;
+    std::vector<Interruption>& all = course_.interruptions[line.server];
+    if (line.fault == FaultKind::Stall) {
+        std::erase_if(all, [&](const Interruption& old) {
+            return !old.overtaken && (old.ended != UINT64_MAX || old.thread == thread);
+        });
+        if (all.size() == kKeptMax) all.erase(all.begin());
+        all.push_back({thread, line.words, event_});
+        return;
+    }
+    course_.inputs.on_thread(event_, line.server, thread);
+    for (Interruption& open : all) {
+        if (open.ended != UINT64_MAX) continue;
+        if (open.thread == thread) open.ended = event_;
+        if (open.thread != thread) open.overtaken = true;
+    }
+}
+
 // What happens to processes is known already, and the operator's requests are messages. Several
 // lines may tell the same; the first one says most.
 void Moments::on_event(const TraceEvent& event) {
@@ -340,6 +361,10 @@ void Moments::on_event(const TraceEvent& event) {
         const std::string logs = phrase("logs \"{}\"", shortened(event.words));
         course_.last_logged[event.server] = {phrase("server {}", event.server), logs, event_};
         course_.inputs.add_result(event_, event.server, logs);
+    }
+    // Only the line of a thread has a gist but no topic; the gist is its name.
+    if (event.kind == TraceKind::Wake && event.topic == TraceTopic::None && !event.gist.empty()) {
+        note_thread(event);
     }
     if (event.kind != TraceKind::Fault || event.fault == FaultKind::Request) return;
     if (event.fault == FaultKind::Process) return;

@@ -64,6 +64,15 @@ struct OpenWrite {
     std::string words;  // "entries 5 to 7 and its vote for server 2"
 };
 
+// The seed has stopped a thread of a library that could have gone on.
+struct Interruption {
+    std::string thread;
+    std::string words;  // with the thread's name
+    uint64_t event = 0;
+    uint64_t ended = UINT64_MAX;  // the event in which the thread continued
+    bool overtaken = false;       // another thread has run meanwhile
+};
+
 // The course of a run.
 struct Course {
     std::vector<Moment> moments;
@@ -75,6 +84,8 @@ struct Course {
     // By sender and receiver: the events in which a message between servers was lost.
     std::map<std::pair<ServerId, ServerId>, std::vector<uint64_t>> losses;
     std::map<ServerId, Fact> last_logged;  // by servers of a library
+    // By server, since it started: those that last, and the last ones in which others have run.
+    std::map<ServerId, std::vector<Interruption>> interruptions;
 };
 
 class Moments : public Observer, public TraceSink {
@@ -129,6 +140,7 @@ class Moments : public Observer, public TraceSink {
         std::vector<Term> log;
     };
     void follow_log(const LibraryStep& now, Seen& seen);
+    void note_thread(const TraceEvent& line);
     void note_append(ServerId server, LogIndex index, const Entry& entry);
     void note_new_entries(const Observation& now);
     void note_leader(ServerId server, Term term, const Configuration& members);

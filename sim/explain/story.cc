@@ -311,6 +311,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     const Chain& chain = chain_of(topic);
     const bool dies = finding->oracle == "crash" || finding->oracle == "hang";
     dies ? tell_state(teller) : tell_cause(teller);
+    if (topic != About::Progress && topic != About::Run) tell_interruptions(teller);
     const std::size_t steps_of_cause = teller.size();
     const bool old_messages = tell_old_messages(teller);
     if (topic != About::Run) tell_open_requests(teller);

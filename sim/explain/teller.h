@@ -80,6 +80,8 @@ std::string servers_of(const Teller::Found& moments);  // "servers 1, 3"
 void tell_cause(Teller& teller);
 // The state of the finding's first server at the end.
 void tell_state(Teller& teller);
+// Where threads of the finding's servers were stopped last while others ran.
+void tell_interruptions(Teller& teller);
 // The request that the finding names, and those of the operator that its server has not answered.
 void tell_open_requests(Teller& teller);
 

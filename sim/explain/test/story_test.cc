@@ -388,6 +388,32 @@ TEST(Story, OfALibraryBeginsWithTheCallThatWaitedForItsDisk) {
                                     "logs \"x\"; goes from term 7 to term 6\n"));
 }
 
+TEST(Story, OfALibraryNamesItsThreadsAndWhereOneWasOvertaken) {
+    const ServerId server(2);
+    Moments moments;
+    const auto tell = [&](const std::string& thread, const char* what, FaultKind fault) {
+        moments.on_event(TraceEvent{.kind = TraceKind::Wake,
+                                    .server = server,
+                                    .words = thread + what,
+                                    .fault = fault,
+                                    .gist = thread});
+    };
+    moments.on_event(4, Instant());
+    tell("voter", " is held up", FaultKind::Stall);
+    moments.on_event(5, Instant());
+    moments.on_input({.number = 5, .server = server, .words = "is woken"});
+    tell("timer", " continues", FaultKind::Process);
+    tell("timer", " is interrupted", FaultKind::Stall);  // but no other thread runs meanwhile
+    tell("timer", " continues", FaultKind::Process);
+    tell("voter", " continues", FaultKind::Process);
+    Finding finding{.oracle = std::string(kVoteTruth), .event = 5};
+    finding.subject.add(server);
+    std::string text;
+    for (const StoryStep& step : steps_of(moments.all(), &finding)) text += step.fact.what + "\n";
+    EXPECT_THAT(text, ContainsRegex("voter is held up, until event 5\n.*runs timer, voter;"));
+    EXPECT_THAT(text, Not(ContainsRegex("interrupted")));
+}
+
 TEST(Story, OfATurnTellsTheInputThatTheFindingNames) {
     Moments moments;
     moments.on_event(5, Instant());
