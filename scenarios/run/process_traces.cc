@@ -11,6 +11,8 @@
 #include <filesystem>
 #include <string>
 
+#include "sim/library/system_library.h"
+
 namespace wavetank {
 namespace {
 
@@ -22,7 +24,7 @@ uint64_t loaded_libraries() {
             return 0;
         },
         &count);
-    return count;
+    return count - SystemLibrary::libraries_kept();
 }
 
 int first_free_descriptor() {

@@ -177,7 +177,7 @@ bool LibraryServer::start(const Recovered&) {
     applied_ = LogIndex();
     seen_ = wt_state{};
     members_ = first_members_;
-    library_ = (library_ == nullptr ? libraries_.first : libraries_.later)->for_a_start();
+    library_ = (library_ == nullptr ? libraries_.first : libraries_.later)->for_a_start(world_);
     next_sync_ = disk_free_ = world_.now();
     alarm_.reset();
     disk_has_failed_ = has_ended_ = stops_ = false;
@@ -376,6 +376,7 @@ void LibraryServer::count_transfers() {
 }
 
 void LibraryServer::look() {
+    if (!library_->has_started(server_)) return;
     const wt_state before = seen_;
     seen_ = wt_state{};
     {

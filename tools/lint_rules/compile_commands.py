@@ -19,7 +19,7 @@ BUILT_ELSEWHERE = re.compile(r"(^|/)fuzz/|^tools/examples/|^scenarios/systems/")
 PUBLIC_HEADERS = ("core/system", "tools/wavetank/include")
 INCLUDE = re.compile(r'^#include "(.*)"', re.MULTILINE)
 # Warnings are the compiler's job, and clang does not know all options of g++.
-NOT_FOR_CLANG = re.compile(r"-W|--param=|-pedantic|-fmodule|-fdeps|-c$")
+NOT_FOR_CLANG = re.compile(r"-W|--param=|-pedantic|-fmodule|-fdeps|-mtls-dialect|-c$")
 
 
 class Command(NamedTuple):

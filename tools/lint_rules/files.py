@@ -18,6 +18,7 @@ class Language(enum.Enum):
     PYTHON = "Python"
     SHELL = "shell"
     GO = "Go"
+    RUST = "Rust"
     TYPESCRIPT = "TypeScript"
     JAVASCRIPT = "JavaScript"
     OTHER = "other"  # a program in a language for which we have no linter
@@ -30,9 +31,10 @@ SUFFIXES = {
     Language.PYTHON: (".py", ".pyi"),
     Language.SHELL: (".sh", ".bash"),
     Language.GO: (".go",),
+    Language.RUST: (".rs",),
     Language.TYPESCRIPT: (".ts", ".tsx", ".mts", ".cts"),
     Language.JAVASCRIPT: (".js", ".jsx", ".mjs", ".cjs"),
-    Language.OTHER: (".java", ".pl", ".rb", ".rs"),
+    Language.OTHER: (".java", ".pl", ".rb"),
 }
 FIRST_LINES = {
     Language.PYTHON: rb"#!.*\bpython[\d.]*\b",

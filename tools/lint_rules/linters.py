@@ -46,6 +46,12 @@ def shellcheck(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
                       "--norc", "--external-sources", "--format=gcc")
 
 
+def rustc(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
+    return one_by_one(runner, sources, find_tool("rustc", package="rustc"), "--edition=2021",
+                      "--crate-type=lib", "--emit=metadata", "-Dwarnings",
+                      f"--out-dir={runner.scratch}")
+
+
 def gofmt(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
     tool = find_tool("gofmt", package="golang-go")
     for source in sources:
@@ -164,6 +170,7 @@ LINTERS = [
     Linter("mypy", mypy, (Language.PYTHON,), with_tests=False),
     Linter("gofmt", gofmt, (Language.GO,)),
     Linter("go vet", go_vet, (Language.GO,)),
+    Linter("rustc", rustc, (Language.RUST,)),
     Linter("eslint", eslint, (Language.TYPESCRIPT, Language.JAVASCRIPT)),
     Linter("tsc", tsc, (Language.TYPESCRIPT,), with_tests=False),
     Linter("clang-tidy", clang_tidy, (Language.CPP, Language.C)),

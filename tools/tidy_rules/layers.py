@@ -22,7 +22,8 @@ MODEL_FOR_TESTS = "sim/storage/memory_storage.h"
 INSTALLED = "tools/wavetank/include/wavetank/"
 INSTALLED_ELSEWHERE = {"system.h": "core/system/wavetank_system.h",
                        "kit.h": "scenarios/systems/kits/wavetank/kit.h",
-                       "kit.hpp": "scenarios/systems/kits/wavetank/kit.hpp"}
+                       "kit.hpp": "scenarios/systems/kits/wavetank/kit.hpp",
+                       "threads.h": "core/system/wavetank_threads.h"}
 
 
 class Target:

@@ -110,8 +110,8 @@ class Choice(Repository):
         self.assertIn("no regular expression", self.lint(2, "("))
 
     def test_a_language_without_a_linter_is_a_finding(self):
-        self.write({"a.rs": "", "script": "#!/usr/bin/env ruby\n"})
-        self.expect({"a.rs": "not checked", "script": "not checked"})
+        self.write({"a.pl": "", "script": "#!/usr/bin/env ruby\n"})
+        self.expect({"a.pl": "not checked", "script": "not checked"})
 
     def test_a_missing_linter_is_an_error(self):
         self.write({"good.sh": GOOD_SHELL})
