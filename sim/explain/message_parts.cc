@@ -91,6 +91,16 @@ void tell_link(Teller& teller) {
     tell_both_ways(teller, false);
 }
 
+void tell_last_piece(Teller& teller) {
+    const std::vector<ServerId>& servers = teller.subject().servers;
+    const auto is_piece = [&](const Said& said) {
+        return said.kind == SaidKind::Snapshot && said.first < teller.end() &&
+               std::ranges::count(servers, said.from.server) > 0 &&
+               std::ranges::count(servers, said.to.server) > 0;
+    };
+    for (const Said* said : latest(teller, is_piece)) teller.choose_sent(Teller::Main, *said);
+}
+
 bool tell_old_messages(Teller& teller) {
     constexpr std::size_t kRecent = 10;
     const Subject& subject = teller.subject();

@@ -48,7 +48,7 @@ const Chain& chain_of(About about) {
         {About::Disks, {tell_writes, tell_entry_or_votes, tell_server}, {Disk}},
         {About::Reads, {tell_read, tell_leader, tell_entry}, {Network, Clock, Stall, Disk}},
         {About::Members, {tell_members, tell_leader}, {}},
-        {About::Snapshots, {tell_link, tell_snapshots, tell_server, tell_leader}, {Disk}},
+        {About::Snapshots, {tell_last_piece, tell_link, tell_snapshots, tell_server, tell_leader}, {Disk}},
         {About::Commands, {tell_commands, tell_server}, {Network}},
         {About::Progress, {tell_waiting, tell_snapshots, tell_leader}, {Network, Disk, Stall}},
         {About::Messages, {tell_link, tell_entry, tell_leader}, {Network}},

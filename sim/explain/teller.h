@@ -107,6 +107,8 @@ void tell_server(Teller& teller);
 
 // What two servers have last said to each other.
 void tell_link(Teller& teller);
+// The same about a snapshot, although other messages may have followed.
+void tell_last_piece(Teller& teller);
 // Messages of a library that were sent in an earlier term than the finding is about, and that have
 // arrived last. False if there are none.
 bool tell_old_messages(Teller& teller);
