@@ -1,8 +1,20 @@
+# The kit is installed also where Go is missing. Its package finds the header in its own folder.
+if(wavetank_IS_TOP_LEVEL)
+    set(installed share/wavetank/systems/go)
+    install(DIRECTORY newer older overlay src DESTINATION ${installed} COMPONENT library)
+    install(FILES prepare.sh DESTINATION ${installed} COMPONENT library)
+    install(FILES ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h DESTINATION ${installed}/src/wavetank
+            COMPONENT library)
+    install(PROGRAMS build.sh DESTINATION ${installed} COMPONENT library)
+    file(CREATE_LINK ../${installed}/build.sh ${CMAKE_CURRENT_BINARY_DIR}/wavetank_build_go SYMBOLIC)
+    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/wavetank_build_go DESTINATION bin COMPONENT library)
+endif()
+
 # go_system(NAME FOLDER [OPTIONS...]) builds the Go program in FOLDER as systems/NAME.so. OPTIONS are
 # passed to `go build`. The variable go_packages is where Debian's Go libraries are; it is empty if Go is
-# missing, or not a version that overlay/main.go supports.
+# missing, or not 1.19, for which the seeds of the tests were chosen. `tools/toolchain go` tests the other versions.
 set(go_packages "" PARENT_SCOPE)
-find_program(GO_PROGRAM go)
+find_program(GO_PROGRAM go HINTS /usr/lib/go-1.19/bin)
 if(NOT wavetank_IS_TOP_LEVEL OR NOT GO_PROGRAM)
     return()
 endif()
@@ -14,11 +26,12 @@ set(go_packages /usr/share/gocode/src PARENT_SCOPE)
 
 function(go_system name folder)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.go
-        ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.go ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.c)
+        ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.go ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.c
+        ${PROJECT_SOURCE_DIR}/scenarios/systems/go/prepare.sh)
     set(library ${PROJECT_BINARY_DIR}/systems/${name}.so)
     set(build ${PROJECT_SOURCE_DIR}/scenarios/systems/go/build.sh)
     add_custom_command(OUTPUT ${library}
-        COMMAND ${build} ${folder} ${library} ${ARGN}
+        COMMAND ${CMAKE_COMMAND} -E env WAVETANK_GO=${GO_PROGRAM} ${build} ${folder} ${library} ${ARGN}
         DEPENDS ${sources} ${build} ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
         COMMENT "Building ${name}.so with Go" VERBATIM)
     add_custom_target(${name}_system ALL DEPENDS ${library})
@@ -35,3 +48,7 @@ go_system(go_journal ${CMAKE_CURRENT_SOURCE_DIR}/journal_test)
 add_test(NAME go_journal_keeps_what_was_saved
          COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/journal_test/faults.textproto --seeds 1..20 --jobs 1
          --system ${PROJECT_BINARY_DIR}/systems/go_journal.so)
+
+add_test(NAME go_installed_kit_repeats
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_test.sh $<TARGET_FILE:wavetank> ${CMAKE_CURRENT_BINARY_DIR})
+set_tests_properties(go_installed_kit_repeats PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})

@@ -8,6 +8,10 @@ here=$(cd "$(dirname "$0")" && pwd)
 raft=$1
 library=$(realpath -m "$2")
 [ -f "$raft/raft.go" ] || { echo "$raft has no raft.go" >&2; exit 1; }
+kit=$here/../go
+# shellcheck source=scenarios/systems/go/prepare.sh
+. "$kit/prepare.sh"
+choose_go
 
 work=$library.build
 trap 'rm -rf "$work"' EXIT
@@ -42,4 +46,14 @@ cp "$raft/../go.mod" "$course" 2>/dev/null || [ ! -d "$course/raftapi" ] || echo
 # Other packages of the student.
 module=$(sed -n 's/^module //p' "$raft/../go.mod" 2>/dev/null || true)
 [ -z "$module" ] || ln -s "$(realpath "$raft/..")" "$work/src/$module"
-GO111MODULE=off GOPATH=$work "$here/../go/build.sh" "$work/src/main" "$library"
+# Without modules, Go 1.22 and later ignore go.mod. They would give each turn of a loop its own variables, which hides
+# a common mistake in older solutions.
+set --
+if [ "$go_minor" -ge 22 ]; then
+    wanted=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "$course/go.mod" 2>/dev/null || true)
+    [ "${wanted:-0}" -ge 21 ] || wanted=21
+    [ "$wanted" -le "$go_minor" ] || wanted=$go_minor
+    set -- "-gcflags=course/raft=-lang=go1.$wanted" "-gcflags=${module:-course}/...=-lang=go1.$wanted"
+    [ "$wanted" -lt 23 ] || printf '//go:debug default=go1.%s\npackage main\n' "$wanted" >"$work/src/main/version.go"
+fi
+GO111MODULE=off GOPATH=$work "$kit/build.sh" "$work/src/main" "$library" "$@"

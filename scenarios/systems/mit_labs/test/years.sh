@@ -38,6 +38,19 @@ func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool {
 	return true
 }
 END
+cat >"$folder/2022/raft/loops.go" <<'END'
+package raft
+
+func init() {
+	var turns []func() int
+	for i := 0; i < 2; i++ {
+		turns = append(turns, func() int { return i })
+	}
+	if turns[0]() != 2 {
+		panic("the turns of a loop have their own variables, as only since Go 1.22")
+	}
+}
+END
 
 # The folder of 2025 has parts of the tester. Its go.mod asks for Go 1.22.
 mkdir -p "$folder/2025/raft1" "$folder/2025/mine"

@@ -11,11 +11,9 @@ static void wake_after(wt_host* h, int64_t nanos) { wt_wake_at(h, wt_now(h) + na
 import "C"
 
 import (
-	crypto "crypto/rand"
-	"encoding/binary"
 	"math"
 	"math/bits"
-	"math/rand"
+	_ "math/rand" // for seedMathRand
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -28,8 +26,14 @@ var faketime int64
 //go:linkname virtualWall runtime.virtualWall
 var virtualWall int64
 
-//go:linkname virtualRandState runtime.virtualRandState
-var virtualRandState uint64
+//go:linkname virtualSeed runtime.virtualSeed
+func virtualSeed(seed uint64)
+
+//go:linkname seedMathRand math/rand.virtualSeed
+func seedMathRand(seed int64)
+
+//go:linkname virtualRead runtime.virtualRead
+func virtualRead(to []byte)
 
 //go:linkname virtualRand64 runtime.virtualRand64
 func virtualRand64() uint64
@@ -77,7 +81,6 @@ func init() {
 	runtime.GOMAXPROCS(1)
 	runtime.MemProfileRate = 0
 	debug.SetGCPercent(-1) // see collect
-	crypto.Reader = Random{}
 	virtualPrint = printed
 }
 
@@ -105,11 +108,7 @@ func (Random) Seed(int64) {}
 
 // Read fills all of p.
 func (Random) Read(p []byte) (int, error) {
-	var word [8]byte
-	for at := 0; at < len(p); at += 8 {
-		binary.LittleEndian.PutUint64(word[:], virtualRand64())
-		copy(p[at:], word[:])
-	}
+	virtualRead(p)
 	return len(p), nil
 }
 
@@ -155,7 +154,7 @@ func (h *Host) call(what func()) {
 	faketime = epoch + times(int64(C.wt_elapsed(h.host)), 0, ownTimeout, timeout)
 	calls++
 	// So that what a library does only once in a process does not change the rest of a run.
-	virtualRandState = runSeed + calls<<32
+	virtualSeed(runSeed + calls<<32)
 	current = h
 	h.release()
 	if what != nil {
@@ -254,7 +253,10 @@ func collect() {
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)
 	if memory.HeapAlloc > 2*heapAfterCollection+32<<20 {
+		wall := virtualWall // a collection looks at the clock
 		runtime.GC()
+		settle() // finalizers would change the order of goroutines in the next call
+		virtualWall = wall
 		runtime.ReadMemStats(&memory)
 		heapAfterCollection = memory.HeapAlloc
 	}
@@ -286,5 +288,5 @@ func beginRun(host *C.wt_host) {
 	}
 	faketime, virtualWall = epoch, epoch
 	runSeed = uint64(C.wt_random(host))
-	rand.Seed(int64(runSeed >> 1))
+	seedMathRand(int64(runSeed >> 1))
 }

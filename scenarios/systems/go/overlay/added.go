@@ -1,0 +1,412 @@
+// The files that are added to the standard library, or take the place of one of its files.
+package main
+
+type addition struct {
+	file string
+	versions
+	text string
+}
+
+var additions = []addition{
+	{"runtime/time_fake.go", all, timeFake},
+	{"runtime/virtual_timers.go", only(19), timers19},
+	{"runtime/virtual_timers.go", only(22), timers22},
+	{"runtime/virtual_timers.go", since(23), timers23},
+	{"runtime/virtual_mutex.go", only(19), waitsForMutex("gp.waitreason == waitReasonSemacquire")},
+	{"runtime/virtual_mutex.go", since(22), waitsForMutex("gp.waitreason.isMutexWait()")},
+	{"time/virtual_owned.go", all, timeOwned},
+	{"os/virtual_print.go", all, osPrint},
+	{"context/virtual_children.go", all, contextChildren},
+	{"math/rand/virtual_seed.go", only(19), randSeed("Seed(seed)")},
+	// Seed does nothing in modules for Go 1.24.
+	{"math/rand/virtual_seed.go", since(22),
+		randSeed("r := New(new(lockedSource)); r.Seed(seed); globalRandGenerator.Store(r)")},
+	{"crypto/rand/virtual_read.go", until(23), randomBytes("rand")},
+	{"crypto/internal/sysrand/virtual_read.go", since(24), randomBytes("sysrand")},
+}
+
+var additionsForProgram = []addition{
+	{"runtime/virtual_program.go", all, program},
+	{"runtime/virtual_program_calls.go", only(19), programCalls19},
+	{"runtime/virtual_program_calls.go", since(22), programCalls22},
+}
+
+// Takes the place of time_fake.go, which has the same functions for the Go playground.
+const timeFake = `//go:build faketime
+
+package runtime
+
+import "unsafe"
+
+// Since Go 1.23, other packages can only use the names that are marked.
+//
+//go:linkname faketime
+//go:linkname lockOSThread
+//go:linkname nanotime
+//go:linkname timeSleepUntil
+//go:linkname unlockOSThread
+//go:linkname virtualForgetTimers
+//go:linkname virtualGoroutines
+//go:linkname virtualIsDead
+//go:linkname virtualLibraryRand
+//go:linkname virtualRand
+//go:linkname virtualRand64
+//go:linkname virtualRead
+//go:linkname virtualSeed
+//go:linkname virtualServer
+//go:linkname virtualSetServer
+//go:linkname virtualStopTickers
+//go:linkname virtualWall
+
+var faketime int64 = 1700000000000000000
+
+//go:nosplit
+func nanotime() int64 { return faketime }
+
+// The wall clock has another time at each look, because many programs seed their random numbers with it.
+var virtualWall int64
+
+//go:linkname time_now time.now
+func time_now() (sec int64, nsec int32, mono int64) {
+	virtualWall++
+	if virtualWall < faketime {
+		virtualWall = faketime
+	}
+	return virtualWall / 1e9, int32(virtualWall % 1e9), faketime
+}
+
+//go:nowritebarrierrec
+func write(fd uintptr, p unsafe.Pointer, n int32) int32 { return write1(fd, p, n) }
+
+// The server of a goroutine is in its labels, which new goroutines inherit. It begins with a bool: whether it
+// has crashed.
+func virtualIsDead(server unsafe.Pointer) bool { return server != nil && *(*bool)(server) }
+
+func virtualServer() unsafe.Pointer { return getg().labels }
+
+func virtualSetServer(server unsafe.Pointer) { getg().labels = server }
+
+// Writes what the goroutines of a server wait for, as far as there is room.
+func virtualGoroutines(server unsafe.Pointer, to []byte) (written int) {
+	systemstack(func() {
+		g0 := getg()
+		g0.m.traceback = 1 // leaves out the functions of the runtime
+		g0.writebuf = to[0:0:len(to)]
+		forEachGRace(func(gp *g) {
+			if gp.labels == server && readgstatus(gp) != _Gdead {
+				goroutineheader(gp)
+				traceback(^uintptr(0), ^uintptr(0), 0, gp)
+			}
+		})
+		written = len(g0.writebuf)
+		g0.writebuf = nil
+		g0.m.traceback = 0
+	})
+	return written
+}
+
+type virtualTicker struct {
+	timer  *timer
+	server unsafe.Pointer
+}
+
+var virtualTickers []virtualTicker
+
+func virtualNoteTicker(t *timer) {
+	if t.period != 0 {
+		virtualTickers = append(virtualTickers, virtualTicker{t, getg().labels})
+	}
+}
+
+func virtualStopTickers() {
+	rest := virtualTickers[:0]
+	for _, ticker := range virtualTickers {
+		if virtualIsDead(ticker.server) {
+			virtualStopTimer(ticker.timer)
+		} else {
+			rest = append(rest, ticker)
+		}
+	}
+	virtualTickers = rest
+}
+
+// Shows the goroutine that runs, then those that wait for a mutex, then the others. Ends the process.
+func virtualShowGoroutines(c *sigctxt, running *g) {
+	getg().m.traceback = 1 // leaves out the functions of the runtime
+	print("ERROR: the library does not return. Its goroutines:\n")
+	if running != running.m.g0 {
+		goroutineheader(running)
+		tracebacktrap(c.sigpc(), c.sigsp(), c.siglr(), running)
+	}
+	for _, mutexes := range [2]bool{true, false} {
+		forEachGRace(func(gp *g) {
+			lives := readgstatus(gp) == _Gwaiting || readgstatus(gp) == _Grunnable
+			if gp == running || !lives || virtualWaitsForMutex(gp) != mutexes || isSystemGoroutine(gp, false) {
+				return
+			}
+			print("\n")
+			goroutineheader(gp)
+			traceback(^uintptr(0), ^uintptr(0), 0, gp)
+		})
+	}
+	exit(2)
+}
+
+func sameData(r []byte) {
+	for i := range r {
+		r[i] = byte(i*37 + 1)
+	}
+}
+
+// The first state is for select and maps, and the second for math/rand/v2. Libraries walk over some maps only in
+// the first run of a process, which must not change the numbers that they draw.
+var virtualRandState, virtualLibraryState uint64 = 0, 1 << 63
+
+func virtualSeed(seed uint64) { virtualRandState, virtualLibraryState = seed, ^seed }
+
+//go:nosplit
+func virtualNext(state *uint64) uint64 {
+	*state += 0x9e3779b97f4a7c15
+	x := *state
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+
+//go:nosplit
+func virtualLibraryRand() uint64 { return virtualNext(&virtualLibraryState) }
+
+//go:nosplit
+func virtualRand64() uint64 { return virtualNext(&virtualRandState) }
+
+func virtualRead(to []byte) {
+	var word uint64
+	for at := range to {
+		if at%8 == 0 {
+			word = virtualRand64()
+		}
+		to[at] = byte(word >> (at % 8 * 8))
+	}
+}
+
+//go:nosplit
+func virtualRand() uint32 { return uint32(virtualRand64() >> 32) }
+
+//go:nosplit
+func virtualRandn(n uint32) uint32 { return uint32(uint64(virtualRand()) * uint64(n) >> 32) }
+`
+
+// After virtualForgetTimers, goroutines that wait for a timer wait forever.
+const timers19 = `package runtime
+
+import "runtime/internal/atomic"
+
+func virtualStopTimer(t *timer) { deltimer(t) }
+
+func virtualForgetTimers() {
+	pp := getg().m.p.ptr()
+	lock(&pp.timersLock)
+	for _, t := range pp.timers {
+		atomic.Store(&t.status, timerRemoved)
+		t.pp = 0
+	}
+	pp.timers = nil
+	atomic.Store(&pp.numTimers, 0)
+	atomic.Store(&pp.deletedTimers, 0)
+	atomic.Store64(&pp.timer0When, 0)
+	atomic.Store64(&pp.timerModifiedEarliest, 0)
+	unlock(&pp.timersLock)
+}
+`
+
+const timers22 = `package runtime
+
+func virtualStopTimer(t *timer) { deltimer(t) }
+
+func virtualForgetTimers() {
+	pp := getg().m.p.ptr()
+	for _, t := range pp.timers {
+		deltimer(t)
+	}
+	lock(&pp.timersLock)
+	clearDeletedTimers(pp)
+	unlock(&pp.timersLock)
+}
+`
+
+const timers23 = `package runtime
+
+func virtualStopTimer(t *timer) { t.stop() }
+
+func virtualForgetTimers() {
+	ts := &getg().m.p.ptr().timers
+	ts.lock()
+	for _, each := range ts.heap {
+		t := each.timer
+		t.lock()
+		t.state, t.when, t.ts = 0, 0, nil
+		t.unlock()
+	}
+	ts.heap = nil
+	ts.zombies.Store(0)
+	ts.minWhenHeap.Store(0)
+	ts.minWhenModified.Store(0)
+	ts.unlock()
+}
+`
+
+func waitsForMutex(condition string) string {
+	return "package runtime\n\nfunc virtualWaitsForMutex(gp *g) bool { return " + condition + " }\n"
+}
+
+// time.AfterFunc starts a goroutine that has no parent.
+const timeOwned = `package time
+
+import "unsafe"
+
+//go:linkname virtualServer runtime.virtualServer
+func virtualServer() unsafe.Pointer
+
+//go:linkname virtualSetServer runtime.virtualSetServer
+func virtualSetServer(server unsafe.Pointer)
+
+//go:linkname virtualIsDead runtime.virtualIsDead
+func virtualIsDead(server unsafe.Pointer) bool
+
+func virtualOwned(f func()) func() {
+	server := virtualServer()
+	return func() {
+		virtualSetServer(server)
+		if !virtualIsDead(server) {
+			f()
+		}
+	}
+}
+`
+
+const osPrint = `package os
+
+import _ "unsafe"
+
+// Reports whether package wavetank has taken the text.
+//
+//go:linkname virtualPrint
+var virtualPrint func(text []byte) bool
+`
+
+// A context has its children in a map with pointers as keys. The order of a map depends on its keys as soon as it
+// has had more than 8 of them.
+const contextChildren = `package context
+
+import "sort"
+
+func (c *cancelCtx) virtualAdd(child canceler) {
+	c.virtualIsLarge = c.virtualIsLarge || len(c.children) >= 8
+	c.virtualAdded++
+	c.children[child] = c.virtualAdded
+}
+
+func (c *cancelCtx) virtualChildren() (all []canceler) {
+	for child := range c.children {
+		all = append(all, child)
+	}
+	if c.virtualIsLarge {
+		sort.Slice(all, func(i, j int) bool { return c.children[all[i]] < c.children[all[j]] })
+	}
+	return all
+}
+`
+
+func randSeed(body string) string {
+	return `package rand
+
+import _ "unsafe"
+
+//go:linkname virtualSeed
+func virtualSeed(seed int64) { ` + body + " }\n"
+}
+
+func randomBytes(inPackage string) string {
+	return "package " + inPackage + `
+
+import _ "unsafe"
+
+//go:linkname virtualRead runtime.virtualRead
+func virtualRead(to []byte)
+`
+}
+
+const program = `package runtime
+
+import "unsafe"
+
+func init() {
+	seed := virtualRandState
+	for _, c := range []byte(gogetenv("WAVETANK_SEED")) {
+		seed = seed*31 + uint64(c)
+	}
+	virtualSeed(seed)
+	// Many programs seed their random numbers with the time.
+	faketime += int64(virtualRand64() % 1000000)
+	const setFlags, nonblock = 4, 0x800
+	virtualFcntl(setFlags, nonblock) // so that only one goroutine waits for input
+	go takeTurns(faketime)
+	now := int64(0)
+	for _, digit := range []byte(gogetenv("WAVETANK_NOW")) {
+		now = now*10 + int64(digit-'0')
+	}
+	faketime += now
+}
+
+// As in node_time.h, which also has the numbers of the pipes.
+var virtualTurn struct {
+	now    int64
+	random uint64
+}
+var virtualUntil int64
+
+func takeTurns(start int64) {
+	for {
+		Gosched()
+		Gosched()
+		if list := virtualPoll(); !list.empty() {
+			injectglist(&list)
+			continue
+		}
+		if virtualHeap() > 2*gcController.heapMarked+64<<20 {
+			GC()
+		}
+		virtualUntil = timeSleepUntil()
+		if virtualUntil != maxWhen {
+			virtualUntil -= start
+		}
+		write1(199, unsafe.Pointer(&virtualUntil), 8)
+		if read(198, unsafe.Pointer(&virtualTurn), 16) != 16 {
+			exit(0)
+		}
+		faketime = start + virtualTurn.now
+		virtualSeed(virtualTurn.random)
+	}
+}
+`
+
+const programCalls19 = `package runtime
+
+import "runtime/internal/syscall"
+
+func virtualFcntl(command, argument uintptr) { syscall.Syscall6(72, 0, command, argument, 0, 0, 0) }
+func virtualHeap() uint64                    { return gcController.heapLive }
+func virtualPoll() gList                     { return netpoll(0) }
+`
+
+const programCalls22 = `package runtime
+
+func virtualFcntl(command, argument int32) { fcntl(0, command, argument) }
+func virtualHeap() uint64                  { return gcController.heapLive.Load() }
+
+func virtualPoll() gList {
+	list, waiters := netpoll(0)
+	netpollAdjustWaiters(waiters)
+	return list
+}
+`
