@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "reports/recorded_session.h"
 
 namespace wavetank {
 namespace {
@@ -55,6 +56,9 @@ std::string selection_of(const Session& session, const RunEntry& entry) {
 
 // "wavetank COMMAND 7 x.textproto"
 std::string command_line(const char* command, const Session& session, const RunEntry& entry) {
+    if (is_recorded(entry)) {
+        return fmt::format("{} {} {}", shell_quoted(session.program), command, entry.selection);
+    }
     return fmt::format("{} {} {} {}", shell_quoted(session.program), command, entry.record.seed,
                        selection_of(session, entry));
 }
@@ -103,6 +107,7 @@ bool has_digest(const RunRecord& record) {
 }
 
 std::string reproduction_command(const Session& session, const RunEntry& entry) {
+    if (is_recorded(entry)) return replay_command_line(session, entry);
     std::string out = fmt::format("{} run {} --seed {}", shell_quoted(session.program),
                                   selection_of(session, entry), entry.record.seed);
     if (session.check_determinism) out += " --check-determinism";
@@ -118,7 +123,8 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
     const NextCommand shrink{"the smallest scenario that fails like this",
                              command_line("shrink", session, entry) + longer_timeout(session)};
     const Finding* finding = first_with_event(entry.record);
-    if (died(entry.record) && finding == nullptr) {
+    const bool recorded = is_recorded(entry);
+    if (died(entry.record) && finding == nullptr && !recorded) {
         return {{"its last events", again + " --trace trace.ndjson; tail trace.ndjson"},
                 stack_command(session, entry),
                 shrink,
@@ -127,12 +133,14 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
     std::vector<NextCommand> out;
     if (died(entry.record)) out.push_back(stack_command(session, entry));
     const bool failed = entry.record.verdict == Verdict::Fail;
-    if (failed) {
+    if (failed && recorded) {
+        out.push_back({"a page with all logs", again + " --page failure.html"});
+    } else if (failed) {
         out.push_back(
             {kExplain, command_line("explain", session, entry) + longer_timeout(session)});
     }
     out.push_back({"run it again", again});
-    if (failed) out.push_back(shrink);
+    if (failed && !recorded) out.push_back(shrink);
     const std::string replay = replay_command_line(session, entry);
     if (finding != nullptr) {
         const uint64_t event = finding->event;

@@ -11,6 +11,7 @@
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/facts.h"
+#include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
 #include "sim/record/oracles.h"
@@ -109,7 +110,25 @@ std::string only_seed_headline(const Session& session) {
                        counted(run_count(session), "run", "runs"), session.only_seed);
 }
 
+bool is_of_recordings(const Session& session) {
+    return session.runs.size() == 1 && is_recorded(session.runs[0]);
+}
+
+std::string recorded_headline(const RunRecord& record) {
+    if (!has_digest(record)) return record.scenario;
+    return fmt::format("{}: {} replayed, {}", record.scenario, rounded(record.ended - Instant()),
+                       counted(record.events, "event", "events"));
+}
+
+// A replay makes other checks than a simulation, so its result lists all of them.
+std::string checks_of_recordings(const RunRecord& record) {
+    std::string out;
+    for (const std::string& line : checks_in_words(record.checks)) out += paragraph(line);
+    return out;
+}
+
 std::string headline(const Session& session, const std::vector<Cause>& causes) {
+    if (is_of_recordings(session)) return recorded_headline(session.runs[0].record);
     std::string out = subject(session);
     if (session.planned == 1 && session.runs.size() == 1) {
         const RunEntry& run = session.runs[0];
@@ -167,7 +186,11 @@ std::string passed_text(const Session& session, bool is_outlined) {
     std::string out = paragraph(printable(session.story));
     if (single && died(session.runs[0].record)) return out;  // by a known failure
     out += single ? facts_of_run(session.runs[0].record) : facts_of_many(session);
-    for (const std::string& line : checks_never_made(session)) out += paragraph(line);
+    if (is_of_recordings(session)) {
+        out += checks_of_recordings(session.runs[0].record);
+    } else {
+        for (const std::string& line : checks_never_made(session)) out += paragraph(line);
+    }
     out += fmt::format("{}digest {}\n", kIndent,
                        digest_text(single ? session.runs[0].record.digest : digest_of(session)));
     if (single) {
@@ -199,7 +222,10 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
                              StepsRoom steps) {
     const RunEntry& run = *cause.runs[0];
     const std::string own = failed_story(run.record);
-    std::string out = paragraph(own.empty() ? words_of_rule(cause.oracle, cause.verdict) : own);
+    const std::string rule = is_recorded(run) && cause.oracle == kDeterminismOracle
+                                 ? "The same inputs must give the same run."
+                                 : words_of_rule(cause.oracle, cause.verdict);
+    std::string out = paragraph(own.empty() ? rule : own);
     if (cause.verdict == Verdict::Fail && kind_of(cause.oracle) == RuleKind::Conformance) {
         out += paragraph("Another correct Raft may differ here; try it with --no-conformance.");
     }
@@ -287,9 +313,12 @@ static std::string text_of_verdict(const Session& session, const ResultStyle& st
         commands.resize(std::min<std::size_t>(commands.size(), 1));  // more text follows
     }
     const std::string others =
-        other_causes_text(session, std::span(causes).subspan(1), style.is_log);
-    const std::size_t room =
-        style.is_log ? SIZE_MAX : kScreenLines - std::min(style.lines_after, kScreenLines);
+        is_of_recordings(session)
+            ? checks_of_recordings(run.record)
+            : other_causes_text(session, std::span(causes).subspan(1), style.is_log);
+    const std::size_t room = style.is_log || is_of_recordings(session)
+                                 ? SIZE_MAX
+                                 : kScreenLines - std::min(style.lines_after, kScreenLines);
     for (std::size_t left_out = 0;; ++left_out) {
         const std::string text =
             with_commands(out + first_cause_text(session, causes[0], left_out,

@@ -8,6 +8,7 @@
 #include "core/base/text.h"
 #include "reports/checks.h"
 #include "reports/facts.h"
+#include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
 
@@ -137,9 +138,9 @@ std::string totals(const Session& session, const VerdictCounts& counts) {
 
 std::string problem_text(const Session& session, const RunEntry& entry) {
     const RunRecord& record = entry.record;
-    std::string out =
-        fmt::format("{} {} seed {}\n", record.verdict == Verdict::Fail ? "FAILED" : "UNKNOWN",
-                    record.scenario, record.seed);
+    std::string out = fmt::format(
+        "{} {}{}\n", record.verdict == Verdict::Fail ? "FAILED" : "UNKNOWN", record.scenario,
+        is_recorded(entry) ? "" : fmt::format(" seed {}", record.seed));
     for (const Finding& finding : record.findings) out += finding_text(finding);
     out += indented(story_and_steps(record), "  ");
     out += fmt::format("  reproduce: {}\n", reproduction_command(session, entry));

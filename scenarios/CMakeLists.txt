@@ -1,6 +1,7 @@
 add_subdirectory(generate)
 add_subdirectory(language)
 add_subdirectory(run)
+add_subdirectory(recorded)
 add_subdirectory(measure)
 add_subdirectory(reduce)
 add_subdirectory(hunt)

@@ -13,11 +13,6 @@ bool is_greeting(const Message& message) {
     return reply != nullptr && reply->accepted && !reply->term;
 }
 
-void clear_newer_fields(Message& message) {
-    if (auto* append = std::get_if<AppendEntries>(&message)) append->time = {};
-    if (auto* reply = std::get_if<PreVoteReply>(&message)) reply->longer_log = false;
-}
-
 Greetings::Greetings(std::string application, OperatorLog log)
     : application_(std::move(application)),
       digest_(application_.empty() ? 0 : hash_bytes(application_) | 1),

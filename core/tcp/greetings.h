@@ -18,8 +18,6 @@
 namespace wavetank {
 
 bool is_greeting(const Message& message);
-// Clears what a server that has not greeted would refuse.
-void clear_newer_fields(Message& message);
 
 class Greetings {
  public:

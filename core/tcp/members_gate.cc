@@ -21,7 +21,7 @@ std::set<ServerId> running_members(const Raft& raft, Instant now) {
 
 // False if the replica answers such a request without starting a change.
 bool MembersGate::core_would_begin(LogIndex expected) const {
-    const Raft& raft = replica_.raft();
+    const Raft& raft = replica_.replica().raft();
     return raft.role() == Role::Leader && expected == raft.configuration_index() &&
            !raft.configuration().joint() && !raft.requested_members();
 }
@@ -29,7 +29,7 @@ bool MembersGate::core_would_begin(LogIndex expected) const {
 void MembersGate::request(const ClientRequest& request) {
     const std::optional<MembersRequest> wanted = decode_members_request(request.body.bytes());
     if (!guard_ || !wanted || !core_would_begin(wanted->expected)) return replica_.request(request);
-    const Raft& raft = replica_.raft();
+    const Raft& raft = replica_.replica().raft();
     const Configuration to(wanted->members);
     const char* why = "";
     if (to.joint() || !to.valid(&why)) return replica_.request(request);
@@ -48,7 +48,7 @@ void MembersGate::request(const ClientRequest& request) {
 void MembersGate::turn(Instant now) {
     if (!held_ || now < next_look_) return;
     next_look_ = now + kLookInterval;
-    const Raft& raft = replica_.raft();
+    const Raft& raft = replica_.replica().raft();
     if (raft.current_term() != held_->term || !core_would_begin(held_->expected)) {
         return end(ReplyStatus::Busy, "");
     }
@@ -67,7 +67,7 @@ void MembersGate::end(ReplyStatus status, std::string why) {
     reply_({.client = held_->request.client,
             .request = held_->request.request,
             .status = status,
-            .leader = replica_.raft().leader(),
+            .leader = replica_.replica().raft().leader(),
             .body = std::move(why)});
     held_.reset();
 }

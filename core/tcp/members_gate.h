@@ -6,7 +6,7 @@
 #include <functional>
 #include <optional>
 
-#include "core/server/replica.h"
+#include "core/recording/recorded_replica.h"
 #include "core/tcp/members_guard.h"
 
 namespace wavetank {
@@ -14,7 +14,8 @@ namespace wavetank {
 class MembersGate {
  public:
     // `guard` may be empty. `replica` must outlive the gate.
-    MembersGate(Replica& replica, MembersGuard guard, std::function<void(ClientReply)> reply)
+    MembersGate(RecordedReplica& replica, MembersGuard guard,
+                std::function<void(ClientReply)> reply)
         : replica_(replica), guard_(std::move(guard)), reply_(std::move(reply)) {}
 
     // Requires a request of the kind ChangeMembers.
@@ -36,7 +37,7 @@ class MembersGate {
     bool core_would_begin(LogIndex expected) const;
     void end(ReplyStatus status, std::string why);
 
-    Replica& replica_;
+    RecordedReplica& replica_;
     const MembersGuard guard_;
     const std::function<void(ClientReply)> reply_;
     std::optional<Held> held_;

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "core/tcp/greetings.h"
 #include "core/wire/frame.h"
+#include "core/wire/newer_fields.h"
 
 namespace wavetank {
 namespace {

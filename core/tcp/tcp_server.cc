@@ -12,7 +12,7 @@
 
 #include "core/backup/claim.h"
 #include "core/base/check.h"
-#include "core/server/replica.h"
+#include "core/recording/recorded_replica.h"
 #include "core/tcp/acceptor.h"
 #include "core/tcp/greetings.h"
 #include "core/tcp/peer.h"
@@ -168,7 +168,8 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         std::atomic<uint32_t> leader = 0;
     } shown_;  // a copy of `counts_` for other threads
 
-    std::unique_ptr<Replica> replica_;
+    std::unique_ptr<RecordedReplica> recorded_;  // gets all calls that change the replica
+    const Replica* replica_ = nullptr;
     std::unique_ptr<MembersGate> gate_;
     std::shared_ptr<Roster> roster_;
     std::unique_ptr<RosterService> roster_service_;  // null without a roster
@@ -195,11 +196,15 @@ RealServer::RealServer(Setup setup)
                 *this, setup.log),
       timer_(*io_) {
     if (!setup.adopt) stop_if(refuse_foreign_data(*store_, setup.recovered, *setup.machine));
-    Replica::Setup replica{.options = setup.options,
-                           .recovered = std::move(setup.recovered),
-                           .seed = random_seed(),
-                           .sessions = sessions_};
-    replica_ = std::make_unique<Replica>(*this, std::move(replica), std::move(setup.machine));
+    RecordedStart start{.cluster = cluster_.value(),
+                        .clock_ahead = clock_.ahead(),
+                        .setup = {.options = setup.options,
+                                  .recovered = std::move(setup.recovered),
+                                  .seed = random_seed(),
+                                  .sessions = sessions_}};
+    recorded_ = std::make_unique<RecordedReplica>(*this, setup.recording, std::move(start),
+                                                  std::move(setup.machine));
+    replica_ = &recorded_->replica();
     log_bytes_peak_ = replica_->raft().log().bytes_in_memory();
     roster_ = std::move(setup.roster);
     open_administration(std::move(setup.members_guard));
@@ -207,7 +212,7 @@ RealServer::RealServer(Setup setup)
 
 void RealServer::open_administration(MembersGuard guard) {
     const auto send_reply = [this](const ClientReply& reply) { acceptor_.reply(reply); };
-    gate_ = std::make_unique<MembersGate>(*replica_, std::move(guard), send_reply);
+    gate_ = std::make_unique<MembersGate>(*recorded_, std::move(guard), send_reply);
     if (!roster_) return;
     roster_service_ = std::make_unique<RosterService>(RosterService::Setup{
         .roster = *roster_,
@@ -251,7 +256,7 @@ void RealServer::stop_if(const std::optional<Error>& problem) {
 
 Result<bool> RealServer::run() {
     if (failure_) return *failure_;
-    replica_->start();
+    recorded_->start();
     look_for_refused_snapshot();
     if (!failure_) stop_if(claim(*store_, replica_->machine()));
     if (failure_) return *failure_;
@@ -299,7 +304,7 @@ std::optional<WriteId> RealServer::commit_here() {
 
 // A turn begins with a commit of the loop itself, or else it waits for something to happen.
 void RealServer::take_turn(std::optional<WriteId> written) {
-    replica_->hold();
+    recorded_->hold();
     group_bytes_ = 0;
     if (written) {
         on_written(*written);
@@ -317,7 +322,7 @@ void RealServer::take_turn(std::optional<WriteId> written) {
     const Instant turn_time = clock_.now().local;
     gate_->turn(turn_time);
     if (roster_service_) roster_service_->turn(turn_time);
-    replica_->release();
+    recorded_->release();
     look_for_fork();
     look_for_refused_snapshot();
     look_for_unreadable_data();
@@ -331,14 +336,14 @@ void RealServer::take_turn(std::optional<WriteId> written) {
 
 void RealServer::handle(const Input& input) {
     ++counts_.steps;
-    replica_->handle(input);
+    recorded_->handle(input);
 }
 
 void RealServer::on_request(const ClientRequest& request) {
     ++counts_.steps;
     if (!request_time_) request_time_ = clock_.now();
     if (request.kind == RequestKind::ChangeMembers) return gate_->request(request);
-    replica_->request(request);
+    recorded_->request(request);
     group_bytes_ += request.body.size() + kRequestBytes;
 }
 

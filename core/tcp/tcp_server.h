@@ -35,6 +35,7 @@
 namespace wavetank {
 
 class Raft;
+class RecordingFile;
 class Roster;
 struct Output;
 
@@ -71,6 +72,8 @@ class TcpServer {
         std::shared_ptr<Roster> roster = {};
         // Use the store although it carries the name of another application, and rename it.
         bool adopt = false;
+        // Receives all that the replica gets. If not null, it must outlive the server.
+        RecordingFile* recording = nullptr;
     };
     // The server answers nobody before `run`.
     static std::unique_ptr<TcpServer> make(Setup setup);

@@ -18,6 +18,8 @@ class WallClock {
         const Instant local{nanos(std::chrono::steady_clock::now()) + ahead_};
         return error_.nanos >= 0 ? ClockReading(local, error_) : ClockReading(local);
     }
+    // How far it is ahead of the steady clock, which all processes of a host share.
+    Duration ahead() const { return {ahead_}; }
     // For timers. A time that is too far in the future is replaced by the latest possible one.
     std::chrono::steady_clock::time_point steady(Instant when) const {
         const int64_t latest = INT64_MAX - (ahead_ < 0 ? -ahead_ : 0);

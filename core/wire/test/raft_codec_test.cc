@@ -344,7 +344,7 @@ TEST(RaftCodec, AHeadThatIsTooLarge) {
     EXPECT_THAT(refusal_of(head), HasSubstr("over the limit of 65536"));
 }
 
-// If this fails, a field was added: clear_newer_fields (core/tcp/greetings.h) must know it.
+// If this fails, a field was added: clear_newer_fields (newer_fields.h) must know it.
 TEST(RaftSchema, AllNewerFieldsAreKnown) {
     const google::protobuf::FileDescriptor& file = *wire::RaftMessage::descriptor()->file();
     int fields = 0;

@@ -30,6 +30,7 @@ it gracefully.
   --join          make a database that waits until the server is added to the
                   cluster: for a new server, or after its disk was lost
   --tls DIR       use mutual TLS 1.3 with the certificates in DIR
+  --record DIR    write all inputs there, for 'wavetank replay --recorded'
 
 example:
   wavetank serve --id 1 --cluster cluster.textproto --data data/1 --create
@@ -51,6 +52,7 @@ more options:
   --adopt                       once, after the application was renamed: use the
                                 data although it carries another name. With the
                                 data of another application, this destroys it
+  --record-limit SIZE           of all recordings in that folder; default 1GiB
   --while-leading COMMAND       run this shell command while this server leads,
                                 and never on two servers at the same time
 
@@ -75,6 +77,12 @@ Joining by discovery:
   caught up. The same command starts it again. If the others reach it at another
   address than that of --listen, add --advertise HOST[:PORT].
 
+Recording:
+  Each start adds a file to the folder of --record. It has the users' data, so
+  only its owner can read it. At the limit, or if the disk is full, the
+  recording ends and the server goes on. Record all servers from their first
+  start on: only then can a replay use all of its oracles.
+
 Stopping and reloading:
   On SIGTERM or SIGINT, a leader transfers its leadership, and accepted writes
   reach the disk. A second signal stops the server at once. On SIGHUP it reads
@@ -94,6 +102,19 @@ exit code: 0 stopped by a signal, 1 it cannot continue (the disk is full, failed
 or damaged, or DIR does not have the expected database), 64 wrong usage, file or
 address
 )";
+
+std::optional<Error> read_recording(const Arguments& arguments, ServeRequest& request) {
+    constexpr uint64_t kRecordBytesMin = 4096;
+    request.record = arguments.text("record");
+    if (arguments.has("record") && request.record.empty()) return Error{"--record needs a folder"};
+    if (!arguments.has("record-limit")) return std::nullopt;
+    if (!arguments.has("record")) return Error{"--record-limit needs --record"};
+    const Result<uint64_t> limit =
+        read_size("--record-limit", arguments.text("record-limit"), {.min = kRecordBytesMin});
+    if (!limit.ok()) return limit.error();
+    request.record_bytes_max = limit.value();
+    return std::nullopt;
+}
 
 Result<ServeRequest> read_request(const Arguments& arguments) {
     for (const char* needed : {"id", "cluster", "data"}) {
@@ -127,6 +148,7 @@ Result<ServeRequest> read_request(const Arguments& arguments) {
         if (!error) return Error{"--clock-error must be a time such as 2ms"};
         request.clock_error = *error;
     }
+    if (auto error = read_recording(arguments, request)) return *error;
     return request;
 }
 
@@ -263,13 +285,15 @@ Result<int> serve_with_guard(const Program& program, const Arguments& arguments,
     return serve(program, request.value(), start);
 }
 
-const Subcommand kServeCommand{.name = "serve",
-                               .summary = "run one server of a real cluster",
-                               .options =
-                                   "id= cluster= data= listen= http-listen= clock-error= tls= "
-                                   "advertise= while-leading= insecure create join adopt",
-                               .run = run_serve,
-                               .help = kServeHelp,
-                               .more_help = [] { return std::string(kMoreServeHelp); }};
+const Subcommand kServeCommand{
+    .name = "serve",
+    .summary = "run one server of a real cluster",
+    .options =
+        "id= cluster= data= listen= http-listen= clock-error= tls= "
+        "advertise= while-leading= record= record-limit= insecure create "
+        "join adopt",
+    .run = run_serve,
+    .help = kServeHelp,
+    .more_help = [] { return std::string(kMoreServeHelp); }};
 
 }  // namespace wavetank

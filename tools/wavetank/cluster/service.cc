@@ -122,6 +122,7 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
     if (!deployment.ok()) return deployment.error();
     Result<std::shared_ptr<Outside>> asked = ask_for(request, deployment.value());
     if (!asked.ok()) return asked.error();
+    if (auto error = ServerRecording::prepare(request.record)) return *error;
     const bool by_discovery = starts_by_discovery(request);
     if (by_discovery) {
         if (auto refusal = ask_for_admission(request, deployment.value())) return *refusal;
@@ -167,6 +168,13 @@ std::optional<Error> Service::load(MembersGuard guard) {
     if (!request_.while_leading.empty()) {
         leadership_ = std::make_unique<Leadership>(options.election_timeout_min);
     }
+    recording_ = ServerRecording::begin({.folder = request_.record,
+                                         .bytes_max = request_.record_bytes_max,
+                                         .data = request_.data,
+                                         .data_may_be_new = request_.create || request_.join,
+                                         .build = build_info(),
+                                         .log = log_},
+                                        storage.recovered);
     server_ = TcpServer::make({.cluster = ClusterId(deployment_.cluster),
                                .options = options,
                                .sessions = deployment_.sessions,
@@ -180,7 +188,8 @@ std::optional<Error> Service::load(MembersGuard guard) {
                                .companion = leadership_.get(),
                                .members_guard = std::move(guard),
                                .roster = keeper_->roster(),
-                               .adopt = request_.adopt});
+                               .adopt = request_.adopt,
+                               .recording = recording_ ? recording_->file() : nullptr});
     server_->set_addresses(addresses_of(deployment_));
     if (leadership_) {
         command_ = std::make_unique<LeaderCommand>(*leadership_, request_.id,

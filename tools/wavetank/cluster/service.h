@@ -16,6 +16,7 @@
 #include "core/discovery/announcer.h"
 #include "core/env/environment.h"
 #include "core/http/gateway.h"
+#include "core/tcp/server_recording.h"
 #include "core/tcp/tcp_server.h"
 #include "tools/wavetank/cluster/leader_command.h"
 #include "tools/wavetank/cluster/roster_keeper.h"
@@ -39,6 +40,8 @@ struct ServeRequest {
     std::string while_leading;   // a shell command; see leader_command.h
     std::string advertise = {};  // with "find:NAME": our address, if it is not `listen`
     bool adopt = false;          // see TcpServer::Setup
+    std::string record = {};     // the folder for recordings; empty: none
+    uint64_t record_bytes_max = uint64_t{1} << 30;
 };
 
 class Service {
@@ -77,10 +80,11 @@ class Service {
     const ServeRequest request_;
     Deployment deployment_;  // as last read, with the servers that have joined
     const OperatorLog log_;
-    std::shared_ptr<Outside> outside_;        // used until load()
-    Address reached_at_;                      // the address of our server from this host
-    Listener http_;                           // empty: no gateway
-    std::unique_ptr<Leadership> leadership_;  // null if there is no shell command
+    std::shared_ptr<Outside> outside_;            // used until load()
+    Address reached_at_;                          // the address of our server from this host
+    Listener http_;                               // empty: no gateway
+    std::unique_ptr<Leadership> leadership_;      // null if there is no shell command
+    std::unique_ptr<ServerRecording> recording_;  // null if nothing is recorded
     std::unique_ptr<TcpServer> server_;
     std::unique_ptr<Gateway> gateway_;      // reads metrics from `server_`
     std::unique_ptr<Announcer> announcer_;  // null: the cluster is not announced

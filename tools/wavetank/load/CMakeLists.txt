@@ -2,9 +2,17 @@
 wavetank_layer(NAME tools/wavetank/load
     SOURCES bench_command.cc bench_output.cc calibrate_command.cc disasters.cc prediction.cc
             process_faults.cc server_networks.cc skewed_clocks.cc torture.cc torture_command.cc torture_log.cc
+            torture_replay.cc
     DEPS core/application core/backup core/base core/client core/config core/env core/process core/raft
-         core/server core/storage core/tcp/client core/text reports reports/throughput scenarios/run sim
+         core/server core/storage core/tcp/client core/text reports reports/throughput scenarios/recorded scenarios/run sim
          sim/check/clients
          sim/check/linearizability sim/kernel sim/record sim/workload tools/relay tools/throughput
          tools/wavetank/base tools/wavetank/cluster
     LIBS fmt::fmt)
+
+# Real servers that record, and their replay.
+if(wavetank_IS_TOP_LEVEL)
+    add_test(NAME recordings COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/recordings_test.py
+             $<TARGET_FILE:wavetank> $<TARGET_FILE:stack>)
+    set_tests_properties(recordings PROPERTIES TIMEOUT 300)
+endif()

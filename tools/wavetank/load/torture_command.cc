@@ -13,6 +13,7 @@
 #include "tools/wavetank/load/server_networks.h"
 #include "tools/wavetank/load/skewed_clocks.h"
 #include "tools/wavetank/load/torture.h"
+#include "tools/wavetank/load/torture_replay.h"
 
 namespace wavetank {
 namespace {
@@ -23,7 +24,8 @@ constexpr const char* kTortureHelp = R"(usage: wavetank torture --dir DIR [OPTIO
 
 Puts load on a real cluster on this machine while it kills and pauses servers
 and cuts links. Then it checks that no acknowledged write is lost, that the
-history is linearizable, and that all servers have the same state.
+history is linearizable, and that all servers have the same state. It also
+replays the servers under the oracles of safety, from their recordings.
 
   --dir DIR      the cluster ('wavetank cluster'); it is made if DIR has none
   --minutes N    how long; or --seconds N; default: 60 seconds
@@ -54,6 +56,10 @@ more options:
   --skew-clocks  give each start of a server a clock that is wrong by up to a
                  day, and check that the state does not count that as time;
                  needs libfaketime
+
+The recordings of a test that has not passed stay in DIR/recording-N, for
+'wavetank replay --recorded'. If the cluster has run before, or a recording
+reaches its limit, the replay says what it could not check.
 
 The cluster is started with a relay ('wavetank cluster start --cuttable'), and
 stopped at the end. If it was made with --tls, it uses TLS here, too.
@@ -202,19 +208,30 @@ void take_down_ours(const Stage& stage) {
     for (const KeptProcess& process : ours) process.await_end(kPatience);
 }
 
-int report(const Program& program, const Torture& torture, const Result<TortureVerdict>& verdict) {
+// The history is judged before the replay begins, which takes some time.
+int report(const Program& program, const Torture& torture, const LocalCluster& cluster,
+           const Result<TortureVerdict>& verdict) {
     const TortureCounts& counts = torture.counts();
     const std::string keys =
         program.examples.empty() ? fmt::format(" on {} keys", counts.keys) : "";
     program.out << fmt::format("{} operations{}, {} of unknown outcome\n{}\n", counts.operations,
                                keys, counts.unknown, to_string(torture.fault_counts()));
-    if (!verdict.ok()) {
+    const Verdict history = verdict.ok() ? verdict.value().verdict : Verdict::Unknown;
+    if (verdict.ok()) {
+        program.out << verdict.value().words << "\n" << std::flush;
+    } else {
         program.err << "wavetank torture: " << verdict.error().message << "\n";
-        return kExitFailed;
     }
-    program.out << verdict.value().words << "\nverdict " << name_of(verdict.value().verdict)
-                << "\n";
-    return exit_code(verdict.value().verdict);
+    const TortureReplay replay = replay_torture(program, cluster, history);
+    if (replay.signal != 0) {
+        program.err << "interrupted: no verdict\n";
+        return kExitSignal + replay.signal;
+    }
+    program.out << fmt::format("history {}\nreplay {}\n", name_of(history), replay.words);
+    // A replay of incomplete recordings has said so, and takes nothing from the other checks.
+    const Verdict both = replay.verdict == Verdict::Fail || !verdict.ok() ? Verdict::Fail : history;
+    program.out << "verdict " << name_of(both) << "\n";
+    return exit_code(both);
 }
 
 // Also compares the time of the state with the true one.
@@ -233,7 +250,7 @@ Result<TortureVerdict> run_with_skew(Torture& torture, const LocalCluster& clust
 }
 
 Result<int> torture(const Program& program, const TortureCall& call) {
-    const SignalGuard signals(SignalGuard::Second::Ends);
+    std::optional<SignalGuard> signals(std::in_place, SignalGuard::Second::Ends);
     Result<Stage> stage =
         call.namespaces ? set_stage_in_namespaces(call) : set_stage_with_relay(call);
     if (!stage.ok()) return stage.error();
@@ -245,19 +262,20 @@ Result<int> torture(const Program& program, const TortureCall& call) {
                 << std::flush;
     const auto interrupted = [&] {
         take_down_ours(stage.value());
+        remove_recordings(cluster);
         program.err << "interrupted: no verdict; the servers that it started are stopped\n";
-        return kExitSignal + signals.caught();
+        return kExitSignal + signals->caught();
     };
-    std::optional<Error> problem;
-    if (call.skew_clocks) problem = skew_clocks(cluster, call.plan.faults.seed);
+    std::optional<Error> problem = begin_recordings(program, cluster);
+    if (!problem && call.skew_clocks) problem = skew_clocks(cluster, call.plan.faults.seed);
     if (!problem) problem = start_all(cluster);
     if (problem) {
-        if (signals.caught() != 0) return interrupted();
+        if (signals->caught() != 0) return interrupted();
         take_down(stage.value());
         return *problem;
     }
     TorturePlan plan = call.plan;
-    plan.interrupted = [&signals] { return signals.caught() != 0; };
+    plan.interrupted = [&signals] { return signals->caught() != 0; };
     Disasters disasters(program, cluster, *stage.value().cutter);
     if (call.disasters) plan.disasters = &disasters;
     Torture torture(cluster, *stage.value().cutter, plan, [&](const std::string& line) {
@@ -265,9 +283,10 @@ Result<int> torture(const Program& program, const TortureCall& call) {
     });
     const Result<TortureVerdict> verdict =
         call.skew_clocks ? run_with_skew(torture, cluster, program.machine) : torture.run();
-    if (signals.caught() != 0) return interrupted();
+    if (signals->caught() != 0) return interrupted();
     take_down(stage.value());
-    return report(program, torture, verdict);
+    signals.reset();
+    return report(program, torture, cluster, verdict);
 }
 
 std::optional<Error> refuse_disasters(const Program& program, const std::string& directory) {

@@ -15,6 +15,6 @@ wavetank_layer(NAME tools/wavetank/simulate
             run_session.cc runner_options.cc selection_options.cc shell.cc shrink_command.cc
             ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc
     DEPS core/base core/config core/process core/text reports reports/export reports/measure reports/page
-         scenarios/generate scenarios/hunt scenarios/language scenarios/measure scenarios/reduce
+         scenarios/generate scenarios/hunt scenarios/language scenarios/measure scenarios/recorded scenarios/reduce
          scenarios/run sim/check/linearizability sim/histories sim/record tools/wavetank/base
     LIBS fmt::fmt)

@@ -3,18 +3,22 @@
 // process does.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
 #include "core/base/text.h"
+#include "reports/checks.h"
 #include "reports/event_digests.h"
 #include "reports/failure_folder.h"
 #include "reports/narration.h"
 #include "reports/record_format.h"
+#include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/result.h"
 #include "reports/summary.h"
+#include "scenarios/recorded/recorded_engine.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
 #include "tools/wavetank/base/build_info.h"
@@ -28,10 +32,11 @@ namespace {
 constexpr const char* kReplayHelp =
     R"(usage: wavetank replay SCENARIO --seed N [OPTIONS]      (or: replay N SCENARIO)
        wavetank replay --swarm --seed N [OPTIONS]
-       wavetank replay FAILURE_FOLDER [OPTIONS]
+       wavetank replay FAILURE_FOLDER [OPTIONS]          (from 'run --out')
+       wavetank replay --recorded DIR... [OPTIONS]       (from 'serve --record')
 
 Repeats one run exactly, and tells its steps, faults and leaders in a dozen
-lines. FAILURE_FOLDER is a folder that 'run --out' wrote.
+lines. Recordings of real servers are checked by the oracles of safety.
 
   --narrate RANGE  describe each event: 500..560, 1s..1.2s, 670.., or all
   --only LIST      only events of these servers and kinds: step, fault, leader,
@@ -47,6 +52,7 @@ examples:
   wavetank replay 7 leader_crash --until 553 --server 1 --server 2
   wavetank replay 17 --swarm --only fault,leader
   wavetank replay out/leader_crash-seed-7
+  wavetank replay --recorded rec/1 rec/2 rec/3 --page run.html
 )";
 
 constexpr const char* kMoreReplayHelp = R"(
@@ -70,6 +76,12 @@ more options:
   --timeout T                   as for 'run'; default: only a hang is stopped
 
 What the system under test prints goes to standard error.
+
+With --recorded:
+  Give the folders of all servers, or the folder that has them. Use the program
+  that has made them. A turn that differs from its recording is a failure. If a
+  part of the run was not recorded, the verdict is unknown at best.
+  --page FILE                   write the run as a page for a browser
 
 exit code: if the run is compared, 0 the same, 1 different; otherwise 0 passed,
 1 failed, 2 unknown; 64 wrong usage or file, 74 a file could not be written
@@ -186,9 +198,26 @@ bool is_traced() {
     return false;
 }
 
+// Recordings take the place of the scenario and the seed.
+Result<ChosenRun> read_recorded_run(const Arguments& given) {
+    constexpr std::string_view kAllowed[] = {"recorded", "page",     "narrate", "only",
+                                             "until",    "server",   "digest",  "details",
+                                             "quiet",    "debugger", "timeout"};
+    for (const auto& [option, values] : given.options) {
+        if (std::ranges::count(kAllowed, option) == 0) return *exclusive(given, "recorded", option);
+    }
+    if (given.words.empty()) return Error{"--recorded needs the folders of 'serve --record'"};
+    if (given.has("page") && given.text("page").empty()) return Error{"--page needs a file"};
+    return ChosenRun{.selection = {}, .seed = 0};
+}
+
 Result<ReplayRequest> read_request(const Arguments& given) {
     ReplayRequest request;
-    Result<ChosenRun> run = read_chosen_run(given);
+    if (given.has("page") && !given.has("recorded")) {
+        return Error{"--page is for --recorded; 'explain' makes the page of a seed"};
+    }
+    Result<ChosenRun> run =
+        given.has("recorded") ? read_recorded_run(given) : read_chosen_run(given);
     if (!run.ok()) return run.error();
     request.run = std::move(run.value());
     request.details = given.has("details");
@@ -374,13 +403,17 @@ bool wants_outline(const ReplayRequest& request) {
            request.servers.empty() && request.write_file.empty();
 }
 
+// A scenario with its seed, or recordings.
+struct RunToReplay {
+    OneRun run;
+    std::string head;  // the first lines of --details
+    std::function<Session(const RunRecord&)> session_of;
+};
+
 Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& request,
-                   const SelectedScenarios& selected, const Expectation& expected) {
-    const Selected& scenario = selected.scenarios[0];
-    const Setup setup = setup_of(*program.engine, scenario, *request.run.seed);
+                   const RunToReplay& chosen, const Expectation& expected) {
     if (request.details) {
-        program.out << fmt::format("{}seed {}\nbuild {}\n", selected.head, *request.run.seed,
-                                   to_string(build_info()))
+        program.out << fmt::format("{}build {}\n", chosen.head, to_string(build_info()))
                     << std::flush;
     }
     const OneRunOptions options{
@@ -391,7 +424,7 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         .narrate = request.narrate,
         .outlines = wants_outline(request),
         .narration_width = program.out_width};
-    const OneRun run{.engine = *program.engine, .setup = setup, .seed = *request.run.seed};
+    const OneRun& run = chosen.run;
     std::string outline;  // comes last, because scripts read the verdict in the first line
     const MadeRun made = replayed(program, runner, run, options, request.debugger, &outline);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
@@ -403,7 +436,7 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
             write_event_digests(request.write_file, {.seed = *request.run.seed, .digests = events});
         if (problem) return not_written(program, *problem);
     }
-    const Session session = session_of(runner, scenario, setup, record);
+    const Session session = chosen.session_of(record);
     if (!has_digest(record)) {
         program.out << result_text(session,
                                    {.colour = program.out_has_colour, .brief = request.quiet});
@@ -419,6 +452,9 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
     }
     const bool compares = expected.digest || expected.event_digests;
     const bool same = !compares || compare(program, runner, run, expected, session, events);
+    if (request.details && is_recorded(session.runs[0])) {
+        for (const std::string& line : checks_in_words(record.checks)) program.out << line << "\n";
+    }
     if (request.details) {
         program.out << fmt::format("verdict {}\ndigest {}\n", name_of(record.verdict),
                                    digest_text(record.digest));
@@ -453,9 +489,49 @@ std::optional<Error> unknown_server(const char* option, const std::vector<Server
     return std::nullopt;
 }
 
+std::optional<Error> unrecorded_server(const ReplayRequest& request, const RecordedEngine& engine) {
+    std::vector<ServerId> named = request.servers;
+    if (request.narrate) std::ranges::copy(request.narrate->servers, std::back_inserter(named));
+    for (const ServerId server : named) {
+        if (std::ranges::count(engine.servers(), server) > 0) continue;
+        return Error{fmt::format("these folders have no recording of server {}", server.value())};
+    }
+    return std::nullopt;
+}
+
+Result<int> replay_recorded(const Program& program, const Arguments& arguments,
+                            const RunnerOptions& options, ReplayRequest request) {
+    const Result<RecordedEngine> opened = RecordedEngine::open(arguments.words, options);
+    if (!opened.ok()) return opened.error();
+    const RecordedEngine& engine = opened.value();
+    if (auto error = unrecorded_server(request, engine)) return *error;
+    Runner runner(engine, options);
+    if (request.until_time) {
+        request.until = last_event_until(runner, engine.the_run(), *request.until_time);
+    }
+    std::optional<Session> session;
+    const auto keep_session = [&](const RunRecord& record) {
+        return session.emplace(recorded_session(runner.new_session(), arguments.words, record));
+    };
+    Result<int> code = replay(program, runner, request, {engine.the_run(), "", keep_session},
+                              {.digest = request.digest, .event_digests = std::nullopt});
+    if (!session || !arguments.has("page")) return code;
+    const auto problem = engine.write_page(runner, arguments.text("page"), *session);
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
+    if (!problem) {
+        program.err << fmt::format("{} shows it in a browser\n", arguments.text("page"));
+        return code;
+    }
+    const int without_page = not_written(program, *problem);
+    return code.ok() && code.value() == kExitPassed ? without_page : code;
+}
+
 Result<int> run_replay(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<ReplayRequest> request = read_request(arguments);
     if (!request.ok()) return request.error();
+    if (arguments.has("recorded")) {
+        return replay_recorded(program, arguments, runner.options(), std::move(request.value()));
+    }
     const auto selected = load_selection(*program.engine, request.value().run.selection);
     if (!selected.ok()) {
         program.err << selected.error().message << "\n";
@@ -476,7 +552,12 @@ Result<int> run_replay(const Program& program, const Arguments& arguments, Runne
     }
     const Result<Expectation> expected = read_expectation(request.value());
     if (!expected.ok()) return expected.error();
-    return replay(program, runner, request.value(), selected.value(), expected.value());
+    const RunToReplay chosen{.run = {*program.engine, setup, seed},
+                             .head = fmt::format("{}seed {}\n", selected.value().head, seed),
+                             .session_of = [&](const RunRecord& record) {
+                                 return session_of(runner, scenario.value(), setup, record);
+                             }};
+    return replay(program, runner, request.value(), chosen, expected.value());
 }
 
 }  // namespace
@@ -488,7 +569,7 @@ const Subcommand kReplayCommand{
         "seed= known-failure=+ end-at-known "
         "system= upgrade= no-conformance swarm matrix row= set=+ digest= record= "
         "compare-event-digests= write-event-digests= "
-        "narrate=? only=+ until= server=+ details quiet debugger timeout=",
+        "narrate=? only=+ until= server=+ details quiet debugger timeout= recorded page=",
     .run =
         [](const Program& program, const Arguments& arguments) {
             return show_with_runner(program, arguments, run_replay);
