@@ -18,5 +18,6 @@ def free_ports(count: int) -> int:
 
 def write_cluster_file(path: pathlib.Path, servers: int) -> None:
     first = free_ports(servers)
-    lines = [f'servers {{ id: {i + 1} host: "127.0.0.1" port: {first + i} }}\n' for i in range(servers)]
+    lines = [f'servers {{ id: {i + 1} host: "127.0.0.1" port: {first + i} }}\n'
+             for i in range(servers)]
     path.write_text(f"cluster: {random.randrange(1, 1 << 40)}\n" + "".join(lines))

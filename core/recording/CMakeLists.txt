@@ -1,5 +1,5 @@
 wavetank_layer(NAME core/recording
     SOURCES crash_guard.cc format.cc item_writer.cc recorded_replica.cc recording_file.cc recording_reader.cc
-            turn_digest.cc
-    DEPS core/application core/base core/env core/raft core/server core/wire
+            recording_tail.cc turn_digest.cc
+    DEPS core/base core/env core/server core/wire
     LIBS fmt::fmt)

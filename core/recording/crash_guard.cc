@@ -22,7 +22,9 @@ void restore_actions() {
     }
 }
 
-void save_and_die(int signal) {
+void save_and_die(int signal, siginfo_t* cause, void* /*context*/) {
+    RecordingFile* const mapped = signal == SIGBUS ? guarded_file.load() : nullptr;
+    if (mapped != nullptr && cause->si_code > 0 && mapped->rescue(cause->si_addr)) return;
     restore_actions();
     if (RecordingFile* file = guarded_file.exchange(nullptr)) file->flush_before_death();
     std::raise(signal);
@@ -34,8 +36,8 @@ CrashGuard::CrashGuard(RecordingFile& file) {
     const RecordingFile* const other = guarded_file.exchange(&file);
     CHECK(other == nullptr);
     struct sigaction action = {};
-    action.sa_handler = save_and_die;
-    action.sa_flags = SA_ONSTACK;
+    action.sa_sigaction = save_and_die;
+    action.sa_flags = SA_ONSTACK | SA_SIGINFO;
     for (std::size_t i = 0; i < kDeadlySignals.size(); ++i) {
         ::sigaction(kDeadlySignals[i], &action, &actions_before[i]);
     }

@@ -1,5 +1,5 @@
 // Saves the unfinished turn of a recording if the process crashes, so that a replay repeats the
-// crash.
+// crash. It also keeps the mapping of the recording from ending the process.
 #pragma once
 
 namespace wavetank {

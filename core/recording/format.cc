@@ -20,7 +20,7 @@ std::string encode(const RecordingHead& head) {
     Encoder out;
     out.rest(kRecordingMagic).u8('0' + kRecordingVersion).u8(static_cast<uint8_t>(head.end));
     out.u64(head.final_bytes).u64(head.id).u64(head.follows).u64(head.follows_bytes).u64(head.boot);
-    return out.take();
+    return out.u8(head.has_tail).take();
 }
 
 Result<RecordingHead> decode_recording_head(std::string_view bytes, const std::string& path) {
@@ -37,7 +37,8 @@ Result<RecordingHead> decode_recording_head(std::string_view bytes, const std::s
                              .id = in.u64(),
                              .follows = in.u64(),
                              .follows_bytes = in.u64(),
-                             .boot = in.u64()};
+                             .boot = in.u64(),
+                             .has_tail = in.u8() != 0};
     if (!in.finished() || head.end > RecordingEnd::Failed) return foreign;
     return head;
 }

@@ -5,7 +5,8 @@
 //        8   u8   RecordingEnd     } written again when
 //        9   u64  final_bytes      } the recording ends
 //       17   u64  id, follows, follows_bytes, boot; see RecordingHead
-//       49   ...  blocks: u16 size, u16 its complement, u32 CRC-32C of the content, the content
+//       49   u8   1 if an open recording has its newest blocks in a tail (recording_tail.h)
+//       50   ...  blocks: u16 size, u16 its complement, u32 CRC-32C of the content, the content
 //
 // The contents of all blocks are one stream of items. An item is a RecordingTag and its fields.
 // The stream begins with a RecordedStart, which has no tag.
@@ -75,7 +76,7 @@ enum class RecordingEnd : uint8_t {
 };
 
 struct RecordingHead {
-    static constexpr std::size_t kBytes = 49;
+    static constexpr std::size_t kBytes = 50;
     RecordingEnd end = RecordingEnd::Open;
     uint64_t final_bytes = 0;  // the size of the file, unless it is open
     uint64_t id = 0;           // random, not zero
@@ -84,6 +85,7 @@ struct RecordingHead {
     uint64_t follows = 0;
     uint64_t follows_bytes = 0;
     uint64_t boot = 0;  // a digest of the kernel's boot id; zero: unknown
+    bool has_tail = false;
 };
 std::string encode(const RecordingHead& head);
 // Requires kBytes bytes. `path` is for the error.

@@ -1,4 +1,4 @@
-// Uses write(2) and no mapping, because a mapping of a full disk ends the process.
+// Blocks collect in the tail, and are appended to the file when that is full.
 #include "core/recording/recording_file.h"
 
 #include <fcntl.h>
@@ -92,7 +92,10 @@ void RecordingFile::create() {
     for (std::filesystem::directory_iterator file(setup_.folder, error), end; file != end;
          file.increment(error)) {
         const uint64_t its = number_of_recording(file->path().filename().string());
-        if (its != 0) others_bytes_ += size_or_zero(file->path());
+        if (its != 0) {
+            others_bytes_ += size_or_zero(file->path()) +
+                             size_or_zero(RecordingTail::path_beside(file->path().string()));
+        }
         number = std::max(number, its);
     }
     if (others_bytes_ + RecordingHead::kBytes > setup_.bytes_max) {
@@ -103,10 +106,13 @@ void RecordingFile::create() {
         path_ = setup_.folder + "/" + name_of_recording(++number);
         file_ = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kOnlyOwner);
     } while (file_ < 0 && errno == EEXIST);
-    if (file_ < 0 || !write_at(file_, encode(head_), 0)) {
-        return give_up(RecordingEnd::Failed, last_error());
+    if (file_ < 0) return give_up(RecordingEnd::Failed, last_error());
+    // The last bytes of the limit are better used for blocks.
+    if (setup_.bytes_max - others_bytes_ >= 4 * RecordingTail::kBytes) {
+        tail_ = RecordingTail::create(path_, RecordingHead::kBytes);
     }
-    size_ = RecordingHead::kBytes;
+    head_.has_tail = tail_ != nullptr;
+    if (!append(encode(head_))) return give_up(RecordingEnd::Failed, last_error());
     struct stat ours = {};
     struct stat data = {};
     shares_disk_ = ::fstat(file_, &ours) == 0 && ::stat(setup_.data.c_str(), &data) == 0 &&
@@ -138,7 +144,21 @@ bool RecordingFile::leaves_room_for_data() {
 
 // Leaves room for the head of the next start, which can then say that it was not recorded.
 bool RecordingFile::fits() const {
-    return others_bytes_ + size_ + used_ + RecordingHead::kBytes <= setup_.bytes_max;
+    const uint64_t of_tail = tail_ ? RecordingTail::kBytes + tail_->blocks().size() : 0;
+    return others_bytes_ + size_ + of_tail + used_ + RecordingHead::kBytes <= setup_.bytes_max;
+}
+
+bool RecordingFile::append(std::string_view blocks) noexcept {
+    if (!write_at(file_, blocks, size_)) return false;
+    size_ += blocks.size();
+    return true;
+}
+
+bool RecordingFile::append_tail() noexcept {
+    if (!tail_) return true;
+    if (tail_->lost() || !append(tail_->blocks())) return false;
+    tail_->clear(size_);
+    return true;
 }
 
 bool RecordingFile::write_block() noexcept {
@@ -146,8 +166,13 @@ bool RecordingFile::write_block() noexcept {
     const std::string_view content = block.substr(kRecordingBlockHeadBytes);
     const auto size = static_cast<uint16_t>(content.size());
     std::ranges::copy(packed(size, static_cast<uint16_t>(~size), crc32c(content)), block_.begin());
-    if (!write_at(file_, block, size_)) return false;
-    size_ += block.size();
+    if (!tail_) return append(block);
+    if (tail_->add(block)) return !tail_->lost();
+    if (!append_tail()) return false;
+    // A copy of a large block would cost more than its own system call.
+    if (block.size() < RecordingTail::kBytes / 4) return tail_->add(block);
+    if (!append(block)) return false;
+    tail_->clear(size_);
     return true;
 }
 
@@ -159,7 +184,8 @@ void RecordingFile::flush() {
             give_up(RecordingEnd::Failed,
                     fmt::format("less than {} MiB are free for the data", kRoomForData >> 20));
         } else if (!write_block()) {
-            give_up(RecordingEnd::Failed, last_error());
+            const bool lost = tail_ && tail_->lost();
+            give_up(RecordingEnd::Failed, lost ? "its tail cannot be written" : last_error());
         }
     }
     used_ = kRecordingBlockHeadBytes;
@@ -179,10 +205,11 @@ void RecordingFile::give_up(RecordingEnd end, const std::string& why) {
 // The head is written in its old place, which needs no free space.
 void RecordingFile::close(RecordingEnd end) {
     if (!on()) return;
-    head_.end = end;
+    head_.end = append_tail() ? end : RecordingEnd::Failed;
     head_.final_bytes = size_;
     write_at(file_, encode(head_), 0);
     ::close(std::exchange(file_, -1));
+    tail_.reset();
 }
 
 }  // namespace wavetank

@@ -1,7 +1,7 @@
 // RecordingFile: writes the recording of one start (format.h). No problem of it reaches the server:
 // at the limit of size, or after an error, the recording ends and the log says so.
 //
-// It is never synced. What `flush` has given to the kernel survives the process, but not a loss of
+// It is never synced. What was flushed survives the process, but not a loss of
 // power.
 //
 // A note in the server's data directory names the recording of the last start. Each start replaces
@@ -20,6 +20,7 @@
 #include "core/base/bytes.h"
 #include "core/base/result.h"
 #include "core/recording/format.h"
+#include "core/recording/recording_tail.h"
 
 namespace wavetank {
 
@@ -69,10 +70,10 @@ class RecordingFile {
     // Without their size.
     void bytes(std::string_view value);
 
-    // Gives all that was put to the kernel.
     void flush();
-    // The same for a signal handler, when the process is about to die.
+    // These two are for a signal handler. See RecordingTail::rescue.
     void flush_before_death() noexcept;
+    bool rescue(const void* address) noexcept { return tail_ && tail_->rescue(address); }
     // Ends the recording; the server goes on.
     void give_up(RecordingEnd end, const std::string& why);
 
@@ -86,14 +87,17 @@ class RecordingFile {
     bool leaves_room_for_data();
     bool fits() const;
     bool write_block() noexcept;
+    bool append(std::string_view blocks) noexcept;
+    bool append_tail() noexcept;
     void close(RecordingEnd end);
 
     const Setup setup_;
     std::string path_;
     int file_ = -1;
     RecordingHead head_;
-    uint64_t others_bytes_ = 0;  // of the earlier files in the folder
+    uint64_t others_bytes_ = 0;  // of the other files in the folder
     uint64_t size_ = 0;
+    std::unique_ptr<RecordingTail> tail_;  // without it, each block is written at once
     bool shares_disk_ = false;
     uint64_t next_look_ = 0;  // the size at which the free space is looked at again
     std::array<char, kRecordingBlockHeadBytes + kRecordingBlockBytesMax> block_;

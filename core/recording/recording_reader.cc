@@ -20,8 +20,10 @@ Instant wrapped_sum(Instant at, int64_t nanos) {
 
 }  // namespace
 
-RecordingReader::RecordingReader(const std::string& path, uint64_t bytes)
-    : file_(path, std::ios::binary), left_(bytes - std::min(bytes, RecordingHead::kBytes)) {
+RecordingReader::RecordingReader(const std::string& path, uint64_t bytes, const std::string& tail)
+    : file_(path, std::ios::binary),
+      tail_(tail),
+      left_(bytes - std::min(bytes, RecordingHead::kBytes)) {
     file_.seekg(RecordingHead::kBytes);
 }
 
@@ -32,9 +34,13 @@ void RecordingReader::refuse() {
 
 bool RecordingReader::read_block() {
     std::array<char, kRecordingBlockHeadBytes> head = {};
+    if (left_ == 0 && source_ == &file_) {
+        source_ = &tail_;
+        left_ = tail_.str().size();
+    }
     ended_ |= left_ < head.size();
     if (ended_) return false;
-    file_.read(head.data(), head.size());
+    source_->read(head.data(), head.size());
     Decoder in({head.data(), head.size()});
     const uint32_t sizes = in.u32();
     const uint32_t size = sizes & UINT16_MAX;
@@ -44,7 +50,7 @@ bool RecordingReader::read_block() {
     left_ -= head.size() + size;
     block_.resize(size);
     taken_ = 0;
-    if (!file_.read(block_.data(), size) || crc32c(block_) != in.u32()) refuse();
+    if (!source_->read(block_.data(), size) || crc32c(block_) != in.u32()) refuse();
     return !ended_;
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <fstream>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <variant>
 #include <vector>
@@ -30,8 +31,9 @@ struct RecordedCall {
 
 class RecordingReader {
  public:
-    // Reads the first `bytes` bytes of the file, because its server may still write.
-    RecordingReader(const std::string& path, uint64_t bytes);
+    // Reads the first `bytes` bytes of the file, because its server may still write, and then the
+    // blocks `tail`.
+    RecordingReader(const std::string& path, uint64_t bytes, const std::string& tail);
 
     // Call this once, first. Nothing if the file ends before all of it.
     std::optional<RecordedStart> read_start();
@@ -65,7 +67,9 @@ class RecordingReader {
     RecordedCall::Answer read_answer();
 
     std::ifstream file_;
-    uint64_t left_;  // in the file
+    std::istringstream tail_;
+    std::istream* source_ = &file_;
+    uint64_t left_;  // in the source
     std::string block_;
     std::size_t taken_ = 0;
     bool ended_ = false;  // all values are zero from now on

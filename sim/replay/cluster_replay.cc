@@ -70,7 +70,7 @@ Cluster ClusterReplay::cluster_for_oracles() {
 uint64_t ClusterReplay::state_at_start(const StartFile& file) const {
     Observer nobody;
     ReplayStage unseen{.observer = &nobody};
-    RecordingReader reader(file.path, file.bytes);
+    RecordingReader reader(file.path, file.bytes, file.tail);
     ReplayedServer server(unseen, start_in(reader), parts_.machine(), {});
     if (RecordedCall call; reader.read_call(call)) server.make(call);
     return server.replica().machine_digest();
@@ -199,7 +199,7 @@ void ClusterReplay::start(Server& server) {
     hooks.sends = [this, &server, id](const Send& send) {
         if (server.followed) ++under_way_[{id, send.to, name_of_message(send.message)}];
     };
-    server.reader = std::make_unique<RecordingReader>(file.path, file.bytes);
+    server.reader = std::make_unique<RecordingReader>(file.path, file.bytes, file.tail);
     server.running = std::make_unique<ReplayedServer>(stage_, start_in(*server.reader),
                                                       parts_.machine(), std::move(hooks));
     read_ahead(server);

@@ -14,6 +14,7 @@
 
 #include "core/base/text.h"
 #include "core/recording/recording_reader.h"
+#include "core/recording/recording_tail.h"
 
 namespace wavetank {
 namespace {
@@ -41,10 +42,24 @@ Result<Listing> listing_of(const std::string& folder) {
     return listing;
 }
 
-std::string cut_of(const StartFile& file) {
+// Sets the size of the file and its tail. False if a part of them is missing.
+bool measure(std::ifstream& in, StartFile& file) {
+    const bool has_tail = file.head.has_tail && file.head.end == RecordingEnd::Open;
+    auto tail = has_tail ? RecordingTail::read(file.path) : std::nullopt;
+    file.bytes = static_cast<uint64_t>(in.seekg(0, std::ios::end).tellg());
+    if (!tail) return !has_tail && file.bytes >= file.head.final_bytes;
+    if (file.bytes < tail->place) return false;
+    if (file.bytes < tail->place + tail->blocks.size()) {
+        file.bytes = tail->place;
+        file.tail = std::move(tail->blocks);
+    }
+    return true;
+}
+
+std::string cut_of(const StartFile& file, bool is_whole) {
     if (file.head.end == RecordingEnd::Limit) return "has reached the limit of size";
     if (file.head.end == RecordingEnd::Failed) return "could not be written to its end";
-    return file.bytes < file.head.final_bytes ? "has lost its end" : "";
+    return is_whole ? "" : "has lost its end";
 }
 
 // True if the file has all that its server has done before the start `next`.
@@ -52,7 +67,7 @@ bool leads_to(const StartFile& file, const RecordingHead& next) {
     // A loss of power takes the end of a file that is open.
     const bool same_boot = file.head.boot != 0 && file.head.boot == next.boot;
     return next.follows == file.head.id && file.cut_because.empty() &&
-           file.bytes >= next.follows_bytes &&
+           file.bytes + file.tail.size() >= next.follows_bytes &&
            (same_boot || file.head.end == RecordingEnd::Stopped);
 }
 
@@ -118,10 +133,9 @@ std::optional<Error> Finder::add_file(const std::string& path, bool is_last) {
     const Result<RecordingHead> head = decode_recording_head(bytes, path);
     if (!head.ok()) return head.error();
     if (!ids_.insert(head.value().id).second) return std::nullopt;  // a copy, or named twice
-    const auto size = static_cast<uint64_t>(in.seekg(0, std::ios::end).tellg());
-    StartFile file{.path = path, .bytes = size, .head = head.value()};
-    file.cut_because = cut_of(file);
-    RecordingReader reader(path, size);
+    StartFile file{.path = path, .head = head.value()};
+    file.cut_because = cut_of(file, measure(in, file));
+    RecordingReader reader(path, file.bytes, file.tail);
     std::optional<RecordedStart> start = reader.read_start();
     if (RecordedCall first; start && reader.read_call(first)) {
         add_start(std::move(file), *std::move(start));

@@ -15,6 +15,7 @@ namespace wavetank {
 struct StartFile {
     std::string path;
     uint64_t bytes = 0;
+    std::string tail;  // the blocks after these bytes
     RecordingHead head;
     std::string application;
     std::string build;

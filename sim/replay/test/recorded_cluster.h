@@ -25,6 +25,7 @@ class RecordedCluster {
     struct Start {
         bool records = true;
         Duration clock_ahead = {};
+        Duration clock_error = ClockReading::kUnknown;
         uint64_t bytes_max = 1 << 30;
         bool forgets_vote = false;  // a defect of its storage
     };
@@ -71,6 +72,7 @@ class RecordedCluster {
             disk_ = std::make_unique<MemoryStorage>(Recovered());
             std::filesystem::remove_all(data());
         }
+        RecordingFile& file() { return *file_; }
         // Ends the process in the middle of a turn.
         void crash_after(const ClientRequest& request) {
             const CrashGuard guard(*file_);
@@ -96,7 +98,7 @@ class RecordedCluster {
         std::string log;
 
      private:
-        ClockReading now() override { return cluster_.now_ + how_.clock_ahead; }
+        ClockReading now() override { return {cluster_.now_ + how_.clock_ahead, how_.clock_error}; }
         void set_deadline(Instant deadline) override { deadline_ = deadline; }
         void send(Send& send) override {
             cluster_.host(send.to.value()).inbox.push_back({id_, send.message});
@@ -166,7 +168,9 @@ class RecordedCluster {
         const KvCommand put{.function = KvFunction::Put,
                             .key = "k" + std::to_string(requests_ % 5),
                             .value = std::string(60, 'v')};
-        request.body = Payload::copy_of(encode(put));
+        const bool reads = options.lease_duration > Duration{} && requests_ % 3 == 0;
+        if (reads) request.kind = RequestKind::Query;
+        request.body = Payload::copy_of(encode(reads ? KvCommand{.key = put.key} : put));
         return request;
     }
 

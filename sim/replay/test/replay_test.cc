@@ -46,7 +46,7 @@ class ReplayTest : public testing::Test, protected RecordedCluster {
         return replay.finish();
     }
     static std::string said(const RunRecord& record) {
-        const std::string verdict = name_of(record.verdict);
+        std::string verdict = name_of(record.verdict);
         if (record.findings.empty()) return verdict;
         return verdict + ", " + record.findings[0].oracle + ": " + record.findings[0].message;
     }
@@ -91,6 +91,14 @@ TEST_F(ReplayTest, RestartsAndSnapshotsRepeatAndPass) {
 TEST_F(ReplayTest, WrongClocksChangeNothing) {
     run_with_restarts({.clock_ahead = seconds(3600)});
     EXPECT_EQ(said(replay()), "pass");
+}
+
+TEST_F(ReplayTest, LeasesPassWithClocksWithinTheirBounds) {
+    options.lease_duration = milliseconds(400);
+    run_with_restarts({.clock_ahead = milliseconds(10), .clock_error = milliseconds(40)});
+    const RunRecord record = replay();
+    EXPECT_EQ(said(record), "pass");
+    EXPECT_GT(record.lease_reads, 10U);
 }
 
 TEST_F(ReplayTest, AWipedServerJoinsAgain) {
@@ -197,6 +205,19 @@ TEST_F(ReplayTest, AFailedWriteEndsTheRecordingOnly) {
     ::setrlimit(RLIMIT_FSIZE, &before);
     std::signal(SIGXFSZ, handler);
     EXPECT_GT(host(1).replica().raft().commit_index().value(), 100U);
+    EXPECT_THAT(host(1).log, HasSubstr("the server goes on without it"));
+    EXPECT_THAT(said(replay()), is_unknown("could not be written to its end"));
+}
+
+TEST_F(ReplayTest, ATailThatIsMissingOrEmptiedEndsTheRecordingOnly) {
+    start_all({});
+    run(1000);
+    ASSERT_GT(std::filesystem::file_size(file(1, 1)), RecordingTail::kBytes / 2);
+    EXPECT_EQ(said(replay()), "pass");
+    const CrashGuard guard(host(1).file());
+    std::filesystem::resize_file(RecordingTail::path_beside(file(1, 1)), 0);
+    EXPECT_THAT(said(replay()), is_unknown("has lost its end"));
+    run(10);
     EXPECT_THAT(host(1).log, HasSubstr("the server goes on without it"));
     EXPECT_THAT(said(replay()), is_unknown("could not be written to its end"));
 }

@@ -42,8 +42,7 @@ lines. Recordings of real servers are checked by the oracles of safety.
   --only LIST      only events of these servers and kinds: step, fault, leader,
                    check, client, deliver, lost, wake, durable
   --until N|TIME   stop after event N, or at a time such as 1.5s
-  --server ID      show the state of this server at the end, or at --until;
-                   several servers: --server 1 --server 2
+  --server ID      show the state of this server at the end, or at --until
   --digest HEX     compare the run with an earlier one that had this digest
 
 examples:
@@ -52,7 +51,6 @@ examples:
   wavetank replay 7 leader_crash --until 553 --server 1 --server 2
   wavetank replay 17 --swarm --only fault,leader
   wavetank replay out/leader_crash-seed-7
-  wavetank replay --recorded rec/1 rec/2 rec/3 --page run.html
 )";
 
 constexpr const char* kMoreReplayHelp = R"(

@@ -38,39 +38,47 @@ class Recordings(unittest.TestCase):
                               stderr=subprocess.DEVNULL) as server:
             try:
                 for command in commands:
-                    self.call(program, "client", "--cluster", "cluster.textproto", "--timeout", "60s", *command)
+                    self.call(program, "client", "--cluster", "cluster.textproto",
+                              "--timeout", "60s", *command)
             finally:
                 server.kill()
 
+    def replay(self, *words, code=0):
+        return self.call(WAVETANK, "replay", "--recorded", *words, code=code)
+
     def test_a_killed_server_is_replayed_with_narration_and_page(self):
-        self.serve_and_kill(WAVETANK, ["--record", "rec", "--create"], ["put", "a", "first"], ["snapshot", "1"])
+        self.serve_and_kill(WAVETANK, ["--record", "rec", "--create"],
+                            ["put", "a", "first"], ["snapshot", "1"])
         self.serve_and_kill(WAVETANK, ["--record", "rec"], ["put", "b", "second"], ["status"])
-        said = self.call(WAVETANK, "replay", "--recorded", "rec", "--page", "run.html")
-        self.assertRegex(said, "^PASS recorded run.* 1 crash.* checked: each turn is as recorded;.* disks;")
+        said = self.replay("rec", "--page", "run.html")
+        self.assertRegex(said, "^PASS .* 1 crash.* checked: each turn is as recorded;.* disks;")
         self.assertIn("not checked, because clients are not recorded", said)
-        for path in [self.folder / "run.html", self.folder / "rec", *(self.folder / "rec").iterdir()]:
+        recordings = self.folder / "rec"
+        for path in [self.folder / "run.html", recordings, *recordings.iterdir()]:
             self.assertEqual(path.stat().st_mode & 0o077, 0, path)
-        self.assertRegex(self.call(WAVETANK, "replay", "--recorded", "rec", "--narrate", "all"),
+        self.assertRegex(self.replay("rec", "--narrate", "all"),
                          "put a first.* crashes.* put b second")
-        self.assertIn("in term 0", self.call(WAVETANK, "replay", "--recorded", "rec", "--until", "1", "--server", "1"))
-        self.assertIn("exclude each other", self.call(WAVETANK, "replay", "--recorded", "rec", "--seed", "1", code=64))
+        self.assertIn("in term 0", self.replay("rec", "--until", "1", "--server", "1"))
+        self.assertIn("exclude each other", self.replay("rec", "--seed", "1", code=64))
 
     def test_a_start_without_recording_and_the_limit_are_unknown(self):
         self.serve_and_kill(WAVETANK, ["--record", "rec", "--create"], ["put", "a", "1"])
         self.serve_and_kill(WAVETANK, [], ["put", "a", "2"])
         self.serve_and_kill(WAVETANK, ["--record", "rec"], ["put", "a", "3"])
-        self.assertIn("between its recordings", self.call(WAVETANK, "replay", "--recorded", "rec", code=2))
+        self.assertIn("between its recordings", self.replay("rec", code=2))
         self.serve_and_kill(WAVETANK, ["--record", "small", "--record-limit", "4k"],
                             ["put", "a", "x" * 5000], ["get", "a"])
-        self.assertIn("limit of size", self.call(WAVETANK, "replay", "--recorded", "small", code=2))
+        self.assertIn("limit of size", self.replay("small", code=2))
 
     def test_an_application_is_replayed_by_its_own_program(self):
-        self.serve_and_kill(STACK, ["--record", "rec", "--create"], ["create", "s"], ["push", "s", "a"])
+        self.serve_and_kill(STACK, ["--record", "rec", "--create"],
+                            ["create", "s"], ["push", "s", "a"])
         self.assertIn("2 client operations ok", self.call(STACK, "replay", "--recorded", "rec"))
-        self.assertIn("the program that has made it", self.call(WAVETANK, "replay", "--recorded", "rec", code=64))
+        self.assertIn("the program that has made it", self.replay("rec", code=64))
 
     def test_a_wrong_folder_is_refused_before_data_is_made(self):
-        said = self.call(*self.serving(WAVETANK), "--create", "--record", "cluster.textproto/rec", code=64)
+        said = self.call(*self.serving(WAVETANK), "--create", "--record", "cluster.textproto/rec",
+                         code=64)
         self.assertIn("cannot record in", said)
         self.assertFalse((self.folder / "data").exists())
 
