@@ -2,7 +2,8 @@
 wavetank_layer(NAME tools/wavetank/real
     SOURCES process_server.cc real_cluster.cc real_command.cc real_engine.cc real_links.cc real_needs.cc
             scenario_processes.cc
-    DEPS core/base core/config core/env core/tcp core/tcp/client reports scenarios/run sim sim/fault
+    DEPS core/base core/config core/env core/tcp core/tcp/client reports scenarios/recorded scenarios/run
+         sim sim/fault
          sim/network sim/world tools/relay tools/wavetank/base tools/wavetank/cluster tools/wavetank/simulate
     LIBS fmt::fmt)
 

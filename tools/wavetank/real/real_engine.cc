@@ -4,9 +4,12 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "reports/failure_folder.h"
+#include "scenarios/recorded/recorded_engine.h"
+#include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/real/real_cluster.h"
 #include "tools/wavetank/real/real_needs.h"
 #include "tools/wavetank/real/scenario_processes.h"
@@ -18,6 +21,42 @@ void add_unknown(const std::string& why, RunRecord* record) {
     record->findings.push_back(
         {.oracle = "judgement", .verdict = Verdict::Unknown, .message = why, .at = record->ended});
     if (record->verdict == Verdict::Pass) record->verdict = Verdict::Unknown;
+}
+
+// A replay ends with its first finding, also with a known one.
+void add_replay(const RunRecord& replay, const std::vector<KnownFailure>& known,
+                RunRecord* record) {
+    for (const Check& check : replay.checks) {
+        const bool is_new = std::ranges::count(record->checks, check.what, &Check::what) == 0;
+        if (is_new) record->checks.push_back(check);
+    }
+    auto place = record->findings.begin();
+    for (Finding finding : replay.findings) {
+        const auto covers = [&](const KnownFailure& each) {
+            return each.covers(finding.oracle, finding.message);
+        };
+        if (finding.verdict == Verdict::Fail && std::ranges::any_of(known, covers)) {
+            finding.verdict = Verdict::Pass;
+            record->checks.push_back(
+                {"the rest of the recordings", "a known failure has ended their replay"});
+        }
+        if (finding.verdict == Verdict::Fail ||
+            (finding.verdict == Verdict::Unknown && record->verdict == Verdict::Pass)) {
+            record->verdict = finding.verdict;
+        }
+        place = std::next(record->findings.insert(place, std::move(finding)));
+    }
+}
+
+void judge_recordings(const std::string& folder, const Setup& setup, RunRecord* record) {
+    const Result<RecordedEngine> engine = RecordedEngine::open({folder}, {.build = build_info()});
+    if (!engine.ok()) return add_unknown(engine.error().message, record);
+    const OneRun run = engine.value().the_run();
+    const RunRecord replay = run.engine.run(run.setup, run.seed, {}, {}).record;
+    add_replay(replay, setup.known_failures, record);
+    if (replay.verdict != Verdict::Fail || record->findings.front().verdict != Verdict::Fail)
+        return;
+    record->story = run.engine.story(run.setup, run.seed, replay.findings.front());
 }
 
 SystemSetup real_system(const std::vector<std::string>& hosts) {
@@ -69,6 +108,8 @@ StoppedRun RealEngine::run(const Setup& setup, uint64_t seed, const RunOptions& 
     }
     if (const auto problem = processes.value()->end_and_keep(kept)) {
         add_unknown(problem->message, &out.record);
+    } else if (!out.out_of_time && setup.oracles) {
+        judge_recordings(kept, setup, &out.record);
     }
     if (out.record.verdict == Verdict::Pass && !out.out_of_time)
         std::filesystem::remove_all(kept, ignored);

@@ -89,7 +89,7 @@ faults() {
         'step { when { leader_is: 4 } crash { target { servers: 1 } restart_after: "10ms" } }' \
         'step { when { transfers_done: 1 } expect { voters: 4 } }'
     if judged 0 faults.textproto --junit junit.xml --json result.json --details; then
-        says 'checked.*linearizab'
+        says 'checked.*elections, logs and commits'
         grep -q -- '--real' result.json || fail "the result does not say that the servers were real"
         grep -q 'failures="0"' junit.xml || fail "no JUnit"
     fi
@@ -102,7 +102,7 @@ faults() {
 verdicts() {
     scenario wrong 'step { when { leader_exists: true } expect { voters: 2 } }'
     if judged 1 wrong.textproto --out kept; then says 'line 4: expected voters to be 2; it is 3'; fi
-    says 'replay --recorded kept/real/wrong-seed-1/'
+    says 'replay --recorded kept/real/wrong-seed-1'
     [[ -s kept/real/wrong-seed-1/1.log && -d kept/real/wrong-seed-1/1.recording ]] || fail "nothing is kept"
     scenario late 'servers: 1' 'step { when { operations_ok: 50 } within: "1ms" }'
     ends 2 late.textproto
