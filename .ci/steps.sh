@@ -11,8 +11,8 @@ logs=out/ci
 # shellcheck disable=SC2034
 each_change=(packages lint release asan-ubsan-io budget mutants-quick readme page)
 # shellcheck disable=SC2034
-before_a_release=(headers tsan slow rolling-upgrade asan-ubsan clang newest compile-all mutants
-    fuzz determinism)
+before_a_release=(headers tsan slow real torture real-bugs rolling-upgrade asan-ubsan clang newest
+    compile-all go mutants fuzz determinism)
 
 # Also what is optional for tools/test, so that CMake leaves out no test.
 step_packages() {
@@ -20,6 +20,7 @@ step_packages() {
     install_packages_of scenarios/systems/packages bench/compare/packages tools/packages_for_hosts
     tools/need javac default-jdk-headless
     tools/need rustc rustc
+    tools/need cargo cargo
 }
 
 step_lint() {
@@ -65,6 +66,16 @@ step_slow() {
     tools/tests_not_run "$results"
 }
 
+# The kit for goroutines with the versions of Go that Debian 12 lacks.
+step_go() {
+    local version
+    tools/toolchain go
+    for version in 1.22 1.23 1.24 1.25; do tools/toolchain "go=$version"; done
+}
+
+step_real() { tools/real-runs library; }
+step_torture() { tools/real-runs torture; }
+step_real-bugs() { bench/real-bugs; }
 step_rolling-upgrade() { tools/releases/rolling-upgrade; }
 step_asan-ubsan() { tools/test asan-ubsan; }
 step_clang() { tools/test clang; }

@@ -45,6 +45,7 @@ class Steps(InFolder):
             build() { :; }
             """)
         for name in ("need lint test budget mutants readme page fuzz determinism toolchain "
+                     "real-runs ../bench/real-bugs "
                      "tests_not_run releases/rolling-upgrade ../bin/cmake ../bin/ctest").split():
             self.write(f"tools/{name}", '#!/bin/sh\necho "${0##*/} $*" >>calls\n'
                        '[ "$WAVETANK_WERROR" = 1 ] && [ "${0##*/}" != "$FAILING" ] || exit 1\n'
@@ -73,7 +74,7 @@ class Steps(InFolder):
         run, full = self.ci(0, ".ci/run"), self.ci(0, ".ci/full")
         self.assertEqual(full[:len(run)], run)
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain newest",
-                     "toolchain compile-all", "rolling-upgrade"):
+                     "toolchain compile-all", "rolling-upgrade", "real-runs library"):
             self.assertIn(more, "\n".join(full[len(run):]))
 
     def test_full_takes_names_of_steps(self):

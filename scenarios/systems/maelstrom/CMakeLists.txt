@@ -98,6 +98,7 @@ if(go_packages)
     add_custom_command(OUTPUT ${library}
         COMMAND ${with_adapter} ${CMAKE_CURRENT_SOURCE_DIR}/build_go.sh ${library} ${CMAKE_CURRENT_SOURCE_DIR}/example
         DEPENDS build_go.sh build.sh ${maelstrom_sources} example/main.go ../go/overlay/main.go
+                ../go/overlay/changes.go ../go/overlay/added.go
                 ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
         COMMENT "Building maelstrom_go.so with Go" VERBATIM)
     add_custom_target(maelstrom_go_system ALL DEPENDS ${library})
