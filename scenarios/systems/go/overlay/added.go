@@ -14,6 +14,9 @@ var additions = []addition{
 	{"runtime/virtual_timers.go", since(23), timers23},
 	{"runtime/virtual_mutex.go", only(19), waitsForMutex("gp.waitreason == waitReasonSemacquire")},
 	{"runtime/virtual_mutex.go", since(22), waitsForMutex("gp.waitreason.isMutexWait()")},
+	{"runtime/virtual_state.go", versions{22, 23}, linked("runtime", "virtualRandState")},
+	{"sync/virtual_state.go", versions{22, 23},
+		linked("sync", "virtualRandState runtime.virtualRandState\nvar virtualRandState uint64")},
 	{"time/virtual_owned.go", all, timeOwned},
 	{"os/virtual_print.go", all, osPrint},
 	{"context/virtual_children.go", all, contextChildren},
@@ -327,13 +330,12 @@ func virtualSeed(seed int64) { ` + body + " }\n"
 }
 
 func randomBytes(inPackage string) string {
-	return "package " + inPackage + `
+	return linked(inPackage, "virtualRead runtime.virtualRead\nfunc virtualRead(to []byte)")
+}
 
-import _ "unsafe"
-
-//go:linkname virtualRead runtime.virtualRead
-func virtualRead(to []byte)
-`
+// A file that continues with `text` after "go:linkname".
+func linked(inPackage string, text string) string {
+	return "package " + inPackage + "\n\nimport _ \"unsafe\"\n\n//go:linkname " + text + "\n"
 }
 
 const program = `package runtime

@@ -53,6 +53,9 @@ var randomNumbers = []change{
 		edit{`it\.entryOffset = rand\(\)`, "it.entryOffset = uint64(virtualRand())"},
 		edit{`it\.dirOffset = rand\(\)`, "it.dirOffset = it.entryOffset >> 16"},
 		edit{`\z`, "\n//go:linkname virtualRand runtime.virtualRand\nfunc virtualRand() uint32\n"}),
+	// Go's own caches are of this type, and walk over their map only in the first run of a process.
+	in("sync/map.go", versions{22, 23},
+		begin(`\(m \*Map\) dirtyLocked`, "defer func(before uint64) { virtualRandState = before }(virtualRandState)")),
 	// Compiled code and sync.Map take the number of a map from `rand`. So it is a constant, and its other users get
 	// another function.
 	in("runtime/rand.go", since(22),
