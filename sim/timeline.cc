@@ -293,7 +293,7 @@ void Timeline::end_of_faults() {
 
 std::optional<FailedTimeline> Timeline::failure(const std::string& story) const {
     if (!first_failure_) return std::nullopt;
-    const auto& [fact, reason, signature] = *first_failure_;
+    const auto& [fact, reason, signature, excuse] = *first_failure_;
     FailedTimeline failed{story, fact, reason, signature.empty() ? fact : signature};
     log_.fill(&failed);
     return failed;
