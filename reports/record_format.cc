@@ -253,6 +253,7 @@ void fill(format::Session& out, const Session& session) {
     fill(*out.mutable_build(), session.build);
     out.set_format_version(kFormatVersion);
     out.set_tested(digest_text(session.tested));
+    if (!session.real_runs.empty()) out.set_real(printable(session.system));
     for (const auto& [scenario, digest] : session.scenario_texts) {
         format::ScenarioText& text = *out.add_scenario_texts();
         text.set_scenario(printable(scenario));

@@ -40,6 +40,20 @@ std::string finding_text(const Finding& finding) {
     return out;
 }
 
+// Real servers do not show their messages, snapshots and leases.
+std::string figures_of_real_run(const RunEntry& entry) {
+    const RunRecord& record = entry.record;
+    return fmt::format(
+        "{} on real servers\noperations: {} ok, {} fail, {} info\n{} seen, {}, {}, {}, highest "
+        "term {}, highest commit {}\n",
+        rounded(entry.wall), record.operations_ok, record.operations_fail, record.operations_info,
+        counted(record.elections_won, "election", "elections"),
+        counted(record.crashes, "crash", "crashes"),
+        counted(record.changes_done, "membership change", "membership changes"),
+        counted(record.transfers_done, "transfer", "transfers"), record.highest_term,
+        record.highest_commit);
+}
+
 std::string figures(const RunEntry& entry) {
     const RunRecord& record = entry.record;
     std::string out =
@@ -149,7 +163,9 @@ std::string problem_text(const Session& session, const RunEntry& entry) {
 
 std::string run_summary(const Session& session, const RunEntry& entry) {
     const RunRecord& record = entry.record;
-    std::string out = !has_digest(record) ? "" : figures(entry);
+    std::string out;
+    if (has_digest(record))
+        out = session.real_runs.empty() ? figures(entry) : figures_of_real_run(entry);
     if (record.verdict != Verdict::Pass) out += problem_text(session, entry);
     for (const std::string& line : checks_in_words(record.checks)) out += line + "\n";
     out += fmt::format("verdict {}\n", name_of(record.verdict));

@@ -332,6 +332,7 @@ uint64_t Runner::digest_of_tested() const {
         digest.add_bytes(read_file("/proc/self/exe").value_or(""));
     }
     const SystemSetup system = engine_.system();
+    if (system.real) digest.add_bytes("real");
     for (const std::string& library : {system.library, system.upgrade}) {
         digest.add_bytes(library.empty() ? "" : read_file(library).value_or(library));
     }

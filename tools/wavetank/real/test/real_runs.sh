@@ -5,7 +5,7 @@
 set -euo pipefail
 program=$1 library=$2
 folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+trap 'jobs -p | xargs -r kill; rm -rf "$folder"' EXIT
 cd "$folder"
 
 fail() {
@@ -45,7 +45,7 @@ await() {
     done
     fail "waited a minute for $1"
 }
-all_are_up() { [[ $(cat work/*/*/[123].log 2>/dev/null | grep -c 'leader') -ge 3 ]]; }
+all_are_up() { [[ $(cat work/*/*/[123].log 2>/dev/null | grep -cE 'follows|leads term') -ge 3 ]]; }
 one_is_paused() { ps -o stat= -p "$(servers | paste -sd,)" 2>/dev/null | grep -q T; }
 none_is_left() { [[ -z $(servers) ]]; }
 
@@ -91,6 +91,7 @@ faults() {
     if judged 0 faults.textproto --junit junit.xml --json result.json --details; then
         says 'checked.*elections, logs and commits'
         grep -q -- '--real' result.json || fail "the result does not say that the servers were real"
+        says '1 crash, 1 membership change, 1 transfer'
         grep -q 'failures="0"' junit.xml || fail "no JUnit"
     fi
     scenario slow 'clients { count: 1 think { constant: "0s" } }' 'network { latency { constant: "100ms" } }' \
