@@ -68,6 +68,11 @@ bool is_failure_of_library(const std::string& folder) {
     return false;
 }
 
+bool is_failure_of_real_run(const std::string& folder) {
+    const auto system = system_from_json(read_file(folder + "/" + kRecordFile).value_or(""));
+    return system.ok() && system.value().value_or("").starts_with("--real");
+}
+
 std::vector<StoredFailure> stored_failures(const Session& session) {
     std::vector<StoredFailure> all;
     std::error_code failed;

@@ -40,6 +40,8 @@ Result<std::optional<RunName>> recorded_run(const std::string& scenario_file);
 
 // True for the folder of a run that was made with --system.
 bool is_failure_of_library(const std::string& folder);
+// The same for --real.
+bool is_failure_of_real_run(const std::string& folder);
 
 // A folder that `--out` has written.
 struct StoredFailure {

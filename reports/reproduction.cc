@@ -78,12 +78,13 @@ std::vector<NextCommand> commands_of_real_run(const Session& session, const RunE
     const std::string folder = failure_folder(session.real_runs, {record.scenario, record.seed});
     Session simulated;
     simulated.program = session.program;
+    simulated.timeout = session.timeout;
     std::vector<NextCommand> out;
     if (std::error_code none; std::filesystem::exists(folder, none)) {
-        out = {
-            {"what the servers did", fmt::format("{} replay --recorded {}",
-                                                 shell_quoted(session.program), path_word(folder))},
-            {"their logs", fmt::format("tail {}/*.log", path_word(folder))}};
+        out = {{"what the servers did, in events of its own (also with --page FILE)",
+                fmt::format("{} replay --recorded {}", shell_quoted(session.program),
+                            path_word(folder))},
+               {"their logs", fmt::format("tail {}/*.log", path_word(folder))}};
     }
     out.push_back({"run it again", reproduction_command(session, entry)});
     out.push_back({"the same in the simulator", reproduction_command(simulated, entry)});

@@ -24,7 +24,7 @@ constexpr KindOfCalls kKindsOfCalls[] = {
     {.names = " pthread_create thrd_create std::thread sleep usleep nanosleep clock_nanosleep "
               "thrd_sleep pthread_cond_timedwait pthread_cond_clockwait sem_timedwait ",
      .consequence = "threads and sleeps are simulated only if the library exports "
-                    "wavetank_threads (docs/threads.md)",
+                    "wavetank_threads, in C++ as extern \"C\" (docs/threads.md)",
      .with_threads = false},
     {.names = " socket socketpair connect accept accept4 listen getaddrinfo gethostbyname ",
      .consequence = "sockets are not simulated; use wt_send"},

@@ -102,6 +102,13 @@ Result<Arguments> read_arguments(const std::string& known, const std::vector<std
     for (const auto& [name, value] : found) {
         const auto* list = boost::any_cast<List>(&value.value());
         out.options[name] = list == nullptr ? List{value.as<std::string>()} : *list;
+        // Boost takes the next option for a missing value. --name=--other is meant so.
+        const std::string given = out.text(name);
+        const List pair = {"--" + name, given};
+        if (given.starts_with("--") && all.find_nothrow(given.substr(2), false) != nullptr &&
+            !std::ranges::search(words, pair).empty()) {
+            return Error{fmt::format("--{} needs a value, but the option {} follows", name, given)};
+        }
     }
     if (const auto node = out.options.extract("words")) out.words = node.mapped();
     return out;

@@ -99,6 +99,12 @@ Result<int> with_runner(const Program& program, const Arguments& arguments, Comm
 
 std::optional<Error> missing_system(const Arguments& arguments) {
     for (const std::string& word : arguments.words) {
+        if (!arguments.has("real") && is_failure_of_real_run(word)) {
+            return Error{fmt::format(
+                "'{0}' is a run on real servers, which no seed repeats; {0}/{1} has the commands "
+                "that replay its recordings, and that play it again with --real",
+                word, kReproduceFile)};
+        }
         if (arguments.has("system") || !is_failure_of_library(word)) continue;
         return Error{fmt::format("'{}' is a run with --system; give that option again ({}/{})",
                                  word, word, kReproduceFile)};

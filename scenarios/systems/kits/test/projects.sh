@@ -41,6 +41,7 @@ c_and_cpp)
     new cpp
     same_as_c cpp
     cc -fsyntax-only "my c/raft.c" || fail "the project needs an include path"
+    c++ -fsyntax-only -x c++ -I "my cpp" -include wavetank/threads.h /dev/null || fail "no threads.h"
     # Such a symbol would keep the library's globals in the process after a run.
     ! nm -DC "my cpp/libraft.so" | grep ' u ' || fail "the kit for C++ has unique symbols"
     ;;

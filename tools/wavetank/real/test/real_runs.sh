@@ -105,6 +105,10 @@ verdicts() {
     if judged 1 wrong.textproto --out kept; then says 'line 4: expected voters to be 2; it is 3'; fi
     says 'replay --recorded kept/real/wrong-seed-1'
     [[ -s kept/real/wrong-seed-1/1.log && -d kept/real/wrong-seed-1/1.recording ]] || fail "nothing is kept"
+    ! "$program" replay kept/wrong-seed-1 >out 2>err || fail "a real run was simulated"
+    says 'is a run on real servers'
+    ends 64 wrong.textproto --out --details
+    says '--out needs a value'
     scenario late 'servers: 1' 'step { when { operations_ok: 50 } within: "1ms" }'
     ends 2 late.textproto
     says 'too slow or too busy'
