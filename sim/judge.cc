@@ -246,6 +246,9 @@ void Judge::list_checks(Checks& checks) const {
                             : restored_        ? "a disk was restored from an older copy"
                                                : service_.unchecked_because();
     checks.made_if(why.empty(), "waiting clients", why);
+    if (setup_.system.real && !setup_.workload.watches.never()) {
+        checks.skipped("watches that stay unanswered", "only a simulated run shows that");
+    }
 }
 
 void Judge::add_figures(RunRecord& record) const {

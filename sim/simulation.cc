@@ -96,6 +96,7 @@ class Simulation::Impl {
     void apply_link_setups();
     void start_nemesis();
     bool await_real_event();
+    bool real_servers_work();
     void look_at_limits();
     void cut_short(const std::string& why);
     void write_if_needed();
@@ -263,9 +264,14 @@ bool Simulation::Impl::step() {
 
 // Returns false if the run cannot go on.
 bool Simulation::Impl::await_real_event() {
-    const auto& problem = options_.real->problem();
     const bool asks = timeline_.waiting() || timeline_.watching() || phase_ != Phase::Faults;
-    if (!problem) options_.real->await_event(asks);
+    if (!options_.real->problem()) options_.real->await_event(asks);
+    return real_servers_work();
+}
+
+// If they do not, this ends the run.
+bool Simulation::Impl::real_servers_work() {
+    const auto& problem = options_.real->problem();
     if (!problem) return true;
     if (problem->is_crash) {
         findings_.report("crash", problem->words);
@@ -576,6 +582,10 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
 }
 
 std::vector<Check> Simulation::Impl::judge() {
+    if (options_.real != nullptr && !cut_short_ && !findings_.ends_run()) {
+        options_.real->refresh();  // their last status may be old
+        real_servers_work();
+    }
     const bool over = phase_ == Phase::Over && !cut_short_;
     const bool failed = findings_.ends_run();
     Checks checks;

@@ -38,6 +38,8 @@ bool RecordingReader::read_block() {
         source_ = &tail_;
         left_ = tail_.str().size();
     }
+    // A tail has only whole blocks.
+    if (source_ == &tail_ && left_ > 0 && left_ < head.size()) refuse();
     ended_ |= left_ < head.size();
     if (ended_) return false;
     source_->read(head.data(), head.size());
@@ -45,6 +47,7 @@ bool RecordingReader::read_block() {
     const uint32_t sizes = in.u32();
     const uint32_t size = sizes & UINT16_MAX;
     if (size == 0 || (size ^ sizes >> 16) != UINT16_MAX) refuse();
+    if (source_ == &tail_ && left_ - head.size() < size) refuse();
     ended_ |= left_ - head.size() < size;
     if (ended_) return false;
     left_ -= head.size() + size;

@@ -117,8 +117,21 @@ class EventQueue {
     // Called when so many events were inserted that the run is too long. Moves them back to the
     // buckets.
     void dissolve_run() {
+        if (base_ > now_.nanos) set_base_back();
         for (; !run_.empty(); run_.pop_back()) put(run_.back());
         run_end_ = Instant{now_.nanos - 1};
+    }
+
+    // After `first`, the base may be ahead of events that were pushed since.
+    [[gnu::cold]] void set_base_back() {
+        Events all;
+        for (Events& bucket : buckets_) {
+            all.insert(all.end(), bucket.begin(), bucket.end());
+            bucket.clear();
+        }
+        in_use_ = 0;
+        base_ = now_.nanos;
+        for (const QueuedEvent event : all) put(event);
     }
 
     // Requires that the run is empty and the queue is not.

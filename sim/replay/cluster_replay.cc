@@ -206,15 +206,25 @@ void ClusterReplay::start(Server& server) {
     if (server.has_call) make_call(server);
 }
 
+// The receiver has a message that the sender has not sent. No rule holds between two runs.
+void ClusterReplay::doubt_origin(const Server& receiver, ServerId from) {
+    const Server* sender = find(from);
+    if (!receiver.followed || sender == nullptr || !sender->followed || sender->damaged) return;
+    const auto is_whole = [](const StartFile& file) { return file.cut_because.empty(); };
+    if (std::ranges::all_of(sender->files->starts, is_whole)) judge_->leave_all();
+}
+
 void ClusterReplay::take_input(Server& server) {
     if (server.receives) {
         const auto sent = under_way_.find(*server.receives);
         const ServerId from = std::get<0>(*server.receives);
         if (sent == under_way_.end()) {
+            doubt_origin(server, from);
             leave(server,
                   phrase("server {} gets a message from server {}, {}", server.files->id, from,
-                         find(from) == nullptr ? "which has no recording"
-                                               : "whose recording does not have it"));
+                         find(from) == nullptr
+                             ? "which has no recording"
+                             : "whose recording does not have it, or is of another run"));
         } else if (--sent->second == 0) {
             under_way_.erase(sent);
         }

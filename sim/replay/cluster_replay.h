@@ -97,6 +97,7 @@ class ClusterReplay {
     void leave(Server& server, std::string because);
     void explain_disk(Server& server);
     void start(Server& server);
+    void doubt_origin(const Server& receiver, ServerId from);
     void take_input(Server& server);
     void make_call(Server& server);
     void read_ahead(Server& server);

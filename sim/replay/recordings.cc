@@ -88,7 +88,11 @@ class Finder {
     std::map<Key, std::vector<StartFile>> in_folder_;
     std::map<Key, std::vector<std::vector<StartFile>>> found_;  // one list for each folder
     std::map<uint64_t, StartFile> idle_;  // by id: starts that ended before their first turn
-    std::set<uint64_t> ids_;
+    struct Seen {
+        std::string path;
+        uint64_t bytes;
+    };
+    std::map<uint64_t, Seen> seen_;              // by id
     std::map<uint64_t, Duration> first_clocks_;  // by boot: RecordedStart::clock_ahead
     std::vector<std::string> unusable_;
 };
@@ -132,9 +136,16 @@ std::optional<Error> Finder::add_file(const std::string& path, bool is_last) {
     }
     const Result<RecordingHead> head = decode_recording_head(bytes, path);
     if (!head.ok()) return head.error();
-    if (!ids_.insert(head.value().id).second) return std::nullopt;  // a copy, or named twice
     StartFile file{.path = path, .head = head.value()};
     file.cut_because = cut_of(file, measure(in, file));
+    const Seen seen{path, file.bytes + file.tail.size()};
+    if (const auto [first, is_new] = seen_.emplace(file.head.id, seen); !is_new) {
+        std::error_code other;
+        if (seen.bytes <= first->second.bytes || fs::equivalent(path, first->second.path, other))
+            return std::nullopt;
+        return Error{
+            fmt::format("'{}' is an older copy of '{}'; leave it out", first->second.path, path)};
+    }
     RecordingReader reader(path, file.bytes, file.tail);
     std::optional<RecordedStart> start = reader.read_start();
     if (RecordedCall first; start && reader.read_call(first)) {

@@ -207,15 +207,33 @@ int yield_thread() {
     scheduler().yield();
     return 0;
 }
-// Without files, these two are sleeps.
+// Null: for ever.
+int sleep_unless_null(const timespec* span) {
+    if (span != nullptr) return sleep_for_span(span);
+    while (true) scheduler().wait({});
+}
+// Without files, these are sleeps.
 int poll_files(pollfd* files, nfds_t count, int millis) {
-    return count == 0 && millis >= 0 ? sleep_for(milliseconds(millis))
-                                     : ::poll(files, count, millis);
+    if (count != 0) return ::poll(files, count, millis);
+    return millis >= 0 ? sleep_for(milliseconds(millis)) : sleep_unless_null(nullptr);
+}
+int ppoll_files(pollfd* files, nfds_t count, const timespec* span, const sigset_t* mask) {
+    return count == 0 ? sleep_unless_null(span) : ::ppoll(files, count, span, mask);
+}
+bool has_files(int count, const fd_set* read, const fd_set* write, const fd_set* other) {
+    return count != 0 && (read != nullptr || write != nullptr || other != nullptr);
 }
 int select_files(int count, fd_set* read, fd_set* write, fd_set* other, timeval* span) {
-    if (count != 0 || span == nullptr) return ::select(count, read, write, other, span);
+    if (has_files(count, read, write, other)) return ::select(count, read, write, other, span);
+    if (span == nullptr) return sleep_unless_null(nullptr);
     const timeval whole = std::exchange(*span, {});
     return sleep_for(seconds(whole.tv_sec) + microseconds(whole.tv_usec));
+}
+int pselect_files(int count, fd_set* read, fd_set* write, fd_set* other, const timespec* span,
+                  const sigset_t* mask) {
+    if (has_files(count, read, write, other))
+        return ::pselect(count, read, write, other, span, mask);
+    return sleep_unless_null(span);
 }
 
 void add_c11_threads(CallTable& table) {
@@ -294,7 +312,10 @@ void add_thread_calls(CallTable& table) {
         {"sched_yield", address_of(yield_thread)},
         {"pthread_yield", address_of(yield_thread)},
         {"poll", address_of(poll_files)},
+        {"ppoll", address_of(ppoll_files)},
         {"select", address_of(select_files)},
+        {"pselect", address_of(pselect_files)},
+        {"pause", address_of(+[] { return sleep_unless_null(nullptr); })},
     });
     add_c11_threads(table);
     for (const char* name :

@@ -14,6 +14,15 @@ namespace {
 
 // Compares the queue with a simple sorted set, from many events at the same time to a few events
 // per hour.
+TEST(EventQueue, ALookAtTheFirstEventDoesNotDisturbEarlierOnes) {
+    EventQueue queue;
+    for (int64_t i = 0; i < 20; ++i) queue.push({1'000'000 + i}, {EventKind::Control});
+    EXPECT_EQ(queue.first().at.nanos, 1'000'000);
+    for (int64_t i = 0; i < 70; ++i) queue.push({100 + i}, {EventKind::Control});
+    for (int64_t i = 0; i < 70; ++i) EXPECT_EQ(queue.pop().at.nanos, 100 + i);
+    for (int64_t i = 0; i < 20; ++i) EXPECT_EQ(queue.pop().at.nanos, 1'000'000 + i);
+}
+
 TEST(EventQueue, PopsInOrderOfTimeThenOfPushing) {
     for (const Duration spread :
          {nanoseconds(1), nanoseconds(50), microseconds(5), seconds(3600)}) {

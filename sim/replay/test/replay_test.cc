@@ -7,6 +7,7 @@
 #include <csignal>
 
 #include "core/base/text.h"
+#include "core/recording/recording_reader.h"
 #include "sim/replay/recordings.h"
 #include "sim/replay/test/recorded_cluster.h"
 
@@ -163,6 +164,44 @@ TEST_F(ReplayTest, AMissingServerIsUnknown) {
     EXPECT_GE(record.highest_commit + 2, committed);
     EXPECT_THAT(record.checks,
                 testing::Contains(Check{"disks", "the recordings are not complete"}));
+}
+
+TEST_F(ReplayTest, RecordingsOfTwoRunsAreUnknown) {
+    RecordedCluster other;
+    other.start_all({.records = false});  // so that it gets other seeds
+    other.stop_all();
+    other.start_all({});
+    other.run(100);
+    other.stop_all();
+    start_all({});
+    run(100);
+    stop_all();
+    std::filesystem::remove_all(host(1).folder());
+    std::filesystem::rename(other.host(1).folder(), host(1).folder());
+    EXPECT_THAT(said(replay()), is_unknown("is of another run"));
+}
+
+TEST_F(ReplayTest, AnOlderCopyDoesNotHideTheRecording) {
+    start_all({});
+    run(60);
+    const std::string copy = folder() + "/copy";
+    std::filesystem::copy(host(1).folder(), copy);
+    run(60);
+    EXPECT_THAT(find({copy, host(1).folder()}).error().message, HasSubstr("is an older copy"));
+    EXPECT_TRUE(find({host(1).folder(), copy}).ok());
+}
+
+TEST_F(ReplayTest, ATailThatEndsInABlockIsDamaged) {
+    start_all({});
+    run(60);
+    const Recordings recordings = find({host(1).folder()}).value();
+    const StartFile& start = recordings.clusters.at(0).servers.at(0).starts.at(0);
+    ASSERT_FALSE(start.tail.empty());
+    RecordingReader reader(start.path, start.bytes, start.tail.substr(0, start.tail.size() - 1));
+    ASSERT_TRUE(reader.read_start());
+    for (RecordedCall call; reader.read_call(call);) {
+    }
+    EXPECT_TRUE(reader.damaged());
 }
 
 TEST_F(ReplayTest, AStartThatWasNotRecordedIsUnknown) {

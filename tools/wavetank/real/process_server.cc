@@ -122,6 +122,8 @@ void ProcessServer::take_snapshot() {
 
 void ProcessServer::ask_status() {
     if (is_lost_ && state_ != State::Down) look_at_process();
+    const std::chrono::nanoseconds patience(RealCluster::kPatience.nanos);
+    if (asked_ && std::chrono::steady_clock::now() - *asked_ > patience) cluster_.give_up_on(id_);
     if (asked_ || !answers()) return;
     ClientRequest request;
     request.client = kStatusClient;

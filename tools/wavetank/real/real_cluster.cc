@@ -30,7 +30,8 @@ Duration span_of(std::chrono::nanoseconds time) {
 
 RealCluster::RealCluster(const LocalCluster& processes, const Setup& setup)
     : processes_(processes),
-      election_timeout_(setup.options.election_timeout_min) {}
+      election_timeout_(setup.options.election_timeout_min),
+      harmful_(std::min(election_timeout_ / 3, kHarmfulDelay)) {}
 
 RealCluster::Standstill::Standstill(RealCluster& cluster) : cluster_(cluster) {
     if (cluster_.standstills_++ == 0) cluster_.still_since_ = steady_clock::now();
@@ -66,6 +67,11 @@ void RealCluster::give_up(Problem problem) {
     problem_ = lost ? Problem{lost->message} : std::move(problem);
 }
 
+void RealCluster::give_up_on(ServerId silent) {
+    give_up({fmt::format("server {} runs, but has not answered for {}", silent.value(),
+                         to_string(kPatience))});
+}
+
 void RealCluster::mirror_links() {
     if (const auto error = links_.mirror(world_->network())) give_up({error->message});
 }
@@ -74,14 +80,23 @@ void RealCluster::note_delay(std::chrono::nanoseconds time, const char* what) {
     if (span_of(time) > longest_.time) longest_ = {span_of(time), what};
 }
 
-// At the beginning no server waits for another one, but the first of them may win an election.
+// Short ones add up if they come within one election timeout. At the beginning no server waits for
+// another one, but the first of them may win an election.
 void RealCluster::note_standstill(std::chrono::nanoseconds time) {
-    if (world_->counts().events == 0 && span_of(time) < election_timeout_) return;
-    longest_start_ = std::max(longest_start_, span_of(time));
+    if (world_->counts().events == 0) {
+        first_standstill_ = first_standstill_ + span_of(time);
+        if (first_standstill_ >= election_timeout_) longest_standstill_ = first_standstill_;
+        return;
+    }
+    recent_.emplace_back(world_->now(), span_of(time));
+    while (recent_.front().first + election_timeout_ < world_->now()) recent_.pop_front();
+    Duration sum;
+    for (const auto& [when, span] : recent_) sum = sum + span;
+    longest_standstill_ = std::max(longest_standstill_, sum);
 }
 
 void RealCluster::note_start() {
-    if (!first_start_) first_start_ = steady_clock::now();
+    has_starts_ = true;
     if (world_->counts().events > 0) last_request_ = world_->now();
 }
 
@@ -109,21 +124,17 @@ void RealCluster::await_statuses(const std::vector<ProcessServer*>& servers) {
         if (silent == nullptr) return;
         const WallTime now = steady_clock::now();
         if (tick <= now) tick = now + kCloseLook;
-        if (span_of(now - begun) < kPatience) continue;
-        give_up({fmt::format("server {} runs, but has not answered for {}",
-                             silent->node().id().value(), to_string(kPatience))});
+        if (span_of(now - begun) >= kPatience) give_up_on(silent->node().id());
     }
 }
 
 void RealCluster::await_starts() {
-    if (!first_start_) return;
-    const WallTime first = *std::exchange(first_start_, std::nullopt);
+    if (!std::exchange(has_starts_, false)) return;
     const Standstill standstill(*this);
     std::vector<ProcessServer*> starting = servers_;
     std::erase_if(starting, [](const ProcessServer* server) { return !server->starting(); });
     await_statuses(starting);
     for (ProcessServer* server : starting) server->show();
-    note_standstill(steady_clock::now() - first);
 }
 
 void RealCluster::after_admin_request(ProcessServer& server) {
@@ -175,16 +186,19 @@ void RealCluster::await_event(bool closely) {
     }
 }
 
+std::string RealCluster::standstill() const {
+    if (longest_standstill_ < harmful_) return "";
+    return "starting or stopping servers took " + rounded(longest_standstill_);
+}
+
 std::string RealCluster::excuse() const {
     if (const auto lost = processes_.check_hosts(processes_.servers())) return lost->message;
-    const Duration harmful = std::min(election_timeout_ / 3, kHarmfulDelay);
-    if (longest_.time >= harmful) {
+    if (longest_.time >= harmful_) {
         return fmt::format("{}: {} was {} late", kMachineMayBeSlow, longest_.what,
                            rounded(longest_.time));
     }
-    if (longest_start_ >= harmful) {
-        return fmt::format("{}: starting or stopping servers took {}", kMachineMayBeSlow,
-                           rounded(longest_start_));
+    if (const std::string words = standstill(); !words.empty()) {
+        return fmt::format("{}: {}", kMachineMayBeSlow, words);
     }
     if (last_request_ && world_->now() < *last_request_ + kTooSoon) {
         return "a real server does not wait for the step after a request or its restart";

@@ -6,9 +6,11 @@
 #pragma once
 
 #include <chrono>
+#include <deque>
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/real_servers.h"
@@ -33,6 +35,8 @@ class RealCluster final : public RealServers {
     void refresh() override;
     std::string excuse() const override;
     const std::optional<Problem>& problem() const override { return problem_; }
+    // How the clock of the scenario was held up, if that may have mattered; otherwise empty.
+    std::string standstill() const;
 
     // --- For its servers ---
     asio::io_context& io() { return io_; }
@@ -51,6 +55,7 @@ class RealCluster final : public RealServers {
     void note_delay(std::chrono::nanoseconds time, const char* what);
     // Only the first problem counts.
     void give_up(Problem problem);
+    void give_up_on(ServerId silent);
 
     // The clock of the scenario stands still while such an object exists.
     class Standstill {
@@ -79,6 +84,7 @@ class RealCluster final : public RealServers {
 
     const LocalCluster& processes_;
     const Duration election_timeout_;  // the shortest
+    const Duration harmful_;           // as a delay
     asio::io_context io_{1};
     asio::steady_timer timer_{io_};
     std::optional<WallTime> armed_;
@@ -93,10 +99,12 @@ class RealCluster final : public RealServers {
     WallTime last_look_;
     Instant last_event_;                   // that a look has made
     std::optional<uint64_t> refreshed_;    // in this event
-    std::optional<WallTime> first_start_;  // of the servers that are starting
+    bool has_starts_ = false;              // that nobody has waited for
     std::optional<Instant> last_request_;  // of the operator, or a restart
     Slowness longest_;
-    Duration longest_start_;
+    Duration first_standstill_;
+    std::deque<std::pair<Instant, Duration>> recent_;  // standstills
+    Duration longest_standstill_;
     std::optional<Problem> problem_;
 };
 

@@ -105,6 +105,9 @@ StoppedRun RealEngine::run(const Setup& setup, uint64_t seed, const RunOptions& 
         RunOptions with_servers = options;
         with_servers.real = &servers;
         out = SimulationEngine::run(setup, seed, with_servers, stop);
+        const std::string standstill = servers.standstill();
+        if (!standstill.empty())
+            out.record.checks.push_back({"the exact times of the steps", standstill});
     }
     if (const auto problem = processes.value()->end_and_keep(kept)) {
         add_unknown(problem->message, &out.record);

@@ -35,12 +35,12 @@ static void change(server* s) {
     memset(bytes, (int)(bits >> 8 & 3), sizeof bytes); /* zeros look like lost sectors */
     const wt_bytes data = wt_of(bytes, (bits >> 16) % 3 == 0 ? 0 : (bits >> 20) % sizeof bytes);
     const uint64_t index = store->first + (bits >> 40) % 5;
+    wt_store_vote(store, store->term + 1, (uint32_t)(bits >> 32));
     if (bits % 16 == 0) wt_store_truncate(store, index);
     if (bits % 16 == 1) wt_store_reset(store, index);
     if (bits % 16 == 2) wt_store_snapshot(store, index, store->term, data);
     if (bits % 16 == 3 || bits % 16 == 4) wt_store_compact(store, index);
     if (bits % 16 > 4) wt_store_append(store, store->term, bits >> 60, data);
-    wt_store_vote(store, store->term + 1, (uint32_t)(bits >> 32));
     wt_kit_require(store->term < CHANGES_MAX, "the scenario is too long for this test");
     memories[s->host->id].digests[store->term] = digest_of(store);
 }

@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/select.h>
 #include <sys/syscall.h>
 #include <threads.h>
 #include <time.h>
@@ -39,7 +40,13 @@ static void* work(void* value) {
     pthread_rwlock_wrlock(&shared);
     pthread_spin_lock(&spin);
     const int before = sum;
+    const struct timespec span = {.tv_sec = 0, .tv_nsec = 100000};
+    struct timespec begun, ended;
+    clock_gettime(CLOCK_MONOTONIC, &begun);
     usleep(100);
+    pselect(1, NULL, NULL, NULL, &span, NULL);
+    clock_gettime(CLOCK_MONOTONIC, &ended);
+    assert((ended.tv_sec - begun.tv_sec) * 1000000000 + ended.tv_nsec - begun.tv_nsec >= 200000);
     sum = before + *(int*)value;
     pthread_spin_unlock(&spin);
     pthread_rwlock_unlock(&shared);

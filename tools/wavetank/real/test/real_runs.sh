@@ -109,6 +109,13 @@ verdicts() {
     says 'is a run on real servers'
     ends 64 wrong.textproto --out --details
     says '--out needs a value'
+    # The servers elect a leader while the clock of the scenario stands still.
+    scenario hidden 'servers: 5' 'clients { count: 0 }' \
+        'step { when { one_leader: true } crash { target { leader: true } } }' \
+        'step { choose { target { random_followers: 1 name: "victim" } } }' \
+        'step { repeat { times: 80 step { after: "2ms" crash { target { named: "victim" } restart_after: "1ms" } } } }' \
+        'step { after: "30ms" expect { no_leader: true } }'
+    judged 0 hidden.textproto || true
     scenario late 'servers: 1' 'step { when { operations_ok: 50 } within: "1ms" }'
     ends 2 late.textproto
     says 'too slow or too busy'
@@ -143,6 +150,14 @@ disturbances() {
         says 'server [123] was ended by signal'
         rm -rf work
     done
+    scenario hung 'clients { count: 0 }' 'liveness { owed: false }' \
+        'step { when { one_leader: true } always { holds { one_leader: true } lasts: "5s" } }'
+    in_background hung
+    await "a leader" all_are_up
+    servers | xargs kill -STOP
+    ended 2
+    says 'has not answered'
+    rm -rf work
     scenario paused 'step { pause { target { servers: 1 } } }' 'step { after: "100s" wait {} }'
     for signal in TERM:143 KILL:137; do
         in_background paused
