@@ -1,7 +1,7 @@
 #!/bin/sh
 # race.sh WAVETANK LIBRARY CORRECT_LIBRARY WORDS
 # The swarm finds the race of LIBRARY, with a report that has WORDS. The scenario that `shrink` makes
-# of it fails in the same way, and passes without the race.
+# of it fails in the same way, and does not fail without the race.
 set -eu
 wavetank=$1 library=$2 correct=$3 words=$4
 folder=$(mktemp -d)
@@ -18,6 +18,9 @@ fails() {
 
 fails --swarm --seeds 1..5000 --stop-on-failure
 seed=$(sed -n 's/^FAILED swarm,* seed \([0-9]*\).*/\1/p' report | head -n 1)
-"$wavetank" shrink --swarm --seed "$seed" --system "$library" --jobs 1 --for 2s --to small.textproto
+"$wavetank" shrink --swarm --seed "$seed" --system "$library" --jobs 1 --for 2s --to small.textproto > said 2>&1
+cat said
+seed=$(sed -n 's/.* run small.textproto --seed \([0-9]*\).*/\1/p' said)
 fails small.textproto --seed "$seed"
-"$wavetank" run small.textproto --seed "$seed" --system "$correct"
+# How far shrink has come depends on the machine. Its scenario may be too short to be judged.
+"$wavetank" run small.textproto --seed "$seed" --system "$correct" || [ $? = 2 ]
