@@ -58,7 +58,7 @@ cluster() {
     ends 1 cluster remove --dir far
     says 'server 1 on host a runs'
     ends 0 cluster partition --dir far 3
-    client far transfer 1
+    client far put colour green # so the leader is on the other side
     ends 0 cluster pause --dir far 3
     ends 0 cluster status --dir far
     says '^ *3 +c +[0-9]+ \(paused\)'

@@ -151,7 +151,7 @@ disturbances() {
         rm -rf work
     done
     scenario hung 'clients { count: 0 }' 'liveness { owed: false }' \
-        'step { when { one_leader: true } always { holds { one_leader: true } lasts: "5s" } }'
+        'step { when { one_leader: true } always { holds { one_leader: true } lasts: "15s" } }'
     in_background hung
     await "a leader" all_are_up
     servers | xargs kill -STOP
