@@ -171,6 +171,7 @@ bool Timeline::condition_is_true(const Step& step) {
     if (!is_true(question, parts_.questions, servers_)) return false;
     const Duration waited = parts_.world.now() - condition_since_;
     if (waited <= step.within) return true;
+    was_late_ = true;
     parts_.findings.unknown("timeline",
                             labelled(step, fmt::format("waited {} for {}, and {} are allowed; {}",
                                                        rounded(waited), question_words(question),
@@ -452,6 +453,7 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
     if (parts_.world.tracing()) parts_.world.trace({TraceKind::Check, {}, {}}, "fails: " + message);
     parts_.findings.now(moment().event, moment().at);
     std::string excuse = parts_.real != nullptr ? failure.excuse : "";
+    if (was_late_) excuse = "an earlier step was late";
     if (parts_.real != nullptr && excuse.empty()) excuse = parts_.real->excuse();
     if (!excuse.empty()) {
         parts_.findings.unknown("timeline", message + "; " + excuse);

@@ -102,6 +102,7 @@ class Timeline {
     std::list<Watch> watches_;
     std::optional<Failure> first_failure_;  // a known one only if there is no other
     bool has_watched_ = false;
+    bool was_late_ = false;  // a step on real servers, so the later ones are not at their times
     bool has_new_failure_ = false;
     bool is_cut_short_ = false;
     std::size_t position_ = 0;

@@ -135,6 +135,10 @@ Result<Stage> set_stage_with_relay(const TortureCall& call) {
     Result<LocalCluster> cluster = there ? LocalCluster::open(call.directory)
                                          : LocalCluster::create(call.directory, call.size);
     if (!cluster.ok()) return cluster.error();
+    // A lost host would be taken for a server that has ended.
+    if (cluster.value().on_hosts()) {
+        return Error{"torture is for a cluster on this machine; `run --real --hosts` tests hosts"};
+    }
     Stage stage{.cluster = std::move(cluster.value()), .cutter = nullptr};
     if (stage.cluster.servers().size() < 3) {
         return Error{"the cluster has less than three servers: no majority survives a fault"};

@@ -1,7 +1,7 @@
 #!/bin/sh
 # race.sh WAVETANK LIBRARY CORRECT_LIBRARY WORDS
 # The swarm finds the race of LIBRARY, with a report that has WORDS. The scenario that `shrink` makes
-# of it fails in the same way, and does not fail without the race.
+# of it fails in the same way, and passes without the race.
 set -eu
 wavetank=$1 library=$2 correct=$3 words=$4
 folder=$(mktemp -d)
@@ -22,5 +22,4 @@ seed=$(sed -n 's/^FAILED swarm,* seed \([0-9]*\).*/\1/p' report | head -n 1)
 cat said
 seed=$(sed -n 's/.* run small.textproto --seed \([0-9]*\).*/\1/p' said)
 fails small.textproto --seed "$seed"
-# How far shrink has come depends on the machine. Its scenario may be too short to be judged.
-"$wavetank" run small.textproto --seed "$seed" --system "$correct" || [ $? = 2 ]
+"$wavetank" run small.textproto --seed "$seed" --system "$correct"

@@ -57,6 +57,8 @@ cluster() {
     ends 64 cluster start --dir far --hosts a,c,b
     ends 1 cluster remove --dir far
     says 'server 1 on host a runs'
+    ! "$program" torture --dir far --seconds 1 >out 2>err || fail "torture has run on hosts"
+    says 'torture is for a cluster on this machine'
     ends 0 cluster partition --dir far 3
     client far put colour green # so the leader is on the other side
     ends 0 cluster pause --dir far 3

@@ -116,7 +116,9 @@ verdicts() {
         'step { repeat { times: 80 step { after: "2ms" crash { target { named: "victim" } restart_after: "1ms" } } } }' \
         'step { after: "30ms" expect { no_leader: true } }'
     judged 0 hidden.textproto || true
-    scenario late 'servers: 1' 'step { when { operations_ok: 50 } within: "1ms" }'
+    # After a late step, a missed expectation is no failure.
+    scenario late 'servers: 1' 'step { when { operations_ok: 20 } within: "1ms" }' \
+        'step { expect { metric: OPERATIONS_OK max: 0 } }'
     ends 2 late.textproto
     says 'too slow or too busy'
     scenario few 'servers: 1' 'clients { count: 1 operations_max: 5 }' \
