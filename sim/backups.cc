@@ -59,6 +59,11 @@ void Backups::begin(const RestoreBackup& /*restore*/, const Done& done) {
     const auto restore = [this]() -> std::string {
         if (!backup_) return "there is no backup; make one before, and after the last recover";
         for (uint32_t i = 0; i < parts_.world.servers(); ++i) parts_.world.crash(i);
+        if (parts_.real != nullptr) {
+            if (const auto error = parts_.real->restore(backup_->state)) return error->message;
+            return begin_real_cluster(backup_->state, initial_members(parts_.setup),
+                                      backup_->began);
+        }
         begin_cluster(backup_->state, initial_members(parts_.setup), Term(),
                       {.complete_until = backup_->began});
         return "";
@@ -96,6 +101,13 @@ std::string Backups::recover_from(uint32_t position) {
         return fmt::format("the disk of {} is {}", server, words_of(node.disk_state()));
     }
     if (!node.may_lead()) return server + " has priority 0, so it cannot be the only voter";
+    if (parts_.real != nullptr) {
+        const Result<RealServers::Recovery> left = parts_.real->recover_from(position);
+        if (!left.ok()) return left.error().message;
+        backup_.reset();
+        return begin_real_cluster(left.value().state, Configuration::of_voters({node.id()}),
+                                  left.value().complete_until);
+    }
     const Recovered disk = node.storage().recover().value();
     Payload snapshot;
     if (disk.snapshot) {
@@ -139,6 +151,24 @@ void Backups::begin_cluster(const SavedState& state, const Configuration& member
     world.begin_cluster(founder, Payload::copy_of(state.data));
     parts_.clients.forget_sessions();
     parts_.faults.start_new_cluster();
+}
+
+std::string Backups::begin_real_cluster(const SavedState& state, const Configuration& members,
+                                        Instant complete_until) {
+    ReplicatedState loaded(parts_.setup.machine());
+    if (const auto error = load_saved(state, loaded)) return error->message;
+    const auto lacks = [&loaded](SessionId session, uint64_t sequence) {
+        return loaded.sessions().find(session, sequence).verdict ==
+               SessionTable::Lookup::Verdict::New;
+    };
+    World& world = parts_.world;
+    if (world.observer() != nullptr) {
+        world.observer()->on_new_cluster({.complete_until = complete_until, .lacks = lacks});
+    }
+    world.begin_cluster(members, state.last.index);
+    parts_.clients.forget_sessions();
+    parts_.faults.start_new_cluster();
+    return "";
 }
 
 }  // namespace wavetank

@@ -12,6 +12,7 @@
 
 #include "core/backup/download.h"
 #include "sim/fault/faults.h"
+#include "sim/real_servers.h"
 #include "sim/setup.h"
 #include "sim/workload/clients.h"
 
@@ -26,6 +27,7 @@ class Backups {
         Agenda& agenda;
         Faults& faults;
         Clients& clients;
+        RealServers* real = nullptr;
     };
     explicit Backups(const Parts& parts) : parts_(parts) {}
 
@@ -56,6 +58,8 @@ class Backups {
     std::string recover_from(uint32_t position);
     void begin_cluster(const SavedState& state, const Configuration& members, Term after_term,
                        Successor successor);
+    std::string begin_real_cluster(const SavedState& state, const Configuration& members,
+                                   Instant complete_until);
 
     const Parts parts_;
     std::optional<Making> making_;

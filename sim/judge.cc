@@ -78,6 +78,9 @@ void Judge::on_disk_restored(Instant saved) {
 
 // The new cluster gets new oracles, which know only the sessions of the old one.
 void Judge::on_new_cluster(const Successor& successor) {
+    if (setup_.system.real) {
+        return lineage_->on_new_real_cluster(successor, history_->operations(), world_->now());
+    }
     lineage_->on_new_cluster(successor, world_->now());
     Cluster cluster = cluster_of(setup_);
     cluster.initial = successor.snapshot.configuration;
@@ -271,6 +274,9 @@ std::vector<Operation> Judge::what_counts(const std::vector<Operation>& operatio
         const bool read = operation.command.read_only();
         operation.outcome = read ? OperationOutcome::Fail : OperationOutcome::Info;
         if (!read) operation.completed = UINT64_MAX;
+    }
+    for (std::size_t place = 0; lineage_ && place < counted.size(); ++place) {
+        if (lineage_->is_lost(place)) counted[place].outcome = OperationOutcome::Fail;
     }
     return counted;
 }

@@ -8,6 +8,9 @@
 #include <optional>
 #include <string>
 
+#include "core/backup/saved_state.h"
+#include "sim/observe/findings.h"
+#include "sim/record/history.h"
 #include "sim/world/agenda.h"
 #include "sim/world/node.h"
 
@@ -30,6 +33,20 @@ class RealServers {
     // Asks all servers for their status, and waits for it. Within one event it does so only once,
     // unless a server got an admin request since.
     virtual void refresh() = 0;
+
+    // --- A new cluster; all servers must be down, and stay so ---
+    // Replaces all data by this backup, for the first members.
+    virtual std::optional<Error> restore(const SavedState& backup) = 0;
+    // Makes this server the only member, and removes the data of the others.
+    struct Recovery {
+        SavedState state;
+        Instant complete_until;  // the server has shown that it has all that was answered before
+    };
+    virtual Result<Recovery> recover_from(uint32_t position) = 0;
+
+    // For Setup::judged_by_log: judges the history by the log of a server. Returns why it cannot;
+    // usually that is empty.
+    virtual std::string judge_by_log(const History& history, Findings& findings) = 0;
 
     // Why real time may be the reason that an expectation is not met now; empty if it is not.
     virtual std::string excuse() const = 0;

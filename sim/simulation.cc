@@ -86,6 +86,7 @@ class Simulation::Impl {
         Faults,     // timeline and nemesis are active
         Leader,     // healed: a leader must be elected
         Commit,     // then an operation answered, and a joint configuration left
+        ReadBack,   // then all keys read, with WorkloadSetup::new_keys_every
         CatchUp,    // then all members equal, also replaced ones
         Operator,   // then the operator's requests must succeed
         Rest,       // then all members equal again
@@ -141,11 +142,11 @@ class Simulation::Impl {
     };
     Figures figures() const;
     std::optional<Figures> until_operator_;
-    Backups backups_{{setup_, world_, agenda_, faults_, clients_}};
+    Backups backups_{{setup_, world_, agenda_, faults_, clients_, options_.real}};
     const std::unique_ptr<Meter> meter_ =
         options_.figures != nullptr ? std::make_unique<Meter>(setup_, world_, clients_) : nullptr;
-    Timeline timeline_;
     std::optional<Nemesis> nemesis_;
+    Timeline timeline_;
     StormWatch storm_watch_{world_.network(), storm_cluster_of(setup_)};
     std::vector<std::string> faults_left_out_ = setup_.system.faults_left_out;
     IdleFaults idle_faults_;  // known when the faults end
@@ -154,6 +155,7 @@ class Simulation::Impl {
     Instant phase_limit_;
     Instant next_write_;        // see write_if_needed
     uint64_t commit_seen_ = 0;  // by its last call
+    std::size_t keys_unread_ = 0;
     bool duration_over_ = false;
     bool cut_short_ = false;        // the run could not go on, but has not failed
     uint64_t answered_ = 0;         // operations with an answer from before the recovery
@@ -178,7 +180,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
       clients_(world_, setup.workload, extra_clients_for(setup.timeline),
                setup.oracles ? &judge_ : nullptr),
       timeline_({world_, agenda_, faults_, clients_, questions_, findings_, backups_,
-                 setup.beyond_limit, meter_.get(), options.real},
+                 setup.beyond_limit, meter_.get(), options.real, &nemesis_},
                 setup.timeline) {
     findings_.tell(options.on_finding);
     findings_.count_inputs_with(&world_.inputs());
@@ -378,6 +380,12 @@ bool Simulation::Impl::phase_done() {
         case Phase::Commit:
             if (!clients_.probe_answered()) clients_.start_probe();
             return clients_.probe_answered() && !questions_.change_half_done();
+        case Phase::ReadBack:
+            // There may be many keys, so the limit is for each of them.
+            if (std::exchange(keys_unread_, clients_.keys_unread()) > clients_.keys_unread()) {
+                phase_limit_ = world_.now() + setup_.liveness.commit_within;
+            }
+            return clients_.read_back();
         case Phase::CatchUp:
         case Phase::Rest:
             if (setup_.system.is_store) return clients_.quiet();
@@ -413,6 +421,11 @@ void Simulation::Impl::poll_healing() {
                 phase_limit_ = world_.now() + setup_.liveness.commit_within;
                 break;
             case Phase::Commit:
+                phase_ = Phase::ReadBack;
+                phase_limit_ = world_.now() + setup_.workload.operation_timeout +
+                               setup_.liveness.commit_within;
+                break;
+            case Phase::ReadBack:
                 phase_ = Phase::CatchUp;
                 phase_limit_ = world_.now() + setup_.liveness.caught_up_within;
                 next_write_ = world_.now() + setup_.options.election_timeout_max;
@@ -460,6 +473,10 @@ void Simulation::Impl::fail_liveness() {
         what = "the configuration is still joint after " + to_string(owed.commit_within);
     } else if (phase_ == Phase::Commit) {
         what = "the leader answered no client operation within " + to_string(owed.commit_within);
+        subject.add(clients_.probe());
+    } else if (phase_ == Phase::ReadBack) {
+        what = fmt::format("{} keys cannot be read within {}", clients_.keys_unread(),
+                           to_string(owed.commit_within));
         subject.add(clients_.probe());
     } else if (phase_ == Phase::Operator) {
         what = fmt::format("{}, {} after the operator's first request", operator_.missing(),
@@ -512,7 +529,11 @@ bool Simulation::Impl::decide_by_log() {
 }
 
 void Simulation::Impl::judge_history(Checks& checks) {
-    if (clients_.counts().ok == 0 && !setup_.judged_by_log) {
+    if (setup_.judged_by_log && options_.real != nullptr) {
+        const std::string why_not = options_.real->judge_by_log(clients_.history(), findings_);
+        checks.made_if(why_not.empty(), kCheckOfHistory, why_not);
+        if (!why_not.empty()) findings_.unknown("judgement", why_not);
+    } else if (clients_.counts().ok == 0 && !setup_.judged_by_log) {
         checks.skipped(kCheckOfHistory, "no operation was answered");
     } else if (judge_.judge_history() || decide_by_log()) {
         checks.made(kCheckOfHistory);
@@ -582,6 +603,9 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
 }
 
 std::vector<Check> Simulation::Impl::judge() {
+    // Entries for the time may move real servers on after they were seen to be equal.
+    const bool was_equal = options_.real != nullptr && questions_.all_caught_up();
+    const FinalState at_rest = was_equal ? final_state() : FinalState();
     if (options_.real != nullptr && !cut_short_ && !findings_.ends_run()) {
         options_.real->refresh();  // their last status may be old
         real_servers_work();
@@ -606,7 +630,7 @@ std::vector<Check> Simulation::Impl::judge() {
                    : setup_.beyond_limit ? "more disks may fail than a cluster survives"
                                          : cut_off);
     if (over && !failed) {
-        judge_.finish(final_state(), checks);
+        judge_.finish(was_equal && !questions_.all_caught_up() ? at_rest : final_state(), checks);
         // One server is enough for a run: the others have the same storage.
         world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
         judge_history(checks);
@@ -691,6 +715,10 @@ ServerId Simulation::server_of_next_event() {
 
 const History& Simulation::history() const {
     return impl_->clients().history();
+}
+
+uint64_t Simulation::unanswered() const {
+    return impl_->clients().counts().info;
 }
 
 RunRecord run_simulation(const Setup& setup, uint64_t seed, const RunOptions& options) {

@@ -72,6 +72,8 @@ class Simulation {
     ServerId server_of_next_event();
     Instant time_of_next_event();  // never, if there is none
     const History& history() const;
+    // The operations that have ended without an answer so far.
+    uint64_t unanswered() const;
 
  private:
     class Impl;

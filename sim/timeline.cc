@@ -315,7 +315,8 @@ void Timeline::begin(const Step& step, const Action& any) {
         } else if constexpr (std::is_same_v<Kind, Choose>) {
             parts_.faults.resolve(action.target);
         } else if constexpr (std::is_same_v<Kind, Invoke> || std::is_same_v<Kind, Expect> ||
-                             std::is_same_v<Kind, ChangeDisk> || std::is_same_v<Kind, Always>) {
+                             std::is_same_v<Kind, ChangeDisk> || std::is_same_v<Kind, Always> ||
+                             std::is_same_v<Kind, RunNemesis>) {
             carry_out(action, step);
         } else if constexpr (std::is_same_v<Kind, MakeBackup> ||
                              std::is_same_v<Kind, RestoreBackup> || std::is_same_v<Kind, Recover>) {
@@ -425,6 +426,18 @@ void Timeline::carry_out(const Always& always, const Step& step) {
     if (!always.lasts) return;
     parts_.agenda.at(parts_.world.now() + *always.lasts, [this, &step] {
         watches_.remove_if([&](const Watch& watch) { return &watch.step == &step; });
+    });
+}
+
+// The faults end in an event of their own, because the log of random faults leaves out steps. A
+// shrunk scenario has that log instead of the nemesis.
+void Timeline::carry_out(const RunNemesis& order, const Step& step) {
+    if (parts_.nemesis == nullptr || !parts_.nemesis->has_value()) return;
+    Nemesis& nemesis = parts_.nemesis->value();
+    if (order.run) return nemesis.resume();
+    parts_.agenda.at(parts_.world.now(), [&nemesis, done = wait_for(step)] {
+        nemesis.rest();
+        done("");
     });
 }
 

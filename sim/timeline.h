@@ -11,6 +11,7 @@
 
 #include "sim/backups.h"
 #include "sim/fault/faults.h"
+#include "sim/fault/nemesis.h"
 #include "sim/meter.h"
 #include "sim/observe/findings.h"
 #include "sim/questions.h"
@@ -35,6 +36,7 @@ class Timeline {
         bool beyond_limit = false;  // see Setup
         Meter* meter = nullptr;
         RealServers* real = nullptr;
+        std::optional<Nemesis>* nemesis = nullptr;
     };
     Timeline(const Parts& parts, std::vector<Step> steps);
 
@@ -89,6 +91,7 @@ class Timeline {
     void carry_out(const Invoke& invoke, const Step& step);
     void carry_out(const ChangeDisk& change, const Step& step);
     void carry_out(const Expect& expect, const Step& step);
+    void carry_out(const RunNemesis& order, const Step& step);
     Backups::Done wait_for(const Step& step);
     bool fail(const Step& step, const Failure& failure);
     void leave_out_the_rest();

@@ -60,6 +60,8 @@ const std::vector<NamedAction>& all_actions() {
         {"invoke", "invoke extra puts", Invoke{}},
         {"stop_clients", "stop the clients", RunClients{false}},
         {"start_clients", "let the clients go on", RunClients{true}},
+        {"stop_nemesis", "end the random faults", RunNemesis{false}},
+        {"start_nemesis", "let the random faults go on", RunNemesis{true}},
         {"mark", "set the mark", Mark{}},
         {"measure", "measure the time since the mark", MeasureTime{}},
         {"expect", "expect", Expect{}},
@@ -74,6 +76,7 @@ int kind_of(const Action& action) {
     if (const auto* change = std::get_if<ChangeLinks>(&action)) return int(change->change);
     if (const auto* change = std::get_if<ChangeDisk>(&action)) return int(change->change.kind);
     if (const auto* clients = std::get_if<RunClients>(&action)) return int(clients->run);
+    if (const auto* nemesis = std::get_if<RunNemesis>(&action)) return int(nemesis->run);
     return 0;
 }
 
@@ -93,6 +96,8 @@ requires std::is_empty_v<Nothing>
 void list_fields(const Fields&, const Nothing&) {}
 template <class Fields>
 void list_fields(const Fields&, const RunClients&) {}
+template <class Fields>
+void list_fields(const Fields&, const RunNemesis&) {}
 
 // Several actions share this type. Each uses only the fields that its message in the schema has.
 template <class Fields>

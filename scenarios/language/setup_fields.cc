@@ -184,9 +184,13 @@ void list_fields(const Fields& f, const WorkloadSetup&) {
     f("count", &WorkloadSetup::clients);
     WAVETANK_EACH_FIELD(WorkloadSetup, lanes, readers, operations_max, think, rate)
     f("command", &WorkloadSetup::commands);
-    WAVETANK_EACH_FIELD(WorkloadSetup, mix, keys, values, small_values, value_bytes,
+    WAVETANK_EACH_FIELD(WorkloadSetup, mix, keys, new_keys_every, values, small_values, value_bytes,
                         appends_in_a_row_max, request_timeout, operation_timeout, backoff,
                         keep_alive, repeats, watches, may_be_unanswered)
+}
+inline void check_fields(const Block& block, WorkloadSetup* workload) {
+    if (workload->new_keys_every == Duration() || workload->commands.empty()) return;
+    block.error("new_keys_every", "new_keys_every does not work with command; leave one out");
 }
 
 // --- Random faults ---

@@ -89,6 +89,9 @@ std::string SimulationEngine::need_of(const Setup& setup) const {
     if (!system_.empty()) return needs_own_core(setup);
     if (std::string need = needs_for_single_servers(setup); !need.empty()) return need;
     if (examples_.empty() || setup.workload.commands != examples_) return "";
+    if (setup.workload.new_keys_every > Duration()) {
+        return "the key-value store, because of clients.new_keys_every";
+    }
     if (setup.workload.value_bytes > 0 || limits(setup, Metric::Bytes)) {
         return "the key-value store, because it depends on the sizes of the values";
     }

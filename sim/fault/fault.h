@@ -226,6 +226,10 @@ WAVETANK_FIELDS(Invoke, count, concurrent, stick, target, key, value);
 struct RunClients {
     bool run = true;
 };
+// The nemesis ends its faults and starts no others, or it continues.
+struct RunNemesis {
+    bool run = true;
+};
 
 // --- Questions of a timeline ---
 
@@ -303,7 +307,7 @@ using Action =
     std::variant<Crash, Restart, Pause, Resume, Partition, ChangeLinks, HealNetwork, ChangeClock,
                  ChangeMembership, TransferLeadership, TakeSnapshot, WipeDisk, StallDisk,
                  ReleaseDisk, ChangeDisk, SwapDisk, ReplaceServer, Invoke, RunClients, Mark, Expect,
-                 MakeBackup, RestoreBackup, Recover, MeasureTime, Choose, Always>;
+                 MakeBackup, RestoreBackup, Recover, MeasureTime, Choose, Always, RunNemesis>;
 
 // A step as a scenario file has it. All its repetitions share this.
 struct WrittenStep {

@@ -5,6 +5,7 @@
 #include <array>
 #include <bit>
 #include <memory>
+#include <utility>
 
 #include "sim/fault/fault_log.h"
 
@@ -49,7 +50,7 @@ void Nemesis::start() {
         world_.set_fate([this](uint32_t position, const Write& write) {
             FaultLog* const log = faults_.ongoing().log();
             const std::size_t logged = log != nullptr ? log->size() : 0;
-            const bool dies = !stopped_ && dies_at(position, write);
+            const bool dies = !stopped_ && !rests_ && dies_at(position, write);
             if (log != nullptr) log->move_behind_event(logged);
             return dies;
         });
@@ -68,7 +69,7 @@ void Nemesis::plan_next() {
 
 void Nemesis::strike() {
     const uint64_t ordinal = strike_ordinal_++;
-    if (active_ >= setup_.active_max) return;
+    if (rests_ || active_.size() >= setup_.active_max) return;
     uint64_t total = 0;
     for (const NemesisFault& fault : kNemesisFaults) total += setup_.*fault.weight;
     if (total == 0) return;
@@ -87,11 +88,17 @@ void Nemesis::strike() {
 
 void Nemesis::end_after(Duration lasts, std::function<void()> end) {
     if (!end) return;
-    ++active_;
-    agenda_.at(world_.now() + lasts, [this, end = std::move(end)] {
-        --active_;
-        if (!stopped_) end();
+    active_.emplace(++faults_begun_, std::move(end));
+    agenda_.at(world_.now() + lasts, [this, number = faults_begun_] {
+        const auto fault = active_.extract(number);
+        if (fault && !stopped_) fault.mapped()();
     });
+}
+
+void Nemesis::rest() {
+    rests_ = true;
+    if (stopped_) return;
+    for (const auto& [number, end] : std::exchange(active_, {})) end();
 }
 
 void Nemesis::follow_up() {

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "sim/fault/faults.h"
@@ -20,6 +21,9 @@ class Nemesis {
     void start();
     // Starts no further faults. Faults::end_all ends those that are active.
     void stop() { stopped_ = true; }
+    // Ends the active faults, and starts no others until `resume`.
+    void rest();
+    void resume() { rests_ = false; }
 
  private:
     void plan_next();
@@ -76,9 +80,11 @@ class Nemesis {
     MembershipChanges membership_changes_;
     LatencySampler interval_;
     LatencySampler duration_;
-    uint32_t active_ = 0;
+    std::map<uint64_t, std::function<void()>> active_;  // what ends each fault, by its number
+    uint64_t faults_begun_ = 0;
     std::vector<uint32_t> stopping_;  // by server: the number of faults that stop it, now or soon
     bool stopped_ = false;
+    bool rests_ = false;
     // The server that the last request wants to add, or to make leader.
     std::optional<uint32_t> needed_;
     std::vector<Duration> clock_ahead_;  // by server: because of the last step of its clock

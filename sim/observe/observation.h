@@ -145,6 +145,8 @@ struct Successor {
     // These entries have made the end of its state. The others were applied in the present cluster.
     std::vector<ReplayedEntry> replayed;
     Instant complete_until;  // it must also contain every command that was answered before
+    // Only for real servers, which show no entries: true for a command that it surely lacks.
+    std::function<bool(SessionId, uint64_t sequence)> lacks = nullptr;
 };
 
 class Observer {

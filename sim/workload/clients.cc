@@ -159,6 +159,18 @@ Instant Client::next_due() {
     return due;
 }
 
+Call Client::draw() {
+    if (text_) return text_->next();
+    const WorkloadSetup& setup = owner_.setup_;
+    if (setup.new_keys_every == Duration()) return generator_.next_call();
+    generator_.use_keys(setup.first_keys +
+                        static_cast<uint64_t>(now().nanos / setup.new_keys_every.nanos));
+    Call call = generator_.next_call();
+    const std::string key = decode_kv_command(call.body).value().key;
+    owner_.unread_.insert(call_of({.function = KvFunction::Get, .key = key}).body);
+    return call;
+}
+
 void Client::live() {
     if (kind_.opens_early) {
         while (!talking([this] { return session_.open(); }) && waiting_.empty()) {
@@ -235,7 +247,10 @@ void Client::carry_out(const Call& call, bool counted, Instant due) {
                                  reply.value_or(""), now());
         owner_.observer_->on_complete(operations[place]);
     }
-    if (ok && position_ + 1 == owner_.clients_.size()) owner_.probe_answered_ = true;
+    if (ok && position_ + 1 == owner_.clients_.size()) {
+        owner_.probe_answered_ = true;
+        owner_.unread_.erase(call.body);
+    }
     if (ok && call.kind == Call::Kind::Watch) wait_for_change(call.body, *reply);
 }
 
@@ -360,6 +375,16 @@ void Clients::invoke_in_turn(Client::Extra operation) {
 void Clients::start_probe() {
     if (!clients_.back()->free()) return;
     clients_.back()->invoke({extra_command("probe", "healed"), ServerId(), false});
+}
+
+// A write that is still open could come after the read of its key.
+bool Clients::read_back() {
+    Client& reader = *clients_.back();
+    if (!quiet() || !reader.free()) return unread_.empty();
+    for (const std::string& query : std::vector(unread_.begin(), unread_.end())) {
+        reader.invoke({{Call::Kind::Query, query}, ServerId(), false});
+    }
+    return unread_.empty();
 }
 
 void Clients::on_reply(uint32_t client, ClientReply reply) {

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -86,7 +87,7 @@ class Client final : public ClientTransport {
     void live();
     // Returns the reply of the state machine, or nothing if the outcome is unknown.
     std::optional<std::string> talk(bool read_only, const std::string& command);
-    Call draw() { return text_ ? text_->next() : generator_.next_call(); }
+    Call draw();
     // `counted` is true if the operation already counts as open.
     void carry_out(const Call& call, bool counted, Instant due);
     // When its next drawn operation is due.
@@ -173,6 +174,10 @@ class Clients final : public ClientPort {
     // Starts the probe, which is a put, unless one is in progress.
     void start_probe();
     bool probe_answered() const { return probe_answered_; }
+    // With WorkloadSetup::new_keys_every: lets the probe read each key that a client has drawn.
+    // Returns true once all reads are answered; each call repeats those that were not.
+    bool read_back();
+    std::size_t keys_unread() const { return unread_.size(); }
     ClientId probe() const { return ClientId(clients_.size()); }
     // True if no operation is open.
     bool quiet() const { return counts_.open == 0; }
@@ -217,6 +222,7 @@ class Clients final : public ClientPort {
     Counts counts_;
     bool running_ = true;
     bool probe_answered_ = false;
+    std::set<std::string> unread_;  // the queries of read_back
     StackPool stacks_;
     std::deque<SharedSession> sessions_;
     SharedSession* session_of_extra_ = nullptr;

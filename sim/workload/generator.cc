@@ -17,6 +17,11 @@ std::string padded(std::string value, uint32_t bytes) {
 
 }  // namespace
 
+std::string name_of_key(uint64_t set, uint64_t key) {
+    if (set == 0) return "k" + std::to_string(key);
+    return std::to_string(set) + ".k" + std::to_string(key);
+}
+
 KvFunction KvGenerator::draw_function() {
     if (reads_only_) return KvFunction::Get;
     const OperationMix& mix = setup_.mix;
@@ -41,7 +46,7 @@ KvCommand KvGenerator::next() {
     KvCommand command;
     command.function = draw_function();
     const uint64_t key = below(bits(), setup_.keys);
-    command.key = "k" + std::to_string(key);
+    command.key = name_of_key(key_set_, key);
     if (command.function == KvFunction::Append && appends_[key]++ >= setup_.appends_in_a_row_max) {
         command.function = KvFunction::Put;
     }

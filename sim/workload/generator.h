@@ -15,6 +15,9 @@
 
 namespace wavetank {
 
+// "k3", and in a set of keys other than zero "17.k3".
+std::string name_of_key(uint64_t set, uint64_t key);
+
 class KvGenerator {
  public:
     // With `reads_only` it draws only gets.
@@ -24,6 +27,8 @@ class KvGenerator {
         value_prefix_ = std::to_string(client + 1) + ".";
     }
 
+    // From now on it draws from this set of keys (WorkloadSetup::new_keys_every).
+    void use_keys(uint64_t set) { key_set_ = set; }
     KvCommand next();
     // The same as a call, and a part of the gets are watches.
     Call next_call();
@@ -44,6 +49,7 @@ class KvGenerator {
     std::string value_prefix_;
     uint64_t ordinal_ = 0;
     uint64_t value_ordinal_ = 0;
+    uint64_t key_set_ = 0;
     // Appends by key, since this client's last put or delete. Only for keys that have any.
     std::map<uint64_t, uint32_t> appends_;
 };

@@ -56,6 +56,11 @@ struct WorkloadSetup {
     OperationMix mix;
 
     uint32_t keys = 5;
+    // After each such time the clients turn to another set of keys, so the history of a key stays
+    // short. After the recovery all keys are read once more. Zero: one set, and no such reads.
+    Duration new_keys_every{};
+    // The number of the first set. It keeps a run away from the keys that a real cluster has.
+    uint64_t first_keys = 1;
     ValueDomain values = ValueDomain::Unique;
     uint32_t small_values = 4;
     uint32_t value_bytes = 0;  // values, also {unique}, are padded to this length

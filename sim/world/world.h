@@ -104,6 +104,8 @@ class World {
     // their disks. The other servers wait to be added. All are down before and afterwards. The new
     // cluster has another number, so it refuses all messages of the old one, as its clients do.
     void begin_cluster(const Recovered& founder, const Payload& data);
+    // The same without changing any disk. Its state ends with the entry `applied`.
+    void begin_cluster(const Configuration& founders, LogIndex applied);
     // Sends an operator's request directly to a server, without the network. The format of `body`
     // is described in core/env/administration.h. Returns the number of the request, or zero if the
     // server is down or paused; then nothing happens.

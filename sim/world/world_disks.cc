@@ -50,13 +50,17 @@ void World::wipe(uint32_t position, bool create) {
     node.replace_disk({.configuration = founders_, .hard_state = {.unproven = true}}, Payload());
 }
 
-void World::begin_cluster(const Recovered& founder, const Payload& data) {
+void World::begin_cluster(const Configuration& founders, LogIndex applied) {
     ++cluster_;
     ++condition_version_;
-    digest_.add(founder.base.index.value(), data.digest());
-    founders_ = founder.configuration;
+    founders_ = founders;
     committed_ = {LogIndex(), founders_};
-    applied_ = founder.base.index;
+    applied_ = applied;
+}
+
+void World::begin_cluster(const Recovered& founder, const Payload& data) {
+    begin_cluster(founder.configuration, founder.base.index);
+    digest_.add(founder.base.index.value(), data.digest());
     for (const auto& node : nodes_) {
         const bool member = founders_.contains(node->id());
         node->replace_disk(member ? founder : Recovered{}, member ? data : Payload());

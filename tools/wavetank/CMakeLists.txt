@@ -1,8 +1,8 @@
 add_subdirectory(base)
 add_subdirectory(simulate)
 add_subdirectory(cluster)
-add_subdirectory(load)
 add_subdirectory(real)
+add_subdirectory(load)
 
 wavetank_layer(NAME tools/wavetank
     SOURCES application_main.cc

@@ -49,6 +49,18 @@ void Lineage::on_new_cluster(const Successor& successor, Instant now) {
         now);
 }
 
+// Without the lost commands, a search would have to try each of them at every later point.
+void Lineage::on_new_real_cluster(const Successor& successor, const std::vector<Operation>& history,
+                                  Instant now) {
+    gaps_.push_back({successor.complete_until, now});
+    for (; earlier_ < history.size(); ++earlier_) {
+        const Operation& operation = history[earlier_];
+        const bool is_owed = operation.outcome == OperationOutcome::Ok && !may_be_lost(operation);
+        if (is_owed || operation.command.read_only()) continue;
+        if (successor.lacks(operation.session, operation.sequence)) lost_.insert(earlier_);
+    }
+}
+
 void Lineage::for_each(const std::function<void(const AppliedEntry&)>& each) const {
     for (const Known& known : entries_) {
         each({.index = known.what.index,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <vector>
 
 #include "sim/observe/observation.h"
@@ -16,6 +17,9 @@ class Lineage {
     // An entry that differs from the one known at its index takes its place, and ends the lineage.
     void on_apply(const AppliedEntry& application, Instant now);
     void on_new_cluster(const Successor& successor, Instant now);
+    // The same if no entries were seen. `history` has no open operation.
+    void on_new_real_cluster(const Successor& successor, const std::vector<Operation>& history,
+                             Instant now);
 
     void for_each(const std::function<void(const AppliedEntry&)>& each) const;
     bool has_gaps() const { return !gaps_.empty(); }
@@ -25,6 +29,8 @@ class Lineage {
             return operation.completed_at >= gap.from && operation.invoked_at <= gap.until;
         });
     }
+    // True if the command at this place of the history has surely left no trace in a new cluster.
+    bool is_lost(std::size_t place) const { return lost_.contains(place); }
 
  private:
     struct Known {
@@ -42,6 +48,8 @@ class Lineage {
 
     std::vector<Known> entries_;  // with consecutive indexes
     std::vector<Gap> gaps_;
+    std::set<std::size_t> lost_;
+    std::size_t earlier_ = 0;  // the operations of earlier clusters, whose sessions are others
 };
 
 }  // namespace wavetank

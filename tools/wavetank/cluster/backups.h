@@ -12,6 +12,7 @@
 namespace wavetank {
 
 struct Deployed;
+struct Deployment;
 
 // The data consists of named parts that never change. All three functions are set, or none.
 struct DataBeside {
@@ -37,6 +38,10 @@ int inspect_backup(const Program& program, const std::string& path);
 // The state of a running cluster, with every command that was answered before this call. Each
 // request may take `patience`. Blocks.
 Result<SavedState> download_state(const Deployed& cluster, Duration patience);
+
+// The state after the last entry of the stopped server that has this folder.
+Result<SavedState> state_in(const std::string& data, MakeMachine machine,
+                            const Deployment& deployment);
 
 // The old cluster may have reached higher terms than its saved state shows, and applications use
 // terms as fencing tokens. So a new cluster leaves out this many.

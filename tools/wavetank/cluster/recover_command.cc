@@ -155,18 +155,18 @@ struct ReplayedServer {
 };
 
 // Opening may convert the files.
-Result<ReplayedServer> replay_server(const Program& program, const std::string& data,
+Result<ReplayedServer> replay_server(MakeMachine machine, const std::string& data,
                                      const Survivor& survivor, Deployment deployment) {
     deployment.cluster = survivor.cluster();
     Result<OpenedStore> opened = open_store({data, survivor.id()}, deployment, [](const auto&) {});
     if (!opened.ok()) return opened.error();
     const Recovered& disk = opened.value().recovered;
-    if (auto error = refuse_foreign_data(*opened.value().store, disk, *program.machine())) {
+    if (auto error = refuse_foreign_data(*opened.value().store, disk, *machine())) {
         return *error;
     }
     const Result<std::string> snapshot = snapshot_in(opened.value());
     if (!snapshot.ok()) return snapshot.error();
-    auto state = std::make_unique<ReplicatedState>(program.machine());
+    auto state = std::make_unique<ReplicatedState>(machine());
     Result<SavedState> saved = replay(disk, snapshot.value(), *state);
     if (!saved.ok()) return saved.error();
     if (LogEnd{saved.value().last.term, saved.value().last.index} != survivor.end) {
@@ -186,7 +186,8 @@ Result<DataBeside::Names> lacking_parts(const Program& program, const std::strin
     if (!beside.lacking) return DataBeside::Names();
     const DataCopy copy(data, name_of_copy(survivor));
     if (auto error = copy.make()) return *error;
-    const Result<ReplayedServer> server = replay_server(program, copy.draft(), survivor, next);
+    const Result<ReplayedServer> server =
+        replay_server(program.machine, copy.draft(), survivor, next);
     if (!server.ok()) return server.error();
     return beside.lacking(data, server.value().state->machine());
 }
@@ -198,7 +199,8 @@ std::optional<Error> carry_out(const Program& program, const std::string& data,
     const Result<Survivor> copied = look_at(copy.draft());
     if (!copied.ok()) return copied.error();
     if (auto error = copy.keep()) return error;
-    const Result<ReplayedServer> server = replay_server(program, data, copied.value(), next);
+    const Result<ReplayedServer> server =
+        replay_server(program.machine, data, copied.value(), next);
     if (!server.ok()) return server.error();
     const auto& [opened, state, saved] = server.value();
     const Term term = opened.recovered.hard_state.current_term;
@@ -252,6 +254,15 @@ int recovery_failed(const Program& program, const Error& why) {
 }
 
 }  // namespace
+
+Result<SavedState> state_in(const std::string& data, MakeMachine machine,
+                            const Deployment& deployment) {
+    const Result<Survivor> survivor = look_at(data);
+    if (!survivor.ok()) return survivor.error();
+    Result<ReplayedServer> server = replay_server(machine, data, survivor.value(), deployment);
+    if (!server.ok()) return server.error();
+    return std::move(server.value().saved);
+}
 
 Result<int> recover_with(const Program& program, const Arguments& given, const DataBeside& beside) {
     for (const char* needed : {"data", "cluster"}) {

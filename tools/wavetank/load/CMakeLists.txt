@@ -1,13 +1,11 @@
 # Puts load on real clusters. The simulator's generators and checkers serve here, too.
 wavetank_layer(NAME tools/wavetank/load
-    SOURCES bench_command.cc bench_output.cc calibrate_command.cc disasters.cc prediction.cc
-            process_faults.cc server_networks.cc skewed_clocks.cc torture.cc torture_command.cc torture_log.cc
-            torture_replay.cc
-    DEPS core/application core/backup core/base core/client core/config core/env core/process core/raft
+    SOURCES bench_command.cc bench_output.cc calibrate_command.cc prediction.cc server_networks.cc
+            skewed_clocks.cc torture.cc torture_command.cc torture_replay.cc torture_run.cc
+    DEPS core/application core/backup core/base core/client core/config core/env core/process
          core/server core/storage core/tcp/client core/text reports reports/throughput scenarios/recorded scenarios/run sim
-         sim/check/clients
-         sim/check/linearizability sim/kernel sim/record sim/workload tools/relay tools/throughput
-         tools/wavetank/base tools/wavetank/cluster
+         sim/kernel sim/record sim/workload tools/relay tools/throughput
+         tools/wavetank/base tools/wavetank/cluster tools/wavetank/real
     LIBS fmt::fmt)
 
 # Real servers that record, and their replay.

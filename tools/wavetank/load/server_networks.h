@@ -24,19 +24,19 @@
 
 #include "core/base/result.h"
 #include "core/config/deployment.h"
-#include "tools/wavetank/load/process_faults.h"
+#include "tools/relay/cuts.h"
 
 namespace wavetank {
 
 // The error starts with this text if the system does not allow namespaces.
 inline constexpr const char* kNoNamespaces = "no network namespaces here: ";
 
-class ServerNetworks final : public LinkCutter {
+class ServerNetworks {
  public:
     static constexpr uint32_t kServersMax = 16;  // the number of a link must fit into a byte
     // Requires at most kServersMax servers, and that this process has one thread.
     static Result<std::unique_ptr<ServerNetworks>> make(uint32_t servers);
-    ~ServerNetworks() override;
+    ~ServerNetworks();
     ServerNetworks(const ServerNetworks&) = delete;
     ServerNetworks& operator=(const ServerNetworks&) = delete;
 
@@ -47,8 +47,8 @@ class ServerNetworks final : public LinkCutter {
     // Calls `what` in that server's namespace. Processes that it starts stay there.
     std::optional<Error> inside(ServerId server, const std::function<std::optional<Error>()>& what);
 
-    bool has_ways() const override { return false; }
-    std::optional<Error> cut_exactly(const Cuts& cuts) override;
+    // Cuts these links in both directions; all others work afterwards.
+    std::optional<Error> cut_exactly(const Cuts& cuts);
 
  private:
     // The positions of two servers, the lower one first.

@@ -12,8 +12,8 @@
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/server_networks.h"
 #include "tools/wavetank/load/skewed_clocks.h"
-#include "tools/wavetank/load/torture.h"
 #include "tools/wavetank/load/torture_replay.h"
+#include "tools/wavetank/load/torture_run.h"
 
 namespace wavetank {
 namespace {
@@ -43,10 +43,12 @@ exit code: 0 passed, 1 failed, 2 unknown, 64 wrong usage, 130 Ctrl-C
 )";
 
 constexpr const char* kMoreTortureHelp = R"(
-It kills one server, a majority or all servers (kill -9), and starts them again.
-It cuts off a minority or the leader, cuts links in one direction, all but those
-of one server, or single links; by loss, delay or reset. A server that ends by
-itself is a failure.
+It plays a scenario with a nemesis, as 'wavetank run --real' does, and writes it
+to DIR/torture.textproto; 'wavetank run' plays that file in the simulator.
+
+It kills one server, several or all (kill -9), and starts them again. It cuts
+off a minority or the leader, and cuts links in one direction or in a pattern;
+by loss, delay or reset. A server that ends by itself is a failure.
 
 more options:
   --disasters    after a third of the time, make a backup under load, lose all
@@ -73,7 +75,6 @@ struct TortureCall {
     TorturePlan plan;
     LocalCluster::Size size{.servers = 5};
     bool namespaces = false;
-    bool disasters = false;
     bool skew_clocks = false;
 };
 
@@ -99,14 +100,14 @@ Result<TortureCall> read_call(const Arguments& given) {
     for (const auto& [name, value, range] : numbers) {
         if (auto error = read_option(given, name, value, range)) return *error;
     }
-    if (auto error = read_option(given, "seed", &call.plan.faults.seed, {.min = 1})) return *error;
+    if (auto error = read_option(given, "seed", &call.plan.seed, {.min = 1})) return *error;
     if (auto error =
             read_option(given, "port", &call.size.first_port, {.min = 1, .max = UINT16_MAX - 99})) {
         return *error;
     }
-    call.disasters = given.has("disasters");
+    call.plan.disasters = given.has("disasters");
     call.skew_clocks = given.has("skew-clocks");
-    call.namespaces = given.has("namespaces");
+    call.namespaces = call.plan.has_plain_links = given.has("namespaces");
     if (call.namespaces && call.size.servers > ServerNetworks::kServersMax) {
         return Error{
             fmt::format("--namespaces is for {} servers at most", ServerNetworks::kServersMax)};
@@ -117,8 +118,7 @@ Result<TortureCall> read_call(const Arguments& given) {
 // A cluster, and something that cuts its links.
 struct Stage {
     LocalCluster cluster;
-    std::unique_ptr<LinkCutter> cutter;
-    bool relay = true;  // the relay is one of the cluster's processes
+    std::unique_ptr<ServerNetworks> networks;  // null: the relay, one of the cluster's processes
     // Processes that were running before.
     std::set<pid_t> others;
 };
@@ -139,7 +139,7 @@ Result<Stage> set_stage_with_relay(const TortureCall& call) {
     if (cluster.value().on_hosts()) {
         return Error{"torture is for a cluster on this machine; `run --real --hosts` tests hosts"};
     }
-    Stage stage{.cluster = std::move(cluster.value()), .cutter = nullptr};
+    Stage stage{.cluster = std::move(cluster.value()), .networks = nullptr};
     if (stage.cluster.servers().size() < 3) {
         return Error{"the cluster has less than three servers: no majority survives a fault"};
     }
@@ -168,29 +168,30 @@ Result<Stage> set_stage_in_namespaces(const TortureCall& call) {
     if (!cluster.ok()) return cluster.error();
     cluster.value().surround_with(
         [networks](ServerId server, const auto& what) { return networks->inside(server, what); });
-    return Stage{
-        .cluster = std::move(cluster.value()), .cutter = std::move(made.value()), .relay = false};
+    return Stage{.cluster = std::move(cluster.value()), .networks = std::move(made.value())};
 }
 
-std::optional<Error> start_all(const LocalCluster& cluster) {
+// Returns the status of the leader.
+Result<ServerStatus> start_all(const LocalCluster& cluster) {
     for (const ServerId id : cluster.servers()) {
         if (cluster.process(id).find()) continue;
-        if (auto problem = cluster.start(id)) return problem;
+        if (auto problem = cluster.start(id)) return *problem;
     }
     for (const ServerId id : cluster.servers()) {
-        if (auto problem = cluster.await_answer(id, kPatience)) return problem;
+        if (auto problem = cluster.await_answer(id, kPatience)) return *problem;
     }
-    const Result<ServerStatus> leader = cluster.await_leader(kPatience);
-    if (!leader.ok()) return leader.error();
-    return std::nullopt;
+    return cluster.await_leader(kPatience);
 }
 
 void take_down(const Stage& stage) {
-    for (const ServerId id : stage.cluster.servers()) stage.cluster.process(id).signal(SIGTERM);
+    for (const ServerId id : stage.cluster.servers()) {
+        stage.cluster.process(id).signal(SIGTERM);
+        stage.cluster.process(id).signal(SIGCONT);  // a failure may have ended the run in a pause
+    }
     for (const ServerId id : stage.cluster.servers()) {
         stage.cluster.process(id).await_end(kPatience);
     }
-    if (!stage.relay) return;
+    if (stage.networks) return;
     stage.cluster.relay().signal(SIGKILL);
     stage.cluster.relay().await_end(kPatience);
 }
@@ -203,7 +204,7 @@ void take_down_ours(const Stage& stage) {
         // We may have paused this process, so resume it, whoever has started it.
         ours.back().signal(SIGCONT);
     }
-    if (stage.relay) ours.push_back(stage.cluster.relay());
+    if (!stage.networks) ours.push_back(stage.cluster.relay());
     std::erase_if(ours, [&](const KeptProcess& process) {
         const std::optional<pid_t> found = process.find();
         return !found || stage.others.contains(*found);
@@ -213,44 +214,53 @@ void take_down_ours(const Stage& stage) {
 }
 
 // The history is judged before the replay begins, which takes some time.
-int report(const Program& program, const Torture& torture, const LocalCluster& cluster,
-           const Result<TortureVerdict>& verdict) {
-    const TortureCounts& counts = torture.counts();
-    const std::string keys =
-        program.examples.empty() ? fmt::format(" on {} keys", counts.keys) : "";
-    program.out << fmt::format("{} operations{}, {} of unknown outcome\n{}\n", counts.operations,
-                               keys, counts.unknown, to_string(torture.fault_counts()));
-    const Verdict history = verdict.ok() ? verdict.value().verdict : Verdict::Unknown;
-    if (verdict.ok()) {
-        program.out << verdict.value().words << "\n" << std::flush;
-    } else {
-        program.err << "wavetank torture: " << verdict.error().message << "\n";
-    }
-    const TortureReplay replay = replay_torture(program, cluster, history);
+int report(const Program& program, const LocalCluster& cluster, const TortureResult& result) {
+    program.out << result.counts << "\n";
+    (result.has_crash ? program.err : program.out) << result.words << "\n" << std::flush;
+    const TortureReplay replay = replay_torture(program, cluster, result.history);
     if (replay.signal != 0) {
         program.err << "interrupted: no verdict\n";
         return kExitSignal + replay.signal;
     }
-    program.out << fmt::format("history {}\nreplay {}\n", name_of(history), replay.words);
+    program.out << fmt::format("history {}\nreplay {}\n", name_of(result.history), replay.words);
     // A replay of incomplete recordings has said so, and takes nothing from the other checks.
-    const Verdict both = replay.verdict == Verdict::Fail || !verdict.ok() ? Verdict::Fail : history;
+    const bool fails = replay.verdict == Verdict::Fail || result.has_crash;
+    const Verdict both = fails ? Verdict::Fail : result.history;
     program.out << "verdict " << name_of(both) << "\n";
     return exit_code(both);
 }
 
 // Also compares the time of the state with the true one.
-Result<TortureVerdict> run_with_skew(Torture& torture, const LocalCluster& cluster,
-                                     MakeMachine machine) {
-    const Result<TimeSample> first = sample_time(cluster, machine);
+Result<TortureResult> run_with_skew(const Program& program, const TortureRun& run) {
+    const Result<TimeSample> first = sample_time(run.cluster, program.machine);
     if (!first.ok()) return first.error();
-    Result<TortureVerdict> verdict = torture.run();
-    if (!verdict.ok() || verdict.value().verdict != Verdict::Pass) return verdict;
-    const Result<TimeSample> last = sample_time(cluster, machine);
-    if (!last.ok()) return last.error();
-    const Result<std::string> times = compare_times(first.value(), last.value());
-    if (!times.ok()) return TortureVerdict{Verdict::Fail, times.error().message};
-    verdict.value().words += "\n" + times.value();
-    return verdict;
+    Result<TortureResult> result = play_torture(program, run);
+    if (!result.ok() || result.value().history != Verdict::Pass) return result;
+    const Result<TimeSample> last = sample_time(run.cluster, program.machine);
+    const Result<std::string> times =
+        last.ok() ? compare_times(first.value(), last.value()) : last.error();
+    if (times.ok()) {
+        result.value().words += "\n" + times.value();
+    } else {
+        result.value().history = Verdict::Fail;
+        result.value().words = times.error().message;
+    }
+    return result;
+}
+
+Result<TortureResult> start_and_play(const Program& program, const TortureCall& call, Stage& stage,
+                                     const SignalGuard& signals) {
+    std::optional<Error> problem = begin_recordings(program, stage.cluster);
+    if (!problem && call.skew_clocks) problem = skew_clocks(stage.cluster, call.plan.seed);
+    if (problem) return *problem;
+    const Result<ServerStatus> leader = start_all(stage.cluster);
+    if (!leader.ok()) return leader.error();
+    const TortureRun run{.plan = call.plan,
+                         .cluster = stage.cluster,
+                         .leader = leader.value(),
+                         .networks = stage.networks.get(),
+                         .interrupted = [&signals] { return signals.caught() != 0; }};
+    return call.skew_clocks ? run_with_skew(program, run) : play_torture(program, run);
 }
 
 Result<int> torture(const Program& program, const TortureCall& call) {
@@ -258,39 +268,22 @@ Result<int> torture(const Program& program, const TortureCall& call) {
     Result<Stage> stage =
         call.namespaces ? set_stage_in_namespaces(call) : set_stage_with_relay(call);
     if (!stage.ok()) return stage.error();
-    LocalCluster& cluster = stage.value().cluster;
-    if (!stage.value().cutter) stage.value().cutter = std::make_unique<RelayCutter>(cluster);
-    program.out << fmt::format("seed {}\nbuild {}\n{} servers for {} in {}\n",
-                               call.plan.faults.seed, to_string(build_info()),
-                               cluster.servers().size(), to_string(call.plan.span), call.directory)
+    const LocalCluster& cluster = stage.value().cluster;
+    program.out << fmt::format("seed {}\nbuild {}\n{} servers for {} in {}\n", call.plan.seed,
+                               to_string(build_info()), cluster.servers().size(),
+                               to_string(call.plan.span), call.directory)
                 << std::flush;
-    const auto interrupted = [&] {
+    const Result<TortureResult> result = start_and_play(program, call, stage.value(), *signals);
+    if (signals->caught() != 0) {
         take_down_ours(stage.value());
         remove_recordings(cluster);
         program.err << "interrupted: no verdict; the servers that it started are stopped\n";
         return kExitSignal + signals->caught();
-    };
-    std::optional<Error> problem = begin_recordings(program, cluster);
-    if (!problem && call.skew_clocks) problem = skew_clocks(cluster, call.plan.faults.seed);
-    if (!problem) problem = start_all(cluster);
-    if (problem) {
-        if (signals->caught() != 0) return interrupted();
-        take_down(stage.value());
-        return *problem;
     }
-    TorturePlan plan = call.plan;
-    plan.interrupted = [&signals] { return signals->caught() != 0; };
-    Disasters disasters(program, cluster, *stage.value().cutter);
-    if (call.disasters) plan.disasters = &disasters;
-    Torture torture(cluster, *stage.value().cutter, plan, [&](const std::string& line) {
-        program.err << line << "\n" << std::flush;
-    });
-    const Result<TortureVerdict> verdict =
-        call.skew_clocks ? run_with_skew(torture, cluster, program.machine) : torture.run();
-    if (signals->caught() != 0) return interrupted();
     take_down(stage.value());
     signals.reset();
-    return report(program, torture, cluster, verdict);
+    if (!result.ok()) return result.error();
+    return report(program, cluster, result.value());
 }
 
 std::optional<Error> refuse_disasters(const Program& program, const std::string& directory) {
@@ -317,11 +310,9 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
     }
     Result<TortureCall> call = read_call(arguments);
     if (!call.ok()) return call.error();
-    if (call.value().disasters) {
+    if (call.value().plan.disasters) {
         if (auto refusal = refuse_disasters(program, call.value().directory)) return *refusal;
     }
-    call.value().plan.machine = program.machine;
-    call.value().plan.examples = program.examples;
     call.value().size.whole_log = !program.examples.empty();  // an application is judged by it
     return torture(program, call.value());
 }

@@ -1,10 +1,11 @@
 # Plays scenarios on real servers: the simulator's timeline and clients, and a cluster of processes.
 wavetank_layer(NAME tools/wavetank/real
-    SOURCES process_server.cc real_cluster.cc real_command.cc real_engine.cc real_links.cc real_needs.cc
-            scenario_processes.cc
-    DEPS core/base core/config core/env core/tcp core/tcp/client reports scenarios/recorded scenarios/run
-         sim sim/fault
-         sim/network sim/world tools/relay tools/wavetank/base tools/wavetank/cluster tools/wavetank/simulate
+    SOURCES judge_by_log.cc new_cluster.cc process_server.cc real_cluster.cc real_command.cc real_engine.cc
+            real_links.cc real_needs.cc scenario_processes.cc server_numbers.cc
+    DEPS core/application core/backup core/base core/config core/env core/raft core/server core/storage core/tcp
+         core/tcp/client reports scenarios/recorded scenarios/run sim sim/check/clients sim/fault sim/network
+         sim/observe sim/record sim/world tools/relay tools/wavetank/base tools/wavetank/cluster
+         tools/wavetank/simulate
     LIBS fmt::fmt)
 
 if(wavetank_IS_TOP_LEVEL)

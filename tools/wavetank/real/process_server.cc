@@ -6,6 +6,7 @@
 
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 
 #include "tools/wavetank/real/real_cluster.h"
 
@@ -36,11 +37,18 @@ bool is_bug_signal(int signal) {
 }  // namespace
 
 ProcessServer::ProcessServer(RealCluster& cluster, Node& node)
-    : cluster_(cluster),
-      node_(node),
-      id_(node.id()),
-      pipe_(cluster.io(), dialer_for(cluster.processes().deployment(), id_), *this,
-            [](const std::string&) {}) {}
+    : cluster_(cluster), node_(node), id_(cluster.numbers().id_of(node.id())) {
+    enter_cluster();
+}
+
+void ProcessServer::enter_cluster() {
+    const LocalCluster& processes = cluster_.processes();
+    std::error_code ignored;
+    joins_ = !pipes_.empty() && !std::filesystem::exists(processes.data_of(id_), ignored);
+    Pipe::User& user = *this;
+    pipes_.emplace_back(cluster_.io(), dialer_for(processes.deployment(), id_), user,
+                        [](const std::string&) {});
+}
 
 bool ProcessServer::start(const Recovered&) {
     const RealCluster::Standstill standstill(cluster_);
@@ -50,7 +58,11 @@ bool ProcessServer::start(const Recovered&) {
     answered_ = {};
     is_lost_ = false;
     state_ = State::Starting;
-    if (const auto problem = cluster_.processes().start(id_)) cluster_.give_up({problem->message});
+    // The first start of a run takes over a server of a cluster that was started before.
+    if (node_.starts() > 1 || !cluster_.is_here() || !cluster_.processes().process(id_).find()) {
+        const auto problem = cluster_.processes().start(id_, joins_);
+        if (problem) cluster_.give_up({problem->message});
+    }
     if (cluster_.is_here()) child_ = cluster_.processes().process(id_).find().value_or(0);
     return true;
 }
@@ -62,11 +74,12 @@ void ProcessServer::crash() {
     if (cluster_.is_here() || is_lost_) look_at_process();
     const KeptProcess process = cluster_.processes().process(id_);
     process.signal(SIGKILL);
-    if (!process.await_end(RealCluster::kPatience)) {
+    cluster_.note_kill();
+    if (!process.await_end(cluster_.patience())) {
         cluster_.give_up({fmt::format("server {} does not end after kill -9", id_.value())});
     }
     state_ = State::Down;
-    pipe_.close();
+    pipes_.back().close();
     asked_.reset();
     unsynced_.reset();
     admin_requests_.clear();
@@ -78,20 +91,21 @@ void ProcessServer::set_paused(bool paused) {
     cluster_.mirror_links();
     const KeptProcess process = cluster_.processes().process(id_);
     const bool done = process.signal(paused ? SIGSTOP : SIGCONT) &&
-                      (!paused || process.await_stop(RealCluster::kPatience));
+                      (!paused || process.await_stop(cluster_.patience()));
     if (!done) {
         look_at_process();
         cluster_.give_up({fmt::format("server {} cannot be paused or resumed", id_.value())});
     }
+    if (paused) cluster_.note_pause();
     state_ = paused ? State::Paused : State::Running;
     asked_.reset();
     unsynced_.reset();
 }
 
 bool ProcessServer::send(const ClientRequest& request) {
-    const Result<bool> accepted = pipe_.ask(request);
+    const Result<bool> accepted = pipes_.back().ask(request);
     if (!accepted.ok()) cluster_.give_up({accepted.error().message});
-    pipe_.flush();
+    pipes_.back().flush();
     return accepted.ok() && accepted.value();
 }
 
@@ -102,7 +116,7 @@ void ProcessServer::request(const ClientRequest& request) {
         send(request);
         return;
     }
-    ClientRequest own = request;
+    ClientRequest own = cluster_.numbers().with_ids(request);
     own.client = kRealOperator;
     admin_requests_[own.request] = own.kind;
     send(own);
@@ -122,7 +136,7 @@ void ProcessServer::take_snapshot() {
 
 void ProcessServer::ask_status() {
     if (is_lost_ && state_ != State::Down) look_at_process();
-    const std::chrono::nanoseconds patience(RealCluster::kPatience.nanos);
+    const std::chrono::nanoseconds patience(cluster_.patience().nanos);
     if (asked_ && std::chrono::steady_clock::now() - *asked_ > patience) cluster_.give_up_on(id_);
     if (asked_ || !answers()) return;
     ClientRequest request;
@@ -130,6 +144,7 @@ void ProcessServer::ask_status() {
     request.request = ++status_requests_;
     request.kind = RequestKind::Status;
     asked_ = std::chrono::steady_clock::now();
+    asked_in_run_ = cluster_.world().now();
     if (!send(request)) asked_.reset();
 }
 
@@ -143,9 +158,9 @@ void ProcessServer::look_at_process() {
     const std::string how = by_signal ? fmt::format("was ended by signal {} ({})", end.si_status,
                                                     ::strsignal(end.si_status))
                                       : "has ended by itself";
-    cluster_.give_up({fmt::format("server {} {}\nthe end of its log:\n{}", id_.value(), how,
+    cluster_.give_up({fmt::format("server {} {}; the end of its log:\n{}", id_.value(), how,
                                   process.end_of_log()),
-                      by_signal && is_bug_signal(end.si_status)});
+                      cluster_.blames_servers() || (by_signal && is_bug_signal(end.si_status))});
 }
 
 void ProcessServer::on_lost(ServerId, bool) {
@@ -154,10 +169,11 @@ void ProcessServer::on_lost(ServerId, bool) {
 }
 
 void ProcessServer::on_reply(ClientReply reply) {
+    reply.leader = cluster_.numbers().number_of(reply.leader);
     if (reply.client == kStatusClient) {
         if (!asked_ || reply.request != status_requests_) return;
         std::optional<ServerStatus> status = decode_server_status(reply.body);
-        if (status) return on_status(std::move(*status));
+        if (status) return on_status(cluster_.numbers().with_numbers(std::move(*status)));
         cluster_.give_up({fmt::format("the status of server {} cannot be read", id_.value())});
     } else if (reply.client == kRealOperator) {
         on_admin_reply(std::move(reply));
@@ -178,8 +194,9 @@ void ProcessServer::on_admin_reply(ClientReply reply) {
 void ProcessServer::on_status(ServerStatus status) {
     const WallTime now = std::chrono::steady_clock::now();
     answered_ = std::exchange(asked_, std::nullopt).value_or(now);
-    is_lost_ = false;
+    is_lost_ = joins_ = false;
     latest_ = std::move(status);
+    cluster_.note_status(latest_, asked_in_run_);
     if (state_ != State::Running) return;
     cluster_.note_delay(now - answered_, "a server's answer");
     if (unsynced_) cluster_.note_delay(now - unsynced_->since, "a write to a disk");

@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -49,6 +50,10 @@ class ProcessServer final : public HostedServer, private Pipe::User {
     }
 
     Node& node() const { return node_; }
+    ServerId id() const { return id_; }  // in the cluster's file
+    // It is down, and the cluster has another number from now on. Without data it waits to be
+    // added.
+    void enter_cluster();
     // True from `start` until its first status is shown.
     bool starting() const { return state_ == State::Starting; }
     bool answers() const { return state_ == State::Starting || state_ == State::Running; }
@@ -72,13 +77,15 @@ class ProcessServer final : public HostedServer, private Pipe::User {
     RealCluster& cluster_;
     Node& node_;
     const ServerId id_;
-    Pipe pipe_;
+    std::list<Pipe> pipes_;  // one for each cluster; cancelled calls may still name the older ones
+    bool joins_ = false;     // at its next start
     State state_ = State::Down;
     pid_t child_ = 0;       // zero on another host
     bool is_lost_ = false;  // the connection, and no status has come since
 
     uint64_t status_requests_ = 0;
     std::optional<WallTime> asked_;  // when the open request for the status was made
+    Instant asked_in_run_;           // the same on the clock of the scenario
     WallTime answered_;              // when the last answered one was made
     ServerStatus latest_;
     ServerStatus shown_;

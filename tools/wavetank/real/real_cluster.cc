@@ -6,6 +6,9 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "sim/world/members.h"
+#include "tools/wavetank/real/judge_by_log.h"
+#include "tools/wavetank/real/new_cluster.h"
 
 namespace wavetank {
 namespace {
@@ -28,8 +31,10 @@ Duration span_of(std::chrono::nanoseconds time) {
 
 }  // namespace
 
-RealCluster::RealCluster(const LocalCluster& processes, const Setup& setup)
+RealCluster::RealCluster(LocalCluster& processes, const Setup& setup, Manner manner)
     : processes_(processes),
+      manner_(std::move(manner)),
+      machine_(setup.machine),
       election_timeout_(setup.options.election_timeout_min),
       harmful_(std::min(election_timeout_ / 3, kHarmfulDelay)) {}
 
@@ -69,7 +74,8 @@ void RealCluster::give_up(Problem problem) {
 
 void RealCluster::give_up_on(ServerId silent) {
     give_up({fmt::format("server {} runs, but has not answered for {}", silent.value(),
-                         to_string(kPatience))});
+                         to_string(patience())),
+             blames_servers()});
 }
 
 void RealCluster::mirror_links() {
@@ -96,7 +102,7 @@ void RealCluster::note_standstill(std::chrono::nanoseconds time) {
 }
 
 void RealCluster::note_start() {
-    has_starts_ = true;
+    has_starts_ = !manner_.endurance || world_->counts().events == 0;
     if (world_->counts().events > 0) last_request_ = world_->now();
 }
 
@@ -124,7 +130,7 @@ void RealCluster::await_statuses(const std::vector<ProcessServer*>& servers) {
         if (silent == nullptr) return;
         const WallTime now = steady_clock::now();
         if (tick <= now) tick = now + kCloseLook;
-        if (span_of(now - begun) >= kPatience) give_up_on(silent->node().id());
+        if (span_of(now - begun) >= patience()) give_up_on(silent->id());
     }
 }
 
@@ -186,6 +192,42 @@ void RealCluster::await_event(bool closely) {
     }
 }
 
+std::optional<Error> RealCluster::restore(const SavedState& backup) {
+    const Standstill standstill(*this);
+    if (auto problem = restore_all(processes_, machine_, backup)) return problem;
+    begin_cluster("all disks were lost, and a backup was restored");
+    return std::nullopt;
+}
+
+Result<RealServers::Recovery> RealCluster::recover_from(uint32_t position) {
+    const Standstill standstill(*this);
+    const ProcessServer& survivor = *servers_.at(position);
+    Result<SavedState> state = recover_one(processes_, machine_, survivor.id());
+    if (!state.ok()) return state.error();
+    const Instant complete_until = completeness_.until(survivor.node().id());
+    begin_cluster("all disks but one were lost, and that server was recovered");
+    return Recovery{std::move(state.value()), complete_until};
+}
+
+void RealCluster::begin_cluster(const std::string& words) {
+    completeness_ = Completeness(world_->now());
+    for (ProcessServer* server : servers_) server->enter_cluster();
+    if (manner_.tell) manner_.tell(words);
+}
+
+std::string RealCluster::judge_by_log(const History& history, Findings& findings) {
+    const std::optional<uint32_t> position = current_leader(*world_);
+    if (!position || servers_[*position]->is_new_leader()) {
+        return "no server is known to have all commands in its log";
+    }
+    const ProcessServer& leader = *servers_[*position];
+    const auto log = read_log(processes_.data_of(leader.id()), leader.facts().applied);
+    if (!log.ok()) return log.error().message;
+    wavetank::judge_by_log(machine_, log.value(), leader.machine_digest(), history.operations(),
+                           findings);
+    return "";
+}
+
 std::string RealCluster::standstill() const {
     if (longest_standstill_ < harmful_) return "";
     return "starting or stopping servers took " + rounded(longest_standstill_);
@@ -193,6 +235,7 @@ std::string RealCluster::standstill() const {
 
 std::string RealCluster::excuse() const {
     if (const auto lost = processes_.check_hosts(processes_.servers())) return lost->message;
+    if (manner_.endurance) return "";
     if (longest_.time >= harmful_) {
         return fmt::format("{}: {} was {} late", kMachineMayBeSlow, longest_.what,
                            rounded(longest_.time));

@@ -15,6 +15,7 @@
 
 #include "sim/real_servers.h"
 #include "sim/setup.h"
+#include "tools/wavetank/real/completeness.h"
 #include "tools/wavetank/real/process_server.h"
 #include "tools/wavetank/real/real_links.h"
 
@@ -22,31 +23,55 @@ namespace wavetank {
 
 class RealCluster final : public RealServers {
  public:
-    // For a process to start, end, stop or answer.
-    static constexpr Duration kPatience = seconds(20);
+    struct Manner {
+        // For a long run without exact steps, whose limits of time are far beyond any delay of a
+        // machine. Clients go on while a server starts, no delay excuses anything, and a server
+        // that ends or falls silent fails the run, whatever the reason.
+        bool endurance = false;
+        RealLinks::Ways links = {};
+        std::function<void(const std::string&)> tell = nullptr;  // of each new cluster
+    };
+    struct Counts {
+        uint64_t kills = 0;
+        uint64_t pauses = 0;
+        uint64_t cuts = 0;
+    };
 
-    // `processes` must outlive this object, and this object the run.
-    RealCluster(const LocalCluster& processes, const Setup& setup);
+    // `processes` must outlive this object, and this object the run. Servers may run already.
+    RealCluster(LocalCluster& processes, const Setup& setup, Manner manner);
 
     // RealServers
     std::unique_ptr<HostedServer> make(Node& node) override;
     void attach(World& world, Agenda& agenda) override;
     void await_event(bool closely) override;
     void refresh() override;
+    std::optional<Error> restore(const SavedState& backup) override;
+    Result<Recovery> recover_from(uint32_t position) override;
+    std::string judge_by_log(const History& history, Findings& findings) override;
     std::string excuse() const override;
     const std::optional<Problem>& problem() const override { return problem_; }
     // How the clock of the scenario was held up, if that may have mattered; otherwise empty.
     std::string standstill() const;
+    Counts counts() const { return {kills_, pauses_, links_.cuts_begun()}; }
 
     // --- For its servers ---
     asio::io_context& io() { return io_; }
     const LocalCluster& processes() const { return processes_; }
+    const ServerNumbers& numbers() const { return numbers_; }
+    // For a process to start, end, stop or answer.
+    Duration patience() const { return seconds(manner_.endurance ? 60 : 20); }
+    bool blames_servers() const { return manner_.endurance; }
     bool is_here() const { return !processes_.on_hosts(); }
     World& world() { return *world_; }
     // `what` becomes an event of the present real time.
     void as_event(std::function<void()> what) { agenda_->at(clock(), std::move(what)); }
     void mirror_links();
     void note_start();
+    void note_kill() { ++kills_; }
+    void note_pause() { ++pauses_; }
+    void note_status(const ServerStatus& status, Instant asked) {
+        completeness_.on_status(status, asked);
+    }
     // Waits until each server that starts has shown its status.
     void await_starts();
     // Waits until the server has seen the request that it has just got, so that a refusal is known.
@@ -81,14 +106,18 @@ class RealCluster final : public RealServers {
     void await_statuses(const std::vector<ProcessServer*>& servers);
     void look(bool closely);
     void note_standstill(std::chrono::nanoseconds time);
+    void begin_cluster(const std::string& words);
 
-    const LocalCluster& processes_;
+    LocalCluster& processes_;
+    const Manner manner_;
+    const MakeMachine machine_;
+    const ServerNumbers numbers_{processes_.servers()};
     const Duration election_timeout_;  // the shortest
     const Duration harmful_;           // as a delay
     asio::io_context io_{1};
     asio::steady_timer timer_{io_};
     std::optional<WallTime> armed_;
-    RealLinks links_{processes_};
+    RealLinks links_{processes_, numbers_, manner_.links};
     std::vector<ProcessServer*> servers_;
     World* world_ = nullptr;
     Agenda* agenda_ = nullptr;
@@ -105,6 +134,9 @@ class RealCluster final : public RealServers {
     Duration first_standstill_;
     std::deque<std::pair<Instant, Duration>> recent_;  // standstills
     Duration longest_standstill_;
+    Completeness completeness_;
+    uint64_t kills_ = 0;
+    uint64_t pauses_ = 0;
     std::optional<Problem> problem_;
 };
 

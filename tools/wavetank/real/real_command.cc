@@ -49,11 +49,6 @@ Result<int> run_real(const Program& program, const Arguments& arguments) {
                               "digests", "coverage", "merge"}) {
         if (auto error = exclusive(arguments, "real", other)) return *error;
     }
-    if (!program.examples.empty()) {
-        return Error{
-            "--real is only for the key-value store of `wavetank`; `torture` tests an application "
-            "on real servers"};
-    }
     Duration timeout = kRunTimeout;
     if (auto error = read_option(arguments, "timeout", &timeout)) return *error;
     RealEngine::Places places;
@@ -67,7 +62,7 @@ Result<int> run_real(const Program& program, const Arguments& arguments) {
     places.work = work.value();
     places.kept = arguments.text("out").empty() ? places.work + "/" + kKeptFolder
                                                 : arguments.text("out") + "/real";
-    const RealEngine engine(places, timeout, !arguments.has("no-conformance"));
+    const RealEngine engine(program.machine, places, timeout, !arguments.has("no-conformance"));
     Program real = program;
     real.engine = &engine;
     Arguments all = arguments;

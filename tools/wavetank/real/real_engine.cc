@@ -49,7 +49,8 @@ void add_replay(const RunRecord& replay, const std::vector<KnownFailure>& known,
 }
 
 void judge_recordings(const std::string& folder, const Setup& setup, RunRecord* record) {
-    const Result<RecordedEngine> engine = RecordedEngine::open({folder}, {.build = build_info()});
+    const Result<RecordedEngine> engine =
+        RecordedEngine::open({folder}, {.build = build_info(), .machine = setup.machine});
     if (!engine.ok()) return add_unknown(engine.error().message, record);
     const OneRun run = engine.value().the_run();
     const RunRecord replay = run.engine.run(run.setup, run.seed, {}, {}).record;
@@ -68,8 +69,9 @@ SystemSetup real_system(const std::vector<std::string>& hosts) {
 
 }  // namespace
 
-RealEngine::RealEngine(const Places& places, Duration timeout, bool conformance)
-    : SimulationEngine(make_machine<KvMachine>, real_system(places.hosts), conformance),
+RealEngine::RealEngine(MakeMachine machine, const Places& places, Duration timeout,
+                       bool conformance)
+    : SimulationEngine(machine, real_system(places.hosts), conformance),
       places_(places),
       timeout_(timeout) {}
 
@@ -101,7 +103,7 @@ StoppedRun RealEngine::run(const Setup& setup, uint64_t seed, const RunOptions& 
         return out;
     }
     {
-        RealCluster servers(processes.value()->cluster(), setup);
+        RealCluster servers(processes.value()->cluster(), setup, {});
         RunOptions with_servers = options;
         with_servers.real = &servers;
         out = SimulationEngine::run(setup, seed, with_servers, stop);

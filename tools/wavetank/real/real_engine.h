@@ -17,7 +17,7 @@ class RealEngine final : public SimulationEngine {
         std::string kept;                // see Engine::real_runs
     };
     // No scenario may plan more time than `timeout`.
-    RealEngine(const Places& places, Duration timeout, bool conformance);
+    RealEngine(MakeMachine machine, const Places& places, Duration timeout, bool conformance);
 
     std::string real_runs() const override { return places_.kept; }
     Result<Setup> parse(std::string_view text, const std::string& file) const override;

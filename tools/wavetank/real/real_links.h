@@ -3,26 +3,43 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <utility>
 
 #include "sim/network/network.h"
 #include "tools/wavetank/cluster/local_cluster.h"
+#include "tools/wavetank/real/server_numbers.h"
 
 namespace wavetank {
 
 class RealLinks {
  public:
-    // `cluster` must outlive this object, and its relay must run.
-    explicit RealLinks(const LocalCluster& cluster) : cluster_(cluster) {}
+    struct Ways {
+        // Instead of the relay: cuts exactly these links. Then there are no delays.
+        std::function<std::optional<Error>(const Cuts&)> cut_exactly = nullptr;
+        // Every third partition resets the connections, instead of losing their bytes.
+        bool resets = false;
+    };
+    // Both references must outlive this object. Without `cut_exactly` the relay must run.
+    RealLinks(const LocalCluster& cluster, const ServerNumbers& numbers, Ways ways)
+        : cluster_(cluster), numbers_(numbers), ways_(std::move(ways)) {}
 
-    // Tells the relay what has changed since the last call.
+    // Passes on what has changed since the last call.
     std::optional<Error> mirror(const Network& network);
+    // How often links were cut or clogged that had worked.
+    uint64_t cuts_begun() const { return cuts_begun_; }
 
  private:
+    Cut way_to_cut(const Link& link) const;
+
     const LocalCluster& cluster_;
+    const ServerNumbers& numbers_;
+    const Ways ways_;
     std::optional<uint64_t> version_;  // of the network
     Cuts cuts_;
     Delays delays_;
+    uint64_t cuts_begun_ = 0;
 };
 
 }  // namespace wavetank

@@ -76,6 +76,18 @@ std::vector<SettingNeed> nemesis_needs(const NemesisSetup& nemesis) {
     return needs;
 }
 
+constexpr const char* kWholeLog =
+    "snapshots of an application, whose replies are judged by the whole log";
+
+std::vector<SettingNeed> application_needs(const Setup& setup) {
+    return {{!setup.system.hosts.empty(), "", "the log of an application from another host"},
+            {setup.options.snapshot_entries > 0, "options.snapshot_entries", kWholeLog},
+            {setup.options.snapshot_bytes > 0, "options.snapshot_bytes", kWholeLog},
+            {setup.nemesis && setup.nemesis->snapshot > 0, "nemesis.snapshot", kWholeLog},
+            {!setup.liveness.owed, "liveness.owed",
+             "the log of an application without a recovery of the cluster"}};
+}
+
 std::vector<SettingNeed> setting_needs(const Setup& setup) {
     const DiskQuality usual;
     const DiskQuality& disk = setup.disk;
@@ -104,6 +116,7 @@ std::vector<SettingNeed> setting_needs(const Setup& setup) {
     const auto add = [&needs](const std::vector<SettingNeed>& more) {
         needs.insert(needs.end(), more.begin(), more.end());
     };
+    if (setup.judged_by_log) add(application_needs(setup));
     add(link_needs(setup.network, "network"));
     for (const LinkSetup& link : setup.links) add(link_needs(link.quality, "link"));
     if (setup.nemesis) add(nemesis_needs(*setup.nemesis));
@@ -140,13 +153,15 @@ std::string action_need(const Action& action, const Setup& setup) {
                              !setup.witnesses.empty();
         return has_any ? "membership changes with witnesses" : "";
     }
+    const bool needs_backups = is_one_of<MakeBackup, RestoreBackup, Recover>(action);
+    if (setup.judged_by_log && (needs_backups || is_one_of<TakeSnapshot>(action))) return kWholeLog;
+    if (needs_backups) return setup.system.hosts.empty() ? "" : "a new cluster on other hosts";
     if (is_one_of<Crash, Pause, Resume, Partition, HealNetwork, TransferLeadership, TakeSnapshot,
-                  Invoke, RunClients, Mark, Expect, MeasureTime, Choose, Always>(action)) {
+                  Invoke, RunClients, RunNemesis, Mark, Expect, MeasureTime, Choose, Always>(
+            action)) {
         return "";
     }
-    if (is_one_of<ChangeClock>(action)) return "a simulated clock";
-    return is_one_of<MakeBackup, RestoreBackup, Recover>(action) ? "a new cluster from a backup"
-                                                                 : "a simulated disk";
+    return is_one_of<ChangeClock>(action) ? "a simulated clock" : "a simulated disk";
 }
 
 std::string step_need(const Step& step, const Setup& setup) {

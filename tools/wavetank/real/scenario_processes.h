@@ -23,7 +23,7 @@ class ScenarioProcesses {
     ScenarioProcesses(const ScenarioProcesses&) = delete;
     ScenarioProcesses& operator=(const ScenarioProcesses&) = delete;
 
-    const LocalCluster& cluster() const { return cluster_.value(); }
+    LocalCluster& cluster() { return cluster_.value(); }
     // Ends the servers, and moves their logs and recordings to this folder.
     std::optional<Error> end_and_keep(const std::string& folder);
 

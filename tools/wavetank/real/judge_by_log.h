@@ -14,22 +14,17 @@
 #include "core/application/machine.h"
 #include "core/base/result.h"
 #include "core/raft/entry.h"
+#include "sim/observe/findings.h"
 #include "sim/record/history.h"
-#include "sim/record/run_record.h"
 
 namespace wavetank {
-
-struct TortureVerdict {
-    Verdict verdict = Verdict::Unknown;
-    std::string words;
-};
 
 // The entries 1 to `upto` of a server, which may be running. `data` is its folder. An error if some
 // are missing, because a snapshot has replaced them.
 Result<std::vector<Entry>> read_log(const std::string& data, LogIndex upto);
 
-// `digest` is that of all servers after these entries.
-TortureVerdict judge_by_log(MakeMachine machine, const std::vector<Entry>& log, uint64_t digest,
-                            const std::vector<Operation>& history);
+// `digest` is that of the server after these entries.
+void judge_by_log(MakeMachine machine, const std::vector<Entry>& log, uint64_t digest,
+                  const std::vector<Operation>& history, Findings& findings);
 
 }  // namespace wavetank

@@ -1,5 +1,5 @@
 // Applies the log as a server does, and compares.
-#include "tools/wavetank/load/torture_log.h"
+#include "tools/wavetank/real/judge_by_log.h"
 
 #include <fmt/format.h>
 
@@ -10,6 +10,7 @@
 #include "core/server/session_command.h"
 #include "core/storage/inspection.h"
 #include "sim/check/clients/replies.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -32,12 +33,6 @@ std::string lost_or_doubled(const Executions& executions, const std::vector<Oper
     return "";
 }
 
-std::string words_of(const Finding& finding) {
-    std::string words = finding.message;
-    for (const Fact& fact : finding.facts) words += fmt::format("\n  {} {}", fact.who, fact.what);
-    return words;
-}
-
 }  // namespace
 
 Result<std::vector<Entry>> read_log(const std::string& data, LogIndex upto) {
@@ -56,8 +51,8 @@ Result<std::vector<Entry>> read_log(const std::string& data, LogIndex upto) {
                     data, found.value().first.value())};
 }
 
-TortureVerdict judge_by_log(MakeMachine machine, const std::vector<Entry>& log, uint64_t digest,
-                            const std::vector<Operation>& history) {
+void judge_by_log(MakeMachine machine, const std::vector<Entry>& log, uint64_t digest,
+                  const std::vector<Operation>& history, Findings& findings) {
     ReplicatedState state(machine());
     Replies replies;
     Executions executions;
@@ -74,19 +69,14 @@ TortureVerdict judge_by_log(MakeMachine machine, const std::vector<Entry>& log, 
         ++executions[{command->session, command->sequence}];
     }
     if (state.digest() != digest) {
-        return {Verdict::Fail,
-                "the servers have another state than the application alone, after "
-                "the same commands"};
+        return findings.report(
+            "equality",
+            "the servers have another state than the application alone, after the same commands");
     }
     if (const std::string wrong = lost_or_doubled(executions, history); !wrong.empty()) {
-        return {Verdict::Fail, wrong};
+        return findings.report(kExactlyOnce, wrong);
     }
-    Findings findings;
     replies.judge(machine(), history, findings);
-    if (!findings.empty()) return {Verdict::Fail, words_of(findings.kept().front())};
-    return {Verdict::Pass,
-            "each acknowledged command was carried out once, all replies fit the order of the log, "
-            "and all servers are equal"};
 }
 
 }  // namespace wavetank

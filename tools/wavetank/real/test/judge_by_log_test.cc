@@ -1,5 +1,5 @@
 // The judgement by the log: what fits passes; lost, doubled and wrong replies are found.
-#include "tools/wavetank/load/torture_log.h"
+#include "tools/wavetank/real/judge_by_log.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -40,9 +40,10 @@ class TortureLogTest : public testing::Test {
         ReplicatedState state(make_machine<Counter>());
         LogIndex index;
         for (const Entry& entry : log_) state.apply(index = index.next(), entry);
-        const TortureVerdict verdict = judge_by_log(
-            make_machine<Counter>, log_, state.digest() + wrong_digest_, history_.operations());
-        return verdict.verdict == Verdict::Pass ? "" : verdict.words;
+        Findings findings;
+        judge_by_log(make_machine<Counter>, log_, state.digest() + wrong_digest_,
+                     history_.operations(), findings);
+        return findings.empty() ? "" : findings.kept().front().message;
     }
 
     std::vector<Entry> log_;
