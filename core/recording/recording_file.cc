@@ -21,6 +21,8 @@ namespace {
 
 constexpr mode_t kOnlyOwner = 0600;
 constexpr uint64_t kBytesBetweenLooks = 4 << 20;
+constexpr uint64_t kReservedAtOnce = 2 << 20;
+static_assert(kRecordingBlockBytesMax * 2 < RecordingTail::kBytes);
 
 // It has the id as u64, and then the path.
 std::string note_in(const std::string& data) {
@@ -47,6 +49,15 @@ uint64_t size_or_zero(const std::filesystem::path& path) {
     std::error_code error;
     const uint64_t size = std::filesystem::file_size(path, error);
     return error ? 0 : size;
+}
+
+// Also the space that is set aside.
+uint64_t space_of(const std::filesystem::path& path) {
+    constexpr uint64_t kBytesOfBlock = 512;
+    const uint64_t size = size_or_zero(path);
+    struct stat file = {};
+    if (size < kReservedAtOnce || ::stat(path.c_str(), &file) != 0) return size;
+    return std::max(size, static_cast<uint64_t>(file.st_blocks) * kBytesOfBlock);
 }
 
 }  // namespace
@@ -93,7 +104,7 @@ void RecordingFile::create() {
          file.increment(error)) {
         const uint64_t its = number_of_recording(file->path().filename().string());
         if (its != 0) {
-            others_bytes_ += size_or_zero(file->path()) +
+            others_bytes_ += space_of(file->path()) +
                              size_or_zero(RecordingTail::path_beside(file->path().string()));
         }
         number = std::max(number, its);
@@ -148,7 +159,17 @@ bool RecordingFile::fits() const {
     return others_bytes_ + size_ + of_tail + used_ + RecordingHead::kBytes <= setup_.bytes_max;
 }
 
+// Writing into space that is set aside takes half the time. A crash leaves the rest of it unused.
+void RecordingFile::reserve(uint64_t end) noexcept {
+    if (end <= reserved_ || size_ < kReservedAtOnce) return;
+    if (others_bytes_ + RecordingTail::kBytes + end + kReservedAtOnce > setup_.bytes_max) return;
+    reserved_ = end + kReservedAtOnce;
+    ::fallocate(file_, FALLOC_FL_KEEP_SIZE, static_cast<off_t>(size_),
+                static_cast<off_t>(reserved_ - size_));
+}
+
 bool RecordingFile::append(std::string_view blocks) noexcept {
+    reserve(size_ + blocks.size());
     if (!write_at(file_, blocks, size_)) return false;
     size_ += blocks.size();
     return true;
@@ -168,12 +189,7 @@ bool RecordingFile::write_block() noexcept {
     std::ranges::copy(packed(size, static_cast<uint16_t>(~size), crc32c(content)), block_.begin());
     if (!tail_) return append(block);
     if (tail_->add(block)) return !tail_->lost();
-    if (!append_tail()) return false;
-    // A copy of a large block would cost more than its own system call.
-    if (block.size() < RecordingTail::kBytes / 4) return tail_->add(block);
-    if (!append(block)) return false;
-    tail_->clear(size_);
-    return true;
+    return append_tail() && tail_->add(block);
 }
 
 void RecordingFile::flush() {
@@ -208,6 +224,7 @@ void RecordingFile::close(RecordingEnd end) {
     head_.end = append_tail() ? end : RecordingEnd::Failed;
     head_.final_bytes = size_;
     write_at(file_, encode(head_), 0);
+    if (reserved_ > size_) static_cast<void>(::ftruncate(file_, static_cast<off_t>(size_)) == 0);
     ::close(std::exchange(file_, -1));
     tail_.reset();
 }

@@ -87,6 +87,7 @@ class RecordingFile {
     bool leaves_room_for_data();
     bool fits() const;
     bool write_block() noexcept;
+    void reserve(uint64_t end) noexcept;
     bool append(std::string_view blocks) noexcept;
     bool append_tail() noexcept;
     void close(RecordingEnd end);
@@ -97,6 +98,7 @@ class RecordingFile {
     RecordingHead head_;
     uint64_t others_bytes_ = 0;  // of the other files in the folder
     uint64_t size_ = 0;
+    uint64_t reserved_ = 0;                // the file system has set space aside up to here
     std::unique_ptr<RecordingTail> tail_;  // without it, each block is written at once
     bool shares_disk_ = false;
     uint64_t next_look_ = 0;  // the size at which the free space is looked at again

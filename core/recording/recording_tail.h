@@ -17,7 +17,7 @@ namespace wavetank {
 
 class RecordingTail {
  public:
-    static constexpr std::size_t kBytes = 64 << 10;
+    static constexpr std::size_t kBytes = 256 << 10;
     static std::string path_beside(const std::string& recording) { return recording + ".tail"; }
 
     // Null if the system does not allow it. The first block belongs at `place`.
