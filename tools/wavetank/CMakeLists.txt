@@ -14,6 +14,17 @@ add_executable(wavetank main.cc)
 target_link_libraries(wavetank PRIVATE wavetank_tools_wavetank)
 add_executable(wavetank_simulator simulator_main.cc)
 target_link_libraries(wavetank_simulator PRIVATE wavetank_tools_wavetank_simulate)
+if(wavetank_IS_TOP_LEVEL)
+    # It takes single files of their layer, so that the layers of other commands need not be built.
+    add_executable(wavetank_first first_main.cc simulate/kept_failures.cc simulate/progress_line.cc
+                   simulate/report_files.cc simulate/run_command.cc simulate/run_request.cc
+                   simulate/run_session.cc simulate/runner_options.cc simulate/selection_options.cc)
+    target_link_libraries(wavetank_first PRIVATE wavetank_scenarios_run wavetank_tools_wavetank_base)
+    target_compile_options(wavetank_first PRIVATE -O0)
+    set_target_properties(wavetank_first PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
+                          RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+    add_test(NAME first_verdict COMMAND wavetank_first run ${PROJECT_SOURCE_DIR}/scenarios/library/elections --seed 1)
+endif()
 add_executable(wavetank_server server_main.cc)
 target_link_libraries(wavetank_server PRIVATE wavetank_tools_wavetank_cluster)
 # Not in a library: an application chooses its own allocator.
