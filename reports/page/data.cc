@@ -12,6 +12,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
+#include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
 #include "sim/explain/shown_steps.h"
@@ -249,7 +250,7 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
     json data = {
         {"scenario", printable(record.scenario)},
         {"story", printable(session.story)},
-        {"seed", std::to_string(record.seed)},
+        {"seed", is_recorded(entry) ? "" : std::to_string(record.seed)},
         {"verdict", name_of(record.verdict)},
         {"events", record.events},
         {"replay", replay_command_line(session, entry)},

@@ -95,20 +95,38 @@ class Finder {
     std::map<uint64_t, Seen> seen_;              // by id
     std::map<uint64_t, Duration> first_clocks_;  // by boot: RecordedStart::clock_ahead
     std::vector<std::string> unusable_;
+    std::vector<std::string> too_deep_;
 };
+
+// The first of these folders that has a recording.
+std::optional<std::string> first_with_recording(const std::set<std::string>& folders) {
+    for (const std::string& folder : folders) {
+        const Result<Listing> listing = listing_of(folder);
+        if (listing.ok() && !listing.value().files.empty()) return folder;
+    }
+    return std::nullopt;
+}
 
 std::optional<Error> Finder::add_folder(const std::string& folder) {
     const Result<Listing> listing = listing_of(folder);
     if (!listing.ok()) return listing.error();
     if (!listing.value().files.empty()) return add_files(listing.value());
     bool any = false;
+    std::optional<std::string> deeper;
     for (const std::string& inner : listing.value().folders) {
         const Result<Listing> inside = listing_of(inner);
         if (!inside.ok()) return inside.error();
         any |= !inside.value().files.empty();
         if (auto error = add_files(inside.value())) return error;
+        if (!deeper) deeper = first_with_recording(inside.value().folders);
     }
+    if (any && deeper) too_deep_.push_back(*deeper);
     if (any) return std::nullopt;
+    if (deeper) {
+        return Error{
+            fmt::format("'{}' has recordings only in deeper folders; give one, such as '{}'",
+                        folder, fs::path(*deeper).parent_path().string())};
+    }
     return Error{fmt::format("'{}' has no recording; 'serve --record DIR' makes one", folder)};
 }
 
@@ -197,7 +215,7 @@ ServerRecordings Finder::take_server(ServerId id,
 }
 
 Result<Recordings> Finder::take(const std::string& application) {
-    Recordings all{.clusters = {}, .unusable = unusable_};
+    Recordings all{.clusters = {}, .unusable = unusable_, .too_deep = too_deep_};
     for (auto& [key, folders] : found_) {
         if (all.clusters.empty() || all.clusters.back().number != key.first) {
             all.clusters.push_back({key.first, {}});

@@ -54,6 +54,7 @@ struct Recordings {
     std::vector<ClusterRecordings> clusters;
     // For each file that cannot be replayed although its server ran: a sentence that says so.
     std::vector<std::string> unusable;
+    std::vector<std::string> too_deep;  // folders with recordings that were not read
 
     std::vector<ServerId> servers() const;  // of all clusters; sorted
 };

@@ -53,6 +53,7 @@ class Replay::Impl {
     std::set<std::string> made_;  // the checks that the oracles of some cluster have made
     std::set<ServerId> missing_;
     bool has_past_ = false;
+    bool is_mixed_ = false;
 };
 
 Replay::Impl::Impl(const Recordings& recordings, Setup setup)
@@ -87,6 +88,7 @@ void Replay::Impl::begin_cluster() {
 
 void Replay::Impl::end_cluster() {
     if (over() && !has_found()) cluster_->judge().finish();
+    is_mixed_ |= cluster_->judge().has_left_all();
     Checks checks;
     cluster_->judge().list_checks(checks);
     for (Check& check : checks.take()) {
@@ -164,7 +166,7 @@ std::vector<Check> Replay::Impl::all_checks() {
     const bool complete = gaps_.empty() && recordings_.unusable.empty();
     Checks checks;
     checks.made(kCheckOfTurns);
-    if (!complete) checks.made(kCheckWithoutCauses);
+    if (!complete) checks.made_if(!is_mixed_, kCheckWithoutCauses, "these are not of one run");
     const auto list = [&](std::string_view what, std::string_view because) {
         if (!complete) return checks.skipped(what, kIncomplete);
         checks.made_if(made_.contains(std::string(what)), what, because);
@@ -178,6 +180,8 @@ std::vector<Check> Replay::Impl::all_checks() {
     }
     for (const ServerId id : missing_)
         checks.skipped(phrase("server {}", id), "it has no recording");
+    for (const std::string& folder : recordings_.too_deep)
+        checks.skipped("the recording in " + folder, "only the folders in a given one are read");
     checks.skipped(kChecksOfConformance, "real servers may be late");
     checks.skipped(kCheckOfHistory, "clients are not recorded");
     return checks.take();

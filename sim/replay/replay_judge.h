@@ -26,6 +26,7 @@ class ReplayJudge final : public Observer {
     void leave(ServerId server);
     // For what is not one cluster any more.
     void leave_all();
+    bool has_left_all() const { return left_all_; }
     // The server is about to end.
     void compare_log(ServerId server, const Log& log);
     // Requires that there was no finding.

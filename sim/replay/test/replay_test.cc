@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 
 #include <csignal>
 
@@ -50,6 +51,13 @@ class ReplayTest : public testing::Test, protected RecordedCluster {
         std::string verdict = name_of(record.verdict);
         if (record.findings.empty()) return verdict;
         return verdict + ", " + record.findings[0].oracle + ": " + record.findings[0].message;
+    }
+    static std::string not_checked(const RunRecord& record) {
+        std::string all;
+        for (const Check& check : record.checks) {
+            if (!check.missing_because.empty()) all += check.what + "\n";
+        }
+        return all;
     }
     static testing::Matcher<std::string> is_unknown(const std::string& why) {
         return testing::AllOf(testing::StartsWith("unknown"), HasSubstr(why));
@@ -178,7 +186,21 @@ TEST_F(ReplayTest, RecordingsOfTwoRunsAreUnknown) {
     stop_all();
     std::filesystem::remove_all(host(1).folder());
     std::filesystem::rename(other.host(1).folder(), host(1).folder());
-    EXPECT_THAT(said(replay()), is_unknown("is of another run"));
+    const RunRecord record = replay();
+    EXPECT_THAT(said(record), is_unknown("is of another run"));
+    EXPECT_THAT(not_checked(record), HasSubstr("one leader in a term"));
+}
+
+TEST_F(ReplayTest, RecordingsInDeeperFoldersAreNamed) {
+    start_all({});
+    run(60);
+    stop_all();
+    std::filesystem::create_directories(folder() + "/old/run");
+    std::filesystem::copy(host(1).folder(), folder() + "/old/1");
+    EXPECT_THAT(not_checked(replay()), HasSubstr("/old/1"));
+    std::filesystem::create_directories(folder() + "/old/run/all");
+    std::filesystem::rename(folder() + "/old/1", folder() + "/old/run/all/1");
+    EXPECT_THAT(find({folder() + "/old/run"}).error().message, HasSubstr("/old/run/all'"));
 }
 
 TEST_F(ReplayTest, AnOlderCopyDoesNotHideTheRecording) {
@@ -231,6 +253,27 @@ TEST_F(ReplayTest, TheLimitEndsTheRecordingOnly) {
     EXPECT_LE(bytes, 4096U);
     EXPECT_THAT(host(1).log, HasSubstr("reached its limit"));
     EXPECT_THAT(said(replay()), is_unknown("limit of size"));
+}
+
+TEST_F(ReplayTest, ALongRecordingLeavesNoUnusedSpace) {
+    const std::string path = folder() + "/long";
+    std::filesystem::create_directories(path);
+    const std::string piece(1000, 'x');
+    {
+        RecordingFile file({.folder = path,
+                            .data = path,
+                            .bytes_max = 1 << 30,
+                            .id = 1,
+                            .log = [](const std::string&) {}});
+        for (int i = 0; i < 3000; ++i) {
+            file.bytes(piece);
+            file.flush();
+        }
+    }
+    struct stat made = {};
+    ASSERT_EQ(::stat((path + "/" + name_of_recording(1)).c_str(), &made), 0);
+    EXPECT_EQ(made.st_size, RecordingHead::kBytes + 3000 * (1000 + kRecordingBlockHeadBytes));
+    EXPECT_LT(made.st_blocks * 512, made.st_size + 500'000);
 }
 
 TEST_F(ReplayTest, AFailedWriteEndsTheRecordingOnly) {
