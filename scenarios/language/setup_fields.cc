@@ -188,10 +188,6 @@ void list_fields(const Fields& f, const WorkloadSetup&) {
                         appends_in_a_row_max, request_timeout, operation_timeout, backoff,
                         keep_alive, repeats, watches, may_be_unanswered)
 }
-inline void check_fields(const Block& block, WorkloadSetup* workload) {
-    if (workload->new_keys_every == Duration() || workload->commands.empty()) return;
-    block.error("new_keys_every", "new_keys_every does not work with command; leave one out");
-}
 
 // --- Random faults ---
 

@@ -88,10 +88,10 @@ Result<Setup> SimulationEngine::parse(std::string_view text, const std::string& 
 std::string SimulationEngine::need_of(const Setup& setup) const {
     if (!system_.empty()) return needs_own_core(setup);
     if (std::string need = needs_for_single_servers(setup); !need.empty()) return need;
-    if (examples_.empty() || setup.workload.commands != examples_) return "";
-    if (setup.workload.new_keys_every > Duration()) {
+    if (!examples_.empty() && setup.workload.new_keys_every > Duration()) {
         return "the key-value store, because of clients.new_keys_every";
     }
+    if (examples_.empty() || setup.workload.commands != examples_) return "";
     if (setup.workload.value_bytes > 0 || limits(setup, Metric::Bytes)) {
         return "the key-value store, because it depends on the sizes of the values";
     }

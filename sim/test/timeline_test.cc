@@ -265,5 +265,26 @@ TEST(Questions, EveryMetricHasItsOwnName) {
     for (const MetricFacts& metric : kMetrics) EXPECT_TRUE(names.insert(metric.name).second);
 }
 
+TEST_F(TimelineTest, TheNemesisRestsAndGoesOn) {
+    setup_.nemesis = NemesisSetup{.interval = {.base = milliseconds(100)},
+                                  .duration = {.base = seconds(100)},
+                                  .crash = 1,
+                                  .active_max = 100};
+    const RunRecord record =
+        run({{.after = seconds(5), .action = leaders(0, 0)},
+             {.action = RunNemesis{false}},
+             {.when = leaders(1, 1), .within = seconds(2)},
+             {.action = Always{.holds = leaders(1, 1), .until = "again"}},
+             {.after = seconds(5), .action = RunNemesis{true}, .label = "again"},
+             {.when = leaders(0, 0), .within = seconds(5)}});
+    EXPECT_EQ(record.verdict, Verdict::Pass)
+        << (record.findings.empty() ? "" : record.findings[0].message);
+}
+
+TEST_F(TimelineTest, WithoutANemesisNothingRests) {
+    EXPECT_EQ(run({{.action = RunNemesis{false}}, {.action = anything()}}).verdict, Verdict::Pass);
+    EXPECT_EQ(questioned_.at.size(), 1U);
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -160,12 +160,13 @@ Instant Client::next_due() {
 }
 
 Call Client::draw() {
-    if (text_) return text_->next();
     const WorkloadSetup& setup = owner_.setup_;
-    if (setup.new_keys_every == Duration()) return generator_.next_call();
-    generator_.use_keys(setup.first_keys +
-                        static_cast<uint64_t>(now().nanos / setup.new_keys_every.nanos));
-    Call call = generator_.next_call();
+    const auto next = [this] { return text_ ? text_->next() : generator_.next_call(); };
+    if (setup.new_keys_every == Duration() || (text_ && !setup.for_key_value)) return next();
+    const uint64_t set =
+        setup.first_keys + static_cast<uint64_t>(now().nanos / setup.new_keys_every.nanos);
+    text_ ? text_->use_keys(set) : generator_.use_keys(set);
+    Call call = next();
     const std::string key = decode_kv_command(call.body).value().key;
     owner_.unread_.insert(call_of({.function = KvFunction::Get, .key = key}).body);
     return call;

@@ -160,7 +160,7 @@ Call TextGenerator::fill(const CommandTemplate& from) {
                                     value_bytes_);
                 break;
             case Placeholder::Key:
-                call.body += "k" + std::to_string(below(bits(), keys_));
+                call.body += name_of_key(key_set_, below(bits(), keys_));
                 break;
             case Placeholder::Client:
                 call.body += std::to_string(client_ + 1);

@@ -69,6 +69,7 @@ class TextGenerator {
     Call next() { return encoded(fill(draw(all_))); }
     // Never a query, unless there are only queries.
     Call next_command() { return encoded(fill(draw(commands_))); }
+    void use_keys(uint64_t set) { key_set_ = set; }
     // The last reply to this client.
     void heard(std::string_view reply);
 
@@ -94,6 +95,7 @@ class TextGenerator {
     Urn commands_;
     uint64_t ordinal_ = 0;
     uint64_t unique_ = 0;
+    uint64_t key_set_ = 0;
     std::string reply_ = "0";
 };
 

@@ -154,6 +154,7 @@ clients {
     command: ["2 put {key} {unique}", "1 ?size"]
     mix { get: 1 put: 2 append: 3 cas: 4 erase: 5 }
     keys: 6
+    new_keys_every: "7s"
     values: SMALL
     small_values: 7
     value_bytes: 8
@@ -244,6 +245,8 @@ step { always { holds { key { name: "x" exists: false target { all: true } } } u
 step { always { holds { key { name: "x" exists: true } } also_in_recovery: true } }
 step { label: "quiet" stop_clients {} }
 step { start_clients {} }
+step { stop_nemesis {} }
+step { start_nemesis {} }
 step { after: "1s" wait {} }
 step { when { no_leader: true } }
 step { expect { one_leader: true } }

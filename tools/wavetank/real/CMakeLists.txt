@@ -10,6 +10,6 @@ wavetank_layer(NAME tools/wavetank/real
 
 if(wavetank_IS_TOP_LEVEL)
     add_test(NAME real_runs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/real_runs.sh $<TARGET_FILE:wavetank>
-             ${PROJECT_SOURCE_DIR}/scenarios/library)
+             ${PROJECT_SOURCE_DIR}/scenarios/library $<TARGET_FILE:stack>)
     set_tests_properties(real_runs PROPERTIES TIMEOUT 600)
 endif()

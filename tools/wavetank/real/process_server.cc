@@ -155,11 +155,11 @@ void ProcessServer::look_at_process() {
                                                  WEXITED | WNOHANG | WNOWAIT) == 0;
     if (is_child ? end.si_pid == 0 : !process.gone()) return;
     const bool by_signal = is_child && end.si_code != CLD_EXITED;
-    const std::string how = by_signal ? fmt::format("was ended by signal {} ({})", end.si_status,
-                                                    ::strsignal(end.si_status))
-                                      : "has ended by itself";
-    cluster_.give_up({fmt::format("server {} {}; the end of its log:\n{}", id_.value(), how,
-                                  process.end_of_log()),
+    const std::string how =
+        by_signal ? fmt::format(", by signal {} ({})", end.si_status, ::strsignal(end.si_status))
+                  : "";
+    cluster_.give_up({fmt::format("server {} has ended by itself{}; the end of its log:\n{}",
+                                  id_.value(), how, process.end_of_log()),
                       cluster_.blames_servers() || (by_signal && is_bug_signal(end.si_status))});
 }
 

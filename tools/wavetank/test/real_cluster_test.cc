@@ -261,11 +261,25 @@ TEST_F(RealClusterTest, TortureEndsWithAVerdict) {
     EXPECT_THAT(ended.out, HasSubstr("no acknowledged write is lost, and all servers are equal"));
     EXPECT_THAT(ended.out, testing::ContainsRegex("[1-9][0-9]* (kills|pauses|cuts)"));
     EXPECT_THAT(cluster("status").out, testing::ContainsRegex("\nrelay +not running"));
+    EXPECT_EQ(wavetank("run " + folder_ + "/torture.textproto --seed 1").code, 0);
+}
+
+TEST_F(RealClusterTest, TortureTakesOverAClusterWithItsIdsAndKeys) {
+    write("cluster.textproto",
+          std::regex_replace(read("cluster.textproto"), std::regex("id: ([123])"), "id: $010"));
+    start("--cuttable");
+    for (int run = 0; run < 2; ++run) {
+        const Ended ended = wavetank("torture --seconds 2 --dir " + folder_);
+        EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+        EXPECT_THAT(ended.err, HasSubstr("numbers the servers from 1"));
+    }
+    EXPECT_THAT(read("torture.textproto"), HasSubstr("voters: [2, 3, 4]"));
 }
 
 TEST_F(RealClusterTest, TortureWithDisastersAndSkewedClocks) {
     const std::string file = read("cluster.textproto");
-    write("cluster.textproto", file.substr(0, file.rfind("servers")));
+    write("cluster.textproto",
+          std::regex_replace(file.substr(0, file.rfind("servers")), std::regex("id: 3"), "id: 7"));
     const std::string torture = "torture --seconds 3 --disasters --skew-clocks --dir " + folder_;
     const Ended ended = wavetank(torture);
     EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
@@ -287,7 +301,8 @@ TEST_F(RealClusterTest, AServerThatEndsByItselfFailsTheTorture) {
         std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
     EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 1);
-    EXPECT_THAT(read("torture.log"), HasSubstr("server 1 has ended by itself; the end of its log"));
+    EXPECT_THAT(read("torture.log"), HasSubstr("server 1 has ended by itself"));
+    EXPECT_THAT(read("torture.log"), HasSubstr("the end of its log"));
 }
 
 TEST_F(RealClusterTest, AnInterruptedTortureEndsWhatItHasStarted) {

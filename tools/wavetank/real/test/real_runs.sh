@@ -1,9 +1,9 @@
 #!/bin/bash
-# real_runs.sh WAVETANK LIBRARY: `run --real` as a user calls it.
+# real_runs.sh WAVETANK LIBRARY STACK: `run --real` as a user calls it.
 # A busy machine may make a run UNKNOWN. So a run that must pass or fail may instead name that
 # reason, and the script says so; the opposite verdict is always wrong.
 set -euo pipefail
-program=$1 library=$2
+program=$1 library=$2 stack=$3
 folder=$(mktemp -d)
 trap 'jobs -p | xargs -r kill; rm -rf "$folder"' EXIT
 cd "$folder"
@@ -130,6 +130,27 @@ verdicts() {
     says 'between two looks'
 }
 
+# The survivor has entries that were never committed, and lacks some that were.
+new_clusters() {
+    scenario doomed 'clients { count: 4 keys: 3 new_keys_every: "1s" operation_timeout: "500ms" }' \
+        'step { when { operations_ok: 20 } backup {} }' 'step { after: "200ms" restore_backup {} }' \
+        'step { mark {} }' \
+        'step { when { operations_ok: 20 since_mark: true }' \
+        '       partition { shape: ISOLATE target { leader: true name: "old" } } }' \
+        'step { after: "3s" recover { target { named: "old" } } }' 'step { mark {} }' \
+        'step { when { operations_ok: 20 since_mark: true } expect { voters: 1 } }'
+    if judged 0 doomed.textproto --details; then says 'checked: [^:]*linearizability'; fi
+}
+
+applications() {
+    local program=$stack
+    scenario stack 'step { when { operations_ok: 20 } crash { target { leader: true } } }'
+    if judged 0 stack.textproto --details; then says 'checked: [^:]*linearizability'; fi
+    scenario compacts 'step { wait {} }' 'step { take_snapshot { target { all: true } } }'
+    ends 64 compacts.textproto
+    says 'whole log \(line 5\)'
+}
+
 # in_background SCENARIO: sets `run`.
 in_background() {
     "$program" run --real --dir "$folder/work" "$1.textproto" >out 2>err &
@@ -149,7 +170,7 @@ disturbances() {
         await "a leader" all_are_up
         kill "-${signal%:*}" "$(servers | head -1)"
         ended "${signal#*:}"
-        says 'server [123] was ended by signal'
+        says 'server [123] has ended by itself, by signal'
         rm -rf work
     done
     scenario hung 'clients { count: 0 }' 'liveness { owed: false }' \
@@ -174,5 +195,7 @@ ulimit -c 0
 refusals
 faults
 verdicts
+new_clusters
+applications
 disturbances
 judged 0 "$library/partitions/minority_with_leader.textproto" "$library/persistence/term_survives_restart.textproto" || true
