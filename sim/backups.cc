@@ -60,9 +60,8 @@ void Backups::begin(const RestoreBackup& /*restore*/, const Done& done) {
         if (!backup_) return "there is no backup; make one before, and after the last recover";
         for (uint32_t i = 0; i < parts_.world.servers(); ++i) parts_.world.crash(i);
         if (parts_.real != nullptr) {
-            if (const auto error = parts_.real->restore(backup_->state)) return error->message;
-            return begin_real_cluster(backup_->state, initial_members(parts_.setup),
-                                      backup_->began);
+            return begin_real_cluster(parts_.real->restore(backup_->state, backup_->began),
+                                      initial_members(parts_.setup));
         }
         begin_cluster(backup_->state, initial_members(parts_.setup), Term(),
                       {.complete_until = backup_->began});
@@ -102,11 +101,9 @@ std::string Backups::recover_from(uint32_t position) {
     }
     if (!node.may_lead()) return server + " has priority 0, so it cannot be the only voter";
     if (parts_.real != nullptr) {
-        const Result<RealServers::Recovery> left = parts_.real->recover_from(position);
-        if (!left.ok()) return left.error().message;
         backup_.reset();
-        return begin_real_cluster(left.value().state, Configuration::of_voters({node.id()}),
-                                  left.value().complete_until);
+        return begin_real_cluster(parts_.real->recover_from(position),
+                                  Configuration::of_voters({node.id()}));
     }
     const Recovered disk = node.storage().recover().value();
     Payload snapshot;
@@ -153,10 +150,19 @@ void Backups::begin_cluster(const SavedState& state, const Configuration& member
     parts_.faults.start_new_cluster();
 }
 
-std::string Backups::begin_real_cluster(const SavedState& state, const Configuration& members,
-                                        Instant complete_until) {
+// Clients would notice a loss only in what they happen to read, so the states are compared.
+std::string Backups::begin_real_cluster(const std::optional<RealServers::Founding>& founding,
+                                        const Configuration& members) {
+    if (!founding) return "";  // the run ends with the problem of its servers
+    const auto& [state, complete_until, on_disks] = *founding;
     ReplicatedState loaded(parts_.setup.machine());
     if (const auto error = load_saved(state, loaded)) return error->message;
+    for (const SavedState& written : on_disks) {
+        ReplicatedState first(parts_.setup.machine());
+        if (!load_saved(written, first) && first.digest() == loaded.digest()) continue;
+        return fmt::format("the new cluster does not begin with the state after entry {}",
+                           state.last.index.value());
+    }
     const auto lacks = [&loaded](SessionId session, uint64_t sequence) {
         return loaded.sessions().find(session, sequence).verdict ==
                SessionTable::Lookup::Verdict::New;

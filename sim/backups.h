@@ -58,8 +58,8 @@ class Backups {
     std::string recover_from(uint32_t position);
     void begin_cluster(const SavedState& state, const Configuration& members, Term after_term,
                        Successor successor);
-    std::string begin_real_cluster(const SavedState& state, const Configuration& members,
-                                   Instant complete_until);
+    std::string begin_real_cluster(const std::optional<RealServers::Founding>& founding,
+                                   const Configuration& members);
 
     const Parts parts_;
     std::optional<Making> making_;

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/backup/saved_state.h"
 #include "sim/observe/findings.h"
@@ -34,15 +35,16 @@ class RealServers {
     // unless a server got an admin request since.
     virtual void refresh() = 0;
 
-    // --- A new cluster; all servers must be down, and stay so ---
-    // Replaces all data by this backup, for the first members.
-    virtual std::optional<Error> restore(const SavedState& backup) = 0;
-    // Makes this server the only member, and removes the data of the others.
-    struct Recovery {
-        SavedState state;
-        Instant complete_until;  // the server has shown that it has all that was answered before
+    // --- A new cluster; all servers must be down, and stay so. Nothing if there is a problem() ---
+    struct Founding {
+        SavedState source;                 // what it must begin with
+        Instant complete_until;            // `source` must have all that was answered before
+        std::vector<SavedState> on_disks;  // of its first members
     };
-    virtual Result<Recovery> recover_from(uint32_t position) = 0;
+    // Replaces all data by this backup, which was begun at this time.
+    virtual std::optional<Founding> restore(const SavedState& backup, Instant began) = 0;
+    // Makes this server the only member, and removes the data of the others.
+    virtual std::optional<Founding> recover_from(uint32_t position) = 0;
 
     // For Setup::judged_by_log: judges the history by the log of a server. Returns why it cannot;
     // usually that is empty.

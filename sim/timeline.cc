@@ -294,7 +294,7 @@ void Timeline::end_of_faults() {
 
 std::optional<FailedTimeline> Timeline::failure(const std::string& story) const {
     if (!first_failure_) return std::nullopt;
-    const auto& [fact, reason, signature, excuse] = *first_failure_;
+    const auto& [fact, reason, signature, excuse, is_timeless] = *first_failure_;
     FailedTimeline failed{story, fact, reason, signature.empty() ? fact : signature};
     log_.fill(&failed);
     return failed;
@@ -446,7 +446,8 @@ Backups::Done Timeline::wait_for(const Step& step) {
     return [this, &step](const std::string& problem) {
         busy_ = false;
         if (!problem.empty()) {
-            fail(step, {problem});
+            const bool has_limit = std::holds_alternative<MakeBackup>(step.action.value());
+            fail(step, {.fact = problem, .is_timeless = !has_limit});
             return;
         }
         previous_done_ = parts_.world.now();
@@ -468,7 +469,7 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
     std::string excuse = parts_.real != nullptr ? failure.excuse : "";
     if (was_late_) excuse = "an earlier step was late";
     if (parts_.real != nullptr && excuse.empty()) excuse = parts_.real->excuse();
-    if (!excuse.empty()) {
+    if (!excuse.empty() && !failure.is_timeless) {
         parts_.findings.unknown("timeline", message + "; " + excuse);
         if (!first_failure_) first_failure_ = failure;
         leave_out_the_rest();

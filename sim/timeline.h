@@ -74,6 +74,7 @@ class Timeline {
         std::string reason = {};
         std::string signature = {};  // empty: the fact
         std::string excuse = {};     // why it does not count for real servers; empty: it does
+        bool is_timeless = false;    // no delay of a machine excuses it
     };
 
     bool due(const Step& step);

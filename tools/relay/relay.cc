@@ -66,8 +66,9 @@ std::optional<Error> TcpRelay::open(Door& door) {
     boost::system::error_code error;
     asio::ip::make_address(door.route.target.host, error);
     if (error) {
-        return Error{fmt::format("the relay needs a number as address, not {}",
-                                 to_string(door.route.target))};
+        return Error{
+            fmt::format("the relay needs a number as address, such as 127.0.0.1, and not {}",
+                        to_string(door.route.target))};
     }
     const tcp::endpoint place(asio::ip::make_address(at.host, error), at.port);
     if (!error) door.acceptor.open(place.protocol(), error);

@@ -465,6 +465,7 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     }
     if (verb->run != partition) {
         const auto wrong = read_servers(cluster.value(), *verb, &call.value());
+        if (wrong && is_new && verb->run == start) cluster.value().undo_creation();
         if (wrong) return *wrong;
         for (std::size_t i = 0; i < call.value().words.size(); ++i) {
             if (call.value().words[i] != "leader") continue;

@@ -18,7 +18,7 @@ servers: {servers}
 clients {{ count: {lanes} request_timeout: "500ms" operation_timeout: "2s" {keys} }}
 nemesis {{
     interval {{ uniform {{ max: "{calm}" }} }} duration {{ uniform {{ max: "3s" }} }} active_max: 2
-    crash: 3 crash_leader: 2 crash_several: 3 pause: 2 partition: 3 isolate_leader: 1 {links}
+    crash: 3 crash_leader: 2 crash_several: 3 pause: 2 partition: 3 isolate_leader: 1 {links} {snapshots}
 }}
 liveness {{ leader_within: "60s" commit_within: "60s" caught_up_within: "60s" }}
 duration: "{span}"
@@ -70,6 +70,7 @@ std::string torture_text(const TorturePlan& plan, bool has_keys, const Deploymen
                        fmt::arg("lanes", plan.lanes), fmt::arg("keys", has_keys ? keys : ""),
                        fmt::arg("calm", to_string(calm)),
                        fmt::arg("links", plan.has_plain_links ? "" : "one_way: 1 clog: 1"),
+                       fmt::arg("snapshots", has_keys ? "snapshot: 1" : ""),
                        fmt::arg("span", to_string(plan.span))) +
            (plan.disasters ? disasters_text(part, cluster, numbers) : "");
 }

@@ -1,6 +1,10 @@
 // `wavetank torture`: a local cluster, load, faults, and a verdict.
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/file.h>
 
+#include <cerrno>
+#include <csignal>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -9,6 +13,7 @@
 #include "reports/session.h"
 #include "tools/relay/control.h"
 #include "tools/wavetank/base/build_info.h"
+#include "tools/wavetank/cluster/this_machine.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/server_networks.h"
 #include "tools/wavetank/load/skewed_clocks.h"
@@ -18,7 +23,7 @@
 namespace wavetank {
 namespace {
 
-constexpr Duration kPatience = seconds(30);
+constexpr Duration kPatience = seconds(60);
 
 constexpr const char* kTortureHelp = R"(usage: wavetank torture --dir DIR [OPTIONS]
 
@@ -30,11 +35,11 @@ replays the servers under the oracles of safety, from their recordings.
   --dir DIR      the cluster ('wavetank cluster'); it is made if DIR has none
   --minutes N    how long; or --seconds N; default: 60 seconds
   --seed N       determines which faults happen when; default 1
-  --lanes N      number of concurrent operations; default 16
-  --servers N    size of a new cluster; default 5
+  --lanes N      number of concurrent operations, 1 to 60; default 16
+  --servers N    size of a new cluster, 3 to 99; default 5
   --port P       port of the first server of a new cluster; default 7001
   --namespaces   give servers their own network namespaces, and cut real links;
-                 needs root and a new DIR, and is removed at the end
+                 needs root and a new DIR. The namespaces end with the test
 
 example:
   wavetank torture --dir /tmp/tortured --minutes 30 --seed 7
@@ -53,8 +58,8 @@ by loss, delay or reset. A server that ends by itself is a failure.
 more options:
   --disasters    after a third of the time, make a backup under load, lose all
                  disks, and restore it. After two thirds, lose all disks but
-                 one, recover that server, and add the others. Needs a new DIR;
-                 only for the key-value store
+                 one, recover that server, and add the others. Needs a new DIR,
+                 with voters only and without TLS; only for the key-value store
   --skew-clocks  give each start of a server a clock that is wrong by up to a
                  day, and check that the state does not count that as time;
                  needs libfaketime
@@ -64,10 +69,11 @@ The recordings of a test that has not passed stay in DIR/recording-N, for
 reaches its limit, the replay says what it could not check.
 
 The cluster is started with a relay ('wavetank cluster start --cuttable'), and
-stopped at the end. If it was made with --tls, it uses TLS here, too.
+stopped at the end. If it runs already, it must have a relay, and its servers
+are restarted. If it was made with --tls, it uses TLS here, too.
 
-Ctrl-C or SIGTERM ends the test without a result, and stops the servers and the
-relay that it has started. A second signal ends it at once; they keep running.
+Ctrl-C, SIGTERM or SIGHUP ends the test without a result, and stops the servers
+and a relay that it has started. After a second signal they keep running.
 )";
 
 struct TortureCall {
@@ -119,6 +125,7 @@ Result<TortureCall> read_call(const Arguments& given) {
 struct Stage {
     LocalCluster cluster;
     std::unique_ptr<ServerNetworks> networks;  // null: the relay, one of the cluster's processes
+    std::unique_ptr<OwnedDescriptor> lock;
     // Processes that were running before.
     std::set<pid_t> others;
 };
@@ -130,6 +137,15 @@ void note_others(Stage& stage) {
     if (const auto process = stage.cluster.relay().find()) stage.others.insert(*process);
 }
 
+// Two tests would take each other's kills for crashes.
+Result<std::unique_ptr<OwnedDescriptor>> lock_folder(const std::string& folder) {
+    auto lock = std::make_unique<OwnedDescriptor>(::open(folder.c_str(), O_RDONLY | O_CLOEXEC));
+    if (::flock(lock->number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        return Error{fmt::format("another torture uses {}", folder)};
+    }
+    return lock;
+}
+
 Result<Stage> set_stage_with_relay(const TortureCall& call) {
     const bool there = std::filesystem::exists(LocalCluster::file_in(call.directory));
     Result<LocalCluster> cluster = there ? LocalCluster::open(call.directory)
@@ -139,7 +155,9 @@ Result<Stage> set_stage_with_relay(const TortureCall& call) {
     if (cluster.value().on_hosts()) {
         return Error{"torture is for a cluster on this machine; `run --real --hosts` tests hosts"};
     }
-    Stage stage{.cluster = std::move(cluster.value()), .networks = nullptr};
+    auto lock = lock_folder(call.directory);
+    if (!lock.ok()) return lock.error();
+    Stage stage{.cluster = std::move(cluster.value()), .lock = std::move(lock.value())};
     if (stage.cluster.servers().size() < 3) {
         return Error{"the cluster has less than three servers: no majority survives a fault"};
     }
@@ -154,6 +172,9 @@ Result<Stage> set_stage_with_relay(const TortureCall& call) {
 }
 
 Result<Stage> set_stage_in_namespaces(const TortureCall& call) {
+    if (std::filesystem::exists(LocalCluster::file_in(call.directory))) {
+        return Error{fmt::format("--namespaces needs a new DIR; {} has a cluster", call.directory)};
+    }
     auto made = ServerNetworks::make(call.size.servers);
     if (!made.ok()) return made.error();
     ServerNetworks* networks = made.value().get();
@@ -166,15 +187,20 @@ Result<Stage> set_stage_in_namespaces(const TortureCall& call) {
     Result<LocalCluster> cluster =
         LocalCluster::create(call.directory, networks->for_clients(plain.value()), seen);
     if (!cluster.ok()) return cluster.error();
+    auto lock = lock_folder(call.directory);
+    if (!lock.ok()) return lock.error();
     cluster.value().surround_with(
         [networks](ServerId server, const auto& what) { return networks->inside(server, what); });
-    return Stage{.cluster = std::move(cluster.value()), .networks = std::move(made.value())};
+    return Stage{.cluster = std::move(cluster.value()),
+                 .networks = std::move(made.value()),
+                 .lock = std::move(lock.value())};
 }
 
-// Returns the status of the leader.
+// Those that run are started again, so that they record. Returns the status of the leader.
 Result<ServerStatus> start_all(const LocalCluster& cluster) {
+    for (const ServerId id : cluster.servers()) cluster.process(id).signal(SIGTERM);
+    for (const ServerId id : cluster.servers()) cluster.process(id).await_end(kPatience);
     for (const ServerId id : cluster.servers()) {
-        if (cluster.process(id).find()) continue;
         if (auto problem = cluster.start(id)) return *problem;
     }
     for (const ServerId id : cluster.servers()) {
@@ -263,7 +289,14 @@ Result<TortureResult> start_and_play(const Program& program, const TortureCall& 
     return call.skew_clocks ? run_with_skew(program, run) : play_torture(program, run);
 }
 
+// A closed terminal must not leave the servers behind. Under nohup the test goes on.
+void end_on_hangup() {
+    const auto before = std::signal(SIGHUP, [](int) { std::raise(SIGTERM); });
+    if (before == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
+}
+
 Result<int> torture(const Program& program, const TortureCall& call) {
+    end_on_hangup();
     std::optional<SignalGuard> signals(std::in_place, SignalGuard::Second::Ends);
     Result<Stage> stage =
         call.namespaces ? set_stage_in_namespaces(call) : set_stage_with_relay(call);
@@ -289,7 +322,7 @@ Result<int> torture(const Program& program, const TortureCall& call) {
 std::optional<Error> refuse_disasters(const Program& program, const std::string& directory) {
     if (!program.examples.empty()) {
         return Error{
-            "--disasters is for the key-value store; a scenario can restore any application"};
+            "--disasters is for the key-value store; the simulator can restore any application"};
     }
     const Result<LocalCluster> cluster = LocalCluster::open(directory);
     if (!cluster.ok()) return std::nullopt;
@@ -312,6 +345,10 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
     if (!call.ok()) return call.error();
     if (call.value().plan.disasters) {
         if (auto refusal = refuse_disasters(program, call.value().directory)) return *refusal;
+    }
+    const bool is_new = !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
+    if (!is_new && (arguments.has("servers") || arguments.has("port"))) {
+        program.err << "the cluster exists, so --servers and --port have no effect\n";
     }
     call.value().size.whole_log = !program.examples.empty();  // an application is judged by it
     return torture(program, call.value());

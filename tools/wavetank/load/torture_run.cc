@@ -79,6 +79,11 @@ Result<TortureResult> play_torture(const Program& program, const TortureRun& run
     if (!numbers.are_the_ids())
         tell("the scenario numbers the servers from 1, in the order of their ids");
 
+    const Options& options = setup.value().options;
+    if (setup.value().judged_by_log && options.snapshot_entries + options.snapshot_bytes > 0) {
+        tell("this cluster takes snapshots; after the first one, replies cannot be judged");
+    }
+
     RealCluster servers(run.cluster, setup.value(), manner_of(run, tell));
     Simulation simulation(setup.value(), run.plan.seed, {.real = &servers});
     const auto operations = [&simulation] { return simulation.history().operations().size(); };

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <ctime>
+#include <filesystem>
 #include <sstream>
 
 #include "core/backup/backup_file.h"
@@ -62,6 +63,18 @@ Result<SavedState> recover_one(LocalCluster& cluster, MakeMachine machine, Serve
     }
     if (problem) return *problem;
     return state;
+}
+
+Result<std::vector<SavedState>> first_states(const LocalCluster& cluster, MakeMachine machine) {
+    std::vector<SavedState> states;
+    for (const ServerId id : cluster.servers()) {
+        std::error_code ignored;
+        if (!std::filesystem::exists(cluster.data_of(id), ignored)) continue;
+        Result<SavedState> state = state_in(cluster.data_of(id), machine, cluster.deployment());
+        if (!state.ok()) return state.error();
+        states.push_back(std::move(state.value()));
+    }
+    return states;
 }
 
 }  // namespace wavetank

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "core/application/machine.h"
 #include "core/backup/saved_state.h"
@@ -17,5 +18,8 @@ std::optional<Error> restore_all(LocalCluster& cluster, MakeMachine machine,
 
 // Only the survivor keeps its data. Returns the state that this had before the recovery.
 Result<SavedState> recover_one(LocalCluster& cluster, MakeMachine machine, ServerId survivor);
+
+// The first state of each server that has data.
+Result<std::vector<SavedState>> first_states(const LocalCluster& cluster, MakeMachine machine);
 
 }  // namespace wavetank

@@ -17,6 +17,7 @@ namespace {
 constexpr ClientId kRealOperator{uint64_t{1} << 40};
 constexpr ClientId kStatusClient{kRealOperator.value() + 1};
 constexpr ClientId kSnapshotClient{kRealOperator.value() + 2};
+constexpr std::chrono::seconds kSuspiciousSilence(1);
 
 Dialer::Setup dialer_for(const Deployed& deployed, ServerId id) {
     const ClientLoop::Setup client = client_setup(deployed, nullptr);
@@ -58,6 +59,7 @@ bool ProcessServer::start(const Recovered&) {
     answered_ = {};
     is_lost_ = false;
     state_ = State::Starting;
+    heard_ = std::chrono::steady_clock::now();
     // The first start of a run takes over a server of a cluster that was started before.
     if (node_.starts() > 1 || !cluster_.is_here() || !cluster_.processes().process(id_).find()) {
         const auto problem = cluster_.processes().start(id_, joins_);
@@ -70,6 +72,7 @@ bool ProcessServer::start(const Recovered&) {
 void ProcessServer::crash() {
     const RealCluster::Standstill standstill(cluster_);
     cluster_.mirror_links();
+    await_if_silent();
     // A server that has crashed by itself must not pass for one that was killed.
     if (cluster_.is_here() || is_lost_) look_at_process();
     const KeptProcess process = cluster_.processes().process(id_);
@@ -89,6 +92,7 @@ void ProcessServer::set_paused(bool paused) {
     cluster_.await_starts();
     const RealCluster::Standstill standstill(cluster_);
     cluster_.mirror_links();
+    await_if_silent();
     const KeptProcess process = cluster_.processes().process(id_);
     const bool done = process.signal(paused ? SIGSTOP : SIGCONT) &&
                       (!paused || process.await_stop(cluster_.patience()));
@@ -97,6 +101,7 @@ void ProcessServer::set_paused(bool paused) {
         cluster_.give_up({fmt::format("server {} cannot be paused or resumed", id_.value())});
     }
     if (paused) cluster_.note_pause();
+    heard_ = std::chrono::steady_clock::now();
     state_ = paused ? State::Paused : State::Running;
     asked_.reset();
     unsynced_.reset();
@@ -148,6 +153,12 @@ void ProcessServer::ask_status() {
     if (!send(request)) asked_.reset();
 }
 
+// A kill would cure a server that hangs, and so hide that.
+void ProcessServer::await_if_silent() {
+    const bool is_silent = std::chrono::steady_clock::now() - heard_ > kSuspiciousSilence;
+    if (answers() && is_silent) cluster_.await_status(*this);
+}
+
 void ProcessServer::look_at_process() {
     const KeptProcess process = cluster_.processes().process(id_);
     siginfo_t end{};
@@ -194,6 +205,7 @@ void ProcessServer::on_admin_reply(ClientReply reply) {
 void ProcessServer::on_status(ServerStatus status) {
     const WallTime now = std::chrono::steady_clock::now();
     answered_ = std::exchange(asked_, std::nullopt).value_or(now);
+    heard_ = now;
     is_lost_ = joins_ = false;
     latest_ = std::move(status);
     cluster_.note_status(latest_, asked_in_run_);

@@ -72,6 +72,7 @@ class ProcessServer final : public HostedServer, private Pipe::User {
     void on_admin_reply(ClientReply reply);
     bool send(const ClientRequest& request);
     void look_at_process();
+    void await_if_silent();
     const ServerStatus& shown() const;
 
     RealCluster& cluster_;
@@ -87,6 +88,7 @@ class ProcessServer final : public HostedServer, private Pipe::User {
     std::optional<WallTime> asked_;  // when the open request for the status was made
     Instant asked_in_run_;           // the same on the clock of the scenario
     WallTime answered_;              // when the last answered one was made
+    WallTime heard_;                 // its last status, start or resumption
     ServerStatus latest_;
     ServerStatus shown_;
     Term led_;            // the last term in which it was shown as the leader

@@ -192,27 +192,35 @@ void RealCluster::await_event(bool closely) {
     }
 }
 
-std::optional<Error> RealCluster::restore(const SavedState& backup) {
-    const Standstill standstill(*this);
-    if (auto problem = restore_all(processes_, machine_, backup)) return problem;
-    begin_cluster("all disks were lost, and a backup was restored");
-    return std::nullopt;
+std::optional<RealServers::Founding> RealCluster::restore(const SavedState& backup, Instant began) {
+    const auto found = [&]() -> Result<SavedState> {
+        if (auto problem = restore_all(processes_, machine_, backup)) return *problem;
+        return backup;
+    };
+    return begin_cluster(found, began, "all disks were lost, and a backup was restored");
 }
 
-Result<RealServers::Recovery> RealCluster::recover_from(uint32_t position) {
-    const Standstill standstill(*this);
+std::optional<RealServers::Founding> RealCluster::recover_from(uint32_t position) {
     const ProcessServer& survivor = *servers_.at(position);
-    Result<SavedState> state = recover_one(processes_, machine_, survivor.id());
-    if (!state.ok()) return state.error();
-    const Instant complete_until = completeness_.until(survivor.node().id());
-    begin_cluster("all disks but one were lost, and that server was recovered");
-    return Recovery{std::move(state.value()), complete_until};
+    return begin_cluster([&] { return recover_one(processes_, machine_, survivor.id()); },
+                         completeness_.until(survivor.node().id()),
+                         "all disks but one were lost, and that server was recovered");
 }
 
-void RealCluster::begin_cluster(const std::string& words) {
+std::optional<RealServers::Founding> RealCluster::begin_cluster(
+    const std::function<Result<SavedState>()>& found, Instant complete_until, const char* words) {
+    const WallTime begun = steady_clock::now();
+    Result<SavedState> source = found();
+    auto on_disks = source.ok() ? first_states(processes_, machine_) : source.error();
+    epoch_ += steady_clock::now() - begun;  // no server has run meanwhile, so this excuses nothing
+    if (!on_disks.ok()) {
+        give_up({on_disks.error().message, blames_servers()});
+        return std::nullopt;
+    }
     completeness_ = Completeness(world_->now());
     for (ProcessServer* server : servers_) server->enter_cluster();
     if (manner_.tell) manner_.tell(words);
+    return Founding{std::move(source.value()), complete_until, std::move(on_disks.value())};
 }
 
 std::string RealCluster::judge_by_log(const History& history, Findings& findings) {
@@ -235,6 +243,7 @@ std::string RealCluster::standstill() const {
 
 std::string RealCluster::excuse() const {
     if (const auto lost = processes_.check_hosts(processes_.servers())) return lost->message;
+    if (problem_) return problem_->words;
     if (manner_.endurance) return "";
     if (longest_.time >= harmful_) {
         return fmt::format("{}: {} was {} late", kMachineMayBeSlow, longest_.what,

@@ -45,8 +45,8 @@ class RealCluster final : public RealServers {
     void attach(World& world, Agenda& agenda) override;
     void await_event(bool closely) override;
     void refresh() override;
-    std::optional<Error> restore(const SavedState& backup) override;
-    Result<Recovery> recover_from(uint32_t position) override;
+    std::optional<Founding> restore(const SavedState& backup, Instant began) override;
+    std::optional<Founding> recover_from(uint32_t position) override;
     std::string judge_by_log(const History& history, Findings& findings) override;
     std::string excuse() const override;
     const std::optional<Problem>& problem() const override { return problem_; }
@@ -74,6 +74,8 @@ class RealCluster final : public RealServers {
     }
     // Waits until each server that starts has shown its status.
     void await_starts();
+    // Waits until this one answers.
+    void await_status(ProcessServer& server) { await_statuses({&server}); }
     // Waits until the server has seen the request that it has just got, so that a refusal is known.
     void after_admin_request(ProcessServer& server);
     // `what` took this long: "a write to a disk".
@@ -106,7 +108,8 @@ class RealCluster final : public RealServers {
     void await_statuses(const std::vector<ProcessServer*>& servers);
     void look(bool closely);
     void note_standstill(std::chrono::nanoseconds time);
-    void begin_cluster(const std::string& words);
+    std::optional<Founding> begin_cluster(const std::function<Result<SavedState>()>& found,
+                                          Instant complete_until, const char* words);
 
     LocalCluster& processes_;
     const Manner manner_;

@@ -154,8 +154,9 @@ std::string action_need(const Action& action, const Setup& setup) {
         return has_any ? "membership changes with witnesses" : "";
     }
     const bool needs_backups = is_one_of<MakeBackup, RestoreBackup, Recover>(action);
-    if (setup.judged_by_log && (needs_backups || is_one_of<TakeSnapshot>(action))) return kWholeLog;
-    if (needs_backups) return setup.system.hosts.empty() ? "" : "a new cluster on other hosts";
+    if (setup.judged_by_log && is_one_of<TakeSnapshot>(action)) return kWholeLog;
+    if (needs_backups && setup.judged_by_log) return "the backup or recovery of an application";
+    if (needs_backups) return setup.system.hosts.empty() ? "" : "a backup or recovery with --hosts";
     if (is_one_of<Crash, Pause, Resume, Partition, HealNetwork, TransferLeadership, TakeSnapshot,
                   Invoke, RunClients, RunNemesis, Mark, Expect, MeasureTime, Choose, Always>(
             action)) {

@@ -272,6 +272,7 @@ TEST_F(RealClusterTest, TortureTakesOverAClusterWithItsIdsAndKeys) {
         const Ended ended = wavetank("torture --seconds 2 --dir " + folder_);
         EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
         EXPECT_THAT(ended.err, HasSubstr("numbers the servers from 1"));
+        EXPECT_THAT(ended.out, testing::Not(HasSubstr("is of another run")));
     }
     EXPECT_THAT(read("torture.textproto"), HasSubstr("voters: [2, 3, 4]"));
 }
@@ -313,6 +314,7 @@ TEST_F(RealClusterTest, AnInterruptedTortureEndsWhatItHasStarted) {
     while (::waitpid(torture, &status, WNOHANG) == 0) {
         if (!interrupted && read("torture.log").find("faults begin") != std::string::npos) {
             interrupted = true;
+            EXPECT_THAT(wavetank("torture --dir " + folder_).err, HasSubstr("another torture"));
             ::kill(torture, SIGINT);
         }
         std::this_thread::sleep_for(std::chrono::milliseconds(20));

@@ -46,6 +46,7 @@ cluster() {
     # A shell would run parts of this name, and it is too long for the path of a socket.
     local data
     data="-it's \$(touch broken) \`touch broken\`; \"*\" $(printf '%080d' 0)"
+    ends 64 cluster start --dir far --hosts a b c # this must leave no cluster of one server
     ends 0 cluster start --dir far --hosts a,b,c "--data=$data" --cuttable
     says 'server [123] leads'
     [[ -z $(find . -name broken) && -d hosts/b/$data ]] || fail "the folder's name was not text"

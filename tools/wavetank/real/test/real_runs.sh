@@ -47,6 +47,7 @@ await() {
 }
 all_are_up() { [[ $(cat work/*/*/[123].log 2>/dev/null | grep -cE 'follows|leads term') -ge 3 ]]; }
 one_is_paused() { ps -o stat= -p "$(servers | paste -sd,)" 2>/dev/null | grep -q T; }
+has_started() { [[ $(cat work/*/*/1.log 2>/dev/null | grep -c "leads term") -ge $1 ]]; }
 none_is_left() { [[ -z $(servers) ]]; }
 
 refusals() {
@@ -140,6 +141,9 @@ new_clusters() {
         'step { after: "3s" recover { target { named: "old" } } }' 'step { mark {} }' \
         'step { when { operations_ok: 20 since_mark: true } expect { voters: 1 } }'
     if judged 0 doomed.textproto --details; then says 'checked: [^:]*linearizability'; fi
+    scenario nothing 'step { restore_backup {} }'
+    ends 1 nothing.textproto
+    says 'there is no backup'
 }
 
 applications() {
@@ -181,6 +185,14 @@ disturbances() {
     ended 2
     says 'has not answered'
     rm -rf work
+    # The kills of the nemesis would cure the hang.
+    scenario cured 'servers: 1' 'nemesis { crash: 1 interval { constant: "8s" } }' 'step { after: "10s" wait {} }'
+    in_background cured
+    await "a leader" has_started 1
+    servers | xargs kill -STOP
+    ended 2
+    says 'has not answered'
+    rm -rf work
     scenario paused 'step { pause { target { servers: 1 } } }' 'step { after: "100s" wait {} }'
     for signal in TERM:143 KILL:137; do
         in_background paused
@@ -191,6 +203,35 @@ disturbances() {
     done
 }
 
+# rolled_back SCENARIO: its only server is down twice. The second time it gets the data of the first.
+rolled_back() {
+    rm -rf work copy
+    in_background "$1"
+    await "the first start" has_started 1
+    await "the first crash" none_is_left
+    local data
+    data=$(echo work/*/*/1)
+    cp -a "$data" copy
+    await "the second start" has_started 2
+    await "the second crash" none_is_left
+    rm -r "$data" && mv copy "$data"
+    ended 1
+}
+
+lost_data() {
+    local twice=('servers: 1' 'step { when { operations_ok: 30 } crash { target { servers: 1 } } }'
+        'step { after: "3s" restart { target { servers: 1 } } }' 'step { mark {} }'
+        'step { when { operations_ok: 100 since_mark: true } crash { target { servers: 1 } } }')
+    scenario survivor 'clients { new_keys_every: "500ms" operation_timeout: "500ms" }' "${twice[@]}" \
+        'step { after: "3s" recover { target { servers: 1 } } }'
+    rolled_back survivor
+    says linearizab
+    local program=$stack
+    scenario replies "${twice[@]}" 'step { after: "3s" stop_clients {} }'
+    rolled_back replies
+    says 'acknowledged, but is lost'
+}
+
 ulimit -c 0
 refusals
 faults
@@ -198,4 +239,5 @@ verdicts
 new_clusters
 applications
 disturbances
+lost_data
 judged 0 "$library/partitions/minority_with_leader.textproto" "$library/persistence/term_survives_restart.textproto" || true
