@@ -250,6 +250,9 @@ std::optional<Error> LocalCluster::start(ServerId id, bool joins,
         "--data",      kept.mark};
     if (joins) words.emplace_back("--join");
     if (records_) words.insert(words.end(), {"--record", place_on_host(id, ".recording")});
+    if (record_bytes_max_ > 0) {
+        words.insert(words.end(), {"--record-limit", std::to_string(record_bytes_max_)});
+    }
     if (!while_leading.empty()) words.insert(words.end(), {"--while-leading", while_leading});
     words.insert(words.end(), options.value().begin(), options.value().end());
     if (variables_) {

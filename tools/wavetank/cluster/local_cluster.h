@@ -111,8 +111,12 @@ class LocalCluster {
     using Variables = std::function<std::vector<std::string>()>;
     void set_variables(Variables variables) { variables_ = std::move(variables); }
 
-    // Each server that starts from now on records what it gets, in recording_of(id).
-    void record() { records_ = true; }
+    // Each server that starts from now on records what it gets, in recording_of(id). Zero: up to
+    // the usual limit.
+    void record(uint64_t bytes_max = 0) {
+        records_ = true;
+        record_bytes_max_ = bytes_max;
+    }
     std::string recording_of(ServerId id) const { return place(id, ".recording"); }
 
     // Starts the server. An error if it is running already, or if the system refuses. The first
@@ -208,6 +212,7 @@ class LocalCluster {
     Inside inside_;                   // may be empty, like the next
     Variables variables_;
     bool records_ = false;
+    uint64_t record_bytes_max_ = 0;
 };
 
 }  // namespace wavetank

@@ -276,7 +276,7 @@ Result<TortureResult> run_with_skew(const Program& program, const TortureRun& ru
 
 Result<TortureResult> start_and_play(const Program& program, const TortureCall& call, Stage& stage,
                                      const SignalGuard& signals) {
-    std::optional<Error> problem = begin_recordings(program, stage.cluster);
+    std::optional<Error> problem = begin_recordings(program, stage.cluster, call.plan.span);
     if (!problem && call.skew_clocks) problem = skew_clocks(stage.cluster, call.plan.seed);
     if (problem) return *problem;
     const Result<ServerStatus> leader = start_all(stage.cluster);

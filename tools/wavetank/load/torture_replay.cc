@@ -50,8 +50,11 @@ void print_checks(const Program& program, const Session& session) {
 
 }  // namespace
 
-std::optional<Error> begin_recordings(const Program& program, LocalCluster& cluster) {
-    cluster.record();
+std::optional<Error> begin_recordings(const Program& program, LocalCluster& cluster,
+                                      Duration span) {
+    // Each start records the server's log again, so half an hour takes about 1 GB.
+    constexpr Duration kForOneGiB = seconds(600);
+    cluster.record(static_cast<uint64_t>(1 + span.nanos / kForOneGiB.nanos) << 30);
     const auto is_old = [&](ServerId id) { return has_recording(cluster, id); };
     if (std::ranges::none_of(cluster.servers(), is_old)) return std::nullopt;
     const Result<std::string> folder = move_recordings(cluster);

@@ -11,8 +11,9 @@
 
 namespace wavetank {
 
-// Servers record from their next start on. Older recordings are moved away.
-std::optional<Error> begin_recordings(const Program& program, LocalCluster& cluster);
+// Servers record from their next start on, with room for a test of this length. Older recordings
+// are moved away.
+std::optional<Error> begin_recordings(const Program& program, LocalCluster& cluster, Duration span);
 // Those of servers that do not run.
 void remove_recordings(const LocalCluster& cluster);
 
