@@ -20,6 +20,11 @@ foreach(part calls journal)
              --system $<TARGET_FILE:kit_${part}> --seeds 1..30 --jobs 1)
 endforeach()
 
+add_executable(kit_journal_calls test/journal_calls.c)
+target_include_directories(kit_journal_calls PRIVATE . ${PROJECT_BINARY_DIR}/library/include)
+target_compile_options(kit_journal_calls PRIVATE -Wall -Wextra -pedantic ${WAVETANK_WERROR_FLAG})
+add_test(NAME kit_journal_calls COMMAND kit_journal_calls)
+
 foreach(part c_and_cpp rust go)
     add_test(NAME kit_project_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/projects.sh $<TARGET_FILE:wavetank> ${part})
     set_tests_properties(kit_project_${part} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300)
