@@ -293,7 +293,7 @@ TEST_F(ReplayTest, AFailedWriteEndsTheRecordingOnly) {
 
 TEST_F(ReplayTest, ATailThatIsMissingOrEmptiedEndsTheRecordingOnly) {
     start_all({});
-    run(1000);
+    run(4000);
     ASSERT_GT(std::filesystem::file_size(file(1, 1)), RecordingTail::kBytes / 2);
     EXPECT_EQ(said(replay()), "pass");
     const CrashGuard guard(host(1).file());
