@@ -87,11 +87,12 @@ std::vector<std::string> tied_to_us(std::vector<std::string> words) {
 }
 
 // For a short time after each exec, a process has no command line by which it could be recognised.
-void await_words(pid_t process, bool tied) {
+// If this process has several threads, the new one may even still show ours.
+void await_words(pid_t process, const std::string& mark, bool tied) {
     while (::waitpid(process, nullptr, WNOHANG) == 0) {
         const std::string words = content_of(fmt::format("/proc/{}/cmdline", process));
         const bool tying = tied && (words.starts_with(kSetpriv) || words.starts_with(kTieShell));
-        if (!words.empty() && !tying) return;
+        if (words.find(mark + '\0') != std::string::npos && !tying) return;
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 }
@@ -178,7 +179,7 @@ std::optional<Error> ThisMachine::start(const KeptProcess& process,
         ::waitpid(started.value(), nullptr, 0);
         return Error{*problem};
     }
-    await_words(started.value(), tied);
+    await_words(started.value(), process.mark, tied);
     return std::nullopt;
 }
 
