@@ -326,6 +326,20 @@ TEST_F(RealClusterTest, AnInterruptedTortureEndsWhatItHasStarted) {
     EXPECT_THAT(left, testing::Not(testing::ContainsRegex("\n[0-9]+ +[0-9]+ +http"))) << left;
 }
 
+TEST_F(RealClusterTest, AClosedTerminalEndsTheTorture) {
+    std::signal(SIGHUP, SIG_DFL);  // the tests may run under nohup
+    const pid_t torture =
+        start_program("torture --seconds 600 --dir " + folder_, folder_ + "/torture.log");
+    int status = 0;
+    while (read("torture.log").find("faults begin") == std::string::npos) {
+        ASSERT_EQ(::waitpid(torture, &status, WNOHANG), 0) << read("torture.log");
+        std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    }
+    ::kill(torture, SIGHUP);
+    ::waitpid(torture, &status, 0);
+    EXPECT_THAT(read("torture.log"), HasSubstr("the servers that it started are stopped"));
+}
+
 TEST_F(RealClusterTest, AnInterruptedBenchRemovesItsData) {
     const std::string data = folder_ + "/data";
     std::filesystem::create_directory(data);
