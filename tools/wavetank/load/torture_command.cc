@@ -259,7 +259,7 @@ int report(const Program& program, const LocalCluster& cluster, const TortureRes
 // Also compares the time of the state with the true one.
 Result<TortureResult> run_with_skew(const Program& program, const TortureRun& run) {
     const Result<TimeSample> first = sample_time(run.cluster, program.machine);
-    if (!first.ok()) return first.error();
+    if (!first.ok()) return TortureResult{.history = Verdict::Fail, .words = first.error().message};
     Result<TortureResult> result = play_torture(program, run);
     if (!result.ok() || result.value().history != Verdict::Pass) return result;
     const Result<TimeSample> last = sample_time(run.cluster, program.machine);
@@ -289,9 +289,13 @@ Result<TortureResult> start_and_play(const Program& program, const TortureCall& 
     return call.skew_clocks ? run_with_skew(program, run) : play_torture(program, run);
 }
 
-// A closed terminal must not leave the servers behind. Under nohup the test goes on.
+// A closed terminal must not leave the servers behind. Under nohup the test goes on. The shell and
+// the kernel both send the signal, which must not count as a second one.
 void end_on_hangup() {
-    const auto before = std::signal(SIGHUP, [](int) { std::raise(SIGTERM); });
+    const auto before = std::signal(SIGHUP, [](int) {
+        std::signal(SIGHUP, SIG_IGN);
+        std::raise(SIGTERM);
+    });
     if (before == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
 }
 

@@ -335,8 +335,11 @@ TEST_F(RealClusterTest, AClosedTerminalEndsTheTorture) {
         ASSERT_EQ(::waitpid(torture, &status, WNOHANG), 0) << read("torture.log");
         std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
-    ::kill(torture, SIGHUP);
-    ::waitpid(torture, &status, 0);
+    // Both the shell and the kernel send it.
+    while (::waitpid(torture, &status, WNOHANG) == 0) {
+        ::kill(torture, SIGHUP);
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
     EXPECT_THAT(read("torture.log"), HasSubstr("the servers that it started are stopped"));
 }
 
