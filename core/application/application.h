@@ -37,6 +37,7 @@ class Application {
     virtual MakeMachine model() const { return nullptr; }        // for example make_machine<Model>
     virtual std::string application_name() const { return {}; }  // empty: that of the class
     virtual std::vector<ApplicationFigure> application_figures() const { return {}; }
+    virtual bool allows_other_threads() const { return false; }
 
     // Passes all members that belong to the state to `archive`. This one function serves snapshots,
     // their loading, and the comparison of servers (archive.h).
@@ -69,6 +70,7 @@ class ApplicationMachine final : public Machine {
     std::string complaint() const override { return application_->complaint(); }
     std::vector<std::string> examples() const override { return application_->examples(); }
     MakeMachine model() const override { return application_->model(); }
+    bool allows_other_threads() const override { return application_->allows_other_threads(); }
     std::string application_name() const override;
     std::vector<ApplicationFigure> application_figures() const override {
         return application_->application_figures();

@@ -48,6 +48,10 @@ class Machine {
     virtual Instant due() const { return Instant::never(); }
     // False if it never looks at a time. Then an idle cluster writes no entries to keep the time.
     virtual bool depends_on_time() const { return true; }
+    // A server calls its state machine from one thread. True allows a second thread, but never two
+    // at once. Then the server's event loop can write to a fast disk itself, which lowers the
+    // latency: if that disk stalls, the other thread runs the loop meanwhile.
+    virtual bool allows_other_threads() const { return false; }
 
     // Data directories, backups and servers carry this name, and refuse those with another one.
     // make_machine gives it the name of the class; override this when you rename the class. Empty:

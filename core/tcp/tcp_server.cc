@@ -278,17 +278,18 @@ Result<bool> RealServer::run() {
 }
 
 StorageWorker::Events RealServer::storage_events() {
-    return {
+    StorageWorker::Events events{
         .written = [this](WriteId upto) { asio::post(*io_, [this, upto] { on_written(upto); }); },
         .failed =
             [this](WriteId id, const Error& why) {
                 asio::post(*io_, [this, id, why] { on_write_failed(id, why); });
-            },
-        .stand_in =
-            [this] {
-                while (goes_on() && worker_->held_up()) take_turn(std::nullopt);
-            },
-        .wake = [this] { asio::post(*io_, [] {}); }};
+            }};
+    if (!replica_->machine().allows_other_threads()) return events;
+    events.stand_in = [this] {
+        while (goes_on() && worker_->held_up()) take_turn(std::nullopt);
+    };
+    events.wake = [this] { asio::post(*io_, [] {}); };
+    return events;
 }
 
 // Commits the writes that `flush` has left, and returns the last one if it is durable now.

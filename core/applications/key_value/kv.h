@@ -64,6 +64,7 @@ class KvMachine final : public Machine {
     uint64_t digest() const override { return digest_; }
     bool depends_on_time() const override { return false; }
     std::string application_name() const override { return "wavetank"; }
+    bool allows_other_threads() const override { return true; }
     std::size_t size() const { return values_.size(); }
 
  private:

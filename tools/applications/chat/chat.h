@@ -51,6 +51,7 @@ class Chat final : public Application {
     std::string complaint() const override;
     std::vector<std::string> examples() const override;
     std::string application_name() const override { return "chat"; }
+    bool allows_other_threads() const override { return true; }
 
  private:
     using Inbox = chat::Inbox;

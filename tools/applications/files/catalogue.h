@@ -39,6 +39,7 @@ class Catalogue final : public Application {
     void state(Archive& archive) override { archive(files_, uploads_, chunks_, places_, version_); }
     std::vector<std::string> examples() const override;
     std::string application_name() const override { return "files"; }
+    bool allows_other_threads() const override { return true; }
 
  private:
     struct File {

@@ -45,6 +45,7 @@ class JobQueue final : public Application {
     void state(Archive& archive) override;
     std::vector<std::string> examples() const override;
     std::string application_name() const override { return "job_queue"; }
+    bool allows_other_threads() const override { return true; }
     std::vector<ApplicationFigure> application_figures() const override;
 
     struct JobCounts {
