@@ -53,11 +53,23 @@ class Machine {
     // latency: if that disk stalls, the other thread runs the loop meanwhile.
     virtual bool allows_other_threads() const { return false; }
 
-    // Data directories, backups and servers carry this name, and refuse those with another one.
-    // make_machine gives it the name of the class; override this when you rename the class. Empty:
-    // nothing is checked.
+    // If you override this, data directories, backups and servers carry the name, and refuse those
+    // with another one. By default it is the name of the class, which is only used in messages and
+    // recordings, so a class can be renamed.
     virtual std::string application_name() const { return class_name_; }
-    void set_class_name(std::string name) { class_name_ = std::move(name); }
+    // The name that the application has chosen; empty if it has only that of its class.
+    std::string chosen_name() const { return is_named_by_class_ ? "" : application_name(); }
+    // True if data with this name is certainly of another application. Release 0.2.0 has also
+    // stored the names of classes.
+    bool excludes_name(const std::string& name) const {
+        const std::string own = chosen_name();
+        return !own.empty() && !name.empty() && name != own && name != class_name_;
+    }
+    void set_class_name(std::string name) {
+        class_name_.clear();
+        is_named_by_class_ = application_name().empty();
+        class_name_ = std::move(name);
+    }
     // For GET /metrics. Must take little time.
     virtual std::vector<ApplicationFigure> application_figures() const { return {}; }
 
@@ -93,6 +105,7 @@ class Machine {
 
  private:
     std::string class_name_;
+    bool is_named_by_class_ = false;
 };
 
 }  // namespace wavetank

@@ -12,7 +12,7 @@ std::optional<Error> refuse_foreign_data(Store& store, const Recovered& data, Ma
     if (!stored.ok()) return stored.error();
     const std::string own = machine.application_name();
     if (own.empty() || stored.value() == own) return std::nullopt;
-    if (!stored.value().empty()) {
+    if (machine.excludes_name(stored.value())) {
         return Error{
             fmt::format("its data belongs to the application {0}, and this program is {1}. Start "
                         "the program of "
@@ -33,7 +33,9 @@ std::optional<Error> claim(Store& store, const Machine& machine) {
     if (!stored.ok()) return stored.error();
     const std::string own = machine.application_name();
     if (own.empty() || stored.value() == own) return std::nullopt;
-    return store.name_application(own);
+    // Without a chosen name, this removes another name: it would admit the wrong program.
+    const std::string chosen = machine.chosen_name();
+    return stored.value() == chosen ? std::nullopt : store.name_application(chosen);
 }
 
 }  // namespace wavetank

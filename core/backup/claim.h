@@ -9,11 +9,12 @@
 
 namespace wavetank {
 
-// An error if the store holds the data of another application: it has another name, or no name and
-// only commands that `machine` does not know. Changes nothing. `machine` is in its first state.
+// An error if the store holds the data of another application. If both have chosen a name, the
+// names decide. Otherwise the data is foreign if it has only commands that `machine` does not know.
+// Changes nothing. `machine` is in its first state.
 std::optional<Error> refuse_foreign_data(Store& store, const Recovered& data, Machine& machine);
 
-// Gives the store the name of the application, unless it has that name. Requires that the
+// Gives the store the chosen name of the application, unless it has it. Requires that the
 // snapshot, if there is one, could be loaded.
 std::optional<Error> claim(Store& store, const Machine& machine);
 

@@ -14,12 +14,11 @@ Error cannot_load() {
 }  // namespace
 
 std::optional<Error> load_saved(const SavedState& saved, ReplicatedState& state) {
-    const std::string own = state.machine().application_name();
-    if (!own.empty() && !saved.application.empty() && own != saved.application) {
+    if (state.machine().excludes_name(saved.application)) {
         return Error{fmt::format(
             "the state belongs to the application {0}, and this program is {1}: use the program of "
             "{0}",
-            saved.application, own)};
+            saved.application, state.machine().application_name())};
     }
     if (!state.load(saved.data)) return cannot_load();
     return std::nullopt;
@@ -32,7 +31,7 @@ Result<SavedState> replay(const Recovered& disk, std::string_view snapshot, Repl
     }
     if (disk.snapshot && !state.load(snapshot)) return cannot_load();
     const LogIndex contained = disk.snapshot ? disk.snapshot->index() : LogIndex();
-    SavedState saved{.application = state.machine().application_name(), .last = disk.base};
+    SavedState saved{.application = state.machine().chosen_name(), .last = disk.base};
     for (const Entry& entry : disk.entries) {
         saved.last = {saved.last.index.next(), entry.term, chain_entry(saved.last.chain, entry),
                       entry.clock()};

@@ -14,7 +14,7 @@
 namespace wavetank {
 
 struct SavedState {
-    std::string application;  // Machine::application_name
+    std::string application;  // Machine::chosen_name
     LogBase last;             // the last entry whose effects it contains
     std::string data;         // as in a snapshot (core/server/replicated_state.h)
 };

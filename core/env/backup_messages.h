@@ -30,7 +30,7 @@ std::string encode(const SnapshotPieceRequest& request);
 std::optional<SnapshotPieceRequest> decode_snapshot_piece_request(std::string_view bytes);
 
 struct SnapshotPieceReply {
-    std::string application;  // Machine::application_name
+    std::string application;  // Machine::chosen_name
     LogBase last;
     uint64_t bytes = 0;  // of the whole snapshot, like the digest
     uint64_t digest = 0;

@@ -78,7 +78,7 @@ void Replica::read_for_backup(const ClientRequest& request) {
             SnapshotRead{.last = false});  // so that the next snapshot does not begin at once
     }
     reply(request, ReplyStatus::Ok,
-          encode(SnapshotPieceReply{.application = state_.machine().application_name(),
+          encode(SnapshotPieceReply{.application = state_.machine().chosen_name(),
                                     .last = meta->last,
                                     .bytes = meta->bytes,
                                     .digest = meta->digest,

@@ -183,7 +183,7 @@ RealServer::RealServer(Setup setup)
       log_(setup.log),
       companion_(setup.companion),
       role_log_(setup.log),
-      greetings_(setup.machine->application_name(), setup.log),
+      greetings_(setup.machine->chosen_name(), setup.log),
       clock_(setup.clock_error),
       store_(std::move(setup.store)),
       credentials_(std::move(setup.credentials)),

@@ -16,6 +16,7 @@ struct Note : Application {
     uint64_t term = 0;  // of the leader that wrote it
     std::string text;
 
+    std::string application_name() const override { return "Note"; }
     std::string apply(const Command& command) override {
         constexpr std::string_view kVerb = "note ";
         const char* const end = command.text.data() + command.text.size();

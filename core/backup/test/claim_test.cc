@@ -12,7 +12,7 @@
 namespace wavetank {
 namespace {
 
-class Tally final : public Application {
+class Tally : public Application {
  public:
     std::string apply(const Command& command) override {
         return command.text == "count" ? std::to_string(++count_) : refuse("only `count`");
@@ -22,6 +22,12 @@ class Tally final : public Application {
 
  private:
     uint64_t count_ = 0;
+};
+
+class RenamedTally final : public Tally {};
+class NamedTally final : public Tally {
+ public:
+    std::string application_name() const override { return "tally"; }
 };
 
 class ClaimTest : public testing::Test {
@@ -48,11 +54,40 @@ class ClaimTest : public testing::Test {
     KvMachine key_value_;
 };
 
-TEST_F(ClaimTest, TheNameIsStored) {
+TEST_F(ClaimTest, AChosenNameIsStored) {
+    const std::unique_ptr<Machine> named = make_machine<NamedTally>();
+    ASSERT_FALSE(claim(*store_, *named));
+    open();
+    EXPECT_EQ(refusal(*named), "");
+    EXPECT_THAT(refusal(key_value_), testing::HasSubstr("belongs to the application tally"));
+}
+
+TEST_F(ClaimTest, TheNameOfAClassIsNotStored) {
     ASSERT_FALSE(claim(*store_, *tally_));
     open();
-    EXPECT_EQ(refusal(*tally_), "");
-    EXPECT_THAT(refusal(key_value_), testing::HasSubstr("belongs to the application Tally"));
+    EXPECT_EQ(store_->application().value(), "");
+}
+
+// Release 0.2.0 has stored the name of the class.
+TEST_F(ClaimTest, ARenamedClassOpensTheDataOfItsFormerName) {
+    ASSERT_FALSE(store_->name_application("Tally"));
+    logged("count");
+    const std::unique_ptr<Machine> renamed = make_machine<RenamedTally>();
+    EXPECT_EQ(refusal(*renamed), "");
+    ASSERT_FALSE(claim(*store_, *renamed));
+    open();
+    EXPECT_EQ(store_->application().value(), "");
+}
+
+TEST_F(ClaimTest, AClassThatGetsANameOpensItsData) {
+    ASSERT_FALSE(store_->name_application("NamedTally"));
+    EXPECT_EQ(refusal(*make_machine<NamedTally>()), "");
+}
+
+TEST_F(ClaimTest, AClassWithoutANameRefusesForeignCommands) {
+    ASSERT_FALSE(claim(*store_, key_value_));
+    logged("a command of another application");
+    EXPECT_THAT(refusal(*tally_), testing::HasSubstr("knows none of the commands"));
 }
 
 TEST_F(ClaimTest, WithoutANameTheCommandsDecide) {

@@ -15,6 +15,7 @@ namespace wavetank {
 struct Stack : Application {
     std::map<std::string, std::vector<std::string>, std::less<>> stacks;
 
+    std::string application_name() const override { return "Stack"; }
     bool allows_other_threads() const override { return true; }
     std::string apply(const Command& command) override {
         const auto [verb, name, text] = words_of(command.text);
