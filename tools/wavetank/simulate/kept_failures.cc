@@ -99,8 +99,8 @@ std::string note_on_folders(const Session& session) {
     const uint64_t kept = session.kept_failures ? session.kept_failures->size() : all;
     if (kept == all)
         return out + session.failures + " has a folder for each run that did not pass\n";
-    return out + fmt::format("{} has folders for {} of these {} runs (--keep all writes each)\n",
-                             session.failures, kept, all);
+    return out + fmt::format("{} has folders for {} of these {} runs (--keep)\n", session.failures,
+                             kept, all);
 }
 
 }  // namespace wavetank

@@ -1,5 +1,6 @@
-// Which folders `run --out` has after a session: a few of each cause. Older folders must not look
-// like its failures, but they may be the only trace of a rare one. So they are moved, not removed.
+// Which folders `run --out` has after a session. An older folder may be the only trace of a rare
+// failure, so it is never removed. It is moved if its name is needed for another cause, and with
+// --keep also so that it does not look like a failure of this session.
 #pragma once
 
 #include <cstdint>

@@ -65,7 +65,7 @@ makes a random scenario from each seed.
   --for TIME         start new runs for this time, such as 30s, 10m or 8h
   --stop-on-failure  start no more runs after the first failure
   --details          print all figures and findings
-  --out DIR          write a folder for a few failing runs of each cause
+  --out DIR          write a folder for each run that did not pass
   --junit FILE       write JUnit XML for a CI system
   --html FILE        write a page with all runs, which links to these folders
 

@@ -116,7 +116,8 @@ std::optional<Error> read_reports(const Arguments& arguments, RunRequest& reques
     }
     if (arguments.text("keep") == "all") {
         request.keep = UINT64_MAX;
-    } else if (read_option(arguments, "keep", &request.keep, {.min = 1})) {
+    } else if (arguments.has("keep") &&
+               read_option(arguments, "keep", &request.keep.emplace(), {.min = 1})) {
         return Error{fmt::format("--keep must be a number from 1 on, or all, but it is '{}'",
                                  arguments.text("keep"))};
     }
@@ -168,8 +169,8 @@ more options:
   --coverage            also print how many runs reached each rare code path
   --quiet               print only the verdict, a line for each failing file,
                         and a command for each cause
-  --keep N              --out keeps the N shortest runs of each cause; default
-                        3; all: every run. Old folders move to DIR/earlier
+  --keep N              --out keeps only the N shortest runs of each cause, or
+                        all, and moves older folders to DIR/earlier
   --junit-flavor F      strict (default), or gitlab: with file names and output
   --json FILE           write the results as JSON
   --trace FILE          write every event as a line of JSON; only for one run

@@ -40,7 +40,9 @@ struct RunRequest {
 
     // Files to write; empty: not wanted.
     std::string out_directory;
-    uint64_t keep = 3;  // folders in it, of each cause
+    // Folders in it, of each cause; those of earlier commands are then put aside. Nothing: a folder
+    // for each failure, and earlier ones stay.
+    std::optional<uint64_t> keep;
     CiReports reports;
     std::string json_file;
     std::string trace_file;

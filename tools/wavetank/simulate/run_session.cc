@@ -102,7 +102,8 @@ const Selected& RunSession::scenario_of(const RunRecord& record) const {
 
 // Never into an older folder, which may have to be put aside.
 bool RunSession::writes_files_at_once(const RunName& run) const {
-    return !request_.out_directory.empty() && (is_single() || request_.keep == UINT64_MAX) &&
+    return !request_.out_directory.empty() &&
+           (is_single() || request_.keep.value_or(UINT64_MAX) == UINT64_MAX) &&
            !has_record(failure_folder(request_.out_directory, run));
 }
 
@@ -192,7 +193,7 @@ void RunSession::print_next_drawn() {
 // Chooses the runs that get a folder, and makes them again for their digests and pages.
 void RunSession::prepare_folders() {
     if (request_.out_directory.empty()) return;
-    session_.kept_failures = failures_to_keep(session_, request_.keep);
+    session_.kept_failures = failures_to_keep(session_, request_.keep.value_or(UINT64_MAX));
     std::set<const RunRecord*> written;
     for (const RunEntry& entry : session_.runs) {
         const RunRecord& record = entry.record;
@@ -205,7 +206,8 @@ void RunSession::prepare_folders() {
     const EarlierFolders earlier = put_aside_earlier(session_, [&](const RunRecord& stored) {
         const auto number = numbers_.find(stored.scenario);
         // A folder that is itself run must stay where it is.
-        return number != numbers_.end() && !scenarios_[number->second].recorded_seed &&
+        return request_.keep && number != numbers_.end() &&
+               !scenarios_[number->second].recorded_seed &&
                (is_whole || plan_.contains({number->second, stored.seed}));
     });
     notes_ += earlier.notes;

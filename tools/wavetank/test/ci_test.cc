@@ -140,9 +140,18 @@ TEST_F(CiTest, APrintedPathIsNoOption) {
     EXPECT_THAT(read("-o/-dash-seed-1/reproduce.txt"), Not(HasSubstr(" -o/")));
 }
 
+TEST_F(CiTest, WithoutKeepEachFailureHasAFolderAndNoneMoves) {
+    write("bad.textproto", "fail 1\nfail 2\nfail 3\nfail 4\nfail 5\nfail 6\n");
+    stub("run bad.textproto --seeds 1..5 --out out");
+    stub("run bad.textproto --seeds 6..7 --out out");
+    EXPECT_THAT(names_in("out"), ElementsAre("bad-seed-1", "bad-seed-2", "bad-seed-3", "bad-seed-4",
+                                             "bad-seed-5", "bad-seed-6"));
+    EXPECT_EQ(names_in("out/bad-seed-5").size(), 5U);
+}
+
 TEST_F(CiTest, AFewFoldersOfEachCauseAreKept) {
     write("bad.textproto", "fail 1\nfail 2\nfail 3\nfail 4\nfail 5\nunknown 6\n");
-    ASSERT_EQ(stub("run bad.textproto --seeds 1..6 --out out --junit j.xml").code, 1);
+    ASSERT_EQ(stub("run bad.textproto --seeds 1..6 --out out --keep 3 --junit j.xml").code, 1);
     EXPECT_THAT(names_in("out"),
                 ElementsAre("bad-seed-1", "bad-seed-2", "bad-seed-3", "bad-seed-6"));
     EXPECT_EQ(names_in("out/bad-seed-3").size(), 5U);
@@ -158,10 +167,10 @@ TEST_F(CiTest, OlderFoldersAreMovedAndNothingIsLost) {
     std::filesystem::create_directory(folder_ + "/out/bad-seed-4");
     write("out/bad-seed-1/notes.txt", "mine");
     write("bad.textproto", "fail 2\n");
-    stub("run bad.textproto --seeds 3..6 --shard 1/2 --out out");
-    stub("run out/bad-seed-9 --seeds 1..2 --out out");
+    stub("run bad.textproto --seeds 3..6 --shard 1/2 --out out --keep 3");
+    stub("run out/bad-seed-9 --seeds 1..2 --out out --keep 3");
     EXPECT_EQ(names_in("out").size(), 5U) << "neither has taken the place of these runs";
-    EXPECT_THAT(stub("run bad.textproto --seeds 1..4 --out out").out,
+    EXPECT_THAT(stub("run bad.textproto --seeds 1..4 --out out --keep 3").out,
                 HasSubstr("2 older folders were moved to out/earlier\n"));
     EXPECT_THAT(names_in("out"),
                 ElementsAre("bad-seed-2", "bad-seed-4", "earlier", "other-seed-1"));
