@@ -11,6 +11,7 @@
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/facts.h"
+#include "reports/overview.h"
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
@@ -277,6 +278,21 @@ std::string other_causes_text(const Session& session, std::span<const Cause> cau
                              counted(causes.size() - kOtherCausesMax, "more cause", "more causes"));
 }
 
+// For each cause: a line for each file that fails with it, and its command.
+std::string failing_files_text(const Session& session, std::span<const Cause> causes) {
+    std::map<std::string, std::vector<FailedSeeds>> by_cause;
+    for (FailedSeeds& failed : failed_seeds_of(session)) {
+        by_cause[failed.cause].push_back(std::move(failed));
+    }
+    std::string out;
+    for (const Cause& cause : causes) {
+        const auto files = by_cause.extract(cause_key(cause.runs[0]->record));
+        if (files) out += failure_lines(files.mapped());
+        out += fmt::format("{}  {}\n", kIndent, reproduction_command(session, *cause.runs[0]));
+    }
+    return out;
+}
+
 }  // namespace
 
 std::string verdict_word(Verdict verdict, bool colour) {
@@ -307,6 +323,7 @@ static std::string text_of_verdict(const Session& session, const ResultStyle& st
     if (!missing.empty()) out += paragraph(missing);
     if (causes.empty() && verdict == Verdict::Fail)
         return out + paragraph("a known failure is gone, and --strict-known does not allow that");
+    if (style.brief && style.names_files) return out + failing_files_text(session, causes);
     if (style.brief) return out + other_causes_text(session, causes, true);
     if (causes.empty())
         return session.runs.empty() ? out : out + passed_text(session, style.is_outlined);

@@ -13,6 +13,7 @@ namespace wavetank {
 struct ResultStyle {
     bool colour = false;          // for the first word
     bool brief = false;           // only one line, and more lines for each cause of failures
+    bool names_files = false;     // brief: each cause is told by the lines of its failing files
     bool is_explained = false;    // this is the output of `wavetank explain`
     std::size_t lines_after = 0;  // that the caller prints on the same screen
     bool is_log = false;          // nothing is left out to fit on a screen

@@ -301,13 +301,14 @@ void RunSession::print_result() {
     }
     if (!request_.details) {
         const bool is_log = program_.out_width == 0 || request_.quiet;
-        if (!is_single() || request_.quiet) {
+        if (!is_single() && !request_.quiet) {
             notes_ = failure_lines(failed_seeds_of(session_),
                                    is_log ? SIZE_MAX : kFailureLinesOnScreen) +
                      notes_;
         }
         program_.out << result_text(session_, {.colour = program_.out_has_colour,
                                                .brief = request_.quiet,
+                                               .names_files = true,
                                                .lines_after = lines_of(notes_).size(),
                                                .is_log = is_log})
                      << notes_ << coverage << std::flush;

@@ -74,6 +74,16 @@ TEST_F(CiTest, TheLogHasALineForEachFileAndCause) {
     }
 }
 
+TEST_F(CiTest, QuietHasOneLineAndTwoMoreForEachCause) {
+    write("bad.textproto", "fail 1\nfail 2\nunknown 4\n");
+    const std::string out = stub("run bad.textproto --seeds 1..8 --quiet").out;
+    EXPECT_THAT(
+        lines_of(out),
+        ElementsAre(StartsWith("FAIL "), StartsWith("FAILED bad.textproto, seeds 1..2"),
+                    HasSubstr(" bad.textproto"), StartsWith("UNKNOWN bad.textproto, seed 4"),
+                    HasSubstr(" bad.textproto")));
+}
+
 TEST_F(CiTest, ScenariosAndSeedsAreChosen) {
     std::filesystem::create_directories(folder_ + "/tests/slow");
     write("tests/Lease.textproto", "");
