@@ -38,7 +38,8 @@ std::string text_of(beast::string_view text) {
 using ReadRequest = http::request<http::string_body>;
 
 // Beast adds the trailer fields of a chunked body to the header fields.
-std::optional<HttpAnswer> refuse_body_of(const ReadRequest& request) {
+std::optional<HttpAnswer> refuse_body_of(const ReadRequest& request,
+                                         std::optional<uint64_t> bytes) {
     HeaderFields fields;
     for (const auto& field : request) {
         fields.emplace_back(
@@ -46,7 +47,8 @@ std::optional<HttpAnswer> refuse_body_of(const ReadRequest& request) {
             std::string_view(field.value().data(), field.value().size()));
     }
     const bool stored = request.method() == http::verb::put || request.method() == http::verb::post;
-    return refuse_body(fields, {.http_1_0 = request.version() < 11, .stored = stored});
+    return refuse_body(fields,
+                       {.http_1_0 = request.version() < 11, .stored = stored, .bytes = bytes});
 }
 
 std::optional<HttpAnswer> refuse_fields_of(const ReadRequest& request) {
@@ -61,7 +63,7 @@ std::optional<HttpAnswer> refuse_fields_of(const ReadRequest& request) {
     if (!expects.empty() && !beast::iequals(expects, "100-continue")) {
         return refusal(417, "the only expectation that is supported is 100-continue");
     }
-    return refuse_body_of(request);
+    return refuse_body_of(request, std::nullopt);
 }
 
 // The request without its body.
@@ -228,8 +230,10 @@ class StreamConnection final : public HttpConnection,
     }
 
     void on_request() {
-        if (parser_->chunked()) {
-            if (const auto refused = refuse_body_of(parser_->get())) return turn_away(*refused);
+        const ReadRequest& read = parser_->get();
+        if (parser_->chunked() || read.count(http::field::content_range) > 0) {
+            if (const auto refused = refuse_body_of(read, read.body().size()))
+                return turn_away(*refused);
         }
         enter(Phase::Asking);
         timer_.cancel();

@@ -56,37 +56,32 @@ std::optional<HttpAnswer> refuse_framing(const HeaderFields& fields, bool http_1
     return refuse_unread(delimited ? 501 : 400, "the only Transfer-Encoding supported is chunked");
 }
 
-// RFC 9110, 8.4. Content-Transfer-Encoding is from MIME, but some libraries send it.
-std::optional<HttpAnswer> refuse_coding(const HeaderFields& fields) {
-    for (const char* name : {"Content-Encoding", "Content-Transfer-Encoding"}) {
-        for (const std::string& coding :
-             list_of(fields, name).value_or(std::vector<std::string>{})) {
-            const bool plain =
-                coding == "identity" || coding == "binary" || coding == "8bit" || coding == "7bit";
-            if (plain) continue;
-            HttpAnswer answer = refuse_unread(
-                415, fmt::format("{} is not supported; send the bytes that are to be stored, "
-                                 "without this header",
-                                 name));
-            answer.fields.emplace_back("Accept-Encoding", "identity");
-            return answer;
-        }
-    }
-    return std::nullopt;
+// True for "bytes 0-3/4", if the body has 4 bytes or its size is not known yet.
+bool is_whole_range(const std::vector<std::string>& ranges, std::optional<uint64_t> body_bytes) {
+    if (ranges.size() != 1) return false;
+    const std::string& range = ranges.front();
+    const uint64_t total = std::strtoull(range.c_str() + (range.rfind('/') + 1), nullptr, 10);
+    return total > 0 && total == body_bytes.value_or(total) &&
+           range == fmt::format("bytes 0-{}/{}", total - 1, total);
 }
 
 // RFC 9110, 14.5, and the fields with which other protocols upload a part.
-std::optional<HttpAnswer> refuse_part(const HeaderFields& fields) {
+std::optional<HttpAnswer> refuse_part(const HeaderFields& fields,
+                                      std::optional<uint64_t> body_bytes) {
     const auto because_of = [](std::string_view what) {
         return refuse_unread(
             400, fmt::format("a partial upload ({}) is not supported; send the whole body", what));
     };
-    for (const char* name : {"Content-Range", "X-Update-Range", "Upload-Offset"}) {
-        if (list_of(fields, name)) return because_of(name);
-    }
+    const auto ranges = list_of(fields, "Content-Range");
+    if (ranges && !is_whole_range(*ranges, body_bytes)) return because_of("Content-Range");
+    if (list_of(fields, "X-Update-Range")) return because_of("X-Update-Range");
     const auto complete = list_of(fields, "Upload-Complete");
     if (complete && *complete != std::vector<std::string>{"?1"}) {
         return because_of("Upload-Complete");
+    }
+    const auto offset = list_of(fields, "Upload-Offset");
+    if (offset && !(complete && *offset == std::vector<std::string>{"0"})) {
+        return because_of("Upload-Offset");
     }
     const auto type = list_of(fields, "Content-Type");
     if (type && !type->empty() && type->front().starts_with("multipart/byteranges")) {
@@ -115,8 +110,7 @@ std::string in_lower_case(std::string_view text) {
 std::optional<HttpAnswer> refuse_body(const HeaderFields& fields, BodyUse use) {
     if (auto refused = refuse_framing(fields, use.http_1_0)) return refused;
     if (!use.stored) return std::nullopt;
-    if (auto refused = refuse_coding(fields)) return refused;
-    return refuse_part(fields);
+    return refuse_part(fields, use.bytes);
 }
 
 bool may_begin_request(std::string_view bytes) {

@@ -19,10 +19,12 @@ std::string in_lower_case(std::string_view text);
 
 struct BodyUse {
     bool http_1_0 = false;
-    bool stored = false;  // the method is one whose body is used
+    bool stored = false;                 // the method is one whose body is used
+    std::optional<uint64_t> bytes = {};  // its size; nothing before it has been read
 };
-// The gateway takes a body as the whole value or command, byte for byte. Returns the refusal if the
-// fields say that the body is only a part, is encoded, or ends at an uncertain place.
+// The gateway takes a body as the whole value or command, byte for byte, also if it is compressed.
+// Returns the refusal if the fields say that the body is only a part, or ends at an uncertain
+// place.
 std::optional<HttpAnswer> refuse_body(const HeaderFields& fields, BodyUse use);
 
 // False if these bytes cannot be the first ones of a request.

@@ -29,9 +29,11 @@ std::vector<Upload> wrong_uploads() {
             {400, "Upload-Offset: 6\r\n" + sized},
             {400, "Upload-Complete: ?0\r\n" + sized},
             {400, "Content-Type: Multipart/Byteranges; boundary=x\r\n" + sized},
-            {415, "Content-Encoding: gzip\r\n" + sized},
-            {415, "Content-Encoding: identity\r\nContent-Encoding: br\r\n" + sized},
-            {415, "Content-Transfer-Encoding: base64\r\n" + sized},
+            {400, "Content-Range: bytes 0-1/4\r\n" + sized},
+            {400, "Content-Range: bytes 0-1/*\r\n" + sized},
+            {400, "Content-Range: bytes 0-3/4\r\n" + sized},
+            {400, "Content-Range: bytes 0-3/4\r\n" + chunked + chunks},
+            {400, "Upload-Offset: 0\r\n" + sized},
             {400, "Transfer-Encoding: gzip\r\n\r\nzz"},
             {400, "Transfer-Encoding: identity\r\n\r\nzz"},
             {400, "Transfer-Encoding:\r\n\r\nzz"},
@@ -55,7 +57,7 @@ std::vector<Upload> wrong_uploads() {
             {411, "Expect: 100-continue\r\n\r\n"}};
 }
 
-TEST(HttpBodyTest, APartOrACodedBodyChangesNothing) {
+TEST(HttpBodyTest, APartOfABodyChangesNothing) {
     GatewayCluster cluster(1);
     cluster.open();
     HttpCaller caller = cluster.caller();
@@ -75,10 +77,17 @@ TEST(HttpBodyTest, HarmlessFieldsAreAccepted) {
              {200, "Transfer-Encoding: Chunked\r\n\r\n1\r\na\r\n0\r\nX-Sum: 1\r\n\r\n"},
              {200, "Content-Encoding: identity\r\nContent-Length: 1\r\n\r\nb"},
              {200, "\r\nGET /livez HTTP/1.1\r\n"},
-             {200, "Expect: 100-continue\r\nContent-Length: 1\r\n\r\nc", "1.0"}}) {
+             {200, "Expect: 100-continue\r\nContent-Length: 1\r\n\r\nc", "1.0"},
+             {200, "Content-Encoding: gzip\r\nContent-Length: 1\r\n\r\nd"},
+             {200, "Content-Transfer-Encoding: base64\r\nContent-Length: 1\r\n\r\ne"},
+             {200, "Content-Range: bytes 0-1/2\r\nContent-Length: 2\r\n\r\nfg"},
+             {200,
+              "Content-Range: bytes 0-0/1\r\nTransfer-Encoding: "
+              "chunked\r\n\r\n1\r\nh\r\n0\r\n\r\n"},
+             {200, "Upload-Offset: 0\r\nUpload-Complete: ?1\r\nContent-Length: 1\r\n\r\ni"}}) {
         EXPECT_EQ(upload.send(cluster, "POST /v1/kv/k"), upload.status) << upload.rest;
     }
-    EXPECT_EQ(cluster.caller().call("GET", "/v1/kv/k?raw").body, "abc");
+    EXPECT_EQ(cluster.caller().call("GET", "/v1/kv/k?raw").body, "abcdefghi");
 }
 
 TEST(HttpBodyTest, AnOldClientIsToldThatItsConnectionStays) {
