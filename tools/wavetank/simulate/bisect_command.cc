@@ -145,6 +145,7 @@ class Bisection {
         const int code = in_clone(fmt::format("rm -f {1}; {0} --json {1}", commands_.run,
                                               shell_quoted(commands_.result)));
         if (code == kExitPassed) return {Verdict::Pass, "passes"};
+        if (code == kExitUsage) return {Verdict::Unknown, "no verdict: refuses the scenario"};
         if (code != kExitFailed) return {Verdict::Unknown, "no verdict"};
         const std::string oracle = failed_oracle();
         if (!oracle_) oracle_ = oracle;

@@ -32,7 +32,8 @@ constexpr const char* kDiffHelp = R"(usage: wavetank diff OLD_PROGRAM SCENARIO -
 Makes the same run with an older program and with this one, and shows the first
 event that differs, as both programs tell it. --set, --system and --upgrade are
 as for 'run', and both programs use them. With --swarm, both run the scenario
-that this program draws. The seed may also stand before the scenario.
+that this program draws, or that of the older one if it cannot read ours. The
+seed may also stand before the scenario.
 
   --to FILE   also make a page with both runs side by side, open at this event;
               none if they are the same
@@ -88,7 +89,11 @@ Result<Told> old_run(const std::string& replay) {
         if (code != exit_code(verdict) || !digests.ok()) continue;
         return Told{.digests = std::move(digests.value().digests), .verdict = verdict};
     }
-    return Error{"this command did not make the run:\n  " + replay};
+    return Error{
+        (code == kExitUsage
+             ? "the older program refuses this command, so it may be too old for the scenario:\n  "
+             : "this command did not make the run:\n  ") +
+        replay};
 }
 
 // For example "PASS  leader_crash, seed 7: 5512 events".
@@ -227,37 +232,68 @@ int compare(const Program& program, Runner& runner, const Selected& scenario, co
     return kExitFailed;
 }
 
+bool can_read(const std::string& older, const std::string& file) {
+    return run_in_shell(fmt::format("{} check {} 2>&1", older, shell_quoted(file))).code !=
+           kExitUsage;
+}
+
+// The older program may draw another scenario from this seed, or not know `seed` or --set.
+bool needs_copy(const Selection& selection, const Selected& scenario, const Setup& setup) {
+    return selection.swarm || !selection.changes.empty() || !setup.seeds.empty() ||
+           !selection.known.empty() || scenario.file == kStandardInput;
+}
+
+// `older`: the program, quoted for a shell.
+Result<int> diff_with(const Program& program, Runner& runner, const std::string& older,
+                      ChosenRun run, const std::string& page) {
+    const auto selected = load_selection(*program.engine, run.selection);
+    if (!selected.ok()) {
+        program.err << selected.error().message << "\n";
+        return kExitUsage;
+    }
+    const Result<Selected> scenario = the_scenario(selected.value(), &run);
+    if (!scenario.ok()) return scenario.error();
+    const uint64_t seed = *run.seed;
+    const Setup setup = setup_of(*program.engine, scenario.value(), seed);
+    const OneRun ours{*program.engine, setup, seed};
+    if (!needs_copy(run.selection, scenario.value(), setup)) {
+        return compare(program, runner, scenario.value(), ours, {older, scenario.value().words},
+                       page);
+    }
+    const TemporaryFolder folder;
+    const std::string copy = folder.path_of("swarm.textproto");
+    std::optional<std::string> problem =
+        write_file(copy, text_for_other_builds(*program.engine, scenario.value(), seed));
+    if (!problem && (!run.selection.swarm || can_read(older, copy))) {
+        return compare(program, runner, scenario.value(), ours, {older, shell_quoted(copy)}, page);
+    }
+    // Our scenario has fields that the older program lacks. We can read every scenario of it.
+    const std::string draw = fmt::format("{} run --swarm --seed {} --print-scenario {}", older,
+                                         seed, words_of(program.engine->system()));
+    if (!problem) {
+        const std::optional<std::string> drawn = output_of(draw);
+        problem = drawn ? write_file(copy, *drawn) : "this command drew no scenario:\n  " + draw;
+    }
+    if (problem) {
+        program.err << *problem << "\n";
+        return kExitNotWritten;
+    }
+    program.out
+        << "the older program cannot read our scenario of this seed, so both run its own:\n  "
+        << draw << "\n\n";
+    run.selection.swarm = false;
+    run.selection.paths = {copy};
+    return diff_with(program, runner, older, std::move(run), page);
+}
+
 Result<int> run_diff(const Program& program, const Arguments& arguments, Runner& runner) {
     if (arguments.words.empty()) return Error{"which program? Give its path, then the run"};
     Arguments rest = arguments;
     rest.words.erase(rest.words.begin());
     Result<ChosenRun> run = read_chosen_run(rest);
     if (!run.ok()) return run.error();
-    const auto selected = load_selection(*program.engine, run.value().selection);
-    if (!selected.ok()) {
-        program.err << selected.error().message << "\n";
-        return kExitUsage;
-    }
-    const Result<Selected> scenario = the_scenario(selected.value(), &run.value());
-    if (!scenario.ok()) return scenario.error();
-    const uint64_t seed = *run.value().seed;
-    const Setup setup = setup_of(*program.engine, scenario.value(), seed);
-    Older older{.program = shell_quoted(arguments.words[0]), .scenario = scenario.value().words};
-    // The older program may draw another scenario from this seed, or not know `seed` or --set.
-    const TemporaryFolder folder;
-    const std::string drawn = folder.path_of("swarm.textproto");
-    const Selection& selection = run.value().selection;
-    if (selection.swarm || !selection.changes.empty() || !setup.seeds.empty() ||
-        !selection.known.empty() || scenario.value().file == kStandardInput) {
-        if (auto problem =
-                write_file(drawn, text_for_other_builds(*program.engine, scenario.value(), seed))) {
-            program.err << *problem << "\n";
-            return kExitNotWritten;
-        }
-        older.scenario = shell_quoted(drawn);
-    }
-    return compare(program, runner, scenario.value(), {*program.engine, setup, seed}, older,
-                   arguments.text("to"));
+    return diff_with(program, runner, shell_quoted(arguments.words[0]), std::move(run.value()),
+                     arguments.text("to"));
 }
 
 }  // namespace

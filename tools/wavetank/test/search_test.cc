@@ -211,6 +211,25 @@ TEST_F(SearchTest, DiffComparesTwoPrograms) {
     EXPECT_EQ(search("diff nowhere 1 calm.textproto").code, 74);
 }
 
+TEST_F(SearchTest, AProgramThatCannotReadOurScenarioDrawsItsOwn) {
+    write("older", R"(#!/bin/sh
+case "$1" in
+check) exit 64 ;;
+run) echo 'story: "Drawn by the older program." duration: "1s"'; exit ;;
+esac
+grep -q "by the older" "$3" && exec )" WAVETANK_PROGRAM R"( "$@"
+exit 64
+)");
+    std::filesystem::permissions(folder_ + "/older", std::filesystem::perms::owner_all);
+    const Ended same = search("diff ./older 1 --swarm");
+    EXPECT_EQ(same.code, 0) << same.err;
+    EXPECT_THAT(same.out, HasSubstr("so both run its own"));
+    write("newer.textproto", R"(story: "x" duration: "1s")");
+    const Ended refused = search("diff ./older 1 newer.textproto");
+    EXPECT_EQ(refused.code, 74);
+    EXPECT_THAT(refused.err, HasSubstr("may be too old"));
+}
+
 TEST_F(SearchTest, AFolderMayHoldTextFormatOfOtherPrograms) {
     std::filesystem::create_directory(folder_ + "/mine");
     write("mine/model.pbtxt", "name: \"a model\"");
