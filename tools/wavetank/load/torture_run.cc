@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include <set>
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "scenarios/run/simulation_engine.h"
@@ -19,6 +20,12 @@ constexpr Duration kBetweenReports = seconds(10);
 
 std::string words_of(const RealCluster::Counts& counts) {
     return fmt::format("{} kills, {} pauses, {} cuts", counts.kills, counts.pauses, counts.cuts);
+}
+
+std::string words_of_keys(const History& history) {
+    std::set<std::string_view> keys;
+    for (const auto& operation : history.operations()) keys.insert(operation.command.key);
+    return fmt::format(" on {} keys", keys.size());
 }
 
 std::string words_of_pass(const Setup& setup, const TorturePlan& plan) {
@@ -96,9 +103,11 @@ Result<TortureResult> play_torture(const Program& program, const TortureRun& run
                          words_of(servers.counts())));
         reported = reported + kBetweenReports;
     }
-    tell(fmt::format("the faults are over; {} operations are judged", operations()));
+    tell(fmt::format("the faults are over; judging {} operations, {} of unknown outcome",
+                     operations(), simulation.unanswered()));
     TortureResult result = result_of(simulation.finish(), setup.value(), run.plan);
-    result.counts = fmt::format("{} operations, {} of unknown outcome\n{}", operations(),
+    result.counts = fmt::format("{} operations{}, {} of unknown outcome\n{}", operations(),
+                                program.examples.empty() ? words_of_keys(simulation.history()) : "",
                                 simulation.unanswered(), words_of(servers.counts()));
     return result;
 }
