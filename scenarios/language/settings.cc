@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 
+#include "core/base/format_version.h"
 #include "core/base/letters.h"
 #include "core/base/text.h"
 #include "core/config/text_format.h"
@@ -311,6 +312,11 @@ Result<std::vector<std::string>> read_settings_file(const std::string& path) {
     std::vector<std::string> settings;
     for (const std::string_view line : lines_of(text.value())) {
         if (!trimmed(line).empty() && !trimmed(line).starts_with('#')) settings.emplace_back(line);
+        if (!line.starts_with(kSettingsVersionMark)) continue;
+        const std::string number(line.substr(kSettingsVersionMark.size()));
+        const FormatVersion version{.found = std::strtoull(number.c_str(), nullptr, 10),
+                                    .newest = kSettingsVersion};
+        if (auto newer = refuse_newer("the file", version)) return *newer;
     }
     if (settings.empty()) return Error{"the file has no line PATH=VALUE"};
     return settings;

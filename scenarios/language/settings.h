@@ -28,6 +28,9 @@ Result<std::string> with_setting(const std::string& text, std::string_view setti
 // The settings in a file, such as one of `wavetank calibrate`: one on each line that is neither
 // empty nor a comment.
 Result<std::vector<std::string>> read_settings_file(const std::string& path);
+// Such a file may state its version in a comment; the default is 1.
+inline constexpr std::string_view kSettingsVersionMark = "# format_version: ";
+inline constexpr uint64_t kSettingsVersion = 1;
 
 // The argument of --vary: PATH=VALUE,VALUE,... Paths that change together are joined by colons, and
 // so are their values: A:B=1:2,3:4.

@@ -10,12 +10,14 @@
 #include <sstream>
 #include <system_error>
 
+#include "core/base/format_version.h"
 #include "core/base/text.h"
 
 namespace wavetank {
 namespace {
 
 constexpr const char* kJoined = "/joined-servers";
+constexpr uint64_t kJoinedVersion = 1;
 constexpr const char* kStage = "/joining";
 
 bool sync_path(const std::string& path) {
@@ -43,6 +45,11 @@ Result<RosterFiles::Joined> RosterFiles::joined(uint64_t cluster) const {
     const Error damaged{folder_ + kJoined + " is damaged"};
     std::istringstream in(*text);
     uint64_t number = 0;
+    if (std::string word; text->starts_with("version ")) {
+        if (!(in >> word >> number)) return damaged;
+        const FormatVersion version{.found = number, .newest = kJoinedVersion};
+        if (auto newer = refuse_newer(folder_ + kJoined, version)) return *newer;
+    }
     if (!(in >> number)) return damaged;
     if (number != cluster) return joined;
     while (!(in >> std::ws).eof()) {

@@ -1,7 +1,9 @@
 // What a server remembers in its data directory about joining:
 //
 //   joined-servers     the addresses that other servers have reported: a line with the cluster's
-//                      number, then lines "ID ADDRESS ADDRESS_IN_FILE", with "-" for none
+//                      number, then lines "ID ADDRESS ADDRESS_IN_FILE", with "-" for none. From
+//                      version 2 on, a line "version N" comes first; release 0.2.0 could not read
+//                      it
 //   cluster.textproto  of a server that was started with find:NAME: its copy of the cluster's file
 //   joining            exists until such a server has become a voter; see JoinStage
 //

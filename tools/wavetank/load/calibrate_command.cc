@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "core/base/text.h"
+#include "scenarios/language/settings.h"
 #include "tools/throughput/calibration.h"
 #include "tools/throughput/machine.h"
 #include "tools/throughput/sitting.h"
@@ -58,6 +59,7 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     }
     std::string text =
         "# The times of a machine, for --set @FILE and bench cluster --calibration FILE.\n";
+    text += fmt::format("{}{}\n", kSettingsVersionMark, kSettingsVersion);
     for (const auto& [name, words] : bench::machine_conditions()) {
         text += fmt::format("# {}: {}\n", name, words);
     }

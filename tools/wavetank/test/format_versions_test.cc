@@ -90,5 +90,13 @@ TEST_F(FormatVersionsTest, ANewerHuntIsRefusedAndNotChanged) {
     EXPECT_EQ(read("hunt/hunt.db"), before);
 }
 
+TEST_F(FormatVersionsTest, ANewerCalibrationIsRefused) {
+    write("here.settings", "# format_version: 1\nservers=1\n");
+    write("calm.textproto", R"(story: "x" duration: "1s")");
+    EXPECT_EQ(simulate("run calm.textproto --set @here.settings").code, 0);
+    edit("here.settings", std::regex("version: 1"), "version: 2");
+    expect_refused(simulate("run calm.textproto --set @here.settings"));
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -64,6 +64,24 @@ static int on_remove(wt_host* host, const char* file) {
     return note("remove ", file);
 }
 
+static void on_log(wt_host* host, const char* line) {
+    (void)host;
+    note("log ", line);
+}
+
+/* The first frame gets version 2, with a valid checksum of its head. */
+static void make_newer(void) {
+    wt_bytes fields = wt_of(content, WT_KIT_HEAD_BYTES);
+    wt_buffer head = {0};
+    wt_put(&head, wt_take(&fields));
+    wt_put(&head, wt_take(&fields));
+    wt_put(&head, wt_take(&fields) | UINT64_C(1) << WT_KIT_VERSION_SHIFT);
+    wt_put(&head, wt_take(&fields));
+    wt_put(&head, wt_kit_checksum(head.data, head.size));
+    memcpy(content, head.data, head.size);
+    wt_buffer_free(&head);
+}
+
 int main(void) {
     wt_host host = {.version = WAVETANK_SYSTEM_VERSION,
                     .write = on_write,
@@ -71,6 +89,7 @@ int main(void) {
                     .read = on_read,
                     .sync = on_sync,
                     .sync_later = on_sync_later,
+                    .log = on_log,
                     .rename = on_rename,
                     .remove = on_remove,
                     .file_size = on_file_size};
@@ -99,6 +118,13 @@ int main(void) {
     wt_journal_append(journal, wt_of("c", 1));
     wt_kit_require(wt_journal_sync(journal) == 0, "the sync of the new file");
     expect("remove j.new;write j.new;sync;rename j.new;sync;");
+    wt_journal_close(journal);
+
+    /* A newer file is no torn end. */
+    make_newer();
+    journal = wt_journal_open(&host, "j", WT_GO_ON_AFTER_ERROR);
+    wt_kit_require(journal->failed, "a newer journal is refused");
+    expect("log the journal 'j' has version 2, this kit knows versions up to 1;");
     wt_journal_close(journal);
     return 0;
 }

@@ -6,7 +6,9 @@
  * file, and that end is dropped.
  *
  * A frame, in the fields of buffer.h: its offset in the file, the durable size, the size of its
- * records, their checksum, and the checksum of these four numbers. Then each record, as bytes. */
+ * records, their checksum, and the checksum of these four numbers. Then each record, as bytes.
+ * The highest byte of the records' size is the version of the format, minus 1. A file with a frame
+ * of a newer version is refused like a damaged one, and is not changed. */
 #pragma once
 
 #include "buffer.h"
@@ -34,9 +36,9 @@ typedef struct wt_journal {
     int wants_sync;           /* when the present one has ended */
 } wt_journal;
 
-enum { WT_KIT_HEAD_BYTES = 40 };
+enum { WT_KIT_HEAD_BYTES = 40, WT_KIT_JOURNAL_VERSION = 1, WT_KIT_VERSION_SHIFT = 56 };
 typedef struct wt_kit_head {
-    uint64_t durable, size, sum;
+    uint64_t durable, size, sum, version;
 } wt_kit_head;
 
 /* FNV-1a, which notices every change of one byte. */
@@ -61,14 +63,23 @@ static inline int wt_kit_read_head(wt_bytes file, size_t at, wt_kit_head* head) 
     if (wt_take(&fields) != at) return 0;
     head->durable = wt_take(&fields);
     head->size = wt_take(&fields);
+    head->version = (head->size >> WT_KIT_VERSION_SHIFT) + 1;
     head->sum = wt_take(&fields);
     return wt_take(&fields) == wt_kit_checksum(begin, WT_KIT_HEAD_BYTES - 8);
 }
 
-/* Collects the records up to the first bad frame. Returns 0 if that frame is damaged. */
+/* Collects the records up to the first bad frame. Returns 0 if that frame is damaged, or newer. */
 static inline int wt_kit_read_frames(wt_journal* journal, wt_bytes file) {
     wt_kit_head head;
+    char line[200];
     while (wt_kit_read_head(file, journal->durable, &head)) {
+        if (head.version > WT_KIT_JOURNAL_VERSION) {
+            snprintf(line, sizeof line,
+                     "the journal '%.100s' has version %d, this kit knows versions up to %d",
+                     journal->file.data, (int)head.version, WT_KIT_JOURNAL_VERSION);
+            wt_log(journal->host, line);
+            return 0;
+        }
         const size_t at = journal->durable + WT_KIT_HEAD_BYTES;
         const char* records = (const char*)file.data + at;
         if (head.size > file.size - at || head.sum != wt_kit_checksum(records, head.size)) break;
@@ -78,7 +89,6 @@ static inline int wt_kit_read_frames(wt_journal* journal, wt_bytes file) {
     journal->unread = wt_buffer_bytes(&journal->found);
     for (size_t at = journal->durable; at < file.size; ++at) {
         if (!wt_kit_read_head(file, at, &head) || head.durable <= journal->durable) continue;
-        char line[200];
         snprintf(line, sizeof line, "the journal '%.100s' is damaged in the frame at byte %llu",
                  journal->file.data, (unsigned long long)journal->durable);
         wt_log(journal->host, line);

@@ -4,7 +4,8 @@
  * A change is visible at once, and durable after the next sync of `journal`. A crash keeps all
  * changes between two syncs, or none. The store checks no rule of Raft: it keeps what it is given.
  *
- * A record, in the fields of buffer.h: its kind, two numbers, and bytes. */
+ * A record, in the fields of buffer.h: its kind, two numbers, and bytes. The version of the
+ * journal's format covers these records. */
 #pragma once
 
 #include "journal.h"
