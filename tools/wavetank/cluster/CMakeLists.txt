@@ -1,15 +1,15 @@
 # Runs and operates real clusters. It must not depend on the simulator; tools/tidy checks that.
 wavetank_layer(NAME tools/wavetank/cluster
-    SOURCES client_command.cc client_operators.cc client_text.cc cluster_command.cc cluster_links.cc deployed.cc
-            inspect_command.cc kept_process.cc leader_command.cc local_cluster.cc local_relay.cc network_clusters.cc
-            serve_command.cc service.cc
-            command_guard.cc server_log.cc
-            join.cc joined_server.cc roster_client.cc roster_files.cc roster_keeper.cc
-            backup_command.cc data_copy.cc no_leader.cc recover_command.cc restore_command.cc server_store.cc
-            certificates.cc cluster_files.cc host_agent.cc host_channel.cc host_group.cc hosted_cluster.cc
-            program_copy.cc ssh_host.cc this_machine.cc
-    DEPS core/backup core/base core/client core/config core/discovery core/env core/http core/application core/applications/election core/applications/key_value core/server core/storage core/tcp
-         core/tcp/client core/tls tools/relay tools/wavetank/base
+    SOURCES announced.cc backup_command.cc certificates.cc client_command.cc client_operators.cc
+            client_text.cc cluster_backup.cc cluster_command.cc cluster_files.cc cluster_links.cc
+            command_guard.cc data_copy.cc deployed.cc host_agent.cc host_channel.cc host_group.cc
+            hosted_cluster.cc inspect_command.cc join.cc joined_server.cc kept_process.cc leader_command.cc
+            local_cluster.cc local_relay.cc network_clusters.cc no_leader.cc program_copy.cc
+            recover_command.cc restore_command.cc roster_client.cc roster_files.cc roster_keeper.cc
+            serve_command.cc server_log.cc server_store.cc service.cc ssh_host.cc survivor.cc this_machine.cc
+    DEPS core/application core/applications/election core/applications/key_value core/backup core/base
+         core/client core/config core/discovery core/env core/http core/process core/server core/storage
+         core/tcp core/tcp/client core/tls tools/relay tools/wavetank/base
     LIBS OpenSSL::SSL fmt::fmt)
 
 # The tests with real servers run the smallest program that has them.

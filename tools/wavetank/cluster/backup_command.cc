@@ -4,7 +4,6 @@
 
 #include <chrono>
 
-#include "core/backup/download.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/cluster/deployed.h"
@@ -33,9 +32,6 @@ exit code: 0 done, 1 not done, 64 wrong usage or file, 74 written, but without
 data that the cluster has lost
 )";
 
-// Parts beside the state may be removed while the backup runs. Then it takes a newer state.
-constexpr int kBackupRoundsMax = 10;
-
 int backup_failed(const Program& program, const Error& why) {
     program.err << fmt::format("{} backup: {}\nno backup was written\n", shown_name(program),
                                why.message);
@@ -49,55 +45,7 @@ std::string words_of(const Backup& backup) {
                        backup.state.last.index.value(), backup.state.last.term.value());
 }
 
-struct Gathered {
-    SavedState state;
-    DataBeside::Names lost;
-};
-
-Result<Gathered> gather(const Program& program, const Deployed& cluster, Duration patience,
-                        const DataBeside& beside, BackupWriter& writer) {
-    DataBeside::Names lost_before;
-    for (int round = 0; round < kBackupRoundsMax; ++round) {
-        Result<SavedState> saved = download_state(cluster, patience);
-        if (!saved.ok()) return saved.error();
-        ReplicatedState state(program.machine());
-        if (auto error = load_saved(saved.value(), state)) return *error;
-        Result<DataBeside::Names> lost = DataBeside::Names();
-        if (beside.save) lost = beside.save(cluster, state.machine(), writer);
-        if (!lost.ok()) return lost.error();
-        // What a newer state still needs has not been removed, but is lost.
-        if (lost.value().empty() || lost.value() == lost_before) {
-            return Gathered{std::move(saved.value()), std::move(lost.value())};
-        }
-        lost_before = std::move(lost.value());
-    }
-    return Error{"clients remove data faster than it can be saved; try again when they are calmer"};
-}
-
 }  // namespace
-
-Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
-    Download download;
-    std::optional<Error> problem;
-    bool silent = false;
-    talk_to(cluster, {.request = std::min(patience, seconds(2)), .operation = patience},
-            [&](ClientSession& session) {
-                while (!download.done() && !problem && !silent) {
-                    const Download::Request request = download.next();
-                    const auto reply = session.administer(request.kind, request.body);
-                    silent = !reply;
-                    if (silent) return;
-                    const bool ok = reply->status == ReplyStatus::Ok;
-                    problem = ok ? download.take(reply->body) : Error{reply->body};
-                }
-            });
-    if (problem) return *problem;
-    if (!silent) return std::move(download.state());
-    return Error{fmt::format(
-        "no answer within {}. A backup needs a leader, and servers of a release that has this "
-        "command; if the majority is gone for good, see the command `recover`\n{}",
-        to_string(patience), complaints_about(cluster))};
-}
 
 Result<int> backup_with(const Program& program, const Arguments& given, const DataBeside& beside) {
     if (!given.has("cluster")) return Error{"--cluster is missing"};
@@ -115,7 +63,8 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
     const auto writer = BackupWriter::open(target);
     if (!writer.ok()) return backup_failed(program, writer.error());
     const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
-    Result<Gathered> gathered = gather(program, cluster.value(), patience, beside, *writer.value());
+    Result<GatheredState> gathered =
+        gather_state(program.machine, cluster.value(), patience, beside, *writer.value());
     if (!gathered.ok()) return backup_failed(program, gathered.error());
     const DataBeside::Names& lost = gathered.value().lost;
     if (!lost.empty() && is_backup_file(target)) {

@@ -446,11 +446,28 @@ int run_where_reached(const Program& program, const Verb& verb, ClusterCall call
     return unreached ? kExitFailed : code;
 }
 
+Result<int> be_agent() {
+    const Result<bool> began = run_agent();
+    if (!began.ok()) return began.error();
+    return began.value() ? kExitPassed : kExitFailed;
+}
+
+Result<int> be_host_relay(const Arguments& arguments) {
+    std::vector<ServerId> servers;
+    for (std::size_t i = 1; i < arguments.words.size(); ++i) {
+        const auto id = read_number("a server", arguments.words[i], {.min = 1, .max = UINT32_MAX});
+        if (!id.ok()) return id.error();
+        servers.emplace_back(static_cast<uint32_t>(id.value()));
+    }
+    if (auto error = run_host_relay(arguments.text("dir"), servers)) return *error;
+    return kExitPassed;
+}
+
 Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     if (arguments.words.empty()) return Error{"which verb? For example: start, status or stop"};
     if (is_network_verb(arguments.words.front())) return run_network_verb(program, arguments);
-    if (arguments.words.front() == kAgentVerb) return run_agent();
-    if (arguments.words.front() == kHostRelayVerb) return run_host_relay(arguments);
+    if (arguments.words.front() == kAgentVerb) return be_agent();
+    if (arguments.words.front() == kHostRelayVerb) return be_host_relay(arguments);
     const Verb* verb = find_verb(arguments.words.front());
     if (verb == nullptr) return unknown_verb(arguments.words.front());
     Result<ClusterCall> call = read_cluster_call(arguments);

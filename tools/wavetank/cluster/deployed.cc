@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/client/ask_status.h"
-#include "tools/wavetank/cluster/network_clusters.h"
+#include "tools/wavetank/cluster/announced.h"
 #include "tools/wavetank/cluster/no_leader.h"
 #include "tools/wavetank/cluster/talk.h"
 

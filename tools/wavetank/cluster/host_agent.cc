@@ -118,7 +118,7 @@ Result<AgentSetup> begin_agent(std::string_view request) {
 
 }  // namespace
 
-Result<int> run_agent() {
+Result<bool> run_agent() {
     if (::isatty(STDIN_FILENO) == 1) return Error{"this verb is used by --hosts, through ssh"};
     for (const int signal : {SIGPIPE, SIGXFSZ}) std::signal(signal, SIG_IGN);
     HostChannel channel(STDIN_FILENO, STDOUT_FILENO);
@@ -127,7 +127,7 @@ Result<int> run_agent() {
         begin_agent(channel.receive_frame(kHostSilenceMax).value_or(""));
     if (!setup.ok()) {
         channel.send_frame(agent_reply(setup), kHostSilenceMax);
-        return kExitFailed;
+        return false;
     }
     AgentMachine machine(setup.value());
     const Result<AgentWelcome> welcome = AgentWelcome{machine.paths(), accepted_address()};
@@ -138,25 +138,19 @@ Result<int> run_agent() {
             request && (request->empty() ||
                         channel.send_frame(carry_out_call(machine, *request), kHostSilenceMax));
     }
-    return kExitPassed;
+    return true;
 }
 
-Result<int> run_host_relay(const Arguments& arguments) {
-    const std::string folder = arguments.text("dir");
+std::optional<Error> run_host_relay(const std::string& folder,
+                                    const std::vector<ServerId>& servers) {
     const Result<Deployment> deployment = load_deployment(LocalCluster::file_in(folder));
     if (!deployment.ok()) return deployment.error();
-    std::vector<ServerId> servers;
-    for (std::size_t i = 1; i < arguments.words.size(); ++i) {
-        const auto id = read_number("a server", arguments.words[i], {.min = 1, .max = UINT32_MAX});
-        if (!id.ok()) return id.error();
-        servers.emplace_back(static_cast<uint32_t>(id.value()));
-    }
     const auto routes = LocalCluster::relay_routes(folder, deployment.value(), servers);
     if (!routes.ok()) return routes.error();
     const auto relay = Relay::make({.routes = routes.value(), .control = kRelaySocket});
     if (!relay.ok()) return relay.error();
     relay.value()->run();
-    return kExitPassed;
+    return std::nullopt;
 }
 
 }  // namespace wavetank

@@ -7,9 +7,12 @@
 // processes, also paused ones, and also if the agent itself is killed.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
 
-#include "tools/wavetank/base/subcommand.h"
+#include "core/base/ids.h"
+#include "core/base/result.h"
 
 namespace wavetank {
 
@@ -19,7 +22,10 @@ inline constexpr const char* kHostRelayVerb = "host-relay";
 // may be too long for a socket.
 inline constexpr const char* kRelaySocket = "relay.sock";
 
-Result<int> run_agent();
-Result<int> run_host_relay(const Arguments& arguments);
+// False if it could not begin; the operator has then got the reason.
+Result<bool> run_agent();
+// Returns only if the relay cannot start, or is told to end.
+std::optional<Error> run_host_relay(const std::string& folder,
+                                    const std::vector<ServerId>& servers);
 
 }  // namespace wavetank

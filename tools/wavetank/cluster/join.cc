@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <thread>
 
-#include "tools/wavetank/cluster/kept_process.h"
-#include "tools/wavetank/cluster/network_clusters.h"
+#include "core/process/deadline.h"
+#include "tools/wavetank/cluster/announced.h"
 #include "tools/wavetank/cluster/roster_client.h"
 #include "tools/wavetank/cluster/roster_files.h"
 

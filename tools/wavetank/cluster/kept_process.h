@@ -8,7 +8,6 @@
 
 #include <sys/types.h>
 
-#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,21 +15,9 @@
 
 #include "core/base/result.h"
 #include "core/base/time.h"
+#include "core/process/deadline.h"
 
 namespace wavetank {
-
-// The interval for checking the state of other processes.
-inline constexpr std::chrono::milliseconds kLook(10);
-
-class Deadline {
- public:
-    explicit Deadline(Duration span)
-        : at_(std::chrono::steady_clock::now() + std::chrono::nanoseconds(span.nanos)) {}
-    bool passed() const { return std::chrono::steady_clock::now() >= at_; }
-
- private:
-    std::chrono::steady_clock::time_point at_;
-};
 
 class ServerHost;  // server_host.h
 std::shared_ptr<ServerHost> this_machine();

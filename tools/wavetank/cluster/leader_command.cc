@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "tools/wavetank/cluster/kept_process.h"
+#include "core/process/deadline.h"
 
 namespace wavetank {
 namespace {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <filesystem>
 #include <random>
 #include <thread>
@@ -11,7 +12,6 @@
 #include "core/base/text.h"
 #include "core/storage/sqlite_storage.h"
 #include "core/tcp/listener.h"
-#include "tools/wavetank/base/subcommand.h"
 #include "tools/wavetank/cluster/deployed.h"
 #include "tools/wavetank/cluster/roster_client.h"
 
@@ -31,10 +31,11 @@ std::vector<ServerId> started_servers(const std::string& directory, bool on_host
     std::error_code failure;
     for (const auto& file : std::filesystem::directory_iterator(directory, failure)) {
         if (file.path().extension() != (on_hosts ? ".host" : ".pid")) continue;
-        const auto number =
-            read_number("a server", file.path().stem().string(), {.min = 1, .max = UINT32_MAX});
-        if (!number.ok()) continue;  // the relay
-        ids.emplace_back(static_cast<uint32_t>(number.value()));
+        const std::string name = file.path().stem().string();
+        const char* end = name.data() + name.size();
+        uint32_t id = 0;
+        const bool is_server = std::from_chars(name.data(), end, id).ptr == end && id > 0;
+        if (is_server) ids.emplace_back(id);  // otherwise it is the relay
     }
     std::sort(ids.begin(), ids.end());
     return ids;

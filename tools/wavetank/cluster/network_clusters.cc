@@ -1,51 +1,16 @@
-// Converts announcements to deployments, and prints what was found.
+// Prints what was found.
 #include "tools/wavetank/cluster/network_clusters.h"
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "core/base/text.h"
 #include "core/discovery/search.h"
+#include "tools/wavetank/cluster/announced.h"
 
 namespace wavetank {
 namespace {
 
-constexpr Duration kNamedPatience = seconds(3);  // for a cluster whose name is known
 constexpr Duration kAllPatience = seconds(1);
-
-Result<std::vector<FoundCluster>> find_named(const std::string& word) {
-    Result<std::vector<FoundCluster>> found = find_clusters(word, kNamedPatience);
-    if (!found.ok()) return found;
-    std::erase_if(found.value(), [&](const FoundCluster& each) { return !each.is(word); });
-    if (!found.value().empty()) return found;
-    return Error{fmt::format(
-        "no cluster on the local network is announced as {0} ('announce: \"{0}\"' in its file)",
-        word)};
-}
-
-Result<FoundCluster> find_one(const std::string& word) {
-    Result<std::vector<FoundCluster>> found = find_named(word);
-    if (!found.ok()) return found.error();
-    if (found.value().size() == 1) return std::move(found.value().front());
-    std::string numbers;
-    for (const FoundCluster& each : found.value()) {
-        numbers += fmt::format("{}{}", numbers.empty() ? "" : ", ", each.about.cluster.value());
-    }
-    return Error{fmt::format(
-        "several clusters are announced as {}: write the number of the right one instead: {}", word,
-        numbers)};
-}
-
-Deployment deployment_of(const Announcement& about) {
-    Deployment deployment;
-    deployment.cluster = about.cluster.value();
-    deployment.announce = about.name;
-    for (const auto& [id, address] : about.members) {
-        deployment.servers.push_back({.id = id, .host = address.host, .port = address.port});
-    }
-    return deployment;
-}
 
 std::string leader_words(ServerId leader) {
     return leader ? fmt::format("server {}", leader.value()) : "none";
@@ -59,7 +24,7 @@ int print_table(const Program& program, const std::vector<std::vector<std::strin
 Result<int> find(const Program& program, const std::vector<std::string>& words) {
     if (words.size() > 1) return Error{"write find, or find NAME"};
     if (!words.empty()) {
-        const Result<FoundCluster> found = find_one(words.front());
+        const Result<FoundCluster> found = find_announced(words.front());
         if (!found.ok()) {
             program.err << "wavetank cluster: " << found.error().message << "\n";
             return kExitFailed;
@@ -89,7 +54,7 @@ Result<std::vector<FoundCluster>> starts_of(const std::vector<std::string>& word
     if (words.empty()) return find_clusters("", kAllPatience);
     std::vector<FoundCluster> starts;
     for (const std::string& word : words) {
-        Result<FoundCluster> found = find_one(word);
+        Result<FoundCluster> found = find_announced(word);
         if (!found.ok()) return found.error();
         starts.push_back(std::move(found.value()));
     }
@@ -120,26 +85,6 @@ Result<int> ping(const Program& program, const std::vector<std::string>& words) 
 }
 
 }  // namespace
-
-Result<Deployment> find_deployment(const std::string& word, bool has_certificates) {
-    const Result<FoundCluster> found = find_one(word);
-    if (!found.ok()) return found.error();
-    if (!found.value().about.tls || has_certificates) return deployment_of(found.value().about);
-    return Error{fmt::format("{} uses TLS: give the folder of your certificates, --tls DIR", word)};
-}
-
-Announcement announcement_of(const Deployment& deployment, ServerId server) {
-    Announcement about{.cluster = ClusterId(deployment.cluster),
-                       .name = deployment.announce,
-                       .server = server,
-                       .tls = !deployment.tls.empty()};
-    for (const DeployedServer& each : deployment.servers) {
-        about.members.push_back({each.id, {each.host, each.port}});
-    }
-    std::sort(about.members.begin(), about.members.end(),
-              [](const auto& a, const auto& b) { return a.id < b.id; });
-    return about;
-}
 
 bool is_network_verb(const std::string& word) {
     return word == "find" || word == "ping";

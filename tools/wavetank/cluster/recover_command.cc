@@ -1,16 +1,10 @@
 // `wavetank recover`: makes one intact server the only member of a new cluster.
 #include <fmt/format.h>
 
-#include <filesystem>
-
-#include "core/backup/claim.h"
-#include "core/backup/founding.h"
-#include "core/storage/inspection.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/data_copy.h"
 #include "tools/wavetank/cluster/deployed.h"
-#include "tools/wavetank/cluster/server_store.h"
+#include "tools/wavetank/cluster/survivor.h"
 
 namespace wavetank {
 namespace {
@@ -34,46 +28,6 @@ example:
 
 exit code: 0 done, 1 not done, 64 wrong usage or file
 )";
-
-// Of two logs, that with the higher pair is the newer one.
-struct LogEnd {
-    Term term;
-    LogIndex index;
-    friend bool operator==(const LogEnd&, const LogEnd&) = default;
-};
-
-struct Survivor {
-    Inspection disk;
-    LogEnd end;
-    ServerId id() const { return disk.identity->server; }
-    uint64_t cluster() const { return disk.identity->cluster; }
-    Configuration members() const {
-        if (disk.configuration) return disk.configuration->configuration;
-        const auto& snapshot = disk.state->snapshot;
-        return snapshot ? snapshot->meta.configuration : disk.identity->configuration;
-    }
-};
-
-Result<Survivor> look_at(const std::string& data) {
-    LogEnd end;
-    Result<Inspection> disk =
-        inspect_storage({.path = data + "/raft.db",
-                         .vfs = "",
-                         .each_entry = [&](LogIndex index, const Entry& entry) {
-                             end = {entry.term, index};
-                         }});
-    if (!disk.ok()) return disk.error();
-    const Inspection& found = disk.value();
-    if (found.in_use) return Error{data + " is in use by a server; stop it first"};
-    if (!found.damage.empty() || !found.identity || !found.state) {
-        return Error{fmt::format("{} is damaged{}; use another server, or a backup", data,
-                                 found.damage.empty() ? "" : ": " + found.damage.front())};
-    }
-    if (found.of_witness) return Error{data + " is of a witness, which has no commands"};
-    if (!end.index) end = {found.state->base.term, found.state->base.index};
-    if (!end.index) return Error{data + " has no entries; use another server, or a backup"};
-    return Survivor{std::move(disk.value()), end};
-}
 
 // Prints what the other members say. An error if the cluster needs no recovery.
 std::optional<Error> ask_the_others(const Program& program, const Survivor& survivor,
@@ -133,86 +87,6 @@ void announce_loss(const Program& program, const Survivor& survivor, uint64_t nu
                    "then\nwith the highest entry. Without --yes, this command shows both.\n";
 }
 
-Result<std::string> snapshot_in(const OpenedStore& opened) {
-    std::string data;
-    const std::optional<SnapshotMeta>& meta = opened.recovered.snapshot;
-    while (meta && data.size() < meta->bytes) {
-        const auto bytes = std::min<uint64_t>(meta->bytes - data.size(), uint64_t{1} << 20);
-        const auto piece = opened.store->read_snapshot(meta->index(), {data.size(), bytes});
-        if (!piece || piece->size() == 0) {
-            return opened.store->damage().value_or(Error{"its snapshot cannot be read"});
-        }
-        data.append(piece->bytes());
-    }
-    return data;
-}
-
-// A data directory of the old cluster, and the state after its last entry.
-struct ReplayedServer {
-    OpenedStore opened;
-    std::unique_ptr<ReplicatedState> state;
-    SavedState saved;
-};
-
-// Opening may convert the files.
-Result<ReplayedServer> replay_server(MakeMachine machine, const std::string& data,
-                                     const Survivor& survivor, Deployment deployment) {
-    deployment.cluster = survivor.cluster();
-    Result<OpenedStore> opened = open_store({data, survivor.id()}, deployment, [](const auto&) {});
-    if (!opened.ok()) return opened.error();
-    const Recovered& disk = opened.value().recovered;
-    if (auto error = refuse_foreign_data(*opened.value().store, disk, *machine())) {
-        return *error;
-    }
-    const Result<std::string> snapshot = snapshot_in(opened.value());
-    if (!snapshot.ok()) return snapshot.error();
-    auto state = std::make_unique<ReplicatedState>(machine());
-    Result<SavedState> saved = replay(disk, snapshot.value(), *state);
-    if (!saved.ok()) return saved.error();
-    if (LogEnd{saved.value().last.term, saved.value().last.index} != survivor.end) {
-        return Error{"a server has changed the data meanwhile; stop it first"};
-    }
-    return ReplayedServer{std::move(opened.value()), std::move(state), std::move(saved.value())};
-}
-
-std::string name_of_copy(const Survivor& survivor) {
-    return fmt::format("before-recovery-of-{}", survivor.cluster());
-}
-
-// Looks at a copy, so that the server's own files stay as they are.
-Result<DataBeside::Names> lacking_parts(const Program& program, const std::string& data,
-                                        const Survivor& survivor, const Deployment& next,
-                                        const DataBeside& beside) {
-    if (!beside.lacking) return DataBeside::Names();
-    const DataCopy copy(data, name_of_copy(survivor));
-    if (auto error = copy.make()) return *error;
-    const Result<ReplayedServer> server =
-        replay_server(program.machine, copy.draft(), survivor, next);
-    if (!server.ok()) return server.error();
-    return beside.lacking(data, server.value().state->machine());
-}
-
-std::optional<Error> carry_out(const Program& program, const std::string& data,
-                               const Survivor& survivor, const Deployment& next) {
-    const DataCopy copy(data, name_of_copy(survivor));
-    if (auto error = copy.make()) return error;
-    const Result<Survivor> copied = look_at(copy.draft());
-    if (!copied.ok()) return copied.error();
-    if (auto error = copy.keep()) return error;
-    const Result<ReplayedServer> server =
-        replay_server(program.machine, data, copied.value(), next);
-    if (!server.ok()) return server.error();
-    const auto& [opened, state, saved] = server.value();
-    const Term term = opened.recovered.hard_state.current_term;
-    const NewCluster cluster{.number = next.cluster,
-                             .members = Configuration::of_voters({survivor.id()}),
-                             .after_term = Term(term.value() + kTermsLeftOut)};
-    if (auto error = claim(*opened.store, state->machine())) return error;
-    if (auto error = found(*opened.store, survivor.id(), cluster, saved)) return error;
-    program.out << fmt::format("\nDone. The old data is in {}.\n", copy.path());
-    return std::nullopt;
-}
-
 // An error if the new file cannot be used for this server.
 std::optional<Error> check_new_file(const Arguments& given, const Deployment& next,
                                     const Survivor& survivor) {
@@ -255,15 +129,6 @@ int recovery_failed(const Program& program, const Error& why) {
 
 }  // namespace
 
-Result<SavedState> state_in(const std::string& data, MakeMachine machine,
-                            const Deployment& deployment) {
-    const Result<Survivor> survivor = look_at(data);
-    if (!survivor.ok()) return survivor.error();
-    Result<ReplayedServer> server = replay_server(machine, data, survivor.value(), deployment);
-    if (!server.ok()) return server.error();
-    return std::move(server.value().saved);
-}
-
 Result<int> recover_with(const Program& program, const Arguments& given, const DataBeside& beside) {
     for (const char* needed : {"data", "cluster"}) {
         if (!given.has(needed)) return Error{fmt::format("--{} is missing", needed)};
@@ -275,7 +140,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     const std::string file = given.text("cluster");
     const Result<Deployment> next = load_deployment(file);
     if (!next.ok()) return next.error();
-    const Result<Survivor> looked = look_at(data);
+    const Result<Survivor> looked = look_at_survivor(data);
     if (!looked.ok()) return recovery_failed(program, looked.error());
     const Survivor& survivor = looked.value();
     const uint32_t id = survivor.id().value();
@@ -291,7 +156,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     if (auto error = ask_the_others(program, survivor, old.value())) {
         return recovery_failed(program, *error);
     }
-    const auto lacking = lacking_parts(program, data, survivor, next.value(), beside);
+    const auto lacking = lacking_parts(program.machine, data, survivor, next.value(), beside);
     if (!lacking.ok()) return recovery_failed(program, lacking.error());
     announce_loss(program, survivor, next.value().cluster, lacking.value());
     if (!given.has("yes")) {
@@ -299,9 +164,9 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
         return kExitFailed;
     }
     program.out << std::flush;
-    if (auto error = carry_out(program, data, survivor, next.value())) {
-        return recovery_failed(program, *error);
-    }
+    const Result<std::string> copy = recover_server(program.machine, data, survivor, next.value());
+    if (!copy.ok()) return recovery_failed(program, copy.error());
+    program.out << fmt::format("\nDone. The old data is in {}.\n", copy.value());
     program.out << fmt::format(
         "Start it:\n  {0} serve --id {1} --cluster {2} --data {3}\n"
         "Then start each other server with --join and a new folder, and add it:\n"

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <thread>
 
+#include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/cluster/join.h"
 #include "tools/wavetank/cluster/server_log.h"
@@ -280,6 +281,7 @@ Result<int> serve_with_guard(const Program& program, const Arguments& arguments,
                              const StartGuarded& start) {
     Result<ServeRequest> request = read_request(arguments);
     if (!request.ok()) return request.error();
+    request.value().build = build_info();
     request.value().machine = program.machine;
     request.value().text = !program.examples.empty();
     return serve(program, request.value(), start);

@@ -3,10 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "tools/wavetank/base/build_info.h"
+#include "tools/wavetank/cluster/announced.h"
 #include "tools/wavetank/cluster/deployed.h"
 #include "tools/wavetank/cluster/join.h"
-#include "tools/wavetank/cluster/network_clusters.h"
 #include "tools/wavetank/cluster/server_store.h"
 
 namespace wavetank {
@@ -152,7 +151,7 @@ std::optional<Error> Service::load(MembersGuard guard) {
     const bool had_log = !storage.recovered.entries.empty() || storage.recovered.snapshot;
     deployment_ = keeper_->current();
 
-    log_(to_string(build_info()));
+    log_(to_string(request_.build));
     for (const std::string& notice : deployment_.notices) log_(notice);
     log_(fmt::format("server {} of cluster {} listens at {}, with {} entries in {}",
                      request_.id.value(), deployment_.cluster, to_string(outside->listen),
@@ -172,7 +171,7 @@ std::optional<Error> Service::load(MembersGuard guard) {
                                          .bytes_max = request_.record_bytes_max,
                                          .data = request_.data,
                                          .data_may_be_new = request_.create || request_.join,
-                                         .build = build_info(),
+                                         .build = request_.build,
                                          .log = log_},
                                         storage.recovered);
     server_ = TcpServer::make({.cluster = ClusterId(deployment_.cluster),
@@ -235,7 +234,7 @@ void Service::open_gateway(std::shared_ptr<Credentials> credentials) {
     setup.client.servers[request_.id] = reached_at_;
     setup.set_limits(deployment_.http);
     setup.lanes.keep_alive = deployment_.sessions.expire_after / 3;
-    const BuildInfo build = build_info();
+    const BuildInfo& build = request_.build;
     setup.build = {
         {"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}};
     gateway_ = Gateway::open(std::move(setup));

@@ -11,6 +11,7 @@
 
 #include "core/application/machine.h"
 #include "core/applications/election/leadership.h"
+#include "core/base/build_info.h"
 #include "core/base/result.h"
 #include "core/config/deployment.h"
 #include "core/discovery/announcer.h"
@@ -42,6 +43,7 @@ struct ServeRequest {
     bool adopt = false;          // see TcpServer::Setup
     std::string record = {};     // the folder for recordings; empty: none
     uint64_t record_bytes_max = uint64_t{1} << 30;
+    BuildInfo build = {};  // of the program
 };
 
 class Service {

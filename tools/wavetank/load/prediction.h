@@ -6,9 +6,10 @@
 #include "core/base/result.h"
 #include "reports/throughput/throughput.h"
 #include "sim/setup.h"
-#include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {
+
+class Engine;  // scenarios/run/engine.h
 
 class Predictor {
  public:

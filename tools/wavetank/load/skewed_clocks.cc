@@ -6,7 +6,7 @@
 
 #include "core/backup/saved_state.h"
 #include "sim/kernel/chance.h"
-#include "tools/wavetank/cluster/backups.h"
+#include "tools/wavetank/cluster/cluster_backup.h"
 
 namespace wavetank {
 namespace {

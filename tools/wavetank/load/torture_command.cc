@@ -1,29 +1,18 @@
 // `wavetank torture`: a local cluster, load, faults, and a verdict.
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
 
-#include <cerrno>
 #include <csignal>
 #include <filesystem>
-#include <memory>
-#include <set>
 
 #include "core/process/signal_guard.h"
 #include "reports/session.h"
-#include "tools/relay/control.h"
 #include "tools/wavetank/base/build_info.h"
-#include "tools/wavetank/cluster/this_machine.h"
 #include "tools/wavetank/load/commands.h"
-#include "tools/wavetank/load/server_networks.h"
-#include "tools/wavetank/load/skewed_clocks.h"
 #include "tools/wavetank/load/torture_replay.h"
-#include "tools/wavetank/load/torture_run.h"
+#include "tools/wavetank/load/torture_stage.h"
 
 namespace wavetank {
 namespace {
-
-constexpr Duration kPatience = seconds(60);
 
 constexpr const char* kTortureHelp = R"(usage: wavetank torture --dir DIR [OPTIONS]
 
@@ -76,14 +65,6 @@ Ctrl-C, SIGTERM or SIGHUP ends the test without a result, and stops the servers
 and a relay that it has started. After a second signal they keep running.
 )";
 
-struct TortureCall {
-    std::string directory;
-    TorturePlan plan;
-    LocalCluster::Size size{.servers = 5};
-    bool namespaces = false;
-    bool skew_clocks = false;
-};
-
 Result<TortureCall> read_call(const Arguments& given) {
     TortureCall call{.directory = given.text("dir")};
     if (call.directory.empty()) return Error{"--dir is missing"};
@@ -121,124 +102,6 @@ Result<TortureCall> read_call(const Arguments& given) {
     return call;
 }
 
-// A cluster, and something that cuts its links.
-struct Stage {
-    LocalCluster cluster;
-    std::unique_ptr<ServerNetworks> networks;  // null: the relay, one of the cluster's processes
-    std::unique_ptr<OwnedDescriptor> lock;
-    // Processes that were running before.
-    std::set<pid_t> others;
-};
-
-void note_others(Stage& stage) {
-    for (const ServerId id : stage.cluster.servers()) {
-        if (const auto process = stage.cluster.process(id).find()) stage.others.insert(*process);
-    }
-    if (const auto process = stage.cluster.relay().find()) stage.others.insert(*process);
-}
-
-// Two tests would take each other's kills for crashes.
-Result<std::unique_ptr<OwnedDescriptor>> lock_folder(const std::string& folder) {
-    auto lock = std::make_unique<OwnedDescriptor>(::open(folder.c_str(), O_RDONLY | O_CLOEXEC));
-    if (::flock(lock->number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-        return Error{fmt::format("another torture uses {}", folder)};
-    }
-    return lock;
-}
-
-Result<Stage> set_stage_with_relay(const TortureCall& call) {
-    const bool there = std::filesystem::exists(LocalCluster::file_in(call.directory));
-    Result<LocalCluster> cluster = there ? LocalCluster::open(call.directory)
-                                         : LocalCluster::create(call.directory, call.size);
-    if (!cluster.ok()) return cluster.error();
-    // A lost host would be taken for a server that has ended.
-    if (cluster.value().on_hosts()) {
-        return Error{"torture is for a cluster on this machine; `run --real --hosts` tests hosts"};
-    }
-    auto lock = lock_folder(call.directory);
-    if (!lock.ok()) return lock.error();
-    Stage stage{.cluster = std::move(cluster.value()), .lock = std::move(lock.value())};
-    if (stage.cluster.servers().size() < 3) {
-        return Error{"the cluster has less than three servers: no majority survives a fault"};
-    }
-    if (auto problem = stage.cluster.make_cuttable()) return *problem;
-    note_others(stage);
-    if (auto problem = stage.cluster.start_relay()) return *problem;
-    // Ends cuts and pauses that an interrupted run has left.
-    const Result<Cuts> whole = stage.cluster.tell_relay(kOrderHeal, {});
-    if (!whole.ok()) return whole.error();
-    for (const ServerId id : stage.cluster.servers()) stage.cluster.process(id).signal(SIGCONT);
-    return stage;
-}
-
-Result<Stage> set_stage_in_namespaces(const TortureCall& call) {
-    if (std::filesystem::exists(LocalCluster::file_in(call.directory))) {
-        return Error{fmt::format("--namespaces needs a new DIR; {} has a cluster", call.directory)};
-    }
-    auto made = ServerNetworks::make(call.size.servers);
-    if (!made.ok()) return made.error();
-    ServerNetworks* networks = made.value().get();
-    const Result<Deployment> plain = LocalCluster::new_deployment(call.size);
-    if (!plain.ok()) return plain.error();
-    std::vector<Deployment> seen;
-    for (uint32_t server = 1; server <= call.size.servers; ++server) {
-        seen.push_back(networks->seen_by(server, plain.value()));
-    }
-    Result<LocalCluster> cluster =
-        LocalCluster::create(call.directory, networks->for_clients(plain.value()), seen);
-    if (!cluster.ok()) return cluster.error();
-    auto lock = lock_folder(call.directory);
-    if (!lock.ok()) return lock.error();
-    cluster.value().surround_with(
-        [networks](ServerId server, const auto& what) { return networks->inside(server, what); });
-    return Stage{.cluster = std::move(cluster.value()),
-                 .networks = std::move(made.value()),
-                 .lock = std::move(lock.value())};
-}
-
-// Those that run are started again, so that they record. Returns the status of the leader.
-Result<ServerStatus> start_all(const LocalCluster& cluster) {
-    for (const ServerId id : cluster.servers()) cluster.process(id).signal(SIGTERM);
-    for (const ServerId id : cluster.servers()) cluster.process(id).await_end(kPatience);
-    for (const ServerId id : cluster.servers()) {
-        if (auto problem = cluster.start(id)) return *problem;
-    }
-    for (const ServerId id : cluster.servers()) {
-        if (auto problem = cluster.await_answer(id, kPatience)) return *problem;
-    }
-    return cluster.await_leader(kPatience);
-}
-
-void take_down(const Stage& stage) {
-    for (const ServerId id : stage.cluster.servers()) {
-        stage.cluster.process(id).signal(SIGTERM);
-        stage.cluster.process(id).signal(SIGCONT);  // a failure may have ended the run in a pause
-    }
-    for (const ServerId id : stage.cluster.servers()) {
-        stage.cluster.process(id).await_end(kPatience);
-    }
-    if (stage.networks) return;
-    stage.cluster.relay().signal(SIGKILL);
-    stage.cluster.relay().await_end(kPatience);
-}
-
-// After Ctrl-C: stops only the processes that we have started.
-void take_down_ours(const Stage& stage) {
-    std::vector<KeptProcess> ours;
-    for (const ServerId id : stage.cluster.servers()) {
-        ours.push_back(stage.cluster.process(id));
-        // We may have paused this process, so resume it, whoever has started it.
-        ours.back().signal(SIGCONT);
-    }
-    if (!stage.networks) ours.push_back(stage.cluster.relay());
-    std::erase_if(ours, [&](const KeptProcess& process) {
-        const std::optional<pid_t> found = process.find();
-        return !found || stage.others.contains(*found);
-    });
-    for (const KeptProcess& process : ours) process.signal(SIGTERM);
-    for (const KeptProcess& process : ours) process.await_end(kPatience);
-}
-
 // The history is judged before the replay begins, which takes some time.
 int report(const Program& program, const LocalCluster& cluster, const TortureResult& result) {
     program.out << result.counts << "\n";
@@ -256,37 +119,17 @@ int report(const Program& program, const LocalCluster& cluster, const TortureRes
     return exit_code(both);
 }
 
-// Also compares the time of the state with the true one.
-Result<TortureResult> run_with_skew(const Program& program, const TortureRun& run) {
-    const Result<TimeSample> first = sample_time(run.cluster, program.machine);
-    if (!first.ok()) return TortureResult{.history = Verdict::Fail, .words = first.error().message};
-    Result<TortureResult> result = play_torture(program, run);
-    if (!result.ok() || result.value().history != Verdict::Pass) return result;
-    const Result<TimeSample> last = sample_time(run.cluster, program.machine);
-    const Result<std::string> times =
-        last.ok() ? compare_times(first.value(), last.value()) : last.error();
-    if (times.ok()) {
-        result.value().words += "\n" + times.value();
-    } else {
-        result.value().history = Verdict::Fail;
-        result.value().words = times.error().message;
-    }
-    return result;
-}
-
 Result<TortureResult> start_and_play(const Program& program, const TortureCall& call, Stage& stage,
                                      const SignalGuard& signals) {
-    std::optional<Error> problem = begin_recordings(program, stage.cluster, call.plan.span);
-    if (!problem && call.skew_clocks) problem = skew_clocks(stage.cluster, call.plan.seed);
+    const std::optional<Error> problem = begin_recordings(program, stage.cluster, call.plan.span);
     if (problem) return *problem;
-    const Result<ServerStatus> leader = start_all(stage.cluster);
-    if (!leader.ok()) return leader.error();
-    const TortureRun run{.plan = call.plan,
-                         .cluster = stage.cluster,
-                         .leader = leader.value(),
-                         .networks = stage.networks.get(),
-                         .interrupted = [&signals] { return signals.caught() != 0; }};
-    return call.skew_clocks ? run_with_skew(program, run) : play_torture(program, run);
+    return run_on_stage(
+        call, stage,
+        {.machine = program.machine,
+         .interrupted = [&signals] { return signals.caught() != 0; },
+         .tell =
+             [&program](const std::string& line) { program.err << line << "\n"
+                                                               << std::flush; }});
 }
 
 // A closed terminal must not leave the servers behind. Under nohup the test goes on. The shell and
@@ -302,8 +145,7 @@ void end_on_hangup() {
 Result<int> torture(const Program& program, const TortureCall& call) {
     end_on_hangup();
     std::optional<SignalGuard> signals(std::in_place, SignalGuard::Second::Ends);
-    Result<Stage> stage =
-        call.namespaces ? set_stage_in_namespaces(call) : set_stage_with_relay(call);
+    Result<Stage> stage = set_stage(call);
     if (!stage.ok()) return stage.error();
     const LocalCluster& cluster = stage.value().cluster;
     program.out << fmt::format("seed {}\nbuild {}\n{} servers for {} in {}\n", call.plan.seed,

@@ -58,9 +58,9 @@ TortureResult result_of(const RunRecord& record, const Setup& setup, const Tortu
     return {.history = Verdict::Pass, .words = words_of_pass(setup, plan)};
 }
 
-RealCluster::Manner manner_of(const TortureRun& run, std::function<void(const std::string&)> tell) {
+RealCluster::Manner manner_of(const TortureRun& run) {
     RealCluster::Manner manner{
-        .endurance = true, .links = {.resets = true}, .tell = std::move(tell)};
+        .endurance = true, .links = {.resets = true}, .tell = run.program.tell};
     if (ServerNetworks* networks = run.networks) {
         manner.links.cut_exactly = [networks](const Cuts& cuts) {
             return networks->cut_exactly(cuts);
@@ -71,15 +71,13 @@ RealCluster::Manner manner_of(const TortureRun& run, std::function<void(const st
 
 }  // namespace
 
-Result<TortureResult> play_torture(const Program& program, const TortureRun& run) {
-    const auto tell = [&program](const std::string& line) {
-        program.err << line << "\n" << std::flush;
-    };
+Result<TortureResult> play_torture(const TortureRun& run) {
+    const auto& tell = run.program.tell;
     const ServerNumbers numbers(run.cluster.servers());
-    const Result<Setup> setup =
-        torture_scenario(run.plan, program.machine, run.cluster.deployment(), numbers, run.leader);
+    const Result<Setup> setup = torture_scenario(run.plan, run.program.machine,
+                                                 run.cluster.deployment(), numbers, run.leader);
     if (!setup.ok()) return setup.error();
-    const std::string text = SimulationEngine(program.machine).print(setup.value());
+    const std::string text = SimulationEngine(run.program.machine).print(setup.value());
     if (const auto problem = write_file(run.cluster.directory() + "/torture.textproto", text)) {
         return Error{*problem};
     }
@@ -91,12 +89,12 @@ Result<TortureResult> play_torture(const Program& program, const TortureRun& run
         tell("this cluster takes snapshots; after the first one, replies cannot be judged");
     }
 
-    RealCluster servers(run.cluster, setup.value(), manner_of(run, tell));
+    RealCluster servers(run.cluster, setup.value(), manner_of(run));
     Simulation simulation(setup.value(), run.plan.seed, {.real = &servers});
     const auto operations = [&simulation] { return simulation.history().operations().size(); };
     tell(fmt::format("{} to go: load and faults begin", to_string(run.plan.span)));
     for (Duration reported = kBetweenReports; simulation.step();) {
-        if (run.interrupted()) return Error{"interrupted"};
+        if (run.program.interrupted()) return Error{"interrupted"};
         if (reported >= run.plan.span || servers.world().now() < Instant() + reported) continue;
         tell(fmt::format("{} to go: {} operations, {} unknown, {}",
                          to_string(run.plan.span - reported), operations(), simulation.unanswered(),
@@ -106,9 +104,10 @@ Result<TortureResult> play_torture(const Program& program, const TortureRun& run
     tell(fmt::format("the faults are over; judging {} operations, {} of unknown outcome",
                      operations(), simulation.unanswered()));
     TortureResult result = result_of(simulation.finish(), setup.value(), run.plan);
-    result.counts = fmt::format("{} operations{}, {} of unknown outcome\n{}", operations(),
-                                program.examples.empty() ? words_of_keys(simulation.history()) : "",
-                                simulation.unanswered(), words_of(servers.counts()));
+    result.counts = fmt::format(
+        "{} operations{}, {} of unknown outcome\n{}", operations(),
+        run.program.machine()->examples().empty() ? words_of_keys(simulation.history()) : "",
+        simulation.unanswered(), words_of(servers.counts()));
     return result;
 }
 

@@ -6,19 +6,25 @@
 #include <string>
 
 #include "sim/record/run_record.h"
-#include "tools/wavetank/base/subcommand.h"
 #include "tools/wavetank/cluster/local_cluster.h"
 #include "tools/wavetank/load/server_networks.h"
 #include "tools/wavetank/load/torture.h"
 
 namespace wavetank {
 
+// What the program that runs the test provides.
+struct TortureProgram {
+    MakeMachine machine = nullptr;
+    std::function<bool()> interrupted;
+    std::function<void(const std::string&)> tell;  // gets the lines of progress
+};
+
 struct TortureRun {
     const TorturePlan& plan;
     LocalCluster& cluster;
     const ServerStatus& leader;
     ServerNetworks* networks = nullptr;  // null: the relay cuts the links
-    std::function<bool()> interrupted;
+    const TortureProgram& program;
 };
 
 struct TortureResult {
@@ -30,6 +36,6 @@ struct TortureResult {
 
 // Also writes the scenario to the cluster's folder. An error if it cannot begin, or was
 // interrupted.
-Result<TortureResult> play_torture(const Program& program, const TortureRun& run);
+Result<TortureResult> play_torture(const TortureRun& run);
 
 }  // namespace wavetank

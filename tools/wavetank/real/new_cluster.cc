@@ -1,26 +1,15 @@
-// The commands run in this process, and their output is only kept for an error.
+// Calls the same functions as the commands `restore` and `recover`.
 #include "tools/wavetank/real/new_cluster.h"
-
-#include <fmt/format.h>
 
 #include <ctime>
 #include <filesystem>
-#include <sstream>
 
 #include "core/backup/backup_file.h"
-#include "tools/wavetank/cluster/backups.h"
-#include "tools/wavetank/cluster/commands.h"
+#include "tools/wavetank/cluster/cluster_backup.h"
+#include "tools/wavetank/cluster/survivor.h"
 
 namespace wavetank {
 namespace {
-
-std::optional<Error> run_quietly(const Subcommand& command, MakeMachine machine,
-                                 const std::vector<std::string>& words) {
-    std::ostringstream output;
-    const Program quiet{.name = "wavetank", .out = output, .err = output, .machine = machine};
-    if (run_command(command, quiet, words) == kExitPassed) return std::nullopt;
-    return Error{fmt::format("`{}` has failed:\n{}", command.name, output.str())};
-}
 
 std::optional<Error> abandon_all_but(LocalCluster& cluster, ServerId survivor) {
     for (const ServerId id : cluster.servers()) {
@@ -40,14 +29,13 @@ std::optional<Error> restore_all(LocalCluster& cluster, MakeMachine machine,
     const Result<uint64_t> written =
         writer.value()->finish({backup, cluster.deployment().cluster, std::time(nullptr)});
     if (!written.ok()) return written.error();
+    const Result<Backup> read = read_backup(path);
+    if (!read.ok()) return read.error();
     if (auto problem = abandon_all_but(cluster, ServerId())) return problem;
     for (const DeployedServer& server : cluster.deployment().servers) {
         if (server.role == DeployedRole::Spare) continue;
-        auto problem =
-            run_quietly(kRestoreCommand, machine,
-                        {path, "--cluster", cluster.file(), "--id",
-                         std::to_string(server.id.value()), "--data", cluster.data_of(server.id)});
-        if (problem) return problem;
+        const RestoreCall call{path, cluster.deployment(), cluster.data_of(server.id), server.id};
+        if (auto problem = restore_server(machine, call, read.value(), {})) return problem;
     }
     return std::nullopt;
 }
@@ -56,12 +44,12 @@ Result<SavedState> recover_one(LocalCluster& cluster, MakeMachine machine, Serve
     const std::string data = cluster.data_of(survivor);
     Result<SavedState> state = state_in(data, machine, cluster.deployment());
     if (!state.ok()) return state;
-    std::optional<Error> problem = abandon_all_but(cluster, survivor);
-    if (!problem) {
-        problem = run_quietly(kRecoverCommand, machine,
-                              {"--data", data, "--cluster", cluster.file(), "--yes"});
-    }
-    if (problem) return *problem;
+    if (auto problem = abandon_all_but(cluster, survivor)) return *problem;
+    const Result<Survivor> looked = look_at_survivor(data);
+    if (!looked.ok()) return looked.error();
+    const Result<std::string> copy =
+        recover_server(machine, data, looked.value(), cluster.deployment());
+    if (!copy.ok()) return copy.error();
     return state;
 }
 

@@ -1,5 +1,5 @@
-// Gives stopped servers on this machine the data of a new cluster, with the commands that an
-// operator uses. The cluster gets the next number. Servers without data must then be started as
+// Gives stopped servers on this machine the data of a new cluster, as an operator
+// would. The cluster gets the next number. Servers without data must then be started as
 // joining ones.
 #pragma once
 

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "reports/session.h"
+#include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/cluster/host_group.h"
 #include "tools/wavetank/real/real_engine.h"
 #include "tools/wavetank/simulate/commands.h"
@@ -62,7 +63,8 @@ Result<int> run_real(const Program& program, const Arguments& arguments) {
     places.work = work.value();
     places.kept = arguments.text("out").empty() ? places.work + "/" + kKeptFolder
                                                 : arguments.text("out") + "/real";
-    const RealEngine engine(program.machine, places, timeout, !arguments.has("no-conformance"));
+    const RealEngine engine(program.machine, places, timeout, !arguments.has("no-conformance"),
+                            build_info());
     Program real = program;
     real.engine = &engine;
     Arguments all = arguments;

@@ -9,7 +9,6 @@
 
 #include "reports/failure_folder.h"
 #include "scenarios/recorded/recorded_engine.h"
-#include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/real/real_cluster.h"
 #include "tools/wavetank/real/real_needs.h"
 #include "tools/wavetank/real/scenario_processes.h"
@@ -48,9 +47,10 @@ void add_replay(const RunRecord& replay, const std::vector<KnownFailure>& known,
     }
 }
 
-void judge_recordings(const std::string& folder, const Setup& setup, RunRecord* record) {
+void judge_recordings(const std::string& folder, const Setup& setup, const BuildInfo& build,
+                      RunRecord* record) {
     const Result<RecordedEngine> engine =
-        RecordedEngine::open({folder}, {.build = build_info(), .machine = setup.machine});
+        RecordedEngine::open({folder}, {.build = build, .machine = setup.machine});
     if (!engine.ok()) return add_unknown(engine.error().message, record);
     const OneRun run = engine.value().the_run();
     const RunRecord replay = run.engine.run(run.setup, run.seed, {}, {}).record;
@@ -70,10 +70,11 @@ SystemSetup real_system(const std::vector<std::string>& hosts) {
 }  // namespace
 
 RealEngine::RealEngine(MakeMachine machine, const Places& places, Duration timeout,
-                       bool conformance)
+                       bool conformance, BuildInfo build)
     : SimulationEngine(machine, real_system(places.hosts), conformance),
       places_(places),
-      timeout_(timeout) {}
+      timeout_(timeout),
+      build_(std::move(build)) {}
 
 Result<Setup> RealEngine::parse(std::string_view text, const std::string& file) const {
     Result<Setup> setup = SimulationEngine::parse(text, file);
@@ -114,7 +115,7 @@ StoppedRun RealEngine::run(const Setup& setup, uint64_t seed, const RunOptions& 
     if (const auto problem = processes.value()->end_and_keep(kept)) {
         add_unknown(problem->message, &out.record);
     } else if (!out.out_of_time && setup.oracles) {
-        judge_recordings(kept, setup, &out.record);
+        judge_recordings(kept, setup, build_, &out.record);
     }
     if (out.record.verdict == Verdict::Pass && !out.out_of_time)
         std::filesystem::remove_all(kept, ignored);

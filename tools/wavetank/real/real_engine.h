@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/build_info.h"
 #include "scenarios/run/simulation_engine.h"
 
 namespace wavetank {
@@ -17,7 +18,8 @@ class RealEngine final : public SimulationEngine {
         std::string kept;                // see Engine::real_runs
     };
     // No scenario may plan more time than `timeout`.
-    RealEngine(MakeMachine machine, const Places& places, Duration timeout, bool conformance);
+    RealEngine(MakeMachine machine, const Places& places, Duration timeout, bool conformance,
+               BuildInfo build);
 
     std::string real_runs() const override { return places_.kept; }
     Result<Setup> parse(std::string_view text, const std::string& file) const override;
@@ -29,6 +31,7 @@ class RealEngine final : public SimulationEngine {
  private:
     const Places places_;
     const Duration timeout_;
+    const BuildInfo build_;
 };
 
 }  // namespace wavetank

@@ -1,0 +1,57 @@
+// Takes the state of a running cluster for a backup, and makes a server of a new cluster from one.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "core/backup/backup_file.h"
+#include "core/config/deployment.h"
+
+namespace wavetank {
+
+struct Deployed;
+
+// What an application adds if it keeps data beside its replicated state.
+// The data consists of named parts that never change. All three functions are set, or none.
+struct DataBeside {
+    using Names = std::vector<std::string>;
+    // Adds the parts that `state` needs and that the backup lacks. Returns those that no server
+    // has.
+    std::function<Result<Names>(const Deployed& cluster, const Machine& state,
+                                BackupWriter& backup)>
+        save;
+    // Returns the function that makes a part durable in this data directory.
+    std::function<EachPart(const std::string& data)> restorer;
+    // The parts that `state` needs and that this data directory lacks.
+    std::function<Names(const std::string& data, const Machine& state)> lacking;
+};
+
+// The state of a running cluster, with every command that was answered before this call. Each
+// request may take `patience`. Blocks.
+Result<SavedState> download_state(const Deployed& cluster, Duration patience);
+
+struct GatheredState {
+    SavedState state;
+    DataBeside::Names lost;  // parts that it needs, and that no server has
+};
+// Downloads a state that `machine` can load, and adds its parts to `writer`.
+Result<GatheredState> gather_state(MakeMachine machine, const Deployed& cluster, Duration patience,
+                                   const DataBeside& beside, BackupWriter& writer);
+
+struct RestoreCall {
+    std::string backup;  // its path
+    Deployment deployment;
+    std::string data;
+    ServerId server;
+};
+
+// Makes the data directory of a first member. It can be repeated after an interruption.
+std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call,
+                                    const Backup& backup, const DataBeside& beside);
+
+// The old cluster may have reached higher terms than its saved state shows, and applications use
+// terms as fencing tokens. So a new cluster leaves out this many.
+inline constexpr uint64_t kTermsLeftOut = 1'000'000;
+
+}  // namespace wavetank
