@@ -5,7 +5,7 @@ if(NOT wavetank_IS_TOP_LEVEL)
 endif()
 
 add_library(wavetank_bench_setup STATIC cluster.cc conditions.cc)
-target_link_libraries(wavetank_bench_setup PUBLIC wavetank_tools_throughput wavetank_sim wavetank_tools_wavetank)
+target_link_libraries(wavetank_bench_setup PUBLIC wavetank_tools_throughput wavetank_sim_run wavetank_tools_wavetank)
 
 add_executable(wavetank_bench main.cc kernel_bench.cc simulation_bench.cc)
 target_link_libraries(wavetank_bench PRIVATE wavetank_bench_setup wavetank_block_cache benchmark::benchmark)
@@ -15,7 +15,7 @@ add_test(NAME bench_smoke
 set_tests_properties(bench_smoke PROPERTIES TIMEOUT 60)
 
 add_executable(wavetank_training training.cc)
-target_link_libraries(wavetank_training PRIVATE wavetank_scenarios_generate wavetank_sim)
+target_link_libraries(wavetank_training PRIVATE wavetank_scenarios_generate wavetank_sim_run)
 set_target_properties(wavetank_training PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
 # The core without a simulator. The program counts all memory allocations of its process.
@@ -61,7 +61,7 @@ endif()
 # One load on a cluster that is running, with one line of results.
 add_executable(cluster_load cluster_load.cc)
 target_link_libraries(cluster_load PRIVATE wavetank_tools_throughput_load wavetank_tools_wavetank_base
-    wavetank_tools_wavetank_cluster)
+    wavetank_core_service)
 set_target_properties(cluster_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
 # Plans, options and programs of earlier releases, with real servers.

@@ -4,7 +4,7 @@
 // idle, there are only heartbeats every 50 ms.
 #pragma once
 
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank::bench {
 

@@ -11,9 +11,9 @@
 #include <mutex>
 #include <vector>
 
+#include "core/service/deployed.h"
 #include "tools/throughput/load/load.h"
 #include "tools/wavetank/base/subcommand.h"
-#include "tools/wavetank/cluster/deployed.h"
 
 namespace wavetank {
 namespace {

@@ -13,7 +13,7 @@
 #include "bench/conditions.h"
 #include "bench/raft_fixture.h"
 #include "bench/stopwatch.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank::bench {
 namespace {

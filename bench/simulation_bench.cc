@@ -9,7 +9,7 @@
 #include "bench/cluster.h"
 #include "bench/stopwatch.h"
 #include "core/base/check.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank::bench {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdio>
 
 #include "scenarios/generate/swarm.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 int main() {
     constexpr uint64_t kFirst = 100'001;

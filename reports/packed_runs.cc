@@ -10,7 +10,7 @@
 
 #include "core/base/check.h"
 #include "core/base/hash.h"
-#include "reports/record_format.h"
+#include "reports/stored/record_format.h"
 
 namespace wavetank {
 namespace {

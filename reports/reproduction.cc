@@ -7,8 +7,8 @@
 #include <filesystem>
 
 #include "core/base/text.h"
-#include "reports/failure_folder.h"
 #include "reports/recorded_session.h"
+#include "reports/stored/failure_folder.h"
 
 namespace wavetank {
 namespace {

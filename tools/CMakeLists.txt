@@ -1,4 +1,6 @@
 add_subdirectory(relay)
+add_subdirectory(cluster)
+add_subdirectory(real)
 add_subdirectory(releases)
 add_subdirectory(throughput)
 add_subdirectory(wavetank)

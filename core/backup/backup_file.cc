@@ -15,7 +15,7 @@
 #include "core/base/format_version.h"
 #include "core/base/hash.h"
 #include "core/raft/log_base_bytes.h"
-#include "core/storage/system_directory.h"
+#include "core/storage/files/system_directory.h"
 
 namespace wavetank {
 namespace {

@@ -26,7 +26,7 @@
 #include <vector>
 
 #include "core/base/ids.h"
-#include "core/tcp/address.h"
+#include "core/tcp/sockets/address.h"
 #include "core/wire/handshake.h"
 
 namespace wavetank {

@@ -11,7 +11,7 @@
 #include "core/base/time.h"
 #include "core/config/http_settings.h"
 #include "core/http/exchange.h"
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 
 namespace wavetank {
 

@@ -10,7 +10,7 @@
 #include "core/base/result.h"
 #include "core/client/members_change.h"
 #include "core/http/exchange.h"
-#include "core/tcp/address.h"
+#include "core/tcp/sockets/address.h"
 
 namespace wavetank {
 

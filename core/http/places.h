@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 
 namespace wavetank {
 

@@ -32,7 +32,7 @@
 #include "core/http/metrics.h"
 #include "core/http/shared_watches.h"
 #include "core/http/web_pages.h"
-#include "core/tcp/address.h"
+#include "core/tcp/sockets/address.h"
 
 namespace wavetank {
 

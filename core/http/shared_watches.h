@@ -25,7 +25,7 @@
 #include "core/http/event_stream.h"
 #include "core/http/exchange.h"
 #include "core/http/lanes.h"
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 
 namespace wavetank {
 

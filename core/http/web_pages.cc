@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "core/http/header_fields.h"
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 
 namespace wavetank {
 namespace {

@@ -7,13 +7,13 @@
 #include <filesystem>
 #include <utility>
 
+#include "core/storage/conversion/version_1.h"
 #include "core/storage/entry_run.h"
+#include "core/storage/files/system_directory.h"
 #include "core/storage/log_file_storage.h"
 #include "core/storage/running_log.h"
 #include "core/storage/storage_recovery.h"
 #include "core/storage/storage_schema.h"
-#include "core/storage/system_directory.h"
-#include "core/storage/version_1.h"
 #include "core/storage/wal_audit.h"
 
 namespace wavetank {

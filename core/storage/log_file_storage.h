@@ -20,7 +20,7 @@
 #include <optional>
 #include <span>
 
-#include "core/storage/file_directory.h"
+#include "core/storage/files/file_directory.h"
 #include "core/storage/log_files.h"
 #include "core/storage/sqlite_storage.h"
 #include "core/storage/store.h"

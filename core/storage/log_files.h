@@ -16,7 +16,7 @@
 
 #include "core/base/result.h"
 #include "core/raft/durable.h"
-#include "core/storage/file_directory.h"
+#include "core/storage/files/file_directory.h"
 #include "core/storage/log_batch.h"
 #include "core/storage/log_recovery.h"
 #include "core/storage/run_table.h"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/raft/entry.h"
-#include "core/storage/file_directory.h"
+#include "core/storage/files/file_directory.h"
 #include "core/storage/log_batch.h"
 
 namespace wavetank {

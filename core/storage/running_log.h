@@ -11,7 +11,7 @@
 #include <functional>
 
 #include "core/base/result.h"
-#include "core/storage/file_directory.h"
+#include "core/storage/files/file_directory.h"
 #include "core/storage/log_recovery.h"
 #include "core/storage/stored_state.h"
 

@@ -26,11 +26,11 @@
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "core/raft/durable.h"
-#include "core/storage/gathering_vfs.h"
+#include "core/storage/conversion/version_1.h"
+#include "core/storage/sqlite/gathering_vfs.h"
 #include "core/storage/storage_reader.h"
 #include "core/storage/storage_writer.h"
 #include "core/storage/store.h"
-#include "core/storage/version_1.h"
 
 namespace wavetank {
 

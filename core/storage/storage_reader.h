@@ -9,7 +9,7 @@
 
 #include "core/base/result.h"
 #include "core/raft/durable.h"
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "core/storage/stored_state.h"
 
 namespace wavetank {

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "core/base/result.h"
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "core/storage/stored_state.h"
 
 namespace wavetank {

@@ -20,7 +20,7 @@
 #include "core/base/result.h"
 #include "core/raft/durable.h"
 #include "core/storage/entry_run.h"
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "core/storage/storage_recovery.h"
 #include "core/storage/storage_schema.h"
 #include "core/storage/stored_state.h"

@@ -33,7 +33,7 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 
 namespace wavetank {
 

@@ -10,7 +10,7 @@
 
 #include "core/base/check.h"
 #include "core/tcp/greetings.h"
-#include "core/tcp/roster_messages.h"
+#include "core/tcp/roster/roster_messages.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/frame.h"
 #include "core/wire/raft_codec.h"

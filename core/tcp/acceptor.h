@@ -17,8 +17,8 @@
 #include "core/env/client_messages.h"
 #include "core/raft/messages.h"
 #include "core/tcp/connection.h"
-#include "core/tcp/listener.h"
 #include "core/tcp/operator_log.h"
+#include "core/tcp/sockets/listener.h"
 #include "core/tls/credentials.h"
 #include "core/wire/handshake.h"
 

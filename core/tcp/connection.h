@@ -16,7 +16,7 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "core/tcp/stream.h"
+#include "core/tcp/sockets/stream.h"
 #include "core/wire/frame_reader.h"
 
 namespace wavetank {

@@ -11,12 +11,12 @@
 #include <string>
 
 #include "core/base/time.h"
-#include "core/tcp/address.h"
-#include "core/tcp/address_race.h"
-#include "core/tcp/asio.h"
 #include "core/tcp/connection.h"
-#include "core/tcp/name_lookup.h"
 #include "core/tcp/operator_log.h"
+#include "core/tcp/sockets/address.h"
+#include "core/tcp/sockets/address_race.h"
+#include "core/tcp/sockets/asio.h"
+#include "core/tcp/sockets/name_lookup.h"
 #include "core/tls/credentials.h"
 #include "core/wire/handshake.h"
 

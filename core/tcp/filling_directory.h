@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "core/storage/system_directory.h"
+#include "core/storage/files/system_directory.h"
 
 namespace wavetank {
 

@@ -17,7 +17,7 @@
 #include "core/tcp/greetings.h"
 #include "core/tcp/peer.h"
 #include "core/tcp/role_log.h"
-#include "core/tcp/roster_service.h"
+#include "core/tcp/roster/roster_service.h"
 #include "core/tcp/storage_worker.h"
 #include "core/tcp/turn_gatherer.h"
 #include "core/tcp/wall_clock.h"

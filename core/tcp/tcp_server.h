@@ -25,10 +25,10 @@
 #include "core/raft/options.h"
 #include "core/server/session_limits.h"
 #include "core/storage/store.h"
-#include "core/tcp/listener.h"
-#include "core/tcp/members_guard.h"
 #include "core/tcp/operator_log.h"
-#include "core/tcp/stream.h"
+#include "core/tcp/roster/members_guard.h"
+#include "core/tcp/sockets/listener.h"
+#include "core/tcp/sockets/stream.h"
 #include "core/tls/credentials.h"
 #include "core/wire/handshake.h"
 

@@ -4,7 +4,7 @@
 // handler that was not asked for begins the next turn.
 #pragma once
 
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 
 namespace wavetank {
 

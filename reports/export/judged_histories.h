@@ -24,7 +24,7 @@ const char* worst_result(const std::vector<JudgedHistory>& histories);
 
 std::string histories_json(const std::vector<JudgedHistory>& histories);
 
-// In the strict form of reports/junit.h. A refused file is an error, like an unknown verdict.
+// In the strict form of reports/ci/junit.h. A refused file is an error, like an unknown verdict.
 // `started` is UTC, YYYY-MM-DDThh:mm:ss.
 std::string histories_junit(const std::vector<JudgedHistory>& histories,
                             const std::string& started);

@@ -1,6 +1,6 @@
 // The strict form is valid under the schemas of Ant and of Jenkins. The counts equal the number of
 // child elements. No text is lost or makes the file invalid.
-#include "reports/junit.h"
+#include "reports/ci/junit.h"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>

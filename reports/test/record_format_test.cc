@@ -1,5 +1,5 @@
 // Records, event digests and traces are the same after writing and reading.
-#include "reports/record_format.h"
+#include "reports/stored/record_format.h"
 
 #include <gtest/gtest.h>
 
@@ -10,11 +10,11 @@
 #include <sstream>
 
 #include "core/base/text.h"
-#include "reports/event_digests.h"
-#include "reports/failure_folder.h"
 #include "reports/narration.h"
+#include "reports/stored/event_digests.h"
+#include "reports/stored/failure_folder.h"
+#include "reports/stored/trace_file.h"
 #include "reports/test/session_builder.h"
-#include "reports/trace_file.h"
 
 namespace wavetank {
 namespace {

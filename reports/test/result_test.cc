@@ -11,8 +11,8 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/overview.h"
-#include "reports/record_format.h"
+#include "reports/ci/overview.h"
+#include "reports/stored/record_format.h"
 #include "reports/test/session_builder.h"
 #include "sim/record/oracles.h"
 

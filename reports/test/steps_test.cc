@@ -7,9 +7,9 @@
 #include <string>
 
 #include "core/base/text.h"
-#include "reports/junit.h"
-#include "reports/record_format.h"
+#include "reports/ci/junit.h"
 #include "reports/result.h"
+#include "reports/stored/record_format.h"
 #include "reports/summary.h"
 #include "reports/test/session_builder.h"
 

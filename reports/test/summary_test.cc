@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "reports/junit.h"
-#include "reports/record_format.h"
+#include "reports/ci/junit.h"
+#include "reports/stored/record_format.h"
 #include "reports/test/session_builder.h"
 
 namespace wavetank {

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "core/base/time.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

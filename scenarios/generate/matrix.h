@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "scenarios/generate/covering_array.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

@@ -18,7 +18,7 @@
 
 #include <cstdint>
 
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "scenarios/generate/draws.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

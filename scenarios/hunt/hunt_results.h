@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "sim/record/run_record.h"
 
 namespace wavetank {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/overview.h"
+#include "reports/ci/overview.h"
 #include "reports/session.h"
 #include "scenarios/hunt/earlier_causes.h"
 #include "scenarios/hunt/hunt_results.h"

@@ -1,8 +1,10 @@
 wavetank_layer(NAME scenarios/language
-    SOURCES actions.cc explain.cc files.cc initial_states.cc measure_fields.cc parse.cc print.cc
-            region_fields.cc schema.cc settings.cc setup_fields.cc sizes.cc timeline.cc values.cc warnings.cc
-            server_conditions.cc server_names.cc step_texts.cc
-    DEPS core/base core/config scenarios/generate sim sim/fault sim/figures sim/kernel sim/network sim/workload
+    SOURCES explain.cc files.cc parse.cc print.cc schema.cc settings.cc sizes.cc step_texts.cc warnings.cc
+            fields/actions.cc fields/initial_states.cc fields/measure_fields.cc fields/region_fields.cc
+            fields/server_conditions.cc fields/server_names.cc fields/setup_fields.cc fields/timeline.cc
+            fields/values.cc
+    DEPS core/base core/config scenarios/generate sim/fault sim/figures sim/kernel sim/network sim/run
+         sim/setup sim/timeline sim/workload
     LIBS fmt::fmt
     PROTOS actions.proto cluster.proto scenario.proto timeline.proto)
 if(WAVETANK_FUZZ)

@@ -10,13 +10,13 @@
 
 #include "core/config/suggest.h"
 #include "scenarios/generate/clock_error.h"
-#include "scenarios/language/actions.h"
-#include "scenarios/language/names.h"
+#include "scenarios/language/fields/actions.h"
+#include "scenarios/language/fields/names.h"
+#include "scenarios/language/fields/region_fields.h"
+#include "scenarios/language/fields/timeline.h"
 #include "scenarios/language/print.h"
-#include "scenarios/language/region_fields.h"
-#include "scenarios/language/timeline.h"
-#include "sim/server_questions.h"
-#include "sim/start.h"
+#include "sim/setup/start.h"
+#include "sim/timeline/server_questions.h"
 
 namespace wavetank {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <string>
 
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

@@ -10,12 +10,12 @@
 #include "core/config/deployment.h"
 #include "core/config/text_format.h"
 #include "scenario.pb.h"
-#include "scenarios/language/measure_fields.h"
-#include "scenarios/language/setup_fields.h"
+#include "scenarios/language/fields/measure_fields.h"
+#include "scenarios/language/fields/setup_fields.h"
+#include "scenarios/language/fields/timeline.h"
 #include "scenarios/language/sizes.h"
 #include "scenarios/language/step_texts.h"
-#include "scenarios/language/timeline.h"
-#include "sim/start.h"
+#include "sim/setup/start.h"
 #include "sim/workload/clients.h"
 
 namespace wavetank {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/base/result.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

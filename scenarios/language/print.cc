@@ -1,8 +1,8 @@
 // Prints the parts of a scenario in order.
 #include "scenarios/language/print.h"
 
-#include "scenarios/language/setup_fields.h"
-#include "scenarios/language/timeline.h"
+#include "scenarios/language/fields/setup_fields.h"
+#include "scenarios/language/fields/timeline.h"
 
 namespace wavetank {
 

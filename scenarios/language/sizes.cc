@@ -10,8 +10,8 @@
 #include <variant>
 #include <vector>
 
-#include "sim/simulation.h"
-#include "sim/start.h"
+#include "sim/run/simulation.h"
+#include "sim/setup/start.h"
 #include "sim/workload/clients.h"
 
 namespace wavetank {

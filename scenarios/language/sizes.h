@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/config/block.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

@@ -8,7 +8,7 @@
 #include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "sim/network/network.h"
-#include "sim/start.h"
+#include "sim/setup/start.h"
 
 namespace wavetank {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

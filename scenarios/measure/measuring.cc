@@ -10,7 +10,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
-#include "scenarios/language/measure_fields.h"
+#include "scenarios/language/fields/measure_fields.h"
 #include "scenarios/language/warnings.h"
 #include "scenarios/run/selection.h"
 

@@ -7,9 +7,9 @@
 #include <variant>
 
 #include "reports/causes.h"
-#include "sim/client_limits.h"
 #include "sim/fault/targets.h"
-#include "sim/start.h"
+#include "sim/run/client_limits.h"
+#include "sim/setup/start.h"
 
 namespace wavetank {
 namespace {

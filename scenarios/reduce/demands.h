@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "sim/record/run_record.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

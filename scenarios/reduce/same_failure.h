@@ -8,7 +8,7 @@
 #include <string>
 
 #include "sim/record/run_record.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

@@ -11,7 +11,7 @@
 #include "reports/facts.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
-#include "scenarios/language/timeline.h"
+#include "scenarios/language/fields/timeline.h"
 #include "scenarios/run/failed_step.h"
 #include "sim/record/oracles.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/application/contract.h"
-#include "scenarios/run/isolated.h"
+#include "scenarios/run/workers/isolated.h"
 #include "sim/kernel/chance.h"
 #include "sim/library/library_libc.h"
 #include "sim/record/oracles.h"

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "core/application/machine.h"
-#include "scenarios/run/worker_pool.h"
+#include "scenarios/run/workers/worker_pool.h"
 #include "sim/record/run_record.h"
 
 namespace wavetank {

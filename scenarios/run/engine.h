@@ -11,12 +11,12 @@
 #include "core/base/ids.h"
 #include "core/base/result.h"
 #include "scenarios/generate/matrix.h"
-#include "scenarios/run/run_progress.h"
+#include "scenarios/run/workers/run_progress.h"
 #include "sim/record/history.h"
 #include "sim/record/run_record.h"
-#include "sim/setup.h"
-#include "sim/simulation.h"
-#include "sim/system_setup.h"
+#include "sim/run/simulation.h"
+#include "sim/setup/setup.h"
+#include "sim/setup/system_setup.h"
 
 namespace wavetank {
 

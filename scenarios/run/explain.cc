@@ -11,8 +11,8 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/record_format.h"
 #include "reports/reproduction.h"
+#include "reports/stored/record_format.h"
 #include "sim/explain/recording.h"
 #include "sim/explain/shown_steps.h"
 #include "sim/explain/story.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/record/run_record.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

@@ -7,7 +7,7 @@
 #include <cstdio>
 
 #include "core/base/text.h"
-#include "scenarios/run/isolated.h"
+#include "scenarios/run/workers/isolated.h"
 #include "sim/library/system_library.h"
 #include "worker.pb.h"
 

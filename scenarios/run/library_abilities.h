@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "sim/system_setup.h"
+#include "sim/setup/system_setup.h"
 
 namespace wavetank {
 

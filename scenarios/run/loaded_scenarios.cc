@@ -15,7 +15,7 @@
 #include "core/base/letters.h"
 #include "core/base/text.h"
 #include "core/text/text_file.h"
-#include "reports/failure_folder.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/language/parse.h"
 
 namespace wavetank {

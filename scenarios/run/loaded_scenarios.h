@@ -9,7 +9,7 @@
 
 #include "core/base/result.h"
 #include "scenarios/run/engine.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

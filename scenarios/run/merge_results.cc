@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "core/base/text.h"
-#include "reports/record_format.h"
+#include "reports/stored/record_format.h"
 
 namespace wavetank {
 namespace {

@@ -10,11 +10,11 @@
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/event_digests.h"
 #include "reports/narration.h"
-#include "reports/record_format.h"
 #include "reports/reproduction.h"
-#include "reports/trace_file.h"
+#include "reports/stored/event_digests.h"
+#include "reports/stored/record_format.h"
+#include "reports/stored/trace_file.h"
 #include "sim/explain/story.h"
 
 namespace wavetank {

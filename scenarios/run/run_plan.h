@@ -11,7 +11,7 @@
 
 #include "reports/seed_set.h"
 #include "scenarios/run/selection.h"
-#include "scenarios/run/worker_process.h"
+#include "scenarios/run/workers/worker_process.h"
 
 namespace wavetank {
 

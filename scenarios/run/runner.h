@@ -16,9 +16,9 @@
 #include "core/base/build_info.h"
 #include "reports/session.h"
 #include "scenarios/run/engine.h"
-#include "scenarios/run/isolated.h"
 #include "scenarios/run/one_run.h"
-#include "scenarios/run/worker_pool.h"
+#include "scenarios/run/workers/isolated.h"
+#include "scenarios/run/workers/worker_pool.h"
 
 namespace wavetank {
 

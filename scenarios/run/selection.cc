@@ -11,7 +11,7 @@
 #include "core/base/text.h"
 #include "reports/reproduction.h"
 #include "reports/session.h"
-#include "scenarios/language/setup_fields.h"
+#include "scenarios/language/fields/setup_fields.h"
 #include "scenarios/run/scenario_libraries.h"
 
 namespace wavetank {

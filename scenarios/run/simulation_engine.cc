@@ -15,7 +15,7 @@
 #include "scenarios/run/scenario_libraries.h"
 #include "sim/explain/story.h"
 #include "sim/fault/targets.h"
-#include "sim/systems.h"
+#include "sim/setup/systems.h"
 #include "sim/workload/generator.h"
 
 namespace wavetank {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/storage/file_directory.h"
+#include "core/storage/files/file_directory.h"
 #include "sim/disk/sim_disk.h"
 
 namespace wavetank {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "core/storage/storage_recovery.h"
 #include "sim/disk/sim_vfs.h"
 #include "sim/disk/sqlite_places.h"

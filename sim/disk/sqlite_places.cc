@@ -10,7 +10,7 @@
 
 #include "core/storage/entry_run.h"
 #include "core/storage/log_batch.h"
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "core/storage/storage_recovery.h"
 #include "sim/disk/sim_vfs.h"
 

@@ -7,7 +7,7 @@
 #include "sim/explain/teller.h"
 #include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "sim/explain/moments.h"
 #include "sim/record/run_record.h"
-#include "sim/setup.h"
+#include "sim/setup/setup.h"
 
 namespace wavetank {
 

@@ -197,7 +197,7 @@ struct ReplaceServer {
 };
 WAVETANK_FIELDS(ReplaceServer, target);
 
-// These three take time, and the next step waits for them (sim/backups.h).
+// These three take time, and the next step waits for them (sim/timeline/backups.h).
 struct MakeBackup {
     Duration within = seconds(60);
 };
@@ -239,7 +239,7 @@ struct Mark {
     std::string name = {};  // for MeasureTime; may be empty
 };
 WAVETANK_FIELDS(Mark, name);
-// The time since a mark becomes a value of the figure `name` (sim/meter.h).
+// The time since a mark becomes a value of the figure `name` (sim/timeline/meter.h).
 struct MeasureTime {
     std::string name;
     std::string since;  // the name of the mark; empty: the last mark
@@ -263,7 +263,7 @@ enum class ServerState : uint8_t {
     Member,
     CaughtUp,  // it has the highest commit index of all running servers
 };
-// What must be true of each server of a target (sim/server_questions.h).
+// What must be true of each server of a target (sim/timeline/server_questions.h).
 struct ServerQuestion {
     enum class Kind : uint8_t {
         Is,       // in `state`

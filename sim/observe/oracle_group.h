@@ -1,6 +1,6 @@
-// A group of oracles that watch the servers. The groups of a run are chosen once (sim/judge.cc).
-// Each reports violations to the findings when they happen, and says at the end what it has
-// checked.
+// A group of oracles that watch the servers. The groups of a run are chosen once
+// (sim/run/judge.cc). Each reports violations to the findings when they happen, and says at the end
+// what it has checked.
 #pragma once
 
 #include <cstdint>

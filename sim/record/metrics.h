@@ -54,7 +54,7 @@ inline constexpr RunCount kRunCounts[] = {
     {"servers_replaced", &RunCounts::servers_replaced, "servers replaced"},
 };
 
-// --- For timelines. sim/questions.cc computes the metrics that are no counts. ---
+// --- For timelines. sim/timeline/questions.cc computes the metrics that are no counts. ---
 
 enum class Metric : uint8_t {
     Leader,

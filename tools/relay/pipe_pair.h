@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/base/time.h"
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 #include "tools/relay/cuts.h"
 
 namespace wavetank {

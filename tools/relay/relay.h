@@ -13,7 +13,7 @@
 
 #include "core/base/result.h"
 #include "core/base/time.h"
-#include "core/tcp/address.h"
+#include "core/tcp/sockets/address.h"
 #include "tools/relay/cuts.h"
 
 namespace wavetank {

@@ -10,7 +10,7 @@ FREE = ("bench/", "tools/", "examples/", "scenarios/systems/")
 # The commands for real clusters must work without these layers, directly and indirectly.
 SERVER = "tools/wavetank/cluster"
 OF_SIMULATOR = ("sim", "scenarios/", "reports", "bench/", "core/system", "tools/throughput",
-                "tools/wavetank/simulate")
+                "tools/real", "tools/wavetank/simulate")
 
 # Nothing in a top folder, not even a test, may include these others. bench/ stands above tools/.
 ABOVE = {"core": ("sim/", "reports/", "scenarios/", "tools/", "bench/"),
@@ -59,6 +59,14 @@ def read_targets(repository):
     return targets
 
 
+def layer_of(folder, repository):
+    """A subfolder without a CMakeLists.txt is a part of the layer above it."""
+    if folder in repository.cmake_folders:
+        return folder
+    parent = posixpath.dirname(folder)
+    return parent if parent in repository.layer_folders else folder
+
+
 def find_cycle(graph):
     """The layers of one cycle, the first again at the end; empty if there is none."""
     done = set()
@@ -96,23 +104,23 @@ def way_to(graph, layer, forbidden):
 
 
 def check_targets(targets):
-    layer_of = {target.name: target for target in targets if target.is_layer}
+    named = {target.name: target for target in targets if target.is_layer}
     for target in targets:
         if target.is_layer and target.name != target.folder:
             yield target.finding(f"the layer of this folder must be named {target.folder}")
         for dep in target.deps:
-            if dep not in layer_of:
+            if dep not in named:
                 yield target.finding(f"DEPS {dep}: there is no such layer")
             elif target.folder.startswith("core/") and not dep.startswith("core/"):
                 yield target.finding(f"DEPS {dep}: core stands below everything else")
-    graph = {name: target.deps for name, target in layer_of.items()}
+    graph = {name: target.deps for name, target in named.items()}
     cycle = find_cycle(graph)
     if cycle:
-        yield layer_of[cycle[0]].finding("DEPS go in a circle: " + " -> ".join(cycle))
-    if SERVER in layer_of:
+        yield named[cycle[0]].finding("DEPS go in a circle: " + " -> ".join(cycle))
+    if SERVER in named:
         way = way_to(graph, SERVER, OF_SIMULATOR)
         if way:
-            yield layer_of[SERVER].finding("real servers need the simulator: " + " -> ".join(way))
+            yield named[SERVER].finding("real servers need the simulator: " + " -> ".join(way))
 
 
 def layers(repository):
@@ -126,7 +134,7 @@ def layers(repository):
     used = {folder: set() for folder in allowed}
     homeless = set()
     for file in repository.cpp:
-        folder = file.folder
+        folder = layer_of(file.folder, repository)
         if folder not in allowed:
             if not (folder + "/").startswith(FREE) and folder not in homeless:
                 homeless.add(folder)
@@ -137,7 +145,7 @@ def layers(repository):
         for line, name in file.includes():
             if name.endswith(".pb.h"):
                 continue  # checked by the rule `protobuf`
-            included = name.rpartition("/")[0]
+            included = layer_of(name.rpartition("/")[0], repository)
             used[folder].add(included)
             if not included:
                 yield file.finding(line, "layers", f'"{name}": name it from the root')
@@ -184,7 +192,7 @@ def protobuf(repository):
             if not name.endswith(".pb.h"):
                 continue
             stem = name.rpartition("/")[2].removesuffix(".pb.h")
-            if file.folder not in owners.get(stem, set()):
+            if layer_of(file.folder, repository) not in owners.get(stem, set()):
                 yield file.finding(line, "protobuf", f'"{name}": {stem}.proto is not ours')
             elif not file.name.endswith(".cc"):
                 yield file.finding(line, "protobuf", f'"{name}": only .cc files may see it')

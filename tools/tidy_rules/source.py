@@ -75,6 +75,9 @@ class Repository:
         self.root = pathlib.Path(root)
         self.files = list(self._read())
         self.cpp = [file for file in self.files if file.is_cpp]
+        lists = [file for file in self.files if file.name == "CMakeLists.txt"]
+        self.cmake_folders = {file.folder for file in lists}
+        self.layer_folders = {file.folder for file in lists if "wavetank_layer(" in file.text}
 
     def _read(self):
         for path in own_paths(self.root):

@@ -9,7 +9,8 @@ FUNCTION_LINES_MAX = 70
 
 DETERMINISTIC = ("core/", "sim/")
 # These use the real network and the real clock.
-EXEMPT = ("core/tcp/", "core/http/", "core/discovery/", "core/applications/election/")
+EXEMPT = ("core/tcp/", "core/http/", "core/discovery/", "core/applications/election/",
+          "core/process/", "core/service/")
 
 # Qualified or unambiguous names: forbidden everywhere.
 BANNED = [(re.compile(pattern), why) for pattern, why in [
@@ -21,10 +22,10 @@ BANNED = [(re.compile(pattern), why) for pattern, why in [
     (r"\bstd::(?:shuffle|sample|\w+_distribution)\b",
      "differs between libraries; draw with `below`"),
     (r"\b(?:system|steady|high_resolution|utc|tai|gps|file)_clock\b",
-     "only core/tcp, http, discovery and election may read the system's clock"),
-    (r"\bthis_thread\b", "only core/tcp, http, discovery and election may sleep"),
+     "only the layers of real servers may read the system's clock"),
+    (r"\bthis_thread\b", "only the layers of real servers may sleep"),
     (r"\bstd::(?:thread|jthread|async)\b|\bpthread_create\b",
-     "only core/tcp, http, discovery and election may have threads"),
+     "only the layers of real servers may have threads"),
 ]]
 
 # Common words, which may also be names of our own functions: forbidden only as calls.
@@ -72,7 +73,7 @@ def banned(repository):
                     yield file.finding(number, "banned", f"{match[0]}: {why}")
             for match in LIBC_CALL.finditer(line):
                 if is_libc_call(line, match):
-                    yield file.finding(number, "banned", f"{match[1]}(): only core/tcp, http, discovery and election may call it")
+                    yield file.finding(number, "banned", f"{match[1]}(): only the layers of real servers may call it")
             match = FLOAT.search(line)
             if match and not FLOAT_ALLOWED.search(file.lines[number - 1]):
                 yield file.finding(number, "banned", f"{match[0]}: no floating point; if it must "

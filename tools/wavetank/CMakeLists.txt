@@ -1,13 +1,12 @@
 add_subdirectory(base)
 add_subdirectory(simulate)
 add_subdirectory(cluster)
-add_subdirectory(real)
 add_subdirectory(load)
 
 wavetank_layer(NAME tools/wavetank
     SOURCES application_main.cc
     DEPS core/application core/applications/key_value scenarios/run tools/wavetank/base tools/wavetank/cluster
-         tools/wavetank/load tools/wavetank/real tools/wavetank/simulate
+         tools/wavetank/load tools/wavetank/simulate
     TEST_DEPS core/storage)
 
 add_executable(wavetank main.cc)

@@ -8,7 +8,7 @@
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/load/commands.h"
-#include "tools/wavetank/real/real_command.h"
+#include "tools/wavetank/load/real_command.h"
 #include "tools/wavetank/simulate/commands.h"
 
 namespace wavetank {

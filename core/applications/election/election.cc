@@ -13,7 +13,7 @@
 #include "core/backup/claim.h"
 #include "core/quorum/configuration.h"
 #include "core/storage/sqlite_storage.h"
-#include "core/tcp/listener.h"
+#include "core/tcp/sockets/listener.h"
 #include "core/tcp/tcp_server.h"
 #include "core/tls/credentials.h"
 

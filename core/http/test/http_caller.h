@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 
 namespace wavetank {
 

@@ -1,5 +1,5 @@
 // Which bytes are buffered and which are in the file below, and when; and the count of syncs.
-#include "core/storage/gathering_vfs.h"
+#include "core/storage/sqlite/gathering_vfs.h"
 
 #include <gtest/gtest.h>
 #include <sqlite3.h>

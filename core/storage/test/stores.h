@@ -9,8 +9,8 @@
 #include <span>
 #include <utility>
 
+#include "core/storage/files/system_directory.h"
 #include "core/storage/log_file_storage.h"
-#include "core/storage/system_directory.h"
 #include "core/storage/test/test_directory.h"
 
 namespace wavetank {

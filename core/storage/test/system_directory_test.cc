@@ -1,5 +1,5 @@
 // Which folders are synced when new ones are made.
-#include "core/storage/system_directory.h"
+#include "core/storage/files/system_directory.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -12,10 +12,10 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/fiber/fiber.h"
-#include "core/tcp/asio.h"
 #include "core/tcp/client/joined_leader.h"
 #include "core/tcp/client/pipe.h"
-#include "core/tcp/roster_messages.h"
+#include "core/tcp/roster/roster_messages.h"
+#include "core/tcp/sockets/asio.h"
 #include "core/tcp/turn_gatherer.h"
 
 namespace wavetank {

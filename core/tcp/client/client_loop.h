@@ -14,8 +14,8 @@
 
 #include "core/base/ids.h"
 #include "core/client/session.h"
-#include "core/tcp/address.h"
 #include "core/tcp/operator_log.h"
+#include "core/tcp/sockets/address.h"
 #include "core/tls/credentials.h"
 #include "core/wire/handshake.h"
 

@@ -1,7 +1,7 @@
 // Watches the leader hints in replies, and asks for addresses at a limited rate.
 #include "core/tcp/client/joined_leader.h"
 
-#include "core/tcp/roster_messages.h"
+#include "core/tcp/roster/roster_messages.h"
 
 namespace wavetank {
 namespace {

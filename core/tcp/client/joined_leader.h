@@ -1,7 +1,7 @@
 // JoinedLeader: lets a client reach a leader that has joined the cluster after the client's list of
 // servers was written. When a server names such a leader, the client asks that server for the
-// address (core/tcp/roster_messages.h). Sessions know only their own list, so their requests are
-// redirected while that server leads.
+// address (core/tcp/roster/roster_messages.h). Sessions know only their own list, so their requests
+// are redirected while that server leads.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 #include "core/base/time.h"
 #include "core/env/client_messages.h"
-#include "core/tcp/address.h"
+#include "core/tcp/sockets/address.h"
 
 namespace wavetank {
 

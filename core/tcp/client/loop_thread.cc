@@ -3,7 +3,7 @@
 
 #include <csignal>
 
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 
 namespace wavetank {
 

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 #include "core/tls/tls_channel.h"
 
 namespace wavetank {

@@ -16,7 +16,7 @@
 
 #include "core/tcp/client/client_loop.h"
 #include "core/tcp/client/text_connection.h"
-#include "core/tcp/listener.h"
+#include "core/tcp/sockets/listener.h"
 
 namespace wavetank {
 

@@ -1,5 +1,5 @@
 // Addresses in the forms that people write.
-#include "core/tcp/address.h"
+#include "core/tcp/sockets/address.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 #include "core/tls/test/test_authority.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/frame.h"

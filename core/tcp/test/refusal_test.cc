@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "core/base/bytes.h"
-#include "core/tcp/asio.h"
+#include "core/tcp/sockets/asio.h"
 #include "core/tcp/test/loopback_cluster.h"
 #include "core/wire/crc32c.h"
 #include "core/wire/frame.h"

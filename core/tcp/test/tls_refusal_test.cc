@@ -8,8 +8,8 @@
 #include <boost/asio/write.hpp>
 
 #include "core/tcp/acceptor.h"
-#include "core/tcp/asio.h"
 #include "core/tcp/peer.h"
+#include "core/tcp/sockets/asio.h"
 #include "core/tcp/test/loopback_cluster.h"
 #include "core/tls/test/test_authority.h"
 #include "core/wire/frame.h"

@@ -10,7 +10,7 @@
 #include "core/base/text.h"
 #include "sim/check/linearizability/check.h"
 #include "sim/histories/read_history.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {

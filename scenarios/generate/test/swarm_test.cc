@@ -7,7 +7,7 @@
 #include <map>
 
 #include "scenarios/generate/clock_error.h"
-#include "sim/recovery_time.h"
+#include "sim/run/recovery_time.h"
 
 namespace wavetank {
 namespace {

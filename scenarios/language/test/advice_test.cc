@@ -1,4 +1,5 @@
-// A question that fails gets advice where it applies (sim/timeline_advice.h). The advice works.
+// A question that fails gets advice where it applies (sim/timeline/timeline_advice.h). The advice
+// works.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

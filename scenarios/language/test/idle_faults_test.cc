@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "scenarios/language/test/run_text.h"
-#include "sim/systems.h"
+#include "sim/setup/systems.h"
 
 namespace wavetank {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/language/names.h"
+#include "scenarios/language/fields/names.h"
 
 namespace wavetank {
 namespace {

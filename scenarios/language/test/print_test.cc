@@ -14,7 +14,7 @@
 #include "scenarios/generate/swarm.h"
 #include "scenarios/language/files.h"
 #include "scenarios/language/parse.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {

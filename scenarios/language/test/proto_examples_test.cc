@@ -10,9 +10,9 @@
 #include <set>
 
 #include "core/config/deployment.h"
-#include "scenarios/language/actions.h"
+#include "scenarios/language/fields/actions.h"
 #include "scenarios/language/parse.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {

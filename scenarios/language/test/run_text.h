@@ -6,7 +6,7 @@
 #include <string>
 
 #include "scenarios/language/parse.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 

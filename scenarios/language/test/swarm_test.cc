@@ -5,7 +5,7 @@
 
 #include "scenarios/language/parse.h"
 #include "scenarios/language/print.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {

@@ -9,7 +9,7 @@
 #include "scenarios/language/explain.h"
 #include "scenarios/language/print.h"
 #include "scenarios/language/test/run_text.h"
-#include "sim/systems.h"
+#include "sim/setup/systems.h"
 
 namespace wavetank {
 namespace {

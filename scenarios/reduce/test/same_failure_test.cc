@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "scenarios/language/parse.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {

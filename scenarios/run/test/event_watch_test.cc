@@ -1,5 +1,5 @@
 // Which time counts as time in one event.
-#include "scenarios/run/event_watch.h"
+#include "scenarios/run/workers/event_watch.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

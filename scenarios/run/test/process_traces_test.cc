@@ -1,5 +1,5 @@
 // What makes a worker unfit for another run of a library.
-#include "scenarios/run/process_traces.h"
+#include "scenarios/run/workers/process_traces.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -7,7 +7,7 @@
 #include <functional>
 #include <thread>
 
-#include "scenarios/run/worker_pool.h"
+#include "scenarios/run/workers/worker_pool.h"
 
 namespace wavetank {
 namespace {

@@ -1,6 +1,6 @@
 // Workers that succeed, abort, hang, are killed from outside, print text, or send invalid data.
 // Each crash affects one run, and no process is left behind.
-#include "scenarios/run/worker_pool.h"
+#include "scenarios/run/workers/worker_pool.h"
 
 #include <dirent.h>
 #include <gmock/gmock.h>
@@ -20,9 +20,9 @@
 #include <google/protobuf/wrappers.pb.h>
 
 #include "core/base/check.h"
-#include "reports/record_format.h"
 #include "reports/reproduction.h"
-#include "scenarios/run/isolated.h"
+#include "reports/stored/record_format.h"
+#include "scenarios/run/workers/isolated.h"
 
 namespace wavetank {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "core/env/administration.h"
 #include "sim/record/oracles.h"
-#include "sim/simulation.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "core/base/ids.h"
 #include "core/base/result.h"
-#include "core/tcp/address.h"
 #include "core/tcp/operator_log.h"
+#include "core/tcp/sockets/address.h"
 #include "core/tls/credentials.h"
 #include "core/wire/handshake.h"
 #include "tools/throughput/load/measurement.h"

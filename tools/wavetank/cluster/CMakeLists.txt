@@ -1,16 +1,11 @@
-# Runs and operates real clusters. It must not depend on the simulator; tools/tidy checks that.
+# The commands for real clusters. They must not depend on the simulator; tools/tidy checks that.
 wavetank_layer(NAME tools/wavetank/cluster
-    SOURCES announced.cc backup_command.cc certificates.cc client_command.cc client_operators.cc
-            client_text.cc cluster_backup.cc cluster_command.cc cluster_files.cc cluster_links.cc
-            command_guard.cc data_copy.cc deployed.cc host_agent.cc host_channel.cc host_group.cc
-            hosted_cluster.cc inspect_command.cc join.cc joined_server.cc kept_process.cc leader_command.cc
-            local_cluster.cc local_relay.cc network_clusters.cc no_leader.cc program_copy.cc
-            recover_command.cc restore_command.cc roster_client.cc roster_files.cc roster_keeper.cc
-            serve_command.cc server_log.cc server_store.cc service.cc ssh_host.cc survivor.cc this_machine.cc
-    DEPS core/application core/applications/election core/applications/key_value core/backup core/base
-         core/client core/config core/discovery core/env core/http core/process core/server core/storage
-         core/tcp core/tcp/client core/tls tools/relay tools/wavetank/base
-    LIBS OpenSSL::SSL fmt::fmt)
+    SOURCES backup_command.cc client_command.cc client_operators.cc client_text.cc cluster_command.cc
+            cluster_files.cc cluster_links.cc inspect_command.cc network_clusters.cc recover_command.cc
+            restore_command.cc serve_command.cc
+    DEPS core/application core/applications/key_value core/base core/client core/config core/discovery
+         core/env core/service core/storage core/tcp tools/cluster tools/relay tools/wavetank/base
+    LIBS fmt::fmt)
 
 # The tests with real servers run the smallest program that has them.
 if(wavetank_IS_TOP_LEVEL)

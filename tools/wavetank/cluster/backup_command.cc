@@ -4,9 +4,9 @@
 
 #include <chrono>
 
+#include "core/service/deployed.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/deployed.h"
 
 namespace wavetank {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "core/service/backups/cluster_backup.h"
 #include "tools/wavetank/base/subcommand.h"
-#include "tools/wavetank/cluster/cluster_backup.h"
 
 namespace wavetank {
 

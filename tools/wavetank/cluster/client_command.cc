@@ -4,10 +4,10 @@
 #include "core/applications/key_value/kv.h"
 #include "core/config/suggest.h"
 #include "core/env/request_id.h"
+#include "core/service/deployed.h"
+#include "core/service/joining/roster_client.h"
 #include "tools/wavetank/cluster/client_operators.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/deployed.h"
-#include "tools/wavetank/cluster/roster_client.h"
 
 namespace wavetank {
 namespace {

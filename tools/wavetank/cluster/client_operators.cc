@@ -7,9 +7,9 @@
 
 #include "core/base/text.h"
 #include "core/client/members_change.h"
-#include "tools/wavetank/cluster/deployed.h"
-#include "tools/wavetank/cluster/kept_process.h"
-#include "tools/wavetank/cluster/no_leader.h"
+#include "core/service/deployed.h"
+#include "core/service/no_leader.h"
+#include "tools/cluster/kept_process.h"
 
 namespace wavetank {
 namespace {

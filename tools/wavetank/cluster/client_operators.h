@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "core/service/deployed.h"
 #include "tools/wavetank/base/subcommand.h"
-#include "tools/wavetank/cluster/deployed.h"
 
 namespace wavetank {
 

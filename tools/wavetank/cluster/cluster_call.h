@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "tools/cluster/local_cluster.h"
 #include "tools/relay/cuts.h"
 #include "tools/wavetank/base/subcommand.h"
-#include "tools/wavetank/cluster/local_cluster.h"
 
 namespace wavetank {
 

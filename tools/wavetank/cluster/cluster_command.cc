@@ -8,13 +8,13 @@
 #include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "core/discovery/message.h"
-#include "core/tcp/address.h"
+#include "core/service/joining/roster_client.h"
+#include "core/tcp/sockets/address.h"
+#include "tools/cluster/host_agent.h"
 #include "tools/wavetank/cluster/client_operators.h"
 #include "tools/wavetank/cluster/cluster_call.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/host_agent.h"
 #include "tools/wavetank/cluster/network_clusters.h"
-#include "tools/wavetank/cluster/roster_client.h"
 
 namespace wavetank {
 namespace {

@@ -5,8 +5,8 @@
 #include <memory>
 #include <vector>
 
-#include "core/tcp/members_guard.h"
 #include "core/tcp/operator_log.h"
+#include "core/tcp/roster/members_guard.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {

@@ -5,7 +5,7 @@
 
 #include "core/base/text.h"
 #include "core/discovery/search.h"
-#include "tools/wavetank/cluster/announced.h"
+#include "core/service/joining/announced.h"
 
 namespace wavetank {
 namespace {

@@ -1,10 +1,10 @@
 // `wavetank recover`: makes one intact server the only member of a new cluster.
 #include <fmt/format.h>
 
+#include "core/service/backups/survivor.h"
+#include "core/service/deployed.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/deployed.h"
-#include "tools/wavetank/cluster/survivor.h"
 
 namespace wavetank {
 namespace {

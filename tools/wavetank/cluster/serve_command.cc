@@ -8,11 +8,11 @@
 #include <csignal>
 #include <thread>
 
+#include "core/service/joining/join.h"
+#include "core/service/server_log.h"
+#include "core/service/service.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/join.h"
-#include "tools/wavetank/cluster/server_log.h"
-#include "tools/wavetank/cluster/service.h"
 
 namespace wavetank {
 namespace {

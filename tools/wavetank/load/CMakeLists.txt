@@ -1,10 +1,10 @@
 # Puts load on real clusters. The simulator's generators and checkers serve here, too.
 wavetank_layer(NAME tools/wavetank/load
-    SOURCES bench_command.cc bench_output.cc calibrate_command.cc prediction.cc server_networks.cc
-            skewed_clocks.cc torture.cc torture_command.cc torture_replay.cc torture_run.cc torture_stage.cc
-    DEPS core/application core/backup core/base core/config core/process core/text reports reports/throughput
-         scenarios/language scenarios/recorded scenarios/run sim sim/kernel sim/record tools/relay
-         tools/throughput tools/wavetank/base tools/wavetank/cluster tools/wavetank/real
+    SOURCES bench_command.cc bench_output.cc calibrate_command.cc real_command.cc torture_command.cc
+            torture_replay.cc
+    DEPS core/base core/config core/process core/service core/text reports reports/throughput
+         scenarios/language scenarios/recorded sim/record tools/cluster tools/real tools/throughput
+         tools/wavetank/base tools/wavetank/simulate
     LIBS fmt::fmt)
 
 # Real servers that record, and their replay.

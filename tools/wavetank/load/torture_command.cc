@@ -6,10 +6,10 @@
 
 #include "core/process/signal_guard.h"
 #include "reports/session.h"
+#include "tools/real/torture/torture_stage.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/torture_replay.h"
-#include "tools/wavetank/load/torture_stage.h"
 
 namespace wavetank {
 namespace {

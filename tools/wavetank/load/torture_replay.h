@@ -6,8 +6,8 @@
 #include <string>
 
 #include "sim/record/run_record.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/wavetank/base/subcommand.h"
-#include "tools/wavetank/cluster/local_cluster.h"
 
 namespace wavetank {
 

@@ -11,7 +11,7 @@
 #include "core/base/text.h"
 #include "core/process/signal_guard.h"
 #include "reports/causes.h"
-#include "reports/record_format.h"
+#include "reports/stored/record_format.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"

@@ -9,9 +9,9 @@
 
 #include "core/base/text.h"
 #include "reports/export/judged_histories.h"
-#include "reports/failure_folder.h"
 #include "reports/result.h"
 #include "reports/session.h"
+#include "reports/stored/failure_folder.h"
 #include "sim/check/linearizability/check.h"
 #include "sim/histories/judge_history.h"
 #include "tools/wavetank/simulate/commands.h"

@@ -1,6 +1,7 @@
 // `wavetank diff`: makes the same run with an older program and with this one, and shows the first
-// event that differs. The older program writes a digest for each event (reports/event_digests.h).
-// Digests do not cover every detail, so the words of the events before are compared, too.
+// event that differs. The older program writes a digest for each event
+// (reports/stored/event_digests.h). Digests do not cover every detail, so the words of the events
+// before are compared, too.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -11,11 +12,11 @@
 
 #include "core/base/text.h"
 #include "core/text/text_file.h"
-#include "reports/event_digests.h"
 #include "reports/narration.h"
 #include "reports/page/page.h"
 #include "reports/reproduction.h"
 #include "reports/result.h"
+#include "reports/stored/event_digests.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
 #include "tools/wavetank/simulate/commands.h"

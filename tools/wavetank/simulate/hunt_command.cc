@@ -9,7 +9,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
-#include "reports/overview_page.h"
+#include "reports/ci/overview_page.h"
 #include "reports/reproduction.h"
 #include "reports/result.h"
 #include "scenarios/hunt/search.h"

@@ -9,7 +9,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/failure_folder.h"
+#include "reports/stored/failure_folder.h"
 
 namespace wavetank {
 

@@ -5,8 +5,8 @@
 
 #include "core/base/text.h"
 #include "core/process/installation.h"
-#include "reports/failure_folder.h"
 #include "reports/reproduction.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/run/scenario_libraries.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/system_templates.h"

@@ -11,7 +11,7 @@
 #include <fstream>
 
 #include "core/base/text.h"
-#include "reports/failure_folder.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/language/files.h"
 
 namespace wavetank {

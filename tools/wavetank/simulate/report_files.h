@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "reports/junit.h"
+#include "reports/ci/junit.h"
 #include "scenarios/run/runner.h"
 #include "tools/wavetank/base/subcommand.h"
 

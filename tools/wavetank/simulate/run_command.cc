@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "core/base/text.h"
-#include "reports/failure_folder.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/language/warnings.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/run_request.h"

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "reports/failure_folder.h"
 #include "reports/session.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
 #include "scenarios/run/run_plan.h"

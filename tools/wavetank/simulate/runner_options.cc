@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "core/base/text.h"
-#include "reports/failure_folder.h"
 #include "reports/result.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/run/library_abilities.h"
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/build_info.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "scenarios/language/setup_fields.h"
+#include "scenarios/language/fields/setup_fields.h"
 
 namespace wavetank {
 namespace {

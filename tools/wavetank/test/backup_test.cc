@@ -6,8 +6,8 @@
 
 #include <filesystem>
 
+#include "core/process/test/eventually.h"
 #include "tools/throughput/child_process.h"
-#include "tools/wavetank/cluster/test/eventually.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

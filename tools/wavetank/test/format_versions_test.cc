@@ -4,7 +4,7 @@
 
 #include <regex>
 
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

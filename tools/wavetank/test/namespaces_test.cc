@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "core/base/check.h"
-#include "tools/wavetank/load/server_networks.h"
+#include "tools/real/torture/server_networks.h"
 
 namespace wavetank {
 namespace {

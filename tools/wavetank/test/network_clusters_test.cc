@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "tools/wavetank/load/server_networks.h"
+#include "tools/real/torture/server_networks.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

@@ -11,7 +11,7 @@
 #include <set>
 #include <thread>
 
-#include "core/tcp/listener.h"
+#include "core/tcp/sockets/listener.h"
 #include "tools/throughput/child_process.h"
 #include "tools/wavetank/test/program_folder.h"
 

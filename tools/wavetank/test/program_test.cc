@@ -13,7 +13,7 @@
 
 #include "core/base/check.h"
 #include "core/base/text.h"
-#include "reports/failure_folder.h"
+#include "reports/stored/failure_folder.h"
 #include "tools/wavetank/simulate/progress_line.h"
 
 namespace wavetank {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/storage/sqlite.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <netinet/tcp.h>
 
-#include "core/tcp/listener.h"
+#include "core/tcp/sockets/listener.h"
 
 namespace wavetank {
 namespace {

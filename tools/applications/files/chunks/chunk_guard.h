@@ -1,6 +1,6 @@
-// ChunkGuard: the MembersGuard of the file store (core/tcp/members_guard.h). A change waits until
-// new voters have all chunks. If a member leaves or stops to vote, it waits until a majority of the
-// future voters has each chunk. A copy counts when its server has read and verified it.
+// ChunkGuard: the MembersGuard of the file store (core/tcp/roster/members_guard.h). A change waits
+// until new voters have all chunks. If a member leaves or stops to vote, it waits until a majority
+// of the future voters has each chunk. A copy counts when its server has read and verified it.
 //
 // Servers fetch chunks by themselves; the guard only looks. It refuses the change when they make no
 // progress. A chunk that no running member has is lost, and delays nothing. A member that does not
@@ -14,7 +14,7 @@
 #include <set>
 #include <string>
 
-#include "core/tcp/members_guard.h"
+#include "core/tcp/roster/members_guard.h"
 #include "tools/applications/files/chunks/remote_chunks.h"
 
 namespace wavetank {

@@ -8,7 +8,7 @@
 
 #include "core/tcp/client/client_loop.h"
 #include "core/tcp/client/loop_thread.h"
-#include "core/tcp/listener.h"
+#include "core/tcp/sockets/listener.h"
 
 namespace wavetank {
 

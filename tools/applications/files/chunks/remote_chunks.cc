@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "core/tcp/address.h"
+#include "core/tcp/sockets/address.h"
 #include "tools/applications/files/chunks/chunk.h"
 
 namespace wavetank {

@@ -1,6 +1,6 @@
 // A server joins by discovery, with one command.
 #include "core/tcp/client/client_loop.h"
-#include "core/tcp/roster_messages.h"
+#include "core/tcp/roster/roster_messages.h"
 #include "tools/applications/files/test/files_cluster.h"
 
 namespace wavetank {

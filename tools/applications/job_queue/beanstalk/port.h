@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "core/tcp/listener.h"
+#include "core/tcp/sockets/listener.h"
 
 namespace wavetank::beanstalk {
 

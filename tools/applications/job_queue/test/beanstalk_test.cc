@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "core/tcp/client/client_loop.h"
-#include "core/tcp/listener.h"
+#include "core/tcp/sockets/listener.h"
 #include "core/tcp/test/loopback_cluster.h"
 #include "tools/applications/job_queue/beanstalk/protocol.h"
 #include "tools/applications/job_queue/job_queue.h"

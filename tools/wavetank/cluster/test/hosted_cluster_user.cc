@@ -6,10 +6,10 @@
 
 #include "core/application/application.h"
 #include "core/applications/key_value/kv.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/relay/control.h"
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/local_cluster.h"
 
 namespace wavetank {
 namespace {

@@ -8,8 +8,8 @@
 
 #include <array>
 
-#include "core/tcp/listener.h"
-#include "tools/wavetank/cluster/test/eventually.h"
+#include "core/process/test/eventually.h"
+#include "core/tcp/sockets/listener.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {

@@ -4,8 +4,8 @@
 
 #include "core/application/application.h"
 #include "core/application/contract.h"
+#include "core/service/talk.h"
 #include "tools/wavetank/application_main.h"
-#include "tools/wavetank/cluster/talk.h"
 
 // The CMake target Wavetank::application defines this macro as the folder of its scenario library.
 // With it, `run elections` finds the scenarios wherever the application's program is.

@@ -2,9 +2,9 @@
 // need, such as many concurrent clients, and the commands that they may extend. Not installed.
 #pragma once
 
+#include "core/service/deployed.h"
+#include "core/service/joining/roster_client.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/wavetank/base/subcommand.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
-#include "tools/wavetank/cluster/deployed.h"
-#include "tools/wavetank/cluster/local_cluster.h"
-#include "tools/wavetank/cluster/roster_client.h"

@@ -1,0 +1,98 @@
+// The state comes in pieces, by admin requests.
+#include "core/service/backups/cluster_backup.h"
+
+#include <fmt/format.h>
+
+#include "core/backup/claim.h"
+#include "core/backup/download.h"
+#include "core/backup/founding.h"
+#include "core/service/deployed.h"
+#include "core/service/server_store.h"
+
+namespace wavetank {
+namespace {
+
+// Parts beside the state may be removed while the backup runs. Then it takes a newer state.
+constexpr int kBackupRoundsMax = 10;
+
+}  // namespace
+
+Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
+    Download download;
+    std::optional<Error> problem;
+    bool silent = false;
+    talk_to(cluster, {.request = std::min(patience, seconds(2)), .operation = patience},
+            [&](ClientSession& session) {
+                while (!download.done() && !problem && !silent) {
+                    const Download::Request request = download.next();
+                    const auto reply = session.administer(request.kind, request.body);
+                    silent = !reply;
+                    if (silent) return;
+                    const bool ok = reply->status == ReplyStatus::Ok;
+                    problem = ok ? download.take(reply->body) : Error{reply->body};
+                }
+            });
+    if (problem) return *problem;
+    if (!silent) return std::move(download.state());
+    return Error{fmt::format(
+        "no answer within {}. A backup needs a leader, and servers of a release that has this "
+        "command; if the majority is gone for good, see the command `recover`\n{}",
+        to_string(patience), complaints_about(cluster))};
+}
+
+Result<GatheredState> gather_state(MakeMachine machine, const Deployed& cluster, Duration patience,
+                                   const DataBeside& beside, BackupWriter& writer) {
+    DataBeside::Names lost_before;
+    for (int round = 0; round < kBackupRoundsMax; ++round) {
+        Result<SavedState> saved = download_state(cluster, patience);
+        if (!saved.ok()) return saved.error();
+        ReplicatedState state(machine());
+        if (auto error = load_saved(saved.value(), state)) return *error;
+        Result<DataBeside::Names> lost = DataBeside::Names();
+        if (beside.save) lost = beside.save(cluster, state.machine(), writer);
+        if (!lost.ok()) return lost.error();
+        // What a newer state still needs has not been removed, but is lost.
+        if (lost.value().empty() || lost.value() == lost_before) {
+            return GatheredState{std::move(saved.value()), std::move(lost.value())};
+        }
+        lost_before = std::move(lost.value());
+    }
+    return Error{"clients remove data faster than it can be saved; try again when they are calmer"};
+}
+
+// Until the last step, the directory is that of a server that waits to be added.
+std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call,
+                                    const Backup& backup, const DataBeside& beside) {
+    ReplicatedState state(machine());
+    if (auto error = load_saved(backup.state, state)) return error;
+    const Result<OpenedStore> opened = open_store(
+        {call.data, call.server, StoreRequest::Start::Join}, call.deployment, [](const auto&) {});
+    if (!opened.ok()) {
+        return Error{opened.error().message + "\na backup is restored into a new folder"};
+    }
+    Store& store = *opened.value().store;
+    const Recovered& disk = opened.value().recovered;
+    const NewCluster cluster{.number = call.deployment.cluster,
+                             .members = call.deployment.configuration(),
+                             .after_term = Term(backup.state.last.term.value() + kTermsLeftOut)};
+    if (disk.entries.empty() && disk.snapshot == founder_of(cluster, backup.state).snapshot) {
+        return std::nullopt;
+    }
+    if (disk.snapshot || !disk.entries.empty() || disk.hard_state.current_term) {
+        return Error{
+            fmt::format("{} has the data of a server; a backup is restored into a new "
+                        "folder",
+                        call.data)};
+    }
+    if (auto error = claim(store, state.machine())) return error;
+    if (beside.restorer) {
+        const Result<Backup> again = read_backup(call.backup, beside.restorer(call.data));
+        if (!again.ok()) return again.error();
+        if (again.value().state.last != backup.state.last) {
+            return Error{call.backup + " was replaced meanwhile"};
+        }
+    }
+    return found(store, call.server, cluster, backup.state);
+}
+
+}  // namespace wavetank

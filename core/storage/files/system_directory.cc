@@ -1,0 +1,137 @@
+// The calls of the operating system. An interrupted or partial call is continued.
+#include "core/storage/files/system_directory.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+
+namespace wavetank {
+namespace {
+
+Error refused(const char* what, const std::string& path) {
+    const int code = errno;
+    return Error{fmt::format("cannot {} {}: {}", what, path, std::strerror(code))};
+}
+
+class SystemFile final : public FileDirectory::File {
+ public:
+    SystemFile(int file, std::string path) : file_(file), path_(std::move(path)) {}
+    SystemFile(const SystemFile&) = delete;
+    SystemFile& operator=(const SystemFile&) = delete;
+    ~SystemFile() override { ::close(file_); }
+
+    Result<std::size_t> read(uint64_t offset, std::span<char> out) override {
+        std::size_t done = 0;
+        while (done < out.size()) {
+            const ssize_t count = ::pread(file_, out.data() + done, out.size() - done,
+                                          static_cast<off_t>(offset + done));
+            if (count < 0 && errno == EINTR) continue;
+            if (count < 0) return refused("read", path_);
+            if (count == 0) break;
+            done += static_cast<std::size_t>(count);
+        }
+        return done;
+    }
+    std::optional<Error> write(uint64_t offset, std::string_view bytes) override {
+        while (!bytes.empty()) {
+            const ssize_t count =
+                ::pwrite(file_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+            if (count < 0 && errno == EINTR) continue;
+            if (count <= 0) return refused("write to", path_);
+            offset += static_cast<uint64_t>(count);
+            bytes.remove_prefix(static_cast<std::size_t>(count));
+        }
+        return std::nullopt;
+    }
+    std::optional<Error> sync() override {
+        if (::fdatasync(file_) != 0) return refused("sync", path_);
+        return std::nullopt;
+    }
+    Result<uint64_t> size() override {
+        struct stat about {};
+        if (::fstat(file_, &about) != 0) return refused("find the size of", path_);
+        return static_cast<uint64_t>(about.st_size);
+    }
+
+ private:
+    const int file_;
+    const std::string path_;
+};
+
+}  // namespace
+
+Result<FileDirectory::FileRef> SystemDirectory::open(const std::string& name) {
+    const std::string path = path_ + "/" + name;
+    const int mode = access_ == Access::ReadOnly ? O_RDONLY : O_RDWR;
+    const int file = ::open(path.c_str(), mode | O_CLOEXEC);
+    if (file < 0) return refused("open", path);
+    return FileRef(std::make_shared<SystemFile>(file, path));
+}
+
+// Syncs often, because syncs of other files have to wait meanwhile. The parts are even smaller,
+// because the system caches each part as one unit, and later syncs look at all blocks of a unit.
+void SystemDirectory::fill(const std::string& name, uint64_t bytes, Zeros zeros) {
+    const std::string path = path_ + "/" + name;
+    const int file = ::open(path.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_EXCL, 0644);
+    if (file < 0) return;
+    SystemFile out(file, path);
+    if (zeros == Zeros::Reserved) {
+        (void)::posix_fallocate(file, 0, static_cast<off_t>(bytes));
+        return;
+    }
+    constexpr uint64_t kSynced = 256 << 10;
+    const std::string part(64 << 10, '\0');
+    for (uint64_t done = 0; done < bytes; done += part.size()) {
+        if (out.write(done, std::string_view(part).substr(0, bytes - done))) return;
+        if ((done + part.size()) % kSynced == 0 && out.sync()) return;
+    }
+    (void)out.sync();
+}
+
+Result<std::vector<std::string>> SystemDirectory::list() {
+    std::error_code failure;
+    std::vector<std::string> names;
+    for (std::filesystem::directory_iterator at(path_, failure), end; !failure && at != end;
+         at.increment(failure)) {
+        names.push_back(at->path().filename().string());
+    }
+    if (failure) return Error{fmt::format("cannot list {}: {}", path_, failure.message())};
+    return names;
+}
+
+std::optional<Error> SystemDirectory::remove(const std::string& name) {
+    const std::string path = path_ + "/" + name;
+    if (::unlink(path.c_str()) != 0 && errno != ENOENT) return refused("remove", path);
+    return std::nullopt;
+}
+
+std::optional<Error> SystemDirectory::sync() {
+    const int directory = ::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const bool done = directory >= 0 && ::fsync(directory) == 0;
+    const auto error = done ? std::nullopt : std::optional(refused("sync", path_));
+    if (directory >= 0) ::close(directory);
+    return error;
+}
+
+// The name of a folder is durable only after a sync of the folder above it.
+std::optional<Error> create_durable_folders(const std::string& path) {
+    std::error_code failure;
+    std::filesystem::path folder;
+    for (const std::filesystem::path& name : std::filesystem::absolute(path, failure)) {
+        const std::filesystem::path above = folder;
+        folder /= name;
+        if (std::filesystem::create_directory(folder, failure)) {
+            if (auto error = SystemDirectory(above.string()).sync()) return error;
+        }
+        if (failure) break;
+    }
+    if (!failure) return std::nullopt;
+    return Error{fmt::format("cannot create {}: {}", path, failure.message())};
+}
+
+}  // namespace wavetank

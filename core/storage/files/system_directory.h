@@ -1,0 +1,34 @@
+// A directory of the operating system. Errors say what was tried on which file, and the system's
+// reason.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "core/storage/files/file_directory.h"
+
+namespace wavetank {
+
+class SystemDirectory : public FileDirectory {
+ public:
+    // `ReadOnly`: for somebody who only looks at the files, and may have no right to change them.
+    enum class Access : uint8_t { ReadOnly, ReadAndWrite };
+    explicit SystemDirectory(std::string path, Access access = Access::ReadAndWrite)
+        : path_(std::move(path)), access_(access) {}
+
+    Result<FileRef> open(const std::string& name) override;
+    void fill(const std::string& name, uint64_t bytes, Zeros zeros) override;
+    Result<std::vector<std::string>> list() override;
+    std::optional<Error> remove(const std::string& name) override;
+    std::optional<Error> sync() override;
+
+ private:
+    const std::string path_;
+    const Access access_;
+};
+
+// Creates a folder and those above it that are missing, so that they survive a power cut.
+std::optional<Error> create_durable_folders(const std::string& path);
+
+}  // namespace wavetank

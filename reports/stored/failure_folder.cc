@@ -1,0 +1,147 @@
+// Replaces existing files, so the same failure gives the same folder again.
+#include "reports/stored/failure_folder.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "reports/causes.h"
+#include "reports/reproduction.h"
+#include "reports/stored/record_format.h"
+#include "reports/summary.h"
+
+namespace wavetank {
+
+std::string failure_folder(const std::string& out_directory, const RunName& run) {
+    std::string name = run.scenario;
+    for (char& c : name) {
+        const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+                           (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
+        if (!plain) c = '-';
+    }
+    if (name != run.scenario) name += fmt::format("-{:08x}", hash_bytes(run.scenario) >> 32);
+    return fmt::format("{}/{}-seed-{}", out_directory, name, run.seed);
+}
+
+bool has_folder(const Session& session, const RunRecord& record) {
+    if (session.failures.empty() || record.verdict == Verdict::Pass) return false;
+    return !session.kept_failures ||
+           session.kept_failures->contains({record.scenario, record.seed});
+}
+
+std::string page_of_failure(const Session& session, const RunRecord& record) {
+    if (!has_folder(session, record) || !session.real_runs.empty()) return "";
+    const Finding* finding = main_finding(record);
+    if (!has_digest(record) && (finding == nullptr || finding->event == 0)) return "";
+    const std::string page =
+        failure_folder(session.failures, {record.scenario, record.seed}) + "/" + kPageFile;
+    std::error_code none;  // no page is made after a signal
+    return session.stopped_by_signal && !std::filesystem::exists(page, none) ? "" : page;
+}
+
+Result<std::optional<RunName>> recorded_run(const std::string& scenario_file) {
+    const std::filesystem::path path(scenario_file);
+    const std::filesystem::path record = path.parent_path() / kRecordFile;
+    std::error_code error;
+    if (path.filename() != kScenarioFile || !std::filesystem::exists(record, error)) {
+        return std::optional<RunName>();
+    }
+    const Result<RunRecord> run = record_from_json(read_file(record).value_or(""));
+    if (!run.ok()) {
+        return Error{fmt::format("'{}' should say which seed failed: {}", record.string(),
+                                 run.error().message)};
+    }
+    return std::optional(RunName{run.value().scenario, run.value().seed});
+}
+
+bool is_failure_of_library(const std::string& folder) {
+    const auto system = system_from_json(read_file(folder + "/" + kRecordFile).value_or(""));
+    if (!system.ok()) return false;
+    if (system.value()) return system.value()->starts_with("--system");
+    // Earlier releases have the option only in their commands.
+    const std::string commands = read_file(folder + "/" + kReproduceFile).value_or("");
+    for (const std::string_view line : lines_of(commands)) {
+        if (!line.starts_with('#') && line.find(" --system ") != std::string::npos) return true;
+    }
+    return false;
+}
+
+bool is_failure_of_real_run(const std::string& folder) {
+    const auto system = system_from_json(read_file(folder + "/" + kRecordFile).value_or(""));
+    return system.ok() && system.value().value_or("").starts_with("--real");
+}
+
+std::vector<StoredFailure> stored_failures(const Session& session) {
+    std::vector<StoredFailure> all;
+    std::error_code failed;
+    for (std::filesystem::directory_iterator at(session.failures, failed), end;
+         !failed && at != end; at.increment(failed)) {
+        std::error_code ignored;
+        if (!std::filesystem::is_directory(at->symlink_status(ignored))) continue;
+        const std::string folder = session.failures + "/" + at->path().filename().string();
+        const std::string json = read_file(folder + "/" + kRecordFile).value_or("");
+        Result<RunRecord> record = record_from_json(json);
+        if (!record.ok()) continue;
+        const std::optional<std::string> system = system_from_json(json).value();
+        const RunName run{record.value().scenario, record.value().seed};
+        if (system.value_or(session.system) == session.system &&
+            failure_folder(session.failures, run) == folder) {
+            all.push_back({folder, std::move(record.value())});
+        }
+    }
+    return all;
+}
+
+std::optional<std::string> put_aside(const std::string& folder) {
+    const std::size_t slash = folder.rfind('/');
+    const std::string earlier = folder.substr(0, slash + 1) + kEarlierFolder;
+    if (auto problem = make_folder(earlier)) return problem;
+    std::error_code failed;
+    std::string place = earlier + folder.substr(slash);
+    for (int number = 2; std::filesystem::exists(place, failed); ++number) {
+        place = fmt::format("{}{}.{}", earlier, folder.substr(slash), number);
+    }
+    std::filesystem::rename(folder, place, failed);
+    if (failed == std::errc::no_such_file_or_directory) return std::nullopt;  // another shard did
+    if (failed) return fmt::format("cannot move '{}' to '{}': {}", folder, place, failed.message());
+    const std::string file = place + "/" + kReproduceFile;
+    std::string commands = read_file(file).value_or("");
+    const std::string before = " " + path_word(folder);
+    const std::string after = " " + path_word(place);
+    if (commands.find(before) == std::string::npos) return std::nullopt;
+    for (std::size_t at = 0; (at = commands.find(before, at)) != std::string::npos; ++at) {
+        commands.replace(at, before.size(), after);
+    }
+    return write_file(file, commands);
+}
+
+std::optional<std::string> make_folder(const std::string& path) {
+    std::error_code error;
+    std::filesystem::create_directories(path, error);
+    if (error) return fmt::format("cannot create the folder '{}': {}", path, error.message());
+    return std::nullopt;
+}
+
+std::optional<std::string> write_failure(const std::string& folder, const Session& session,
+                                         const RunEntry& run, const std::string& scenario_text) {
+    // The folder has everything that is needed, even if the scenario file changes or moves later.
+    RunEntry entry = run;
+    entry.selection = path_word(folder);
+    const std::string guide = fmt::format(
+        "{}\n# What was found, by {}:\n{}\n# The scenario as it was read: {}\n# The verdict and "
+        "the "
+        "figures: {}\n",
+        reproduction_guide(session, entry), to_string(session.build),
+        indented(problem_text(session, entry), "# "), kScenarioFile, kRecordFile);
+    auto problem = make_folder(folder);
+    if (!problem)
+        problem = write_file(folder + "/" + kRecordFile,
+                             record_to_json(entry.record, session.build, session.system));
+    if (!problem) problem = write_file(folder + "/" + kScenarioFile, scenario_text);
+    if (!problem) problem = write_file(folder + "/" + kReproduceFile, guide);
+    return problem;
+}
+
+}  // namespace wavetank

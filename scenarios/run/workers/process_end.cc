@@ -1,0 +1,147 @@
+// A process that dies can tell its reason only by what it has printed.
+#include "scenarios/run/workers/process_end.h"
+
+#include <fmt/format.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cctype>
+#include <csignal>
+#include <initializer_list>
+#include <string_view>
+
+#include "core/base/text.h"
+#include "reports/reproduction.h"
+#include "scenarios/run/workers/worker_process.h"
+
+namespace wavetank {
+namespace {
+
+// The first line with one of these marks; empty if there is none.
+std::string_view marked_line(std::string_view output, std::initializer_list<const char*> marks) {
+    for (const std::string_view line : lines_of(output)) {
+        for (const char* mark : marks) {
+            if (line.find(mark) != std::string_view::npos) return line;
+        }
+    }
+    return {};
+}
+
+// The line of a CHECK, a sanitizer, an exception, assert(), or a panic of Go or Rust.
+std::string_view line_of_assertion(std::string_view output) {
+    const std::string_view line = marked_line(
+        output, {"CHECK failed", "ERROR: ", "runtime error: ", "what(): ", "Assertion `",
+                 "panic: ", "fatal error: ", "panicked at "});
+    // Since version 1.73, Rust prints the message of a panic below its place.
+    if (line.find("panicked at ") == line.npos || !line.ends_with(':')) return line;
+    const std::vector<std::string_view> rest =
+        lines_of(output.substr(static_cast<std::size_t>(line.data() - output.data())));
+    return rest.size() > 1 ? rest[1] : line;
+}
+
+// The line of an assertion; otherwise the last line.
+std::string_view most_useful_line(std::string_view output) {
+    std::string_view line = line_of_assertion(output);
+    if (!line.empty()) return line;
+    for (const std::string_view each : lines_of(output)) {
+        if (!each.empty()) line = each;
+    }
+    return line;
+}
+
+// Line numbers, ids and addresses differ between runs and builds with the same defect.
+std::string without_numbers(std::string_view line) {
+    std::string out;
+    bool in_number = false;
+    for (const char c : line) {
+        const auto byte = static_cast<unsigned char>(c);
+        in_number =
+            std::isdigit(byte) != 0 || (in_number && (std::isxdigit(byte) != 0 || c == 'x'));
+        if (!in_number) out += c;
+    }
+    return out;
+}
+
+// The signal or exit status, and the assertion. A process that gives up by itself prints its reason
+// last. Before another signal, the last line is only its log.
+std::string site_of_crash(const ProcessEnd& end) {
+    const bool by_signal = WIFSIGNALED(end.status);
+    const bool gave_up = !by_signal || WTERMSIG(end.status) == SIGABRT;
+    const std::string_view line =
+        gave_up ? most_useful_line(end.output) : line_of_assertion(end.output);
+    const std::string how = by_signal ? fmt::format("signal {}", WTERMSIG(end.status))
+                                      : fmt::format("exit {}", WEXITSTATUS(end.status));
+    return line.empty() ? how : how + " " + without_numbers(line);
+}
+
+Finding failure_of(const ProcessEnd& end, const char* oracle, std::string site,
+                   const std::string& message) {
+    Finding finding{.oracle = oracle,
+                    .verdict = Verdict::Fail,
+                    .message = message,
+                    .event = end.stage == RunStage::Events ? end.events : 0,
+                    .site = std::move(site)};
+    if (end.output.empty()) return finding;
+    const std::string_view line = most_useful_line(end.output);
+    finding.message = fmt::format("{}\n{}", line, message);
+    const bool is_all = end.output.size() <= line.size() + 1;
+    if (!is_all) finding.message += "; its output:\n" + end.output;
+    return finding;
+}
+
+Finding limit_of(const char* site, std::string message) {
+    return {.oracle = kLimitOracle,
+            .verdict = Verdict::Unknown,
+            .message = std::move(message),
+            .site = site};
+}
+
+// For example " after event 5512".
+std::string how_far(const ProcessEnd& end) {
+    if (end.stage == RunStage::Checks) {
+        return fmt::format(" in the checks after all {} events", end.events);
+    }
+    if (end.stage != RunStage::Events) return "";
+    return end.events == 0 ? " before the first event" : fmt::format(" after event {}", end.events);
+}
+
+}  // namespace
+
+Finding finding_of(const ProcessEnd& end) {
+    using Kind = ProcessEnd::Kind;
+    const std::string status = describe_wait_status(end.status);
+    const std::string timeout = to_string(end.timeout);
+    switch (end.kind) {
+        case Kind::Crashed:
+            return failure_of(end, kCrashOracle, site_of_crash(end),
+                              "the worker process ended before its result: " + status);
+        case Kind::InvalidResult:
+            return failure_of(
+                end, kCrashOracle, "invalid result",
+                "the worker process sent a result that cannot be read, and was killed");
+        case Kind::Stuck:
+            return failure_of(end, kHangOracle, "",
+                              fmt::format("no result after {} of real time, and one event does not "
+                                          "end; the worker process was killed",
+                                          timeout));
+        case Kind::TimedOut:
+            return limit_of(kTimeoutSite, fmt::format("the {} of real time were over{}; give a "
+                                                      "larger --timeout",
+                                                      timeout, how_far(end)));
+        case Kind::OutOfMemory:
+            return limit_of(kMemorySite,
+                            fmt::format("the worker process ran out of memory{}; give it more, or "
+                                        "make the scenario smaller",
+                                        how_far(end)));
+        case Kind::Killed:
+            return limit_of(kStoppedSite,
+                            fmt::format("the worker process was {} from outside{}; if memory ran "
+                                        "out, use fewer --jobs or a smaller scenario",
+                                        status, how_far(end)));
+        case Kind::Abandoned:
+            break;
+    }
+    return limit_of(kStoppedSite, end.output.empty() ? "interrupted" : end.output);
+}
+
+}  // namespace wavetank

@@ -1,0 +1,75 @@
+// Asks the network what it has carried.
+#include "sim/run/idle_faults.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <cstdint>
+
+namespace wavetank {
+namespace {
+
+std::string words_of(const MessageFault& fault, const std::string& why_not) {
+    const auto end = [](ServerId server, uint32_t client) {
+        return server ? fmt::format("server {}", server.value()) : fmt::format("client {}", client);
+    };
+    const std::string line = fault.line > 0 ? fmt::format("line {}: ", fault.line) : "";
+    return fmt::format("{}the fault of message {} from {} to {} did not happen: {}", line,
+                       fault.number, end(fault.from, fault.from_client),
+                       end(fault.to, fault.to_client), why_not);
+}
+
+bool is_meant(const LinkSetup& link, Network::Direction direction) {
+    return direction.from != direction.to &&
+           (!link.from || link.from.value() == direction.from + 1) &&
+           (!link.to || link.to.value() == direction.to + 1);
+}
+
+// By block: true if a message had its quality. Of several blocks for a link, the last one counts.
+std::vector<bool> links_in_use(const Setup& setup, const Network& network) {
+    std::vector<bool> in_use(setup.links.size(), false);
+    for (uint32_t from = 0; from < setup.servers && !in_use.empty(); ++from) {
+        for (uint32_t to = 0; to < setup.servers; ++to) {
+            if (network.sent({from, to}) == 0) continue;
+            std::size_t after = setup.links.size();
+            while (after > 0 && !is_meant(setup.links[after - 1], {from, to})) --after;
+            if (after > 0) in_use[after - 1] = true;
+        }
+    }
+    return in_use;
+}
+
+std::string name_of(const LinkSetup& link) {
+    const auto end = [](ServerId server) {
+        return server ? fmt::format("server {}", server.value()) : "every server";
+    };
+    return fmt::format("the link from {} to {}", end(link.from), end(link.to));
+}
+
+}  // namespace
+
+IdleFaults idle_faults_of(const Setup& setup, const World& world, bool nemesis_has_struck) {
+    IdleFaults idle;
+    for (const MessageFault& fault : setup.message_faults) {
+        const std::string why_not = world.network().why_not_yet(fault);
+        if (why_not.empty()) continue;
+        const std::string words = words_of(fault, why_not);
+        if (!fault.may_be_nobody) {
+            idle.required.push_back(words + "; if that may happen, add may_be_nobody: true");
+        } else if (++idle.allowed.steps == 1) {
+            idle.allowed.first = fmt::format("{} s: {}", to_string(world.now()), words);
+        }
+    }
+    if (setup.nemesis && !nemesis_has_struck) {
+        idle.others.push_back({"random faults", "none happened in this run"});
+    }
+    if (setup.system.real) return idle;  // their messages do not pass this network
+    const std::vector<bool> in_use = links_in_use(setup, world.network());
+    for (std::size_t i = 0; i < in_use.size(); ++i) {
+        if (in_use[i]) continue;
+        idle.others.push_back({name_of(setup.links[i]), "no message had its quality"});
+    }
+    return idle;
+}
+
+}  // namespace wavetank

@@ -1,0 +1,26 @@
+// Faults that a scenario asks for outside of its steps, and that did not happen in a run. Steps
+// report that themselves.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/record/run_record.h"
+#include "sim/setup/setup.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+
+struct IdleFaults {
+    // Faults of single messages, each with its line and the reason. The run must not pass.
+    std::vector<std::string> required;
+    MissedTargets allowed;  // the same with may_be_nobody
+    // Those that are left to chance: the nemesis, and the qualities of single links. Some seeds of
+    // a correct scenario do not meet them.
+    std::vector<Check> others;
+};
+
+// To be called when the faults end, before the network is repaired.
+IdleFaults idle_faults_of(const Setup& setup, const World& world, bool nemesis_has_struck);
+
+}  // namespace wavetank

@@ -1,0 +1,330 @@
+// The choice of the oracles, and the checks of what clients see.
+#include "sim/run/judge.h"
+
+#include <algorithm>
+
+#include "core/env/request_id.h"
+#include "core/server/session_command.h"
+#include "sim/check/library/library_group.h"
+#include "sim/check/linearizability/check.h"
+#include "sim/check/raft_oracles.h"
+#include "sim/check/safety/restored_disks.h"
+#include "sim/record/oracles.h"
+#include "sim/run/client_limits.h"
+#include "sim/setup/start.h"
+
+namespace wavetank {
+namespace {
+
+std::unique_ptr<RaftOracles> oracles_for(Cluster cluster, const Setup& setup, Findings& findings) {
+    const Conformance conformance{.limits = setup.conformance,
+                                  .required_actions = setup.conformance};
+    return std::make_unique<RaftOracles>(std::move(cluster), findings, conformance);
+}
+
+// Real servers show no steps. Their oracles see the replay of their recordings.
+class NoOracles final : public OracleGroup {
+ public:
+    void list_checks(Checks&) const override {}
+};
+
+std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
+    if (setup.system.real) return std::make_unique<NoOracles>();
+    if (!setup.system.empty()) {
+        return std::make_unique<LibraryGroup>(findings, setup.system.is_store);
+    }
+    return oracles_for(cluster_of(setup), setup, findings);
+}
+
+std::vector<Backlogs::Log> logs_of(const World& world) {
+    std::vector<Backlogs::Log> logs(world.servers());
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        if (!world.node(i).running()) continue;
+        const ServerFacts facts = world.node(i).facts();
+        logs[i] = {facts.last, facts.commit};
+    }
+    return logs;
+}
+
+}  // namespace
+
+Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
+    : setup_(setup),
+      findings_(findings),
+      availability_(availability),
+      servers_(group_for(setup, findings)),
+      service_(service_of(setup)),
+      client_rules_(client_rules_of(setup)) {
+    if (!setup.conformance) findings.ignore_conformance();
+    const bool watches =
+        !setup.workload.watches.never() && setup.system.empty() && !setup.system.real;
+    if (setup.judged_by_log || watches) replies_.emplace();
+    if (!setup.system.empty() && !setup.system.is_store) library_log_.emplace();
+    const auto begins_cluster = [](const Step& step) {
+        return step.action && (std::holds_alternative<RestoreBackup>(*step.action) ||
+                               std::holds_alternative<Recover>(*step.action));
+    };
+    if (std::ranges::any_of(setup.timeline, begins_cluster)) lineage_.emplace();
+}
+
+// --- Servers ---
+
+void Judge::on_disk_restored(Instant saved) {
+    if (!restored_) restored_ = Restored{saved, {}, std::move(servers_)};
+    restored_->saved = std::min(saved, restored_->saved);
+    restored_->at = world_->now();
+    servers_ = std::make_unique<RestoredDiskOracle>(findings_);
+}
+
+// The new cluster gets new oracles, which know only the sessions of the old one.
+void Judge::on_new_cluster(const Successor& successor) {
+    if (setup_.system.real) {
+        return lineage_->on_new_real_cluster(successor, history_->operations(), world_->now());
+    }
+    lineage_->on_new_cluster(successor, world_->now());
+    Cluster cluster = cluster_of(setup_);
+    cluster.initial = successor.snapshot.configuration;
+    cluster.past = {successor.snapshot.last, successor.machine_digest};
+    std::unique_ptr<RaftOracles> oracles = oracles_for(std::move(cluster), setup_, findings_);
+    oracles->on_event(findings_.event(), world_->now());
+    if (replies_) replies_.emplace();
+    lineage_->for_each([&](const AppliedEntry& application) {
+        oracles->safety().inherit(application);
+        if (replies_) replies_->on_apply(application);
+    });
+    servers_ = std::move(oracles);
+}
+
+void Judge::on_storage_defect(ServerId server, const StorageDefect& defect) {
+    std::vector<Fact> facts;
+    if (!defect.written.empty()) facts.push_back(fact(server, "has written: {}", defect.written));
+    if (!defect.found.empty()) facts.push_back(fact(server, "finds: {}", defect.found));
+    findings_.report(defect.kind == StorageDefect::Kind::Data ? kRecovery : kBounds,
+                     phrase("the storage of server {} {}", server, defect.what), std::move(facts),
+                     subject_of(server));
+}
+
+void Judge::on_crash(ServerId server) {
+    if (replies_) replies_->watches().on_crash(server);
+    servers_->on_crash(server);
+}
+
+void Judge::on_apply(ServerId server, const AppliedEntry& application) {
+    saw_applied_ = true;
+    if (lineage_) lineage_->on_apply(application, world_->now());
+    if (replies_) {
+        const Replies::When when{findings_.event(), world_->now()};
+        restored_ ? replies_->on_apply_again(application, when)
+                  : replies_->on_apply(application, when);
+    }
+    if (library_log_)
+        library_log_->on_library_apply(application, {findings_.event(), world_->now()});
+    if (setup_.workload.repeats > 0 && application.executed) note_request_id(application);
+    servers_->on_apply(server, application);
+}
+
+void Judge::note_request_id(const AppliedEntry& application) {
+    const auto command = decode_session_command(application.entry.payload.bytes());
+    if (!command || !has_request_id(command->session)) return;
+    const auto first =
+        first_executed_.try_emplace({command->session, command->sequence}, application.index).first;
+    executed_again_ |= first->second != application.index;
+}
+
+void Judge::on_request(ServerId server, const ClientRequest& request) {
+    if (replies_) replies_->watches().on_request(server, request);
+    servers_->on_request(server, request);
+}
+
+void Judge::on_step(const Observation& now) {
+    if (replies_) {
+        Watches& watches = replies_->watches();
+        const ServerId server = now.server;
+        if (const auto* read = std::get_if<Read>(now.input)) watches.on_read(server, read->ticket);
+        for (const ReadDone& read : now.output->reads) {
+            if (read.ok) watches.on_confirmed(server, read.ticket, read.index);
+        }
+    }
+    servers_->on_step(now);
+}
+
+void Judge::on_reply(ServerId server, const ClientReply& reply) {
+    if (replies_) replies_->watches().on_reply(server, reply);
+    servers_->on_reply(server, reply);
+}
+
+// --- Clients ---
+
+void Judge::on_conditions(bool calm, int64_t drift_ppm) {
+    if (setup_.system.real) return;
+    judge_service();
+    service_.on_conditions(calm, world_->now(), drift_ppm);
+    if (calm) backlogs_.shrink(logs_of(*world_));
+}
+
+// Reports a client that has waited for too long, with its last request.
+void Judge::judge_service() {
+    if (restored_) return;
+    const auto complaint = service_.complaint(world_->now());
+    if (!complaint) return;
+    if (backlogs_.shrink(logs_of(*world_))) return service_.wait_anew(world_->now());
+    const std::vector<Operation>& all = history_->operations();
+    const auto last = std::find_if(all.rbegin(), all.rend(), [&](const Operation& operation) {
+        return operation.client == complaint->client;
+    });
+    const Fact fact{phrase("client {}", complaint->client),
+                    phrase("asks for: {}", words_of_command(last->command.body)),
+                    invoked_in_[complaint->client]};
+    findings_.report("service", complaint->words, {fact}, subject_of(complaint->client));
+}
+
+void Judge::on_invoke(const Operation& operation) {
+    availability_.on_invoke(world_->now());
+    invoked_in_[operation.client] = findings_.event();
+    service_.on_invoke(operation.client.value() - 1, world_->now());
+}
+
+void Judge::on_complete(const Operation& operation) {
+    const bool ok = operation.outcome == OperationOutcome::Ok;
+    if (ok) answers_.emplace_back(operation.completed, findings_.event());
+    availability_.on_complete(ok, world_->now());
+    const uint64_t client = operation.client.value() - 1;
+    report(client_rules_.on_complete(client, ok, operation.invoked_at, world_->now()),
+           operation.client);
+    if (restored_) return;
+    judge_service();
+    service_.on_complete(client, ok, world_->now());
+    if (ok) servers_->on_acknowledged(operation);
+}
+
+void Judge::on_ask(uint32_t client, ServerId to, const ClientRequest& request) {
+    report(client_rules_.on_request(client, to, request, world_->now()), ClientId(client + 1));
+}
+
+void Judge::on_answer(uint32_t client, const ClientReply& reply) {
+    client_rules_.on_reply(client, reply, world_->now());
+}
+
+void Judge::report(const std::optional<std::string>& complaint, ClientId client) {
+    if (complaint) findings_.report(kClientRules, *complaint, {}, subject_of(client));
+}
+
+// --- The end ---
+
+void Judge::finish(const FinalState& state, Checks& checks) {
+    servers_->finish(state);
+    for (const FinalState::Server& server : state.servers) {
+        const bool watched = replies_ && state.rests && !restored_ && server.log != nullptr;
+        if (watched) replies_->watches().on_rest(server.id, server.applied);
+    }
+    compare_states(state, checks);
+}
+
+void Judge::compare_states(const FinalState& state, Checks& checks) {
+    std::map<LogIndex, uint64_t> digests;
+    std::size_t compared = 0;
+    for (const FinalState::Server& server : state.servers) {
+        if (!server.caught_up) continue;
+        ++compared;
+        if (digests.emplace(server.applied, server.machine_digest).first->second !=
+            server.machine_digest) {
+            findings_.report(
+                "equality",
+                "server {} has applied the same entries as the others, but its state differs",
+                server.id);
+        }
+    }
+    if (!saw_applied_ && !setup_.system.real) {
+        return checks.skipped(kCheckOfStates, "no server has shown a state");
+    }
+    // Only servers at the same index were compared. Entries for the time may have left each at
+    // another one.
+    checks.made_if(compared > digests.size(), kCheckOfStates,
+                   compared == 1 ? "there is only one member" : "the servers have not caught up");
+}
+
+void Judge::list_checks(Checks& checks) const {
+    servers_->list_checks(checks);
+    const std::string why = setup_.system.real ? "real machines have no known speed"
+                            : restored_        ? "a disk was restored from an older copy"
+                                               : service_.unchecked_because();
+    checks.made_if(why.empty(), "waiting clients", why);
+    if (setup_.system.real && !setup_.workload.watches.never()) {
+        checks.skipped("watches that stay unanswered", "only a simulated run shows that");
+    }
+}
+
+void Judge::add_figures(RunRecord& record) const {
+    (restored_ ? restored_->earlier : servers_)->add_figures(record);
+}
+
+// The operations that the history check must respect. If disks were restored, the cluster may
+// have lost operations that were answered between the first copy of a disk and the last
+// restore. So their outcome counts as unknown. A new cluster may also lack some (lineage.h).
+std::vector<Operation> Judge::what_counts(const std::vector<Operation>& operations) const {
+    std::vector<Operation> counted = operations;
+    for (Operation& operation : counted) {
+        const bool answered = operation.outcome == OperationOutcome::Ok;
+        // Invoked before the restore and not completed before the copy. A reply may have been
+        // under way when the servers crashed.
+        const bool forgotten = (restored_ && operation.completed_at >= restored_->saved &&
+                                operation.invoked_at <= restored_->at) ||
+                               (lineage_ && lineage_->may_be_lost(operation));
+        if (!answered || !forgotten) continue;
+        const bool read = operation.command.read_only();
+        operation.outcome = read ? OperationOutcome::Fail : OperationOutcome::Info;
+        if (!read) operation.completed = UINT64_MAX;
+    }
+    for (std::size_t place = 0; lineage_ && place < counted.size(); ++place) {
+        if (lineage_->is_lost(place)) counted[place].outcome = OperationOutcome::Fail;
+    }
+    return counted;
+}
+
+// Reports an operation that no order explains, as a finding of the event in which it was
+// answered. `missed`: a write that it should have seen, or null.
+void Judge::report_history(const Operation& wrong, const std::string& evidence,
+                           const Operation* missed) {
+    const auto answer =
+        std::lower_bound(answers_.begin(), answers_.end(), std::pair{wrong.completed, uint64_t{0}});
+    if (answer != answers_.end() && answer->first == wrong.completed) {
+        findings_.now(answer->second, wrong.completed_at);
+    }
+    const std::string contract = (restored_ ? restored_->earlier : servers_)->broken_contract();
+    Subject subject;
+    subject.add(wrong.client);
+    if (missed != nullptr) subject.add(CommandName{missed->session, missed->sequence});
+    findings_.report("linearizability", evidence + contract, {}, std::move(subject));
+    findings_.now(world_->counts().events, world_->now());
+}
+
+bool Judge::judge_history() {
+    const std::vector<Operation>& history = history_->operations();
+    const bool has_gaps = restored_ || (lineage_ && lineage_->has_gaps());
+    const std::vector<Operation> after_restore =
+        has_gaps ? what_counts(history) : std::vector<Operation>();
+    const std::vector<Operation>& counted = has_gaps ? after_restore : history;
+    const auto judge_by_log = [&](const Replies& log) {
+        log.judge(setup_.machine(), counted, findings_);
+        findings_.now(world_->counts().events, world_->now());
+    };
+    if (setup_.judged_by_log) {
+        judge_by_log(*replies_);
+        return true;
+    }
+    const LinearizabilityReport report =
+        check_linearizability(kv_operations(counted), setup_.linearizability);
+    // The search lets each operation take effect once at most.
+    const bool illegal = report.verdict == Linearizability::Illegal && !executed_again_;
+    if (illegal) {
+        report_history(history[*report.operation], report.evidence,
+                       missed_write(history, *report.operation, report.counterexample.operations));
+    } else if (replies_) {
+        judge_by_log(*replies_);
+    }
+    if (illegal || report.verdict == Linearizability::Ok) return true;
+    if (library_log_) judge_by_log(*library_log_);
+    return library_log_.has_value();
+}
+
+}  // namespace wavetank

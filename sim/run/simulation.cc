@@ -1,0 +1,730 @@
+// A run: builds the world, handles the events, and checks the result. It has two parts: the faults,
+// and then the healing, in which the cluster must recover.
+#include "sim/run/simulation.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/sometimes.h"
+#include "sim/check/clients/availability.h"
+#include "sim/fault/fault_log.h"
+#include "sim/fault/nemesis.h"
+#include "sim/library/system_library.h"
+#include "sim/network/storm_watch.h"
+#include "sim/observe/checks.h"
+#include "sim/observe/findings.h"
+#include "sim/record/check_reasons.h"
+#include "sim/record/oracles.h"
+#include "sim/run/idle_faults.h"
+#include "sim/run/judge.h"
+#include "sim/run/recovery_time.h"
+#include "sim/setup/start.h"
+#include "sim/setup/systems.h"
+#include "sim/timeline/meter.h"
+#include "sim/timeline/operator_requests.h"
+#include "sim/timeline/timeline.h"
+#include "sim/timeline/timeline_advice.h"
+
+namespace wavetank {
+namespace {
+
+constexpr Duration kHealingPoll = milliseconds(5);
+// Beyond this, sums of times could overflow.
+constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
+
+// Null for an empty path.
+std::unique_ptr<SystemLibrary> loaded(const std::string& path) {
+    if (path.empty()) return nullptr;
+    auto library = SystemLibrary::load(path);
+    if (library.ok()) return std::move(library.value());
+    fmt::print(stderr, "{}\n", library.error().message);
+    std::abort();
+}
+
+StormWatch::Cluster storm_cluster_of(const Setup& setup) {
+    StormWatch::Cluster cluster{setup.servers, setup.options.heartbeat_interval};
+    for (const OptionsSetup& own : setup.server_options) {
+        cluster.heartbeat = std::min(cluster.heartbeat, own.options.heartbeat_interval);
+    }
+    for (const InitialState& initial : setup.initial) {
+        cluster.entries = std::max<uint64_t>(cluster.entries, initial.log.size());
+    }
+    return cluster;
+}
+
+}  // namespace
+
+bool tests_without_clients(const Setup& setup) {
+    return setup.workload.may_be_unanswered || setup.nemesis || setup.past_entries > 0 ||
+           !setup.initial.empty() ||
+           std::any_of(setup.timeline.begin(), setup.timeline.end(),
+                       [](const Step& step) { return step.when.has_value(); });
+}
+
+std::vector<std::string> rule_ids() {
+    std::vector<std::string> ids;
+    for (const OracleRule& rule : kOracleRules) ids.emplace_back(rule.oracle);
+    return ids;
+}
+
+class Simulation::Impl {
+ public:
+    Impl(const Setup& setup, uint64_t seed, const RunOptions& options);
+
+    bool step();
+    RunRecord finish();
+
+    World& world() { return world_; }
+    const World& world() const { return world_; }
+    const Clients& clients() const { return clients_; }
+
+ private:
+    enum class Phase : uint8_t {
+        Faults,     // timeline and nemesis are active
+        Leader,     // healed: a leader must be elected
+        Commit,     // then an operation answered, and a joint configuration left
+        ReadBack,   // then all keys read, with WorkloadSetup::new_keys_every
+        CatchUp,    // then all members equal, also replaced ones
+        Operator,   // then the operator's requests must succeed
+        Rest,       // then all members equal again
+        Aftermath,  // healed as far as possible: only safety is checked
+        Over,
+    };
+
+    void apply_link_setups();
+    void start_nemesis();
+    bool await_real_event();
+    bool real_servers_work();
+    void look_at_limits();
+    void cut_short(const std::string& why);
+    void write_if_needed();
+    void end_of_duration();
+    void heal();
+    void poll_healing();
+    bool phase_done();
+    void fail_liveness();
+    void give_up(const std::string& why);
+    void update_health();
+    std::vector<Check> judge();
+    void list_what_was_tested(Checks& checks) const;
+    FinalState final_state() const;
+    void judge_history(Checks& checks);
+    bool decide_by_log();
+    void judge_evidence();
+    bool is_stuck() const {
+        return findings_.has_known("liveness") || findings_.has_known("progress");
+    }
+
+    const Setup setup_;
+    const std::unique_ptr<SystemLibrary> library_;  // null: the servers are our own core
+    const std::unique_ptr<SystemLibrary> upgrade_;  // null: none
+    const uint64_t seed_;
+    const RunOptions options_;
+    FaultLog fault_log_;
+    Findings findings_;
+    Availability availability_;
+    Judge judge_;
+    World world_;
+    const Abilities abilities_ = world_.node(0).abilities();  // except for files, all have the same
+    Agenda agenda_{world_};
+    Faults faults_{world_, agenda_};
+    Clients clients_;
+    Questions questions_{world_, clients_};
+    OperatorRequests operator_{world_, faults_};
+    // Figures of the scenario itself, without the operator's requests at the end.
+    struct Figures {
+        RunCounts counts;
+        uint64_t term = 0;
+        uint64_t commit = 0;
+    };
+    Figures figures() const;
+    std::optional<Figures> until_operator_;
+    Backups backups_{{setup_, world_, agenda_, faults_, clients_, options_.real}};
+    const std::unique_ptr<Meter> meter_ =
+        options_.figures != nullptr ? std::make_unique<Meter>(setup_, world_, clients_) : nullptr;
+    std::optional<Nemesis> nemesis_;
+    Timeline timeline_;
+    StormWatch storm_watch_{world_.network(), storm_cluster_of(setup_)};
+    std::vector<std::string> faults_left_out_ = setup_.system.faults_left_out;
+    IdleFaults idle_faults_;  // known when the faults end
+
+    Phase phase_ = Phase::Faults;
+    Instant phase_limit_;
+    Instant next_write_;        // see write_if_needed
+    uint64_t commit_seen_ = 0;  // by its last call
+    std::size_t keys_unread_ = 0;
+    bool duration_over_ = false;
+    bool cut_short_ = false;        // the run could not go on, but has not failed
+    uint64_t answered_ = 0;         // operations with an answer from before the recovery
+    bool recovery_judged_ = false;  // it has succeeded or failed
+    uint64_t health_version_ = UINT64_MAX;
+};
+
+Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& options)
+    : setup_(setup),
+      library_(loaded(setup.system.library)),
+      upgrade_(loaded(setup.system.upgrade)),
+      seed_(seed),
+      options_(options),
+      judge_(setup_, findings_, availability_),
+      world_(world_setup(setup, {library_.get(), upgrade_ ? upgrade_.get() : library_.get()},
+                         options.real),
+             seed,
+             options.observer != nullptr ? options.observer
+             : setup.oracles             ? &judge_
+                                         : nullptr,
+             options.trace),
+      clients_(world_, setup.workload, extra_clients_for(setup.timeline),
+               setup.oracles ? &judge_ : nullptr),
+      timeline_({world_, agenda_, faults_, clients_, questions_, findings_, backups_,
+                 setup.beyond_limit, meter_.get(), options.real, &nemesis_},
+                setup.timeline) {
+    findings_.tell(options.on_finding);
+    findings_.count_inputs_with(&world_.inputs());
+    findings_.expect(setup.known_failures);
+    if (options.faults != nullptr || setup.nemesis) faults_.log_to(&fault_log_);
+    judge_.attach(world_, clients_.history());
+    reset_sometimes();
+    apply_link_setups();
+    set_distances(setup_, &world_.network());
+    clients_.warm_up_until(Instant{} + setup_.measure.warmup);
+    clients_.time_with(meter_.get());
+    if (options.real != nullptr) options.real->attach(world_, agenda_);
+    world_.start_all();
+    clients_.start();
+    if (setup_.nemesis) start_nemesis();
+    agenda_.at(Instant{} + setup_.duration, [this] { end_of_duration(); });
+    const Step* transfer = abilities_.refuses_transfers ? step_with_transfers(setup_) : nullptr;
+    if (transfer != nullptr) {
+        cut_short(transfer->label + ": the system does not support leadership transfers");
+        return;
+    }
+    if (const std::string need = needs_for_single_servers(setup_); !need.empty()) {
+        cut_short("the scenario needs " + need);
+        return;
+    }
+    timeline_.start();
+}
+
+void Simulation::Impl::start_nemesis() {
+    NemesisSetup nemesis = *setup_.nemesis;
+    nemesis.beyond_limit = setup_.beyond_limit;
+    if (abilities_.refuses_transfers && std::exchange(nemesis.transfer, 0) > 0) {
+        faults_left_out_.emplace_back("transfer");
+    }
+    nemesis_.emplace(world_, agenda_, faults_, nemesis);
+    nemesis_->start();
+}
+
+void Simulation::Impl::apply_link_setups() {
+    world_.network().plan(setup_.message_faults);
+    world_.network().log_to(options_.message_faults);
+    for (const LinkSetup& link : setup_.links) {
+        for (uint32_t from = 0; from < setup_.servers; ++from) {
+            for (uint32_t to = 0; to < setup_.servers; ++to) {
+                const bool meant = (!link.from || link.from.value() == from + 1) &&
+                                   (!link.to || link.to.value() == to + 1);
+                if (from != to && meant) world_.network().set_standing({from, to}, link.quality);
+            }
+        }
+    }
+}
+
+bool Simulation::Impl::step() {
+    if (phase_ == Phase::Over) return false;
+    if (world_.counts().events >= setup_.events_max) {
+        give_up(fmt::format("more than {} events; is there a loop?", setup_.events_max));
+        return false;
+    }
+    if (options_.real != nullptr && !await_real_event()) return false;
+    const World::Stepped stepped = world_.step();
+    if (!stepped.any) {
+        give_up("no event is left, because no server has set a timer");
+        return false;
+    }
+    if (stepped.control) {
+        findings_.now(world_.counts().events, world_.now());
+        agenda_.run(stepped.subject);
+    }
+    if (timeline_.waiting()) timeline_.advance();
+    if (meter_) meter_->look();
+    // Also without oracles: a request ends a turn, and the story of a failure needs the same run.
+    if (abilities_.guards_admin_requests) operator_.look();
+    if (timeline_.watching()) timeline_.look();
+    if (health_version_ != world_.condition_version()) update_health();
+    if (options_.event_digests != nullptr) options_.event_digests->push_back(world_.digest());
+    if (options_.events != nullptr) *options_.events = world_.counts().events;
+    // The first violation ends the run. Later ones would only follow from it, and could crash the
+    // process before the first one is reported.
+    if (findings_.ends_run()) phase_ = Phase::Over;
+    if (phase_ != Phase::Over) look_at_limits();
+    return phase_ != Phase::Over;
+}
+
+// Returns false if the run cannot go on.
+bool Simulation::Impl::await_real_event() {
+    const bool asks = timeline_.waiting() || timeline_.watching() || phase_ != Phase::Faults;
+    if (!options_.real->problem()) options_.real->await_event(asks);
+    return real_servers_work();
+}
+
+// If they do not, this ends the run.
+bool Simulation::Impl::real_servers_work() {
+    const auto& problem = options_.real->problem();
+    if (!problem) return true;
+    if (problem->is_crash) {
+        findings_.report("crash", problem->words);
+        phase_ = Phase::Over;
+    } else {
+        cut_short(problem->words);
+    }
+    return false;
+}
+
+void Simulation::Impl::look_at_limits() {
+    if (!faults_.unsupported().empty()) {
+        return cut_short("the scenario needs what the system does not support: " +
+                         faults_.unsupported());
+    }
+    if (world_.now() > kEndOfTime) return cut_short("the run takes more than 114 years");
+    const uint64_t events = world_.counts().events;
+    if (events % StormWatch::kEvery != 0) return;
+    // The first fault shows that the nemesis has done something.
+    if (options_.faults == nullptr && fault_log_.size() > 0) faults_.log_to(nullptr);
+    const Clients::Counts& counts = clients_.counts();
+    const uint64_t operations = counts.ok + counts.fail + counts.info;
+    if (bytes_of_values(setup_.workload, setup_.servers, operations) > kBytesOfValuesMax) {
+        return cut_short(fmt::format(
+            "the values of {} operations take more than {} GiB; lower value_bytes or duration",
+            operations, kBytesOfValuesMax >> 30));
+    }
+    const auto alarm = storm_watch_.look({world_.now(), events, world_.under_way(), operations});
+    if (!alarm) return;
+    // If no server takes part, the steps or the nemesis of the scenario repeat without a pause.
+    const ServerId server = alarm->busiest ? alarm->busiest : world_.server_of_next_event();
+    if (!alarm->is_storm || !server) return cut_short(alarm->words);
+    findings_.now(events, world_.now());
+    const char* deed = alarm->busiest ? "sends the most messages" : "is woken again and again";
+    findings_.report("progress", alarm->words, {fact(server, "{}", deed)});
+    phase_ = Phase::Over;
+}
+
+void Simulation::Impl::cut_short(const std::string& why) {
+    findings_.unknown("judgement", why);
+    cut_short_ = true;
+    phase_ = Phase::Over;
+}
+
+void Simulation::Impl::update_health() {
+    health_version_ = world_.condition_version();
+    availability_.on_health(questions_.majority_healthy(), world_.now());
+    if (!setup_.oracles) return;
+    judge_.on_conditions(phase_ == Phase::Faults && questions_.clients_can_be_served(),
+                         questions_.slowest_drift_ppm());
+}
+
+void Simulation::Impl::give_up(const std::string& why) {
+    findings_.report("progress", why, questions_.who_waits());
+    phase_ = Phase::Over;
+}
+
+// The faults last for `duration`, and at least until the timeline is finished.
+void Simulation::Impl::end_of_duration() {
+    duration_over_ = true;
+    // Nothing else continues the timeline after a backup or a restore that has failed.
+    if (findings_.has_known("timeline")) timeline_.advance();
+    if (timeline_.finished()) {
+        heal();
+    } else {
+        agenda_.at(world_.now() + kHealingPoll, [this] { end_of_duration(); });
+    }
+}
+
+void Simulation::Impl::heal() {
+    timeline_.end_of_faults();
+    if (meter_) meter_->stop();
+    if (nemesis_) nemesis_->stop();
+    if (setup_.oracles) judge_.on_conditions(false);
+    answered_ = clients_.counts().ok;
+    idle_faults_ = idle_faults_of(setup_, world_, fault_log_.size() > 0);
+    if (!setup_.liveness.owed && !setup_.beyond_limit) {
+        phase_ = Phase::Over;
+        return;
+    }
+    World::TraceLine line{TraceKind::Fault, {}, {}};
+    line.topic = TraceTopic::Recovery;
+    world_.trace(std::move(line), "the faults end, and everything is repaired");
+    faults_.log_to(nullptr);
+    faults_.end_all();
+    if (setup_.beyond_limit) {
+        // All servers that can start do, and clients continue. Lost entries that were replaced
+        // would show now.
+        phase_ = Phase::Aftermath;
+        agenda_.at(world_.now() + setup_.liveness.leader_within, [this] { phase_ = Phase::Over; });
+        return;
+    }
+    clients_.run(false);
+    phase_ = Phase::Leader;
+    const Instant mended = std::max(world_.now(), questions_.disks_slow_until());
+    phase_limit_ = mended + setup_.liveness.leader_within;
+    poll_healing();
+}
+
+bool Simulation::Impl::phase_done() {
+    switch (phase_) {
+        case Phase::Leader:
+            return setup_.system.is_store || current_leader(world_).has_value();
+        case Phase::Commit:
+            if (!clients_.probe_answered()) clients_.start_probe();
+            return clients_.probe_answered() && !questions_.change_half_done();
+        case Phase::ReadBack:
+            // There may be many keys, so the limit is for each of them.
+            if (std::exchange(keys_unread_, clients_.keys_unread()) > clients_.keys_unread()) {
+                phase_limit_ = world_.now() + setup_.liveness.commit_within;
+            }
+            return clients_.read_back();
+        case Phase::CatchUp:
+        case Phase::Rest:
+            if (setup_.system.is_store) return clients_.quiet();
+            if (abilities_.may_wait_for_write) write_if_needed();
+            return questions_.at_rest() && !faults_.replacing();
+        case Phase::Operator:
+            return operator_.done();
+        case Phase::Aftermath:
+        case Phase::Faults:
+        case Phase::Over:
+            break;
+    }
+    return true;
+}
+
+// A client writes again if the cluster has waited for that during a whole election timeout. Such a
+// leader may also refuse membership changes until it has committed an entry of its term. Members
+// that are only behind get no help: they must catch up by themselves.
+void Simulation::Impl::write_if_needed() {
+    const uint64_t commit = questions_.answer(Metric::Commit, false);
+    const bool stands = std::exchange(commit_seen_, commit) == commit && clients_.quiet();
+    const bool waits = stands && (questions_.needs_a_write() || faults_.replacing());
+    if (waits && world_.now() < next_write_) return;
+    if (waits) clients_.start_probe();
+    next_write_ = world_.now() + setup_.options.election_timeout_max;
+}
+
+void Simulation::Impl::poll_healing() {
+    while (phase_done()) {
+        switch (phase_) {
+            case Phase::Leader:
+                phase_ = Phase::Commit;
+                phase_limit_ = world_.now() + setup_.liveness.commit_within;
+                break;
+            case Phase::Commit:
+                phase_ = Phase::ReadBack;
+                phase_limit_ = world_.now() + setup_.workload.operation_timeout +
+                               setup_.liveness.commit_within;
+                break;
+            case Phase::ReadBack:
+                phase_ = Phase::CatchUp;
+                phase_limit_ = world_.now() + setup_.liveness.caught_up_within;
+                next_write_ = world_.now() + setup_.options.election_timeout_max;
+                // Otherwise the disks have told who is a member, even if all servers were down.
+                if (!abilities_.shows_core) faults_.start_members();
+                break;
+            case Phase::CatchUp:
+                phase_ = abilities_.guards_admin_requests && every_server_can_win(setup_)
+                             ? Phase::Operator
+                             : Phase::Over;
+                until_operator_ = figures();
+                // One transfer and two membership changes. An election may follow each of them.
+                phase_limit_ = world_.now() + recovery_time(setup_) * 3;
+                break;
+            case Phase::Operator:
+                phase_ = Phase::Rest;
+                phase_limit_ = world_.now() + setup_.liveness.caught_up_within;
+                break;
+            case Phase::Rest:
+            case Phase::Aftermath:
+            case Phase::Faults:
+            case Phase::Over:
+                phase_ = Phase::Over;
+                recovery_judged_ = true;
+                return;
+        }
+    }
+    if (world_.now() >= phase_limit_) {
+        recovery_judged_ = true;
+        fail_liveness();
+        phase_ = Phase::Over;
+        return;
+    }
+    agenda_.at(world_.now() + kHealingPoll, [this] { poll_healing(); });
+}
+
+void Simulation::Impl::fail_liveness() {
+    const LivenessSetup& owed = setup_.liveness;
+    std::string what;
+    Subject subject;
+    if (phase_ == Phase::Leader) {
+        what = fmt::format("no leader {} after the faults stopped", to_string(owed.leader_within));
+        what += advice_on_no_leader(world_);
+    } else if (phase_ == Phase::Commit && clients_.probe_answered()) {
+        what = "the configuration is still joint after " + to_string(owed.commit_within);
+    } else if (phase_ == Phase::Commit) {
+        what = "the leader answered no client operation within " + to_string(owed.commit_within);
+        subject.add(clients_.probe());
+    } else if (phase_ == Phase::ReadBack) {
+        what = fmt::format("{} keys cannot be read within {}", clients_.keys_unread(),
+                           to_string(owed.commit_within));
+        subject.add(clients_.probe());
+    } else if (phase_ == Phase::Operator) {
+        what = fmt::format("{}, {} after the operator's first request", operator_.missing(),
+                           to_string(recovery_time(setup_) * 3));
+    } else if (setup_.system.is_store) {
+        what = fmt::format("{} operations are still open after {}", clients_.counts().open,
+                           to_string(owed.caught_up_within));
+    } else if (questions_.at_rest()) {
+        what = "the operator could not replace a server within " + to_string(owed.caught_up_within);
+    } else {
+        what = fmt::format("the members did not become equal within {}: {}{}",
+                           to_string(owed.caught_up_within), questions_.unrest(),
+                           faults_.replacing() ? "; the operator still replaces a server" : "");
+    }
+    const std::string excuse = options_.real != nullptr ? options_.real->excuse() : "";
+    if (!excuse.empty()) return findings_.unknown("liveness", what + "; " + excuse);
+    for (uint32_t i = 0; i < world_.servers(); ++i)
+        what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
+    findings_.report("liveness", what, questions_.who_waits(), std::move(subject));
+}
+
+FinalState Simulation::Impl::final_state() const {
+    FinalState state{.rests = setup_.liveness.owed && !setup_.beyond_limit && !is_stuck()};
+    const bool equal = questions_.all_caught_up();
+    const Configuration& members = present_configuration(world_);
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        const Node& node = world_.node(i);
+        if (!node.running()) continue;
+        state.servers.push_back(
+            {.id = node.id(),
+             .log = abilities_.shows_core ? &node.replica().raft().log() : nullptr,
+             .applied = node.facts().applied,
+             .machine_digest = node.machine_digest(),
+             .caught_up = equal && members.contains(node.id())});
+    }
+    return state;
+}
+
+// Few runs need the log, so only a second run keeps it. Returns false if that cannot decide either.
+bool Simulation::Impl::decide_by_log() {
+    if (!abilities_.shows_core) return false;
+    Setup again = setup_;
+    again.judged_by_log = true;
+    for (const Finding& finding : run_simulation(again, seed_).findings) {
+        if (finding.verdict != Verdict::Unknown && kind_of(finding.oracle) == RuleKind::Safety) {
+            findings_.report(finding.oracle, finding.message, finding.facts);
+        }
+    }
+    return true;
+}
+
+void Simulation::Impl::judge_history(Checks& checks) {
+    if (setup_.judged_by_log && options_.real != nullptr) {
+        const std::string why_not = options_.real->judge_by_log(clients_.history(), findings_);
+        checks.made_if(why_not.empty(), kCheckOfHistory, why_not);
+        if (!why_not.empty()) findings_.unknown("judgement", why_not);
+    } else if (clients_.counts().ok == 0 && !setup_.judged_by_log) {
+        checks.skipped(kCheckOfHistory, "no operation was answered");
+    } else if (judge_.judge_history() || decide_by_log()) {
+        checks.made(kCheckOfHistory);
+    } else {
+        checks.skipped(kCheckOfHistory, "the history is too long");
+        findings_.unknown("linearizability", "the history is too long to be decided");
+    }
+}
+
+Simulation::Impl::Figures Simulation::Impl::figures() const {
+    return {world_.counts(), questions_.answer(Metric::HighestTerm, false),
+            questions_.answer(Metric::Commit, false)};
+}
+
+// A run that tested nothing must not look like one that passed.
+void Simulation::Impl::judge_evidence() {
+    const WorkloadSetup& workload = setup_.workload;
+    const bool has_clients =
+        workload.clients + workload.readers > 0 || extra_clients_for(setup_.timeline) > 0;
+    const uint64_t answered = tests_without_clients(setup_) ? clients_.counts().ok : answered_;
+    if (has_clients && answered == 0) {
+        findings_.unknown("judgement",
+                          "no client operation was answered before the recovery, so nothing was "
+                          "tested; if that is intended, say clients { count: 0 }, or clients { "
+                          "may_be_unanswered: true } if there is a recovery");
+    }
+    for (const std::string& fault : idle_faults_.required) findings_.unknown("judgement", fault);
+}
+
+// What the scenario or the command asks for, but a run can pass without.
+void Simulation::Impl::list_what_was_tested(Checks& checks) const {
+    if (!faults_left_out_.empty()) {
+        checks.skipped(fmt::format("the random faults {}", fmt::join(faults_left_out_, ", ")),
+                       "the system does not support them");
+    }
+    for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
+    if (!setup_.measure.limits.empty()) {
+        checks.skipped("limits of figures", "only the command measure judges them");
+    }
+    if (options_.real != nullptr && timeline_.has_watched()) {
+        checks.skipped("`always` at every moment", "real servers are asked every few milliseconds");
+    }
+    if (upgrade_) {
+        bool restarted = false;
+        for (uint32_t i = 0; i < world_.servers(); ++i) restarted |= world_.node(i).starts() > 1;
+        checks.made_if(restarted, "the library of --upgrade", "no server started again");
+    }
+    if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
+    if (timeline_.is_cut_short()) checks.skipped("the later steps", "a step has waited in vain");
+    // Our own core must carry out such requests after the recovery; a library need not answer them.
+    if (setup_.nemesis && !abilities_.guards_admin_requests) {
+        const RunCounts& counts = world_.counts();
+        if (setup_.nemesis->change_members > 0) {
+            checks.made_if(counts.changes_done > 0, "random membership changes", "none was made");
+        }
+        if (setup_.nemesis->transfer > 0) {
+            checks.made_if(counts.transfers_done > 0, "random transfers", "none was made");
+        }
+    }
+    if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
+        checks.skipped("clients during the faults", "only the recovery answered an operation");
+    }
+    if (abilities_.guards_admin_requests && !every_server_can_win(setup_)) {
+        checks.skipped("requests of operators after the recovery",
+                       "some servers are too slow to win an election");
+    }
+}
+
+std::vector<Check> Simulation::Impl::judge() {
+    // Entries for the time may move real servers on after they were seen to be equal.
+    const bool was_equal = options_.real != nullptr && questions_.all_caught_up();
+    const FinalState at_rest = was_equal ? final_state() : FinalState();
+    if (options_.real != nullptr && !cut_short_ && !findings_.ends_run()) {
+        options_.real->refresh();  // their last status may be old
+        real_servers_work();
+    }
+    const bool over = phase_ == Phase::Over && !cut_short_;
+    const bool failed = findings_.ends_run();
+    Checks checks;
+    if (!setup_.oracles) {
+        if (over && findings_.empty()) {
+            findings_.unknown("judgement",
+                              "the scenario has oracles: false, so nothing was checked");
+        }
+        checks.skipped("anything", "the scenario has oracles: false");
+        return checks.take();
+    }
+    judge_.list_checks(checks);
+    list_what_was_tested(checks);
+    const char* cut_off =
+        failed ? "the run ended with the first failure" : "the run was ended early";
+    checks.made_if(recovery_judged_, "recovery after the faults",
+                   !setup_.liveness.owed ? "the scenario does not ask for it"
+                   : setup_.beyond_limit ? "more disks may fail than a cluster survives"
+                                         : cut_off);
+    if (over && !failed) {
+        judge_.finish(was_equal && !questions_.all_caught_up() ? at_rest : final_state(), checks);
+        // One server is enough for a run: the others have the same storage.
+        world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
+        judge_history(checks);
+        if (!is_stuck() && !timeline_.is_cut_short()) judge_evidence();
+        return checks.take();
+    }
+    checks.skipped(kCheckOfStates, cut_off);
+    // A cluster that stops may also have lost a write, which is worse.
+    if ((over || options_.judges_history_so_far) && !findings_.unsafe()) {
+        judge_history(checks);
+    } else {
+        checks.skipped(kCheckOfHistory, cut_off);
+    }
+    return checks.take();
+}
+
+RunRecord Simulation::Impl::finish() {
+    if (options_.events != nullptr) *options_.events = 0;
+    RunRecord record;
+    record.checks = judge();
+    record.scenario = setup_.name;
+    record.seed = seed_;
+    record.verdict = findings_.verdict();
+    if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
+    if (meter_) *options_.figures = meter_->take();
+    record.findings = findings_.kept();
+    for (const Finding& known : findings_.known()) record.findings.push_back(known);
+    record.digest = world_.digest();
+    record.ended = world_.now();
+    const Figures of_scenario = until_operator_ ? *until_operator_ : figures();
+    static_cast<RunCounts&>(record) = of_scenario.counts;
+    record.events = world_.counts().events;
+    judge_.add_figures(record);
+    record.operations_ok = clients_.counts().ok;
+    record.operations_fail = clients_.counts().fail;
+    record.operations_info = clients_.counts().info + clients_.counts().open;
+    record.highest_term = of_scenario.term;
+    record.highest_commit = of_scenario.commit;
+    record.longest_unavailability = availability_.longest(world_.now());
+    record.timeline = timeline_.failure(setup_.story);
+    record.missed_targets = timeline_.missed_targets();
+    if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
+    record.missed_targets.steps += idle_faults_.allowed.steps;
+    for (const SometimesMark* mark : sometimes_marks()) {
+        if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);
+    }
+    std::sort(record.sometimes_reached.begin(), record.sometimes_reached.end());
+    return record;
+}
+
+Simulation::Simulation(const Setup& setup, uint64_t seed, const RunOptions& options)
+    : impl_(std::make_unique<Impl>(setup, seed, options)) {}
+Simulation::~Simulation() = default;
+
+bool Simulation::step() {
+    return impl_->step();
+}
+
+void Simulation::run_until(uint64_t number) {
+    while (impl_->world().counts().events < number && impl_->step()) {
+    }
+}
+
+uint64_t Simulation::events() const {
+    return impl_->world().counts().events;
+}
+RunRecord Simulation::finish() {
+    return impl_->finish();
+}
+
+std::string Simulation::describe(ServerId server) const {
+    return impl_->world().node(server.value() - 1).describe();
+}
+
+Instant Simulation::time_of_next_event() {
+    return impl_->world().time_of_next_event();
+}
+
+ServerId Simulation::server_of_next_event() {
+    return impl_->world().server_of_next_event();
+}
+
+const History& Simulation::history() const {
+    return impl_->clients().history();
+}
+
+uint64_t Simulation::unanswered() const {
+    return impl_->clients().counts().info;
+}
+
+RunRecord run_simulation(const Setup& setup, uint64_t seed, const RunOptions& options) {
+    Simulation simulation(setup, seed, options);
+    simulation.run_until(UINT64_MAX);
+    return simulation.finish();
+}
+
+}  // namespace wavetank

@@ -1,0 +1,70 @@
+// The steps with which an operator makes a backup, restores it, or recovers from one server. They
+// use the production code of core/backup. Each takes time, in which the timeline waits.
+//
+// A new cluster has another number, so its clients must start again. Here they first end their open
+// operations, with or without an answer. Then all servers crash, and start with new disks.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "core/backup/download.h"
+#include "sim/fault/faults.h"
+#include "sim/setup/real_servers.h"
+#include "sim/setup/setup.h"
+#include "sim/workload/clients.h"
+
+namespace wavetank {
+
+class Backups {
+ public:
+    // All must outlive this object.
+    struct Parts {
+        const Setup& setup;
+        World& world;
+        Agenda& agenda;
+        Faults& faults;
+        Clients& clients;
+        RealServers* real = nullptr;
+    };
+    explicit Backups(const Parts& parts) : parts_(parts) {}
+
+    // Called once, in a later event. `problem` is empty if the step has succeeded.
+    using Done = std::function<void(const std::string& problem)>;
+    void begin(const MakeBackup& backup, const Done& done);
+    void begin(const RestoreBackup& restore, const Done& done);
+    void begin(const Recover& recover, const Done& done);
+
+ private:
+    struct Making {
+        Download download;
+        Instant began;
+        Duration within;
+        uint64_t request = 0;  // that is not answered yet; zero: none
+        Instant asked_at;
+        LogIndex committed;  // when it began
+    };
+    struct Made {
+        SavedState state;
+        Instant began;
+    };
+
+    void download(const Done& done);
+    // Stops the clients, and calls `then` when they are quiet. It returns the problem.
+    void without_clients(const std::function<std::string()>& then, const Done& done);
+    void await_quiet(const std::function<void()>& then);
+    std::string recover_from(uint32_t position);
+    void begin_cluster(const SavedState& state, const Configuration& members, Term after_term,
+                       Successor successor);
+    std::string begin_real_cluster(const std::optional<RealServers::Founding>& founding,
+                                   const Configuration& members);
+
+    const Parts parts_;
+    std::optional<Making> making_;
+    std::optional<Made> backup_;
+    uint64_t clusters_ = 1;
+};
+
+}  // namespace wavetank

@@ -1,0 +1,196 @@
+// Most figures are differences of counts between the two ends of the measured time.
+#include "sim/timeline/meter.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace wavetank {
+namespace {
+
+uint64_t nanos_of(Duration span) {
+    return static_cast<uint64_t>(span.nanos);
+}
+
+// count * factor / divisor, in millionths.
+uint64_t millionths(uint64_t count, uint64_t divisor, uint64_t factor = 1) {
+    __extension__ using Wide = unsigned __int128;
+    const Wide exact = (Wide{count} * factor * kMillion + divisor / 2) / divisor;
+    return static_cast<uint64_t>(std::min<Wide>(exact, INT64_MAX));
+}
+
+// Over slow links, the clients of a closed loop may need longer than the warm-up to open their
+// sessions and find the leader.
+bool have_found_leader(const Setup& setup, const Clients& clients) {
+    const WorkloadSetup& workload = setup.workload;
+    if (setup.measure.warmup == Duration{} || workload.rate > 0) return true;
+    return clients.counts().ok >=
+           2 * (uint64_t{workload.clients} * workload.lanes + workload.readers);
+}
+
+}  // namespace
+
+Meter::Meter(const Setup& setup, const World& world, const Clients& clients)
+    : setup_(setup),
+      world_(world),
+      clients_(clients),
+      open_(world.network().endpoints() - world.servers()) {}
+
+bool Meter::leads(uint32_t server) {
+    const Node& node = world_.node(server);
+    if (!node.running() || node.paused()) return false;
+    const ServerFacts facts = node.facts();
+    if (facts.leads()) commit_ = std::max(commit_, facts.commit.value());
+    return facts.leads();
+}
+
+// The servers of a store do not show who leads.
+bool Meter::has_leader() {
+    if (setup_.system.is_store) return true;
+    for (uint32_t tried = 0; tried < world_.servers(); ++tried) {
+        if (leads(leader_)) return true;
+        leader_ = (leader_ + 1) % world_.servers();
+    }
+    return false;
+}
+
+Meter::Totals Meter::totals() const {
+    const RunCounts& counts = world_.counts();
+    Totals totals{.answers = clients_.counts().ok,
+                  .elections = counts.elections_won,
+                  .messages = counts.messages_sent,
+                  .bytes = counts.payload_bytes_sent + counts.messages_sent * kMessageHeadBytes,
+                  .commits = commit_};
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        const Node& node = world_.node(i);
+        totals.syncs += node.drive().syncs();
+        if (node.running()) totals.commits = std::max(totals.commits, node.facts().commit.value());
+    }
+    return totals;
+}
+
+void Meter::look() {
+    if (ended_) return;
+    const Instant now = world_.now();
+    if (began_ && !had_leader_) leaderless_ = leaderless_ + (now - looked_at_);
+    looked_at_ = now;
+    had_leader_ = has_leader();
+    if (!began_ && had_leader_ && now >= Instant{} + setup_.measure.warmup) begin();
+    if (!began_ || is_warm_ || !have_found_leader(setup_, clients_)) return;
+    is_warm_ = true;
+    // The time until now counts as warm-up, unless that would hide a failure. A client that looks
+    // for the leader may have to try each server.
+    const bool was_calm = leaderless_ == Duration{} && had_leader_ && unanswered_ == 0 &&
+                          totals().elections == at_begin_.elections &&
+                          outage_ <= setup_.workload.request_timeout * world_.servers();
+    if (was_calm) begin();
+}
+
+void Meter::begin() {
+    began_ = waiting_since_ = world_.now();
+    at_begin_ = totals();
+    outage_ = {};
+    reads_ = writes_ = {};
+}
+
+void Meter::record(const std::string& figure, Duration time) {
+    values_[figure].record(nanos_of(time));
+}
+
+bool Meter::is_measured(Instant due) const {
+    return began_ && due >= *began_ && (!ended_ || due < *ended_);
+}
+
+void Meter::end_outage() {
+    const bool waits = waiting_ > 0 || gave_up_;
+    // An outage that has begun in the measured time counts until its end.
+    if ((measures() || std::exchange(outage_goes_on_, false)) && waits)
+        outage_ = std::max(outage_, world_.now() - waiting_since_);
+    waiting_since_ = world_.now();
+}
+
+void Meter::on_begin(uint32_t client, bool is_read, Instant due) {
+    open_[client] = {.is_read = is_read, .due = due};
+    // After an operation without an answer, the outage goes on until the next answer.
+    if (waiting_++ == 0 && !std::exchange(gave_up_, false)) waiting_since_ = world_.now();
+}
+
+void Meter::on_end(uint32_t client, bool answered) {
+    const OpenOperation operation = std::exchange(open_[client], std::nullopt).value();
+    if (answered) end_outage();
+    --waiting_;
+    gave_up_ = !answered;
+    if (!is_measured(operation.due)) return;
+    (operation.is_read ? reads_ : writes_).record(nanos_of(world_.now() - operation.due));
+    if (!answered) ++unanswered_;
+}
+
+void Meter::record_costs(const Totals& now) {
+    record("leaderless", leaderless_);
+    values_["elections"].record((now.elections - at_begin_.elections) * kMillion);
+    if (now.commits <= at_begin_.commits) return;
+    const uint64_t commits = now.commits - at_begin_.commits;
+    values_["messages_per_commit"].record(millionths(now.messages - at_begin_.messages, commits));
+    values_["bytes_per_commit"].record(millionths(now.bytes - at_begin_.bytes, commits));
+    values_["syncs_per_commit"].record(millionths(now.syncs - at_begin_.syncs, commits));
+}
+
+// Operations that were due, but have not begun, count with the time that they have waited. Their
+// kinds are not drawn yet, so they are divided as the others were.
+void Meter::record_backlog(Duration backlog) {
+    record("backlog", backlog);
+    const uint64_t waited = nanos_of(std::min(backlog, *ended_ - *began_));
+    const uint64_t between = std::max<uint64_t>(nanos_of(seconds(1)) / setup_.workload.rate, 1);
+    const uint64_t reads = reads_.count();
+    const uint64_t all = std::max<uint64_t>(reads + writes_.count(), 1);
+    for (uint64_t i = 0; i * between < waited; ++i) {
+        const bool is_read = (i + 1) * reads / all > i * reads / all;
+        (is_read ? reads_ : writes_).record(waited - i * between);
+        ++unanswered_;
+    }
+}
+
+void Meter::stop() {
+    look();
+    outage_goes_on_ = began_ && (waiting_ > 0 || gave_up_);
+    if (outage_goes_on_) outage_ = std::max(outage_, world_.now() - waiting_since_);
+    ended_ = world_.now();
+    const Duration time = *ended_ - began_.value_or(*ended_);
+    record("measured_time", time);
+    if (time == Duration{}) return;
+    const Totals now = totals();
+    values_["throughput"].record(
+        millionths(now.answers - at_begin_.answers, nanos_of(time), nanos_of(seconds(1))));
+    if (setup_.workload.rate > 0) record_backlog(clients_.backlog());
+    if (!setup_.system.is_store) record_costs(now);
+}
+
+void Meter::record_latencies(const std::string& kind, const FigureHistogram& latencies) {
+    if (latencies.count() == 0) return;
+    values_[kind + "_latency"] = latencies;
+    values_[kind + "_p50"].record(latencies.quantile(500'000));
+    values_[kind + "_p99"].record(latencies.quantile(990'000));
+    values_[kind + "_max"].record(latencies.quantile(kMillion));
+}
+
+// A run without a recovery leaves operations open. Only a lower bound of their latency is known.
+// It says something if it is above all other latencies.
+FigureValues Meter::take() {
+    if (!ended_) return {};
+    const auto longest = [](const FigureHistogram& all) {
+        return all.count() == 0 ? 0 : all.quantile(kMillion);
+    };
+    const uint64_t usual = std::max(longest(reads_), longest(writes_));
+    for (uint32_t client = 0; client < open_.size(); ++client) {
+        const std::optional<OpenOperation> operation = open_[client];
+        if (operation && nanos_of(world_.now() - operation->due) > usual) on_end(client, false);
+    }
+    record_latencies("read", reads_);
+    record_latencies("write", writes_);
+    if (values_.contains("throughput")) {
+        values_["unanswered"].record(unanswered_ * kMillion);
+        record("outage", outage_);
+    }
+    return std::move(values_);
+}
+
+}  // namespace wavetank

@@ -1,0 +1,141 @@
+// Makes one request after another. A request is repeated if it was refused, or if another leader
+// was elected meanwhile.
+#include "sim/timeline/operator_requests.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/hash.h"
+#include "core/client/members_change.h"
+#include "sim/world/members.h"
+
+namespace wavetank {
+
+// Requests become rarer during a run, so a long run has only a few more than a short one. About
+// half of them go to the leader, whose status has the most content.
+void OperatorRequests::ask_for_status() {
+    const auto draw = [&](uint64_t what, uint64_t bound) {
+        return below(world_.chance().draw(ChanceKind::StatusRequest, what, looks_), bound);
+    };
+    const uint64_t deliveries = world_.counts().deliveries;
+    next_look_ = deliveries + 1 + draw(0, 500 + deliveries / 8);
+    const auto leader = current_leader(world_);
+    const bool at_leader = leader && draw(1, 2) == 0;
+    const auto position = at_leader ? *leader : static_cast<uint32_t>(draw(2, world_.servers()));
+    ++looks_;
+    // A server that is marked for crash would crash at this request instead of at its next event.
+    if (!world_.node(position).marked_for_crash()) world_.ask(position, RequestKind::Status, "");
+}
+
+void OperatorRequests::advance(Stage next) {
+    stage_ = next;
+    ask_at_ = world_.now();
+}
+
+// By the end of this time, a leader has given up a request.
+Duration OperatorRequests::patience() const {
+    Duration patience;
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        patience = std::max(patience, world_.node(i).options().election_timeout_max);
+    }
+    return patience * 2;
+}
+
+bool OperatorRequests::may_ask_again(Duration pause) {
+    if (world_.now() < ask_at_) return false;
+    ask_at_ = world_.now() + pause;
+    return true;
+}
+
+void OperatorRequests::transfer(uint32_t leader, const Configuration& members) {
+    const ServerId own = world_.node(leader).id();
+    if (own == subject_) {
+        advance(Stage::SameMembers);
+        return;
+    }
+    // A change that was in progress may have removed the server meanwhile.
+    if (subject_ && !members.is_voter(subject_)) subject_ = ServerId();
+    for (const ServerId id : members.voters()) {
+        const Node& node = world_.node(id.value() - 1);
+        if (!subject_ && id != own && node.running() && node.may_lead()) subject_ = id;
+    }
+    if (!subject_) {
+        advance(Stage::SameMembers);
+    } else if (may_ask_again(patience())) {
+        faults_.carry_out(TransferLeadership{Target{TargetKind::Servers, {subject_}, 1}});
+    }
+}
+
+// A leader refuses changes until it has committed an entry of its term, so it is asked again soon.
+void OperatorRequests::keep_members(const Configuration& members) {
+    if (!may_ask_again(milliseconds(50))) return;
+    const uint64_t before = world_.counts().changes_done;
+    faults_.ask_for(members.members());
+    if (world_.counts().changes_done > before) advance(Stage::Demotion);
+}
+
+// Makes the voter a learner, or makes the learner a voter again.
+void OperatorRequests::change_role(uint32_t leader, const Configuration& members, bool to_voter) {
+    const Configuration& committed = world_.committed_configuration().configuration;
+    const auto& role = to_voter ? committed.voters() : committed.learners();
+    if (members == committed && std::binary_search(role.begin(), role.end(), subject_)) {
+        advance(to_voter ? Stage::Done : Stage::Promotion);
+        return;
+    }
+    if (!may_ask_again(patience())) return;
+    const Result<MembersRequest> wanted =
+        members_with(world_.node(leader).replica().status(), subject_,
+                     to_voter ? MemberRole::Voter : MemberRole::Learner);
+    if (!wanted.ok()) return;
+    if (wanted.value().members.voters.empty()) {
+        advance(Stage::Done);
+    } else {
+        faults_.ask_for(wanted.value());
+    }
+}
+
+bool OperatorRequests::done() {
+    const auto leader = current_leader(world_);
+    if (!leader) return false;
+    const Configuration& members = world_.node(*leader).facts().members;
+    if (members.joint()) return false;
+    switch (stage_) {
+        case Stage::Transfer:
+            transfer(*leader, members);
+            break;
+        case Stage::SameMembers:
+            keep_members(members);
+            break;
+        case Stage::Demotion:
+        case Stage::Promotion:
+            if (!subject_) {
+                advance(Stage::Done);
+            } else {
+                change_role(*leader, members, stage_ == Stage::Promotion);
+            }
+            break;
+        case Stage::Done:
+            return true;
+    }
+    return stage_ == Stage::Done;
+}
+
+std::string OperatorRequests::missing() const {
+    const uint32_t subject = subject_.value();
+    switch (stage_) {
+        case Stage::Transfer:
+            return fmt::format("the leadership is not transferred to server {}", subject);
+        case Stage::SameMembers:
+            return "a membership change that changes nothing is not done";
+        case Stage::Demotion:
+            return fmt::format("server {} does not become a learner", subject);
+        case Stage::Promotion:
+            return fmt::format("server {} does not become a voter again", subject);
+        case Stage::Done:
+            return "";
+    }
+    return "";
+}
+
+}  // namespace wavetank

@@ -1,0 +1,311 @@
+// Each answer is computed from the present state of all servers.
+#include "sim/timeline/questions.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "core/base/check.h"
+#include "sim/observe/findings.h"
+#include "sim/world/members.h"
+
+namespace wavetank {
+
+uint64_t Questions::now_of(Metric metric) const {
+    if (const auto count = facts_of(metric).count) return world_.counts().*count;
+    switch (metric) {
+        case Metric::Leaders:
+        case Metric::HighestTerm:
+        case Metric::Commit:
+        case Metric::LogEntries:
+            return of_running_servers(metric);
+        case Metric::Behind:
+            return behind().size();
+        case Metric::OperationsOk:
+            return clients_.counts().ok;
+        case Metric::OperationsOpen:
+            return clients_.counts().open;
+        case Metric::NeedOperator:
+            return waiting_for_the_operator();
+        default:
+            return of_the_leader(metric);
+    }
+}
+
+uint64_t Questions::waiting_for_the_operator() const {
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        const Node& node = world_.node(i);
+        if (!node.running() && node.disk_state() != DiskState::Sound) ++count;
+    }
+    return count;
+}
+
+uint64_t Questions::of_the_leader(Metric metric) const {
+    const auto leader = current_leader(world_);
+    if (!leader) return 0;
+    const Configuration& members = world_.node(*leader).facts().members;
+    if (metric == Metric::Leader) return *leader + 1;
+    if (metric == Metric::Voters) return members.voters().size();
+    if (metric == Metric::Learners) return members.learners().size();
+    CHECK(metric == Metric::Joint);
+    return members.joint() ? 1 : 0;
+}
+
+uint64_t Questions::of_running_servers(Metric metric) const {
+    uint64_t leaders = 0;
+    uint64_t highest = 0;
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        if (!world_.node(i).running()) continue;
+        const ServerFacts facts = world_.node(i).facts();
+        if (facts.leads()) ++leaders;
+        uint64_t value = facts.commit.value();
+        if (metric == Metric::HighestTerm) value = facts.term.value();
+        if (metric == Metric::LogEntries) value = facts.last.value() - facts.base.value();
+        highest = std::max(highest, value);
+    }
+    return metric == Metric::Leaders ? leaders : highest;
+}
+
+std::vector<ServerId> Questions::behind() const {
+    const uint64_t highest = of_running_servers(Metric::Commit);
+    std::vector<ServerId> behind;
+    for (const ServerId id : present_configuration(world_).all()) {
+        const Node& node = world_.node(id.value() - 1);
+        if (node.running() && node.facts().commit.value() < highest) behind.push_back(id);
+    }
+    return behind;
+}
+
+uint64_t Questions::answer(Metric metric, bool since_mark) const {
+    const uint64_t now = now_of(metric);
+    if (!since_mark) return now;
+    const uint64_t before = marks_[static_cast<std::size_t>(metric)];
+    return now - std::min(now, before);
+}
+
+bool Questions::holds(const Expect& question) const {
+    const uint64_t value = answer(question.metric, question.since_mark);
+    return question.min <= value && value <= question.max;
+}
+
+void Questions::mark() {
+    for (std::size_t i = 0; i < std::size(marks_); ++i) marks_[i] = now_of(static_cast<Metric>(i));
+}
+
+bool Questions::connected(uint32_t a, uint32_t b) const {
+    const Network& network = world_.network();
+    for (const Network::Direction d : {Network::Direction{a, b}, Network::Direction{b, a}}) {
+        if (network.is_cut(d) || network.is_clogged(d)) return false;
+    }
+    return true;
+}
+
+// Starts a group with each voter in turn, and adds each server that reaches all servers in the
+// group. For small clusters and the partitions in use, this finds a connected majority if there is
+// one.
+bool Questions::majority_healthy() const {
+    const Configuration& configuration = present_configuration(world_);
+    std::vector<uint32_t> candidates;
+    candidates.reserve(configuration.all().size());
+    for (const ServerId id : configuration.all()) {
+        const uint32_t position = id.value() - 1;
+        if (configuration.is_voter(id) && world_.node(position).working()) {
+            candidates.push_back(position);
+        }
+    }
+    std::vector<uint32_t> group;
+    group.reserve(candidates.size());
+    std::vector<bool> in_group;
+    for (std::size_t first = 0; first < candidates.size(); ++first) {
+        group.clear();
+        in_group.assign(world_.servers(), false);
+        for (std::size_t step = 0; step < candidates.size(); ++step) {
+            const uint32_t next = candidates[(first + step) % candidates.size()];
+            const bool reaches_all = std::all_of(group.begin(), group.end(), [&](uint32_t member) {
+                return connected(member, next);
+            });
+            if (!reaches_all) continue;
+            group.push_back(next);
+            in_group[next] = true;
+        }
+        if (majority_among(configuration, in_group)) return true;
+    }
+    return false;
+}
+
+Instant Questions::disks_slow_until() const {
+    Instant last;
+    for (uint32_t server = 0; server < world_.servers(); ++server) {
+        last = std::max(last, world_.node(server).disk_slow_until());
+    }
+    return last;
+}
+
+int64_t Questions::slowest_drift_ppm() const {
+    int64_t slowest = 0;
+    for (uint32_t server = 0; server < world_.servers(); ++server) {
+        slowest = std::min(slowest, world_.node(server).clock().drift_ppm());
+    }
+    return slowest;
+}
+
+bool Questions::clients_can_be_served() const {
+    const Network& network = world_.network();
+    if (!network.undisturbed() || !majority_healthy()) return false;
+    if (world_.now() < disks_slow_until()) return false;
+    for (uint32_t server = 0; server < world_.servers(); ++server) {
+        if (world_.node(server).clock().frozen()) return false;
+    }
+    for (uint32_t client = world_.servers(); client < network.endpoints(); ++client) {
+        for (uint32_t server = 0; server < world_.servers(); ++server) {
+            if (!connected(client, server)) return false;
+        }
+    }
+    return true;
+}
+
+bool Questions::change_half_done() const {
+    return of_the_leader(Metric::Joint) != 0;
+}
+
+namespace {
+
+// The end of the leader's log, without the entries there that only bring the time further. These
+// may never end, so a slow member may never have the last one.
+LogIndex before_entries_for_time(const Node& leader) {
+    if (!leader.abilities().shows_core) return leader.facts().last;
+    const Log& log = leader.replica().raft().log();
+    LogIndex index = log.last_index();
+    for (; log.in_memory(index); index = index.previous()) {
+        const Entry& entry = log.entry_at(index);
+        if (entry.kind != EntryKind::Command) break;
+        const auto command = decode_session_command(entry.payload.bytes());
+        if (!command || command->kind != SessionCommandKind::KeepAlive || command->session) break;
+    }
+    return index;
+}
+
+}  // namespace
+
+bool Questions::all_caught_up() const {
+    const auto leader = current_leader(world_);
+    if (!leader || change_half_done()) return false;
+    const ServerFacts ahead = world_.node(*leader).facts();
+    const LogIndex needed = before_entries_for_time(world_.node(*leader));
+    for (const ServerId id : ahead.members.all()) {
+        const Node& node = world_.node(id.value() - 1);
+        if (!node.running()) return false;
+        const ServerFacts facts = node.facts();
+        if (needed < ahead.last && facts.applied > needed) continue;
+        if (facts.last != ahead.last || facts.commit != facts.last) return false;
+        if (facts.applied != facts.commit) return false;
+    }
+    return true;
+}
+
+uint64_t Questions::members_without_vote() const {
+    const auto& members = present_configuration(world_).all();
+    return static_cast<uint64_t>(std::count_if(members.begin(), members.end(), [&](ServerId id) {
+        const Node& node = world_.node(id.value() - 1);
+        return node.abilities().shows_core && !node.storage().hard_state().joined;
+    }));
+}
+
+bool Questions::leader_has_set_limits() const {
+    const Node& leader = world_.node(*current_leader(world_));
+    if (!leader.abilities().shows_core) return true;  // it has none
+    return leader.replica().sessions().limits() == leader.session_limits();
+}
+
+bool Questions::at_rest() const {
+    return clients_.quiet() && all_caught_up() && members_without_vote() == 0 &&
+           leader_has_set_limits();
+}
+
+bool Questions::needs_a_write() const {
+    const auto leader = current_leader(world_);
+    if (!leader) return false;
+    const ServerFacts ahead = world_.node(*leader).facts();
+    const std::vector<ServerId>& members = ahead.members.all();
+    return ahead.commit < ahead.last ||
+           std::any_of(members.begin(), members.end(), [&](ServerId id) {
+               const Node& node = world_.node(id.value() - 1);
+               return node.running() && node.facts().last > ahead.last;
+           });
+}
+
+// What all_caught_up() finds, except for members that are behind: for each kind, the first member.
+std::vector<std::string> Questions::differences(uint32_t leader) const {
+    const ServerFacts ahead = world_.node(leader).facts();
+    std::string down;
+    std::string log;
+    std::string applied;
+    for (const ServerId id : ahead.members.all()) {
+        const Node& node = world_.node(id.value() - 1);
+        if (!node.running()) {
+            if (down.empty()) down = phrase("server {} is down", id);
+            continue;
+        }
+        const ServerFacts facts = node.facts();
+        if (log.empty() && facts.last != ahead.last) {
+            log = phrase("the log of server {} ends at {} and that of the leader at {}", id,
+                         facts.last, ahead.last);
+        }
+        if (applied.empty() && facts.applied != facts.commit) {
+            applied = phrase("server {} has applied {} of {} committed entries", id, facts.applied,
+                             facts.commit);
+        }
+    }
+    const std::string commit =
+        ahead.commit == ahead.last
+            ? ""
+            : phrase("the leader has committed {} of its {} entries", ahead.commit, ahead.last);
+    return {down,
+            log,
+            commit,
+            applied,
+            change_half_done() ? "the configuration is joint" : "",
+            leader_has_set_limits() ? "" : "the leader has not set its limits of sessions"};
+}
+
+std::string Questions::unrest() const {
+    const auto counted = [](uint64_t count, const char* what) {
+        return count == 0 ? "" : fmt::format("{} {}", count, what);
+    };
+    const auto leader = current_leader(world_);
+    std::vector<std::string> reasons =
+        leader ? differences(*leader) : std::vector<std::string>{"there is no leader"};
+    reasons.insert(reasons.begin(), counted(behind().size(), "behind"));
+    reasons.push_back(counted(members_without_vote(), "without a vote"));
+    reasons.push_back(counted(clients_.counts().open, "operations open"));
+    std::erase(reasons, "");
+    return fmt::format("{}", fmt::join(reasons, ", "));
+}
+
+std::vector<Fact> Questions::who_waits() const {
+    std::vector<Fact> facts;
+    const auto leader = current_leader(world_);
+    if (!leader) {
+        for (const ServerId id : present_configuration(world_).all()) {
+            const Node& node = world_.node(id.value() - 1);
+            if (!node.running()) continue;
+            facts.push_back(
+                fact(id, "is {} in term {}", name_of(node.facts().role), node.facts().term));
+        }
+        return facts;
+    }
+    for (const ServerId id : behind()) {
+        const LogIndex commit = world_.node(id.value() - 1).facts().commit;
+        facts.push_back(commit ? fact(id, "knows only that entry {} is committed", commit)
+                               : fact(id, "does not know of any committed entry"));
+    }
+    const Node& node = world_.node(*leader);
+    const LogIndex commit = node.facts().commit;
+    facts.push_back(fact(node.id(), "leads term {}, and has committed {}", node.facts().term,
+                         commit ? phrase("entry {}", commit) : "nothing"));
+    return facts;
+}
+
+}  // namespace wavetank

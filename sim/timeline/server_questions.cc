@@ -1,0 +1,211 @@
+// Each answer is computed from the present state of the server.
+#include "sim/timeline/server_questions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/applications/key_value/kv.h"
+#include "sim/world/members.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+namespace {
+
+using QuestionKind = ServerQuestion::Kind;
+
+constexpr std::size_t kValueBytesShown = 60;
+
+// By ServerState.
+constexpr const char* kStateWords[] = {"up",         "down",        "paused",  "a leader",
+                                       "a follower", "a candidate", "a voter", "a learner",
+                                       "a member",   "caught up"};
+static_assert(std::size(kStateWords) == static_cast<std::size_t>(ServerState::CaughtUp) + 1);
+
+std::string value_words(const std::string& value) {
+    if (value.size() <= kValueBytesShown) return fmt::format("\"{}\"", value);
+    return fmt::format("\"{}...\" ({} bytes)", value.substr(0, kValueBytesShown), value.size());
+}
+
+// In the singular, so that the same verbs fit.
+std::string each_of(const Target& target) {
+    const std::string except =
+        target.except.empty() ? "" : fmt::format(" except \"{}\"", target.except);
+    if (target.kind == TargetKind::All) return "each server" + except;
+    if (target.kind == TargetKind::Followers) return "each follower" + except;
+    const bool several = target.kind == TargetKind::Down || target.servers.size() > 1;
+    return (several ? "each of " : "") + target_words(target);
+}
+
+}  // namespace
+
+ServerQuestionWords server_question_words(const Expect& question) {
+    const ServerQuestion& of = question.of.value();
+    const std::string who = each_of(of.target);
+    const char* state = kStateWords[static_cast<std::size_t>(of.state)];
+    switch (of.kind) {
+        case QuestionKind::Is:
+            return {who, "is", "to be", state};
+        case QuestionKind::IsNot:
+            return {who, "is not", "not to be", state};
+        case QuestionKind::Follows:
+            return {who, "follows", "to follow", target_words(of.leader)};
+        case QuestionKind::HasKey:
+            return {who, "has", "to have",
+                    fmt::format("key {}{}", value_words(of.key),
+                                of.value ? " with the value " + value_words(*of.value) : "")};
+        case QuestionKind::LacksKey:
+            return {who, "has", "to have", "no key " + value_words(of.key)};
+        case QuestionKind::Number:
+            break;
+    }
+    const char* what = question.metric == Metric::Commit ? "commit index" : "term";
+    return {fmt::format("the {} of {}", what, who)};
+}
+
+void ServerQuestions::mark() {
+    marked_.assign(world_.servers(), std::nullopt);
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        if (!world_.node(i).running()) continue;
+        const ServerFacts facts = world_.node(i).facts();
+        marked_[i] = Numbers{facts.term.value(), facts.commit.value()};
+    }
+}
+
+std::vector<uint32_t> ServerQuestions::asked(const Expect& question) const {
+    return servers_in_question(question.of.value().target, world_, names_);
+}
+
+std::vector<uint32_t> ServerQuestions::failing(const Expect& question) const {
+    std::vector<uint32_t> positions = asked(question);
+    std::erase_if(positions, [&](uint32_t position) { return holds_at(position, question); });
+    return positions;
+}
+
+bool ServerQuestions::holds(const Expect& question) const {
+    const std::vector<uint32_t> positions = asked(question);
+    if (positions.empty()) return question.of.value().target.may_be_nobody;
+    return std::ranges::all_of(positions, [&](uint32_t each) { return holds_at(each, question); });
+}
+
+uint64_t ServerQuestions::highest_commit() const {
+    LogIndex highest;
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        if (world_.node(i).running()) highest = std::max(highest, world_.node(i).facts().commit);
+    }
+    return highest.value();
+}
+
+bool ServerQuestions::is_in(uint32_t position, ServerState state) const {
+    const Node& node = world_.node(position);
+    const auto has_role = [&](Role role) { return node.running() && node.facts().role == role; };
+    switch (state) {
+        case ServerState::Up:
+            return node.running();
+        case ServerState::Down:
+            return !node.running();
+        case ServerState::Paused:
+            return node.running() && node.paused();
+        case ServerState::Leader:
+            return has_role(Role::Leader);
+        case ServerState::Follower:
+            return has_role(Role::Follower);
+        case ServerState::Candidate:
+            return has_role(Role::PreCandidate) || has_role(Role::Candidate);
+        case ServerState::Voter:
+            return present_configuration(world_).is_voter(node.id());
+        case ServerState::Learner:
+            return is_in(position, ServerState::Member) && !is_in(position, ServerState::Voter);
+        case ServerState::Member:
+            return present_configuration(world_).contains(node.id());
+        case ServerState::CaughtUp:
+            // After a restart of all servers, each has the commit index 0.
+            return node.running() && current_leader(world_) && highest_commit() > 0 &&
+                   node.facts().commit.value() == highest_commit();
+    }
+    return false;
+}
+
+std::optional<uint64_t> ServerQuestions::number_at(uint32_t position,
+                                                   const Expect& question) const {
+    if (!world_.node(position).running()) return std::nullopt;
+    const std::optional<Numbers> before =
+        question.since_mark && !marked_.empty() ? marked_[position] : Numbers();
+    if (!before) return std::nullopt;
+    const ServerFacts facts = world_.node(position).facts();
+    const bool of_commit = question.metric == Metric::Commit;
+    const uint64_t now = of_commit ? facts.commit.value() : facts.term.value();
+    return now - std::min(now, of_commit ? before->commit : before->term);
+}
+
+std::optional<std::string> ServerQuestions::value_at(uint32_t position,
+                                                     const std::string& key) const {
+    const std::string reply = world_.node(position).replica().machine().query(
+        encode(KvCommand{.function = KvFunction::Get, .key = key}));
+    const KvResult result = decode_kv_result(reply).value();
+    return result.ok ? std::optional(result.value) : std::nullopt;
+}
+
+bool ServerQuestions::holds_at(uint32_t position, const Expect& question) const {
+    const ServerQuestion& of = question.of.value();
+    if (of.kind == QuestionKind::Is) return is_in(position, of.state);
+    if (of.kind == QuestionKind::IsNot) return !is_in(position, of.state);
+    if (!world_.node(position).running()) return false;
+    if (of.kind == QuestionKind::Number) {
+        const std::optional<uint64_t> number = number_at(position, question);
+        return number && question.min <= *number && *number <= question.max;
+    }
+    if (of.kind == QuestionKind::Follows) {
+        const ServerId leader = world_.node(position).known_leader();
+        const std::vector<uint32_t> allowed = servers_in_question(of.leader, world_, names_);
+        return leader && std::ranges::count(allowed, leader.value() - 1) > 0;
+    }
+    const std::optional<std::string> value = value_at(position, of.key);
+    if (of.kind == QuestionKind::LacksKey) return !value;
+    return value && (!of.value || value == of.value);
+}
+
+std::string ServerQuestions::state_words(uint32_t position, ServerState asked) const {
+    const Node& node = world_.node(position);
+    if (asked == ServerState::Voter || asked == ServerState::Learner ||
+        asked == ServerState::Member) {
+        if (is_in(position, ServerState::Voter)) return "is a voter";
+        return is_in(position, ServerState::Member) ? "is a learner" : "is no member";
+    }
+    if (!node.running()) return "is down";
+    if (asked == ServerState::Up || asked == ServerState::Down || asked == ServerState::Paused) {
+        return node.paused() ? "is up and paused" : "is up and not paused";
+    }
+    const ServerFacts facts = node.facts();
+    if (asked == ServerState::CaughtUp) {
+        if (!current_leader(world_)) return "has no leader to catch up with";
+        return fmt::format("has commit index {}, and the highest is {}", facts.commit.value(),
+                           highest_commit());
+    }
+    return fmt::format("is a {} in term {}", name_of(facts.role), facts.term.value());
+}
+
+std::string ServerQuestions::seen_at(uint32_t position, const Expect& question) const {
+    const ServerQuestion& of = question.of.value();
+    if (of.kind == QuestionKind::Is || of.kind == QuestionKind::IsNot) {
+        return state_words(position, of.state);
+    }
+    if (!world_.node(position).running()) return "is down";
+    if (of.kind == QuestionKind::Number) {
+        const std::optional<uint64_t> number = number_at(position, question);
+        if (!number) return "was down at the mark";
+        const char* what = question.metric == Metric::Commit ? "commit index" : "term";
+        return question.since_mark ? fmt::format("has raised its {} by {}", what, *number)
+                                   : fmt::format("has {} {}", what, *number);
+    }
+    if (of.kind == QuestionKind::Follows) {
+        const ServerId leader = world_.node(position).known_leader();
+        if (!leader) return "knows no leader";
+        if (leader == world_.node(position).id()) return "is a leader itself";
+        return fmt::format("follows server {}", leader.value());
+    }
+    const std::optional<std::string> value = value_at(position, of.key);
+    return value ? "has the value " + value_words(*value) : "has no such key";
+}
+
+}  // namespace wavetank

@@ -1,0 +1,486 @@
+// Carries out the steps.
+#include "sim/timeline/timeline.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <type_traits>
+
+#include "core/base/text.h"
+#include "sim/timeline/step_reasons.h"
+#include "sim/timeline/timeline_advice.h"
+
+namespace wavetank {
+namespace {
+
+constexpr std::size_t kServersToldMax = 5;
+// Real servers get this much longer than `within`, or twice its time, to tell late from never.
+constexpr Duration kRealGraceMin = seconds(2);
+
+std::string range_words(const Expect& expect) {
+    if (expect.min == expect.max) return fmt::format("{}", expect.min);
+    if (expect.max == UINT64_MAX) return fmt::format("at least {}", expect.min);
+    if (expect.min == 0) return fmt::format("at most {}", expect.max);
+    return fmt::format("{}..{}", expect.min, expect.max);
+}
+
+std::string question_words(const Expect& expect) {
+    std::string subject = name_of(expect.metric);
+    if (expect.of) {
+        const ServerQuestionWords words = server_question_words(expect);
+        subject = words.subject;
+        if (expect.of->kind != ServerQuestion::Kind::Number) {
+            return fmt::format("{} {} {}", subject, words.infinitive, words.object);
+        }
+    } else if (expect.metric == Metric::Leader) {
+        if (expect.max == 0) return "no leader";
+        if (expect.min == 1 && expect.max == UINT64_MAX) return "a leader";
+        if (expect.min == expect.max) return fmt::format("server {} to be the leader", expect.min);
+    }
+    return fmt::format("{}{} to be {}", subject, expect.since_mark ? " since the mark" : "",
+                       range_words(expect));
+}
+
+bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers) {
+    return question.of ? servers.holds(question) : cluster.holds(question);
+}
+
+// The answer to a question: "it is 3", "server 2 is down, server 3 is a follower in term 2".
+std::string answer_words(const Expect& question, const Questions& cluster,
+                         const ServerQuestions& servers) {
+    if (!question.of) {
+        const uint64_t value = cluster.answer(question.metric, question.since_mark);
+        if (question.metric != Metric::Leader) return fmt::format("it is {}", value);
+        return value == 0 ? "there is no leader" : fmt::format("server {} is the leader", value);
+    }
+    std::vector<uint32_t> told = servers.failing(question);
+    if (told.empty()) told = servers.asked(question);
+    if (told.empty()) return why_nobody(question.of->target);
+    std::string words;
+    for (std::size_t i = 0; i < std::min(told.size(), kServersToldMax); ++i) {
+        words += fmt::format("{}server {} {}", i == 0 ? "" : ", ", told[i] + 1,
+                             servers.seen_at(told[i], question));
+    }
+    if (told.size() <= kServersToldMax) return words;
+    return fmt::format("{}, and {} more", words, told.size() - kServersToldMax);
+}
+
+// True for a state that a cluster usually leaves within a round trip.
+bool is_fleeting(const Expect& question) {
+    if (question.of) {
+        const bool is_state = question.of->kind == ServerQuestion::Kind::Is;
+        return is_state && question.of->state == ServerState::Candidate;
+    }
+    switch (question.metric) {
+        case Metric::Joint:
+        case Metric::Behind:
+        case Metric::Learners:  // while they catch up to become voters
+            return question.min > 0;
+        case Metric::Leaders:
+            return question.min > 1;
+        default:
+            return false;
+    }
+}
+
+// For a count that a faster machine would have reached.
+const char* excuse_of_speed(const Expect& question, uint64_t value) {
+    constexpr uint64_t kSlowerMax = 10;
+    const bool is_work =
+        question.metric == Metric::OperationsOk || question.metric == Metric::Commit;
+    const bool is_near = value > 0 && value < question.min && value >= question.min / kSlowerMax;
+    return is_work && is_near ? kMachineMayBeSlow : "";
+}
+
+// How the message of another step refers to this one.
+std::string reference_to(const Step& step) {
+    const bool has_own_label = step.written && !step.written->label.empty();
+    if (has_own_label) return fmt::format("step \"{}\"", step.label);
+    return step.label.empty() ? "a step" : step.label;
+}
+
+std::string labelled(const Step& step, const std::string& what) {
+    return step.label.empty() ? what : step.label + ": " + what;
+}
+
+}  // namespace
+
+Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
+    : parts_(parts), steps_(std::move(steps)) {}
+
+void Timeline::remind(Instant when) {
+    if (reminder_ <= when) return;
+    reminder_ = when;
+    parts_.agenda.at(when, [this, when] {
+        if (reminder_ == when) reminder_ = Instant::never();
+        advance();
+    });
+}
+
+// True if the step may happen now. Otherwise schedules another call.
+bool Timeline::due(const Step& step) {
+    Instant earliest = previous_done_;
+    if (step.at) earliest = std::max(earliest, Instant{} + *step.at);
+    if (step.after) earliest = std::max(earliest, previous_done_ + *step.after);
+    if (step.jitter > Duration{}) {
+        const uint64_t bits = parts_.world.chance().draw(ChanceKind::StepJitter, 0, position_);
+        const uint64_t nanos = below(bits, static_cast<uint64_t>(step.jitter.nanos));
+        earliest = earliest + nanoseconds(static_cast<int64_t>(nanos));
+    }
+    if (parts_.world.now() < earliest) {
+        remind(earliest);
+        return false;
+    }
+    if (!step.when) {
+        if (parts_.real != nullptr) parts_.real->refresh();
+        return true;
+    }
+    if (!condition_started_) {
+        condition_started_ = true;
+        condition_since_ = parts_.world.now();
+    }
+    if (condition_is_true(step)) {
+        note_servers(step, *step.when);
+        return true;
+    }
+    repeat_transfer(*step.when);
+    const Duration grace =
+        parts_.real != nullptr ? std::max(step.within, kRealGraceMin) : Duration();
+    const Instant limit = condition_since_ + step.within + grace;
+    if (parts_.world.now() >= limit) {
+        const std::string demand =
+            fmt::format("waited {} for {}", to_string(step.within), question_words(*step.when));
+        Failure failure = failure_of(demand, *step.when, parts_.questions, servers_);
+        if (is_fleeting(*step.when))
+            failure.excuse = "real servers may pass this state between two looks";
+        fail(step, failure);
+        leave_out_the_rest();  // they would make no sense
+        return false;
+    }
+    waiting_ = true;
+    remind(limit);
+    return false;
+}
+
+// What real servers have shown may be out of date, so they are asked again before a step acts.
+bool Timeline::condition_is_true(const Step& step) {
+    const Expect& question = step.when.value();
+    if (!is_true(question, parts_.questions, servers_)) return false;
+    if (parts_.real == nullptr) return true;
+    parts_.real->refresh();
+    if (!is_true(question, parts_.questions, servers_)) return false;
+    const Duration waited = parts_.world.now() - condition_since_;
+    if (waited <= step.within) return true;
+    was_late_ = true;
+    parts_.findings.unknown("timeline",
+                            labelled(step, fmt::format("waited {} for {}, and {} are allowed; {}",
+                                                       rounded(waited), question_words(question),
+                                                       to_string(step.within), kMachineMayBeSlow)));
+    return true;
+}
+
+// A new leader refuses transfers until it has committed an entry, and an operator then asks again.
+// This one does so only while the next step waits for the result, because a scenario
+// may also be about the refusal.
+void Timeline::repeat_transfer(const Expect& awaited) {
+    if (position_ == 0) return;
+    const std::optional<Action>& before = steps_[position_ - 1].action;
+    const bool awaits_result = awaited.metric == Metric::Leader ||
+                               awaited.metric == Metric::HighestTerm ||
+                               awaited.metric == Metric::TransfersDone;
+    if (awaited.of && awaited.of->is_about_key()) return;
+    if (awaits_result && before && std::holds_alternative<TransferLeadership>(*before)) {
+        parts_.faults.repeat_early_transfer();
+    }
+}
+
+// `demand` is what the step has asked for, in words.
+Timeline::Failure Timeline::failure_of(const std::string& demand, const Expect& question,
+                                       const Questions& cluster,
+                                       const ServerQuestions& servers) const {
+    Failure failure{fmt::format("{}; {}", demand, answer_words(question, cluster, servers))};
+    failure.signature = failure.fact;
+    FailedQuestion failed{question};
+    std::string advice;
+    if (!question.of) {
+        const uint64_t value = cluster.answer(question.metric, question.since_mark);
+        failed.too_high = value > question.max;
+        failure.excuse = excuse_of_speed(question, value);
+        advice = advice_on(question, value, parts_.world);
+        if (question.metric == Metric::Behind && failed.too_high) {
+            for (const ServerId id : cluster.behind()) failed.servers.push_back(id.value() - 1);
+        }
+    } else if (failed.servers = servers.failing(question); !failed.servers.empty()) {
+        const uint32_t first = failed.servers.front();
+        failed.too_high = servers.number_at(first, question).value_or(0) > question.max;
+        failure.signature = fmt::format("{}; {}", demand, servers.seen_at(first, question));
+    }
+    std::string reasons;
+    for (const Reason& reason :
+         reasons_for(failed, parts_.world, parts_.clients, parts_.faults.requests())) {
+        reasons += "; " + reason.words;
+        if (!failure.signature.ends_with(reason.kind)) failure.signature += "; " + reason.kind;
+    }
+    reasons += advice;
+    failure.signature += advice;
+    if (!reasons.empty()) failure.reason = reasons.substr(2);
+    return failure;
+}
+
+void Timeline::advance() {
+    waiting_ = false;
+    while (position_ < steps_.size() && !busy_) {
+        const Step& step = steps_[position_];
+        if (log_.begun() == position_) log_.begin_next();
+        if (!due(step)) return;
+        // The action may undo what this event has broken, or break what the next step repairs.
+        watches_.remove_if([&](const Watch& watch) {
+            return !watch.always.until.empty() && watch.always.until == step.label;
+        });
+        look();
+        if (position_ == steps_.size()) return;
+        condition_started_ = false;
+        previous_done_ = parts_.world.now();
+        if (parts_.world.tracing() && step.written) trace_step(step);
+        log_.set_done(position_++, moment());
+        carry_out(step);
+        look();
+    }
+}
+
+void Timeline::trace_step(const Step& step) {
+    World::TraceLine line{TraceKind::Step, {}, {}};
+    line.gist = step.label;
+    parts_.world.trace(std::move(line), labelled(step, step.written->text));
+}
+
+void Timeline::look() {
+    watches_.remove_if([&](const Watch& watch) {
+        const Expect& question = watch.always.holds;
+        if (is_true(question, watch.cluster, watch.servers)) return false;
+        if (has_new_failure_ && is_cut_short_) return true;
+        const std::string demand =
+            fmt::format("expected {} all the time", question_words(question));
+        if (parts_.real != nullptr) parts_.real->refresh();
+        // The statuses of real servers are from different moments.
+        if (parts_.real != nullptr && is_true(question, watch.cluster, watch.servers)) {
+            parts_.findings.unknown(
+                "timeline",
+                labelled(
+                    watch.step,
+                    demand + "; one look at the servers did not show that, but the next one did"));
+            return false;
+        }
+        if (fail(watch.step, failure_of(demand, question, watch.cluster, watch.servers)))
+            leave_out_the_rest();
+        return true;
+    });
+}
+
+void Timeline::leave_out_the_rest() {
+    is_cut_short_ = true;
+    position_ = steps_.size();
+}
+
+bool Timeline::finished() const {
+    return position_ >= steps_.size() && !busy_ &&
+           std::ranges::none_of(watches_,
+                                [](const Watch& watch) { return watch.always.lasts.has_value(); });
+}
+
+void Timeline::end_of_faults() {
+    watches_.remove_if([](const Watch& watch) { return !watch.always.also_in_recovery; });
+}
+
+std::optional<FailedTimeline> Timeline::failure(const std::string& story) const {
+    if (!first_failure_) return std::nullopt;
+    const auto& [fact, reason, signature, excuse, is_timeless] = *first_failure_;
+    FailedTimeline failed{story, fact, reason, signature.empty() ? fact : signature};
+    log_.fill(&failed);
+    return failed;
+}
+
+void Timeline::begin(const Step& step, const Action& any) {
+    const auto begin_one = [&](const auto& action) {
+        using Kind = std::decay_t<decltype(action)>;
+        if constexpr (std::is_same_v<Kind, RunClients>) {
+            parts_.clients.run(action.run);
+        } else if constexpr (std::is_same_v<Kind, Mark>) {
+            parts_.questions.mark();
+            servers_.mark();
+            marks_[action.name] = marks_[""] = parts_.world.now();
+        } else if constexpr (std::is_same_v<Kind, MeasureTime>) {
+            const Duration time = parts_.world.now() - marks_[action.since];
+            if (parts_.meter != nullptr) parts_.meter->record(action.name, time);
+        } else if constexpr (std::is_same_v<Kind, Choose>) {
+            parts_.faults.resolve(action.target);
+        } else if constexpr (std::is_same_v<Kind, Invoke> || std::is_same_v<Kind, Expect> ||
+                             std::is_same_v<Kind, ChangeDisk> || std::is_same_v<Kind, Always> ||
+                             std::is_same_v<Kind, RunNemesis>) {
+            carry_out(action, step);
+        } else if constexpr (std::is_same_v<Kind, MakeBackup> ||
+                             std::is_same_v<Kind, RestoreBackup> || std::is_same_v<Kind, Recover>) {
+            parts_.backups.begin(action, wait_for(step));
+        } else {
+            parts_.faults.carry_out(action);
+        }
+    };
+    std::visit(begin_one, any);
+}
+
+// If the action has ended before it selected servers, the name stands for none. It must not keep
+// those of an earlier round.
+void Timeline::give_names(const Action& action, const Faults::Actor& actor) {
+    for (const Target* target : targets_of(action)) {
+        if (!target->name.empty()) servers_.names()[target->name].clear();
+    }
+    for (const auto& [target, positions] : actor.selected) {
+        if (!target.name.empty()) servers_.names()[target.name] = positions;
+    }
+}
+
+void Timeline::note_servers(const Step& step, const Expect& question) {
+    if (!question.of) return;
+    log_.add_selection(position_of(step), question.of->target, servers_.asked(question));
+}
+
+void Timeline::carry_out(const Step& step) {
+    if (!step.action) return;
+    parts_.faults.forget_problem();
+    FaultLog* const log = parts_.faults.log_to(nullptr);  // for random faults only
+    Faults::Actor actor{reference_to(step), servers_.names()};
+    parts_.faults.act_for(&actor);
+    begin(step, *step.action);
+    parts_.faults.act_for(nullptr);
+    parts_.faults.log_to(log);
+    give_names(*step.action, actor);
+    for (const auto& [target, positions] : actor.selected) {
+        log_.add_selection(position_of(step), target, positions);
+    }
+    if (!parts_.faults.problem().empty()) fail(step, {parts_.faults.problem()});
+    const std::string& allowed = parts_.faults.allowed_problem();
+    if (allowed.empty() || ++missed_targets_.steps > 1) return;
+    missed_targets_.first =
+        fmt::format("{} s: {}", to_string(parts_.world.now()), labelled(step, allowed));
+}
+
+void Timeline::carry_out(const Invoke& invoke, const Step& step) {
+    const auto targets = parts_.faults.resolve(invoke.target);
+    ServerId first;
+    if (!targets.empty()) first = parts_.world.node(targets.front()).id();
+    for (uint32_t i = 0; i < invoke.count; ++i) {
+        const Call command =
+            invoke.key ? call_of({KvFunction::Put, *invoke.key, invoke.value.value_or("")})
+                       : parts_.clients.extra_command(fmt::format("t{}", i % 8),
+                                                      fmt::format("{}.{}", position_of(step), i));
+        const Client::Extra operation{command, first, invoke.stick};
+        if (!invoke.concurrent) {
+            parts_.clients.invoke_in_turn(operation);
+        } else if (!parts_.clients.invoke_now(operation)) {
+            fail(step,
+                 {fmt::format("{} operations that steps have invoked are open; this is the limit",
+                              Invoke::kConcurrentMax)});
+            return;
+        }
+    }
+}
+
+// A scenario may damage only as many disks as the cluster can survive, unless it sets beyond_limit.
+void Timeline::carry_out(const ChangeDisk& change, const Step& step) {
+    const DiskHealth& health = parts_.faults.health();
+    const bool before = health.within_limit();
+    parts_.faults.carry_out(change);
+    if (parts_.beyond_limit || !before || health.within_limit()) return;
+    fail(step,
+         {"more disks are damaged than the cluster can tolerate; damage fewer at a time, or set "
+          "beyond_limit: true"});
+}
+
+void Timeline::carry_out(const Expect& expect, const Step& step) {
+    if (!is_true(expect, parts_.questions, servers_)) {
+        const std::string demand = "expected " + question_words(expect);
+        fail(step, failure_of(demand, expect, parts_.questions, servers_));
+        return;
+    }
+    note_servers(step, expect);
+    if (!parts_.world.tracing()) return;
+    parts_.world.trace({TraceKind::Check, {}, {}},
+                       fmt::format("expects {}: {}", question_words(expect),
+                                   answer_words(expect, parts_.questions, servers_)));
+}
+
+void Timeline::carry_out(const Always& always, const Step& step) {
+    const Expect& question = always.holds;
+    if (!is_true(question, parts_.questions, servers_)) {
+        const std::string demand = fmt::format("expected {} from now on", question_words(question));
+        if (fail(step, failure_of(demand, question, parts_.questions, servers_)))
+            leave_out_the_rest();
+        return;
+    }
+    if (parts_.world.tracing()) {
+        parts_.world.trace({TraceKind::Check, {}, {}},
+                           fmt::format("expects {} from now on", question_words(question)));
+    }
+    has_watched_ = true;
+    watches_.push_back({step, always, parts_.questions, servers_});
+    if (!always.lasts) return;
+    parts_.agenda.at(parts_.world.now() + *always.lasts, [this, &step] {
+        watches_.remove_if([&](const Watch& watch) { return &watch.step == &step; });
+    });
+}
+
+// The faults end in an event of their own, because the log of random faults leaves out steps. A
+// shrunk scenario has that log instead of the nemesis.
+void Timeline::carry_out(const RunNemesis& order, const Step& step) {
+    if (parts_.nemesis == nullptr || !parts_.nemesis->has_value()) return;
+    Nemesis& nemesis = parts_.nemesis->value();
+    if (order.run) return nemesis.resume();
+    parts_.agenda.at(parts_.world.now(), [&nemesis, done = wait_for(step)] {
+        nemesis.rest();
+        done("");
+    });
+}
+
+Backups::Done Timeline::wait_for(const Step& step) {
+    busy_ = true;
+    return [this, &step](const std::string& problem) {
+        busy_ = false;
+        if (!problem.empty()) {
+            const bool has_limit = std::holds_alternative<MakeBackup>(step.action.value());
+            fail(step, {.fact = problem, .is_timeless = !has_limit});
+            return;
+        }
+        previous_done_ = parts_.world.now();
+        advance();
+    };
+}
+
+std::size_t Timeline::position_of(const Step& step) const {
+    return static_cast<std::size_t>(&step - steps_.data());
+}
+
+// Returns false for a known failure after which the run goes on.
+bool Timeline::fail(const Step& step, const Failure& failure) {
+    log_.set_failed(position_of(step), moment());
+    const std::string message =
+        labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));
+    if (parts_.world.tracing()) parts_.world.trace({TraceKind::Check, {}, {}}, "fails: " + message);
+    parts_.findings.now(moment().event, moment().at);
+    std::string excuse = parts_.real != nullptr ? failure.excuse : "";
+    if (was_late_) excuse = "an earlier step was late";
+    if (parts_.real != nullptr && excuse.empty()) excuse = parts_.real->excuse();
+    if (!excuse.empty() && !failure.is_timeless) {
+        parts_.findings.unknown("timeline", message + "; " + excuse);
+        if (!first_failure_) first_failure_ = failure;
+        leave_out_the_rest();
+        return true;
+    }
+    const uint64_t before = parts_.findings.count();
+    parts_.findings.report("timeline", message);
+    const bool is_new = parts_.findings.count() > before;
+    if (!first_failure_ || (is_new && !has_new_failure_)) first_failure_ = failure;
+    has_new_failure_ |= is_new;
+    return parts_.findings.ends_run();
+}
+
+}  // namespace wavetank

@@ -1,0 +1,123 @@
+// The timeline carries out the steps of a scenario in order, each at its time and when its
+// condition is true. A condition that does not become true in time is a finding, and so is an
+// expectation that is not met, and an event after which the question of an Always is false.
+#pragma once
+
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/fault/faults.h"
+#include "sim/fault/nemesis.h"
+#include "sim/observe/findings.h"
+#include "sim/record/run_record.h"
+#include "sim/setup/real_servers.h"
+#include "sim/timeline/backups.h"
+#include "sim/timeline/meter.h"
+#include "sim/timeline/questions.h"
+#include "sim/timeline/server_questions.h"
+#include "sim/timeline/step_log.h"
+#include "sim/workload/clients.h"
+
+namespace wavetank {
+
+class Timeline {
+ public:
+    struct Parts {
+        World& world;
+        Agenda& agenda;
+        Faults& faults;
+        Clients& clients;
+        Questions& questions;
+        Findings& findings;
+        Backups& backups;
+        bool beyond_limit = false;  // see Setup
+        Meter* meter = nullptr;
+        RealServers* real = nullptr;
+        std::optional<Nemesis>* nemesis = nullptr;
+    };
+    Timeline(const Parts& parts, std::vector<Step> steps);
+
+    void start() { advance(); }
+    // Carries out all steps that are due. To be called after each event while waiting() is true.
+    void advance();
+    // True while a step waits for a condition. Any event can make it true.
+    bool waiting() const { return waiting_; }
+    // Checks the questions of the Always steps. To be called last after each event while watching()
+    // is true.
+    void look();
+    bool watching() const { return !watches_.empty(); }
+    bool has_watched() const { return has_watched_; }
+    // True after the last step, and after the time of each Always that has one.
+    bool finished() const;
+    // True if the steps after a failed one were left out.
+    bool is_cut_short() const { return is_cut_short_; }
+    // Ends the Always steps that are not for the recovery.
+    void end_of_faults();
+    // Nothing unless a step has failed. `story` is that of the scenario.
+    std::optional<FailedTimeline> failure(const std::string& story) const;
+    const MissedTargets& missed_targets() const { return missed_targets_; }
+
+ private:
+    // An Always that is in force. It has the mark and the names of the moment at which it began.
+    struct Watch {
+        const Step& step;
+        const Always& always;
+        Questions cluster;
+        ServerQuestions servers;
+    };
+    // See FailedTimeline.
+    struct Failure {
+        std::string fact;
+        std::string reason = {};
+        std::string signature = {};  // empty: the fact
+        std::string excuse = {};     // why it does not count for real servers; empty: it does
+        bool is_timeless = false;    // no delay of a machine excuses it
+    };
+
+    bool due(const Step& step);
+    bool condition_is_true(const Step& step);
+    void trace_step(const Step& step);
+    void remind(Instant when);
+    void repeat_transfer(const Expect& awaited);
+    void carry_out(const Step& step);
+    void begin(const Step& step, const Action& action);
+    void give_names(const Action& action, const Faults::Actor& actor);
+    void note_servers(const Step& step, const Expect& question);
+    Failure failure_of(const std::string& demand, const Expect& question, const Questions& cluster,
+                       const ServerQuestions& servers) const;
+    void carry_out(const Always& always, const Step& step);
+    void carry_out(const Invoke& invoke, const Step& step);
+    void carry_out(const ChangeDisk& change, const Step& step);
+    void carry_out(const Expect& expect, const Step& step);
+    void carry_out(const RunNemesis& order, const Step& step);
+    Backups::Done wait_for(const Step& step);
+    bool fail(const Step& step, const Failure& failure);
+    void leave_out_the_rest();
+    std::size_t position_of(const Step& step) const;
+    StepLog::Moment moment() const { return {parts_.world.now(), parts_.world.counts().events}; }
+
+    Parts parts_;
+    const std::vector<Step> steps_;
+    ServerQuestions servers_{parts_.world};
+    StepLog log_{steps_};
+    std::list<Watch> watches_;
+    std::optional<Failure> first_failure_;  // a known one only if there is no other
+    bool has_watched_ = false;
+    bool was_late_ = false;  // a step on real servers, so the later ones are not at their times
+    bool has_new_failure_ = false;
+    bool is_cut_short_ = false;
+    std::size_t position_ = 0;
+    bool waiting_ = false;
+    bool busy_ = false;                    // with a step that takes time
+    Instant reminder_ = Instant::never();  // the earliest reminder that is scheduled
+    Instant previous_done_;
+    Instant condition_since_;
+    bool condition_started_ = false;
+    MissedTargets missed_targets_;
+    std::map<std::string, Instant> marks_;  // by name; the last one also without a name
+};
+
+}  // namespace wavetank
