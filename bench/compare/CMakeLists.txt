@@ -14,7 +14,7 @@ target_include_directories(wavetank_etcd_proto SYSTEM PUBLIC ${CMAKE_CURRENT_BIN
 target_link_libraries(wavetank_etcd_proto PUBLIC protobuf::libprotobuf)
 
 add_executable(wavetank_compare etcd_system.cc grpc_channel.cc libraft_system.cc main.cc
-    pipelined_wavetank.cc socket.cc)
+    pipelined_wavetank.cc server_processes.cc socket.cc)
 target_link_libraries(wavetank_compare PRIVATE wavetank_tools_throughput wavetank_tools_wavetank
     wavetank_etcd_proto PkgConfig::NGHTTP2)
 set_target_properties(wavetank_compare PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

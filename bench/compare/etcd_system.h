@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "bench/compare/grpc_channel.h"
-#include "tools/throughput/server_processes.h"
+#include "bench/compare/server_processes.h"
 #include "tools/throughput/system.h"
 
 namespace wavetank::bench {

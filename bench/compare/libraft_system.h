@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "bench/compare/server_processes.h"
 #include "bench/compare/socket.h"
-#include "tools/throughput/server_processes.h"
 #include "tools/throughput/system.h"
 
 namespace wavetank::bench {

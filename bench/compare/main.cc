@@ -10,6 +10,7 @@
 #include "bench/compare/libraft_system.h"
 #include "bench/compare/pipelined_wavetank.h"
 #include "core/base/text.h"
+#include "core/process/temporary_folder.h"
 #include "reports/throughput/throughput_comparison.h"
 #include "reports/throughput/throughput_table.h"
 #include "tools/throughput/sitting.h"
@@ -100,7 +101,7 @@ Result<std::unique_ptr<SystemUnderLoad>> make_system(const std::string& name,
 }
 
 int compare(const Request& request) {
-    const Result<ScratchFolder> folder = ScratchFolder::make(request.data);
+    const Result<TemporaryFolder> folder = TemporaryFolder::make("bench", request.data);
     if (!folder.ok()) {
         std::cerr << folder.error().message << "\n";
         return kExitUsage;
@@ -113,8 +114,8 @@ int compare(const Request& request) {
                        .progress = std::cerr,
                        .progress_is_terminal = ::isatty(STDERR_FILENO) == 1};
     for (const std::string& name : request.systems) {
-        Result<std::unique_ptr<SystemUnderLoad>> system = make_system(
-            name, std::filesystem::absolute(folder.value().path()).string(), request.page_bytes);
+        Result<std::unique_ptr<SystemUnderLoad>> system =
+            make_system(name, folder.value().path(), request.page_bytes);
         if (!system.ok()) {
             std::cerr << system.error().message << "\n";
             return kExitUsage;

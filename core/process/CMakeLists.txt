@@ -1,4 +1,5 @@
-# What a program knows about its own process: its signals, and where it is installed.
+# What programs need of the operating system: other programs, signals, and durable or temporary files.
 wavetank_layer(NAME core/process
-    SOURCES installation.cc signal_guard.cc
-    DEPS core/base)
+    SOURCES installation.cc signal_guard.cc subprocess.cc temporary_folder.cc
+    DEPS core/base
+    LIBS fmt::fmt)

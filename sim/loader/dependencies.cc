@@ -2,16 +2,12 @@
 #include "sim/loader/dependencies.h"
 
 #include <dlfcn.h>
-#include <fcntl.h>
-#include <spawn.h>
 #include <sys/auxv.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 
 #include "core/base/text.h"
+#include "core/process/subprocess.h"
 
 namespace wavetank {
 namespace {
@@ -21,33 +17,10 @@ std::string listing_of(const std::string& path) {
     Dl_info loader{};
     // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel gives the address as a number.
     if (::dladdr(reinterpret_cast<void*>(::getauxval(AT_BASE)), &loader) == 0) return {};
-    int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) return {};
-    posix_spawn_file_actions_t files;
-    ::posix_spawn_file_actions_init(&files);
-    ::posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
-    ::posix_spawn_file_actions_adddup2(&files, ends[1], STDERR_FILENO);
-    const char* words[] = {loader.dli_fname, "--list", path.c_str(), nullptr};
-    std::vector<char*> variables;
-    for (char** each = environ; *each != nullptr; ++each) {
-        if (!std::string_view(*each).starts_with("LD_PRELOAD=")) variables.push_back(*each);
-    }
-    variables.push_back(nullptr);
-    pid_t child = 0;
-    const int failed = ::posix_spawn(&child, words[0], &files, nullptr, const_cast<char**>(words),
-                                     variables.data());
-    ::posix_spawn_file_actions_destroy(&files);
-    ::close(ends[1]);
-    std::string listing;
-    char piece[4096];
-    for (ssize_t got = 0; (got = ::read(ends[0], piece, sizeof piece)) != 0;) {
-        if (got > 0) listing.append(piece, static_cast<std::size_t>(got));
-        if (got < 0 && errno != EINTR) break;
-    }
-    ::close(ends[0]);
-    while (failed == 0 && ::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
-    }
-    return listing;
+    const Result<ProgramResult> listing = run_to_end(
+        {.setup = {.words = {loader.dli_fname, "--list", path}, .without_variable = "LD_PRELOAD"},
+         .with_errors = true});
+    return listing.ok() ? listing.value().output : "";
 }
 
 }  // namespace

@@ -189,8 +189,8 @@ Result<HostGroup> HostGroup::load(const std::string& file, Duration patience) {
     return group;
 }
 
-HostGroup HostGroup::here(const std::string& directory) {
-    return {.members = {{std::make_shared<ThisMachine>(directory), "127.0.0.1"}}};
+HostGroup HostGroup::here(const std::string& directory, const std::string& program) {
+    return {.members = {{std::make_shared<ThisMachine>(directory, program), "127.0.0.1"}}};
 }
 
 std::string HostGroup::print() const {
@@ -229,20 +229,6 @@ std::optional<Error> in_parallel(std::size_t count,
         lines += (lines.empty() ? "" : "\n") + error->message;
     }
     return lines.empty() ? std::nullopt : std::optional(Error{lines});
-}
-
-Result<uint16_t> free_port_on(ServerHost& host, const Address& from,
-                              const std::set<uint16_t>& used) {
-    constexpr uint32_t kTries = 1'000;
-    Error last{fmt::format("host {}: no port from {} on is free", host.name(), from.port)};
-    for (uint32_t next = from.port; next < from.port + kTries && next <= UINT16_MAX; ++next) {
-        const auto port = static_cast<uint16_t>(next);
-        if (used.contains(port)) continue;
-        std::optional<Error> error = host.check_port({from.host, port});
-        if (!error) return port;
-        last = *std::move(error);
-    }
-    return last;
 }
 
 std::optional<Error> read_pieces(

@@ -43,7 +43,8 @@ struct HostGroup {
     // Reads a file with the text of `print`. Each host is connected when it is first used.
     static Result<HostGroup> load(const std::string& file, Duration patience);
     // The group of a cluster on this machine.
-    static HostGroup here(const std::string& directory);
+    // `program` runs its servers; empty: this one.
+    static HostGroup here(const std::string& directory, const std::string& program = "");
     std::string print() const;
 
     bool remote() const { return !folder.empty(); }
@@ -60,10 +61,6 @@ struct HostGroup {
 // Calls `work` with 0 to count - 1 at the same time. The error has a line for each different one.
 std::optional<Error> in_parallel(std::size_t count,
                                  const std::function<std::optional<Error>(std::size_t)>& work);
-
-// The port of `from` or a later one that is free on the host, and is not `used`.
-Result<uint16_t> free_port_on(ServerHost& host, const Address& from,
-                              const std::set<uint16_t>& used);
 
 struct HostFile {
     ServerHost& host;

@@ -12,6 +12,7 @@
 #include "core/base/text.h"
 #include "tools/cluster/certificates.h"
 #include "tools/cluster/local_cluster.h"
+#include "tools/cluster/ports.h"
 
 namespace wavetank {
 namespace {
@@ -74,11 +75,7 @@ std::optional<Error> send_if_changed(const HostFile& file, const std::string& co
 Result<LocalCluster> LocalCluster::create_on(const std::vector<std::string>& hosts,
                                              const std::string& directory,
                                              const Deployment& deployment) {
-    if (hosts.empty()) {
-        Result<LocalCluster> cluster = create(directory, deployment, {});
-        if (cluster.ok()) cluster.value().hosts_.temporary = true;
-        return cluster;
-    }
+    if (hosts.empty()) return create_temporary(directory, deployment);
     std::size_t needed = 1;
     for (const DeployedServer& server : deployment.servers) {
         needed = std::max<std::size_t>(needed, server.id.value());

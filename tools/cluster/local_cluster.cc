@@ -109,6 +109,17 @@ Result<LocalCluster> LocalCluster::create(const std::string& directory,
     return write_and_open(directory, deployment, seen);
 }
 
+Result<LocalCluster> LocalCluster::create_temporary(const std::string& directory,
+                                                    const Deployment& deployment,
+                                                    const std::vector<Deployment>& seen,
+                                                    const std::string& program) {
+    Result<LocalCluster> cluster = create(directory, deployment, seen);
+    if (!cluster.ok()) return cluster;
+    cluster.value().hosts_ = HostGroup::here(cluster.value().directory_, program);
+    cluster.value().hosts_.temporary = true;
+    return cluster;
+}
+
 Result<LocalCluster> LocalCluster::write_and_open(const std::string& directory,
                                                   const Deployment& deployment,
                                                   const std::vector<Deployment>& seen) {

@@ -38,7 +38,7 @@ namespace wavetank {
 
 class LocalCluster {
  public:
-    // The maximum number of servers.
+    // A server's HTTP port is this much above its port.
     static constexpr uint16_t kHttpPortsAfter = 100;
     struct Size {
         uint32_t servers = 3;
@@ -61,6 +61,11 @@ class LocalCluster {
     // order.
     static Result<LocalCluster> create(const std::string& directory, const Deployment& deployment,
                                        const std::vector<Deployment>& seen);
+    // The same for servers that end with the starting thread. `program` runs them; empty: this one.
+    static Result<LocalCluster> create_temporary(const std::string& directory,
+                                                 const Deployment& deployment,
+                                                 const std::vector<Deployment>& seen = {},
+                                                 const std::string& program = "");
     // The same on these hosts. The servers get the addresses of their hosts, and other ports if
     // theirs are in use there. Without `tls` they get new certificates, and no HTTP gateways. Their
     // processes and files there end with this process, with the last copy of the result, or with

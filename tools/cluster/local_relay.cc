@@ -5,12 +5,12 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
-#include <random>
 #include <thread>
 
 #include "core/base/text.h"
 #include "tools/cluster/host_agent.h"
 #include "tools/cluster/local_cluster.h"
+#include "tools/cluster/ports.h"
 #include "tools/relay/control.h"
 
 namespace wavetank {
@@ -37,14 +37,12 @@ Deployment seen_by(std::size_t from, Deployment deployment, uint16_t relay_port)
     return deployment;
 }
 
-// On a host, the ports of servers that run elsewhere may be in use. Connections get higher ports
-// than this one.
+// On a host, the ports of servers that run elsewhere may be in use.
 Result<uint16_t> choose_relay_port(ServerHost& host, const Deployment& deployment) {
     std::set<uint16_t> used;
     for (const DeployedServer& server : deployment.servers)
         used.insert({server.port, server.http_port});
-    const auto first = static_cast<uint16_t>(10'000 + std::random_device()() % 21'000);
-    return free_port_on(host, {"0.0.0.0", first}, used);
+    return random_port_on(host, "0.0.0.0", used);
 }
 
 }  // namespace

@@ -4,17 +4,19 @@
 #include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <condition_variable>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
+#include <thread>
 
 #include "core/base/text.h"
+#include "core/process/descriptor.h"
+#include "core/process/subprocess.h"
 #include "tools/cluster/host_channel.h"
-#include "tools/cluster/this_machine.h"
 
 namespace wavetank {
 namespace {
@@ -51,10 +53,13 @@ class SshHost::Connection {
         }
         const OwnedDescriptor far(ends[1]);
         auto ssh = std::make_unique<Connection>(ends[0]);
-        const Result<pid_t> process =
-            spawn_in_session(words, {far.number(), far.number(), ssh->errors_.number()});
+        Result<Subprocess> process = Subprocess::start({.words = words,
+                                                        .input = far.number(),
+                                                        .output = far.number(),
+                                                        .errors = ssh->errors_.number(),
+                                                        .detached = true});
         if (!process.ok()) return Error{process.error().message + " (Debian: openssh-client)"};
-        ssh->process_ = process.value();
+        ssh->process_ = std::move(process.value());
         return ssh;
     }
     explicit Connection(int socket) : channel(socket, socket), socket_(socket) {}
@@ -85,16 +90,15 @@ class SshHost::Connection {
     void end() {
         end_input();
         const Deadline deadline(channel.timed_out() ? Duration{} : seconds(5));
-        while (process_ > 0 && ::waitpid(process_, nullptr, WNOHANG) == 0) {
-            if (deadline.passed()) ::kill(-process_, SIGKILL);  // with its ProxyCommand
+        while (process_ && !process_->code()) {
+            if (deadline.passed()) ::kill(-process_->id(), SIGKILL);  // with its ProxyCommand
             std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }
-        process_ = 0;
     }
 
     OwnedDescriptor socket_;
     OwnedDescriptor errors_{::memfd_create("ssh", MFD_CLOEXEC)};
-    pid_t process_ = 0;
+    std::optional<Subprocess> process_;
 };
 
 SshHost::SshHost(Setup setup) : setup_(std::move(setup)) {}

@@ -4,19 +4,18 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
 #include <cstring>
-#include <ctime>
 #include <filesystem>
 #include <sstream>
-#include <thread>
 
 #include "core/base/text.h"
+#include "core/process/descriptor.h"
+#include "core/process/subprocess.h"
 #include "core/storage/files/system_directory.h"
 #include "core/tcp/sockets/listener.h"
 #include "tools/relay/control.h"
@@ -26,9 +25,6 @@ namespace {
 
 // How long to wait for a killed process to end.
 constexpr Duration kEndPatience = seconds(20);
-// A tied process is these two programs first.
-constexpr const char* kSetpriv = "/usr/bin/setpriv";
-constexpr const char* kTieShell = "/bin/sh";
 
 std::string content_of(const std::string& path) {
     return read_file(path).value_or("");
@@ -64,76 +60,14 @@ bool all_threads_stopped(const std::string& folder) {
     return true;
 }
 
-void read_usage(const std::string& folder, ProcessState* state) {
-    clockid_t clock{};
-    if (timespec used{};
-        ::clock_getcpuclockid(state->id, &clock) == 0 && ::clock_gettime(clock, &used) == 0) {
-        state->cpu = seconds(used.tv_sec) + nanoseconds(used.tv_nsec);
-    }
-    constexpr std::string_view kPeak = "\nVmHWM:";
-    const std::string status = content_of(folder + "/status");
-    if (const std::size_t at = status.find(kPeak); at != std::string::npos) {
-        state->memory_peak_bytes = std::strtoull(&status[at + kPeak.size()], nullptr, 10) * 1024;
-    }
-}
-
-// If this process ends before setpriv has asked the kernel to end the new process with it, the
-// shell sees another parent process, and exits.
-std::vector<std::string> tied_to_us(std::vector<std::string> words) {
-    const std::string parent = std::to_string(::getpid());
-    words.insert(words.begin(), {kSetpriv, "--pdeathsig", "KILL", kTieShell, "-c",
-                                 "test $PPID = " + parent + " && exec \"$@\"", "sh"});
-    return words;
-}
-
-// For a short time after each exec, a process has no command line by which it could be recognised.
-// If this process has several threads, the new one may even still show ours.
-void await_words(pid_t process, const std::string& mark, bool tied) {
-    while (::waitpid(process, nullptr, WNOHANG) == 0) {
-        const std::string words = content_of(fmt::format("/proc/{}/cmdline", process));
-        const bool tying = tied && (words.starts_with(kSetpriv) || words.starts_with(kTieShell));
-        if (words.find(mark + '\0') != std::string::npos && !tying) return;
-        std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    }
-}
-
 }  // namespace
-
-OwnedDescriptor::~OwnedDescriptor() {
-    if (number_ >= 0) ::close(number_);
-}
-
-Result<pid_t> spawn_in_session(const std::vector<std::string>& words,
-                               const std::array<int, 3>& streams) {
-    posix_spawn_file_actions_t files;
-    ::posix_spawn_file_actions_init(&files);
-    int standard = STDIN_FILENO;
-    for (const int stream : streams) ::posix_spawn_file_actions_adddup2(&files, stream, standard++);
-    // Close inherited pipes and ports: they must not stay open while the process runs.
-    ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-    posix_spawnattr_t how;
-    ::posix_spawnattr_init(&how);
-    ::posix_spawnattr_setflags(&how, POSIX_SPAWN_SETSID);
-    std::vector<char*> arguments;
-    arguments.reserve(words.size() + 1);
-    for (const std::string& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
-    arguments.push_back(nullptr);
-    pid_t process = -1;
-    const int failure =
-        ::posix_spawnp(&process, words[0].c_str(), &files, &how, arguments.data(), environ);
-    ::posix_spawnattr_destroy(&how);
-    ::posix_spawn_file_actions_destroy(&files);
-    if (failure != 0) {
-        return Error{fmt::format("cannot start {}: {}", words[0], std::strerror(failure))};
-    }
-    return process;
-}
 
 std::shared_ptr<ServerHost> this_machine() {
     return std::make_shared<ThisMachine>(".");
 }
 
 HostPaths ThisMachine::paths() {
+    if (!program_.empty()) return {.folder = folder_, .program = program_};
     return {.folder = folder_, .program = std::filesystem::read_symlink("/proc/self/exe").string()};
 }
 
@@ -150,8 +84,12 @@ Result<ProcessState> ThisMachine::look(const KeptProcess& process) {
     // Each word of its command line is followed by a zero byte.
     const std::string words = content_of(folder + "/cmdline");
     if (words.find(process.mark + '\0') != std::string::npos) {
-        state = {.id = noted, .gone = false, .paused = all_threads_stopped(folder)};
-        read_usage(folder, &state);
+        const ProcessUsage usage = usage_of(noted);
+        state = {.id = noted,
+                 .gone = false,
+                 .paused = all_threads_stopped(folder),
+                 .cpu = usage.cpu,
+                 .memory_peak_bytes = usage.memory_peak_bytes};
     } else if (words.empty() && handle.number() >= 0) {
         const bool of_kernel = (stat_of(folder).flags & kKernelThread) != 0;
         pollfd end{.fd = handle.number(), .events = POLLIN, .revents = 0};
@@ -169,17 +107,18 @@ std::optional<Error> ThisMachine::start(const KeptProcess& process,
     const OwnedDescriptor log(
         ::open(process.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
     if (log.number() < 0) return file_failure("write", process.log);
-    const Result<pid_t> started = spawn_in_session(tied ? tied_to_us(words) : words,
-                                                   {nothing.number(), log.number(), log.number()});
+    Result<Subprocess> started = Subprocess::start({.words = words,
+                                                    .input = nothing.number(),
+                                                    .output = log.number(),
+                                                    .errors = log.number(),
+                                                    .detached = true,
+                                                    .tied = tied});
     if (!started.ok()) return started.error();
-    const auto problem = write_file(process.pid_file, std::to_string(started.value()) + "\n");
-    if (problem) {
-        // Nobody could find this process again, so end it.
-        ::kill(started.value(), SIGKILL);
-        ::waitpid(started.value(), nullptr, 0);
-        return Error{*problem};
-    }
-    await_words(started.value(), process.mark, tied);
+    // Without this file nobody could find the process again, so it is then killed.
+    const auto problem = write_file(process.pid_file, std::to_string(started.value().id()) + "\n");
+    if (problem) return Error{*problem};
+    started.value().await_word(process.mark);
+    started.value().release();
     return std::nullopt;
 }
 

@@ -2,7 +2,6 @@
 // carry out the operator's calls.
 #pragma once
 
-#include <array>
 #include <utility>
 
 #include "tools/cluster/server_host.h"
@@ -11,7 +10,9 @@ namespace wavetank {
 
 class ThisMachine : public ServerHost {
  public:
-    explicit ThisMachine(std::string folder) : folder_(std::move(folder)) {}
+    // `program` runs the servers; empty: this one.
+    explicit ThisMachine(std::string folder, std::string program = "")
+        : folder_(std::move(folder)), program_(std::move(program)) {}
 
     std::string name() const override { return ""; }
     HostPaths paths() override;
@@ -30,24 +31,7 @@ class ThisMachine : public ServerHost {
 
  private:
     std::string folder_;
+    std::string program_;
 };
-
-// Owns an open file or socket. A negative number is none.
-class OwnedDescriptor {
- public:
-    explicit OwnedDescriptor(int number) : number_(number) {}
-    ~OwnedDescriptor();
-    OwnedDescriptor(const OwnedDescriptor&) = delete;
-    OwnedDescriptor& operator=(const OwnedDescriptor&) = delete;
-    int number() const { return number_; }
-
- private:
-    int number_;
-};
-
-// Starts `words[0]`, which is searched in PATH, in a new session. It gets `streams` as its standard
-// input, output and error, and no other open files.
-Result<pid_t> spawn_in_session(const std::vector<std::string>& words,
-                               const std::array<int, 3>& streams);
 
 }  // namespace wavetank

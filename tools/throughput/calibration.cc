@@ -17,7 +17,7 @@
 #include <thread>
 
 #include "core/tcp/connection.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/throughput/delayed_links.h"
 #include "tools/throughput/machine.h"
 #include "tools/throughput/runner.h"

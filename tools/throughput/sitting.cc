@@ -153,18 +153,4 @@ Result<ThroughputSession> hold_sitting(const SittingSetup& setup) {
     return session;
 }
 
-Result<ScratchFolder> ScratchFolder::make(const std::string& parent) {
-    std::string path = parent + "/wavetank-bench-XXXXXX";
-    if (mkdtemp(path.data()) == nullptr) {
-        return Error{fmt::format("cannot make a folder in '{}': {}", parent, strerror(errno))};
-    }
-    return ScratchFolder(std::move(path));
-}
-
-ScratchFolder::~ScratchFolder() {
-    if (path_.empty()) return;
-    std::error_code ignored;  // files that cannot be removed stay in the user's folder
-    std::filesystem::remove_all(path_, ignored);
-}
-
 }  // namespace wavetank::bench

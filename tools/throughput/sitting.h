@@ -39,22 +39,4 @@ struct SittingSetup {
 // then has the samples that were measured before.
 Result<ThroughputSession> hold_sitting(const SittingSetup& setup);
 
-// Creates an empty folder "<parent>/wavetank-bench-XXXXXX". The destructor removes it with its
-// content.
-class ScratchFolder {
- public:
-    static Result<ScratchFolder> make(const std::string& parent);
-    ScratchFolder(ScratchFolder&& other) noexcept : path_(std::exchange(other.path_, {})) {}
-    ScratchFolder& operator=(ScratchFolder&& other) noexcept {
-        std::swap(path_, other.path_);
-        return *this;
-    }
-    ~ScratchFolder();
-    const std::string& path() const { return path_; }
-
- private:
-    explicit ScratchFolder(std::string path) : path_(std::move(path)) {}
-    std::string path_;
-};
-
 }  // namespace wavetank::bench

@@ -3,12 +3,17 @@
 
 #include <fmt/format.h>
 
+#include <csignal>
+#include <thread>
+
 #include "core/base/text.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/throughput/load/statuses.h"
 
 namespace wavetank::bench {
 namespace {
+
+constexpr Duration kServerPatience = seconds(20);
 
 LoadTarget target_of(const Deployment& deployment, std::shared_ptr<Credentials> credentials,
                      std::vector<std::string> examples) {
@@ -59,9 +64,18 @@ void ask_disks(const LoadTarget& target, Usage* usage) {
     if (answers == target.servers.size()) usage->syncs = syncs;
 }
 
+// For a remark in a table: the first line, and the last one of a log.
+Error on_one_line(const Error& error) {
+    const std::vector<std::string_view> lines = lines_of(error.message);
+    if (lines.size() < 2) return error;
+    return Error{fmt::format("{} {}", lines.front(), lines.back())};
+}
+
 }  // namespace
 
-std::string description_of(const LocalWavetank::Setup& setup, bool tls) {
+std::string LocalWavetank::description() const {
+    const Setup& setup = setup_;
+    const bool tls = setup.hosts || !setup.tls.empty();
     return fmt::format(
         "{} in sessions of their own, SQLite pages of {} bytes, {}{}{}otherwise the defaults",
         kind_of_load(setup.examples), setup.page_bytes,
@@ -71,73 +85,106 @@ std::string description_of(const LocalWavetank::Setup& setup, bool tls) {
             : "a delay of " + to_string(setup.delay) + " each way between servers, ");
 }
 
-std::string LocalWavetank::description() const {
-    return description_of(setup_, !setup_.tls.empty());
-}
-
-std::optional<Error> LocalWavetank::start(uint32_t servers) {
+Result<LocalCluster> LocalWavetank::create(uint32_t servers) {
+    LocalCluster::Size size{.servers = servers, .tls = setup_.tls};
+    size.first_port = setup_.first_port.value_or(size.first_port);
+    Result<Deployment> made = LocalCluster::new_deployment(size);
+    if (!made.ok()) return made.error();
+    Deployment& deployment = made.value();
+    deployment.page_bytes = setup_.page_bytes;
+    deployment.log_files = setup_.log_files;
+    if (setup_.hosts) {
+        using Ports = LocalCluster::Ports;
+        return LocalCluster::create_in(*setup_.hosts, directory(), deployment,
+                                       setup_.first_port ? Ports::AsGiven : Ports::OrNextFree);
+    }
     const bool is_delayed = setup_.delay > Duration{};
     const Result<std::vector<uint16_t>> ports =
         free_ports(servers + (is_delayed ? DelayedLinks::ports_for(servers) : 0));
     if (!ports.ok()) return ports.error();
-    Deployment deployment{.cluster = 1,
-                          .page_bytes = setup_.page_bytes,
-                          .tls = setup_.tls,
-                          .log_files = setup_.log_files};
-    std::shared_ptr<Credentials> credentials;
-    if (!setup_.tls.empty()) {
-        auto loaded = Credentials::load(TlsFiles::in(setup_.tls, "client"));
-        if (!loaded.ok()) return loaded.error();
-        credentials = std::move(loaded.value());
-        deployment.cluster = credentials->name().cluster.value();
-    }
-    for (uint32_t i = 0; i < servers; ++i) {
-        deployment.servers.push_back(
-            {.id = ServerId(i + 1), .host = "127.0.0.1", .port = ports.value()[i]});
-    }
-    target_ = target_of(deployment, std::move(credentials), setup_.examples);
+    for (uint32_t i = 0; i < servers; ++i) deployment.servers[i].port = ports.value()[i];
+    std::vector<Deployment> seen;
     if (is_delayed) {
         auto links = DelayedLinks::start(
             deployment, {ports.value().begin() + servers, ports.value().end()}, setup_.delay);
         if (!links.ok()) return links.error();
         links_ = std::move(links.value());
+        for (const DeployedServer& server : deployment.servers) {
+            seen.push_back(links_->seen_by(server.id, deployment));
+        }
     }
-    if (auto error = start_processes(deployment)) return error;
-    const std::optional<Error> error = await_answer(target_);
-    if (!error) return std::nullopt;
-    const std::string end = processes_.end();
-    return end.empty() ? error : Error{end};
+    return LocalCluster::create_temporary(directory(), deployment, seen, setup_.program);
 }
 
-std::optional<Error> LocalWavetank::start_processes(const Deployment& deployment) {
-    for (const DeployedServer& server : deployment.servers) {
-        const uint32_t id = server.id.value();
-        const std::string file = fmt::format("{}/cluster-{}.textproto", setup_.directory, id);
-        const Deployment seen = links_ ? links_->seen_by(server.id, deployment) : deployment;
-        if (auto error = write_file(file, print_deployment(seen))) return Error{*error};
-        const Result<std::string> folder = processes_.make_folder(id);
-        if (!folder.ok()) return folder.error();
-        auto error = processes_.add(id, {setup_.program, "serve", "--id", std::to_string(id),
-                                         "--cluster", file, "--data", folder.value(), "--create"});
-        if (error) return error;
+// Waits until each server answers, and has heard from a leader.
+std::optional<Error> LocalWavetank::start_servers() const {
+    const std::vector<ServerId> servers = cluster_->servers();
+    for (const ServerId id : servers) {
+        if (auto error = cluster_->start(id)) return error;
+    }
+    for (const ServerId id : servers) {
+        if (auto error = cluster_->await_answer(id, kServerPatience)) return error;
+    }
+    if (const auto leader = cluster_->await_leader(kServerPatience); !leader.ok())
+        return leader.error();
+    const Deadline deadline(kServerPatience);
+    for (const ServerId id : servers) {
+        for (;; std::this_thread::sleep_for(kLook)) {
+            const auto status = status_of(cluster_->deployment(), id, seconds(2));
+            if (status && status->leader) break;
+            if (!deadline.passed()) continue;
+            return Error{cluster_->name_of_server(id) +
+                         " hears no leader; the hosts must reach each other's ports"};
+        }
     }
     return std::nullopt;
 }
 
-void LocalWavetank::stop() {
-    processes_.stop();
-    links_.reset();
+std::optional<Error> LocalWavetank::start(uint32_t servers) {
+    Result<LocalCluster> cluster = create(servers);
+    if (!cluster.ok()) return cluster.error();
+    cluster_ = std::move(cluster.value());
+    if (auto error = start_servers()) return on_one_line(*error);
+    const Deployed& deployed = cluster_->deployment();
+    target_ = target_of(deployed, deployed.credentials, setup_.examples);
+    return await_answer(target_);
 }
 
+void LocalWavetank::stop() {
+    if (cluster_ && setup_.hosts) {
+        cluster_->remove_from_hosts();
+    } else if (cluster_) {
+        const std::vector<ServerId> servers = cluster_->servers();
+        for (const ServerId id : servers) cluster_->process(id).signal(SIGKILL);
+        for (const ServerId id : servers) cluster_->process(id).await_end(kServerPatience);
+    }
+    cluster_.reset();
+    links_.reset();
+    this_machine()->remove(directory());
+}
+
+// A majority answers also without the others, but that is not the cluster of the table.
 Result<LoadOutcome> LocalWavetank::drive(const Load& load, const std::function<void()>& edge) {
     Result<LoadOutcome> outcome = put_load(target_, load, edge);
-    const std::string end = processes_.end();
-    if (!end.empty()) return Error{end};
+    for (const ServerId id : cluster_->servers()) {
+        if (auto error = cluster_->why_not_running(id)) return on_one_line(*error);
+    }
     return outcome;
 }
 
 Usage LocalWavetank::usage() {
-    Usage usage = processes_.usage();
+    Usage usage{
+        .server_cpu = Duration{}, .memory_peak_bytes = 0, .elsewhere = setup_.hosts.has_value()};
+    for (const ServerId id : cluster_->servers()) {
+        const Result<ProcessState> state = cluster_->process(id).look();
+        if (!state.ok()) {
+            usage = {.elsewhere = usage.elsewhere};
+            break;
+        }
+        usage.server_cpu = *usage.server_cpu + state.value().cpu;
+        usage.memory_peak_bytes =
+            std::max(*usage.memory_peak_bytes, state.value().memory_peak_bytes);
+    }
     ask_disks(target_, &usage);
     return usage;
 }

@@ -1,6 +1,6 @@
 // Wavetank as a measured system: real servers with TCP and SQLite, loaded by tools/throughput/load.
-// The servers are either new processes on this machine for each measurement, or a cluster that
-// already runs, here or elsewhere, and is described by its file.
+// The servers are either a new LocalCluster for each measurement, here or on hosts, or a cluster
+// that already runs, and is described by its file.
 #pragma once
 
 #include <string>
@@ -8,9 +8,9 @@
 
 #include "core/config/deployment.h"
 #include "core/tls/credentials.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/throughput/delayed_links.h"
 #include "tools/throughput/load/load.h"
-#include "tools/throughput/server_processes.h"
 #include "tools/throughput/system.h"
 
 namespace wavetank::bench {
@@ -27,8 +27,15 @@ class LocalWavetank : public SystemUnderLoad {
         std::string tls;
         std::vector<std::string> examples;  // see LoadTarget
         Duration delay = {};                // of each message between two servers
+        // Temporary ones, for servers with TLS and without a delay. Nothing: this machine.
+        std::optional<HostGroup> hosts = {};
+        std::optional<uint16_t> first_port =
+            {};  // there; nothing: free ones from the usual port on
     };
-    explicit LocalWavetank(Setup setup) : setup_(std::move(setup)), processes_(setup_.directory) {}
+    explicit LocalWavetank(Setup setup) : setup_(std::move(setup)) {}
+    LocalWavetank(const LocalWavetank&) = delete;
+    LocalWavetank& operator=(const LocalWavetank&) = delete;
+    ~LocalWavetank() override { LocalWavetank::stop(); }
 
     std::string name() const override { return "wavetank"; }
     std::string description() const override;
@@ -41,17 +48,15 @@ class LocalWavetank : public SystemUnderLoad {
     const LoadTarget& target() const { return target_; }
 
  private:
-    // Starts the servers of this cluster.
-    std::optional<Error> start_processes(const Deployment& deployment);
+    std::string directory() const { return setup_.directory + "/cluster"; }
+    Result<LocalCluster> create(uint32_t servers);
+    std::optional<Error> start_servers() const;
 
     Setup setup_;
     std::unique_ptr<DelayedLinks> links_;  // null without a delay
-    ServerProcesses processes_;
+    std::optional<LocalCluster> cluster_;  // nothing while it is stopped
     LoadTarget target_;
 };
-
-// The load and the settings of such servers, for the conditions.
-std::string description_of(const LocalWavetank::Setup& setup, bool tls);
 
 // A cluster that already runs. It is not started or stopped, and keeps its data between
 // measurements.

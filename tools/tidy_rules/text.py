@@ -1,10 +1,22 @@
 """Rules about one file at a time: sizes, openings, and names that have no place here."""
 
+import collections
 import re
 
 from . import functions
 
 FUNCTION_LINES_MAX = 70
+FOLDER_FILES_MAX = 36
+# It has a file for each chapter of the protocol, and the patches of known bugs name these files.
+PROTOCOL = "core/raft"
+
+ONE_WAY = [(re.compile(pattern), instead) for pattern, instead in [
+    (r"\b(popen|std::system|posix_spawnp?|exec[lv]p)\(", "core/process/subprocess.h"),
+    (r"\b(mkdtemp)\(", "core/process/temporary_folder.h"),
+    (r"\b(sqlite3_open(?:_v2)?)\(", "core/storage/sqlite/sqlite.h"),
+]]
+# Libraries under test can include nothing of ours.
+OWN_SYSTEM_CALLS = ("core/process/", "core/storage/sqlite/", "scenarios/systems/")
 
 
 DETERMINISTIC = ("core/", "sim/")
@@ -80,6 +92,28 @@ def banned(repository):
                                    "be, say why: `// tidy: allow-float REASON`")
 
 
+def one_way(repository):
+    """There is one way to start a program, to make a temporary folder, and to open a database."""
+    for file in repository.cpp:
+        if file.in_test or file.path.startswith(OWN_SYSTEM_CALLS):
+            continue
+        for number, line in enumerate(file.code_lines, 1):
+            for pattern, instead in ONE_WAY:
+                match = pattern.search(line)
+                if match:
+                    yield file.finding(number, "one_way", f"{match[1]}: use {instead}")
+
+
+def folder_size(repository):
+    """A folder has at most 36 C++ files; a subfolder can take a part of its layer."""
+    counts = collections.Counter(file.folder for file in repository.cpp if not file.in_test)
+    for file in repository.cpp:
+        count = 0 if file.in_test else counts.pop(file.folder, 0)
+        if count > FOLDER_FILES_MAX and file.folder != PROTOCOL:
+            yield file.finding(1, "folder_size",
+                               f"{file.folder} has {count} files, over {FOLDER_FILES_MAX}")
+
+
 def opening(repository):
     """Sources open with a comment; headers go on with #pragma once."""
     for file in repository.files:
@@ -110,4 +144,4 @@ def absolute_path(repository):
                 yield file.finding(number, "absolute_path", f"{match[0]} is a place on one machine")
 
 
-RULES = [function_size, banned, opening, unfinished, absolute_path]
+RULES = [function_size, folder_size, banned, one_way, opening, unfinished, absolute_path]

@@ -2,7 +2,7 @@ wavetank_layer(NAME tools/applications/chat
     SOURCES chat.cc exchange.cc links.cc
     DEPS core/application core/base core/client core/process
     LIBS fmt::fmt
-    TEST_DEPS tools/throughput reports)
+    TEST_DEPS tools/cluster reports)
 wavetank_application(chat)
 target_sources(chat PRIVATE blocking_client.cc commands.cc fetch.cc link.cc measure.cc peers_file.cc pull.cc
                screen.cc serve.cc talk.cc)

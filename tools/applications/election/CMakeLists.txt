@@ -1,6 +1,6 @@
 wavetank_layer(NAME tools/applications/election
     DEPS core/applications/election core/client
-    TEST_DEPS tools/throughput reports sim/world tools/relay)
+    TEST_DEPS tools/cluster reports sim/world tools/relay)
 
 wavetank_application(election)
 target_link_libraries(election PRIVATE wavetank_core_applications_election)

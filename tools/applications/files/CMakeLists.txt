@@ -3,7 +3,7 @@ wavetank_layer(NAME tools/applications/files
     SOURCES catalogue.cc local_file.cc source.cc target.cc
     DEPS core/base core/application tools/applications/files/chunks
     LIBS fmt::fmt
-    TEST_DEPS core/tcp core/tcp/client core/tls tools/throughput reports)
+    TEST_DEPS core/tcp core/tcp/client core/tls tools/cluster reports)
 
 wavetank_application(files)
 target_sources(files PRIVATE backup.cc commands.cc get.cc put.cc serve.cc)

@@ -4,13 +4,12 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sched.h>
-#include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
+
+#include "core/process/subprocess.h"
 
 namespace wavetank {
 namespace {
@@ -19,40 +18,14 @@ Error refused(const char* call) {
     return Error{fmt::format("{}{}: {}; it needs root", kNoNamespaces, call, std::strerror(errno))};
 }
 
-// An unnamed file with this content.
-int file_with(const std::string& text) {
-    std::FILE* file = std::tmpfile();
-    if (file == nullptr) return -1;
-    std::fwrite(text.data(), 1, text.size(), file);
-    std::fflush(file);
-    const int number = ::dup(::fileno(file));
-    std::fclose(file);
-    ::lseek(number, 0, SEEK_SET);
-    return number;
-}
-
 // Error messages of `ip` go to our standard error.
 std::optional<Error> ip(const std::vector<std::string>& lines) {
     std::string text;
     for (const std::string& line : lines) text += line + "\n";
-    const int input = file_with(text);
-    if (input < 0) return Error{"cannot write a temporary file for `ip`"};
-    posix_spawn_file_actions_t files;
-    ::posix_spawn_file_actions_init(&files);
-    ::posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
-    std::string words[] = {"ip", "-batch", "-"};
-    char* arguments[] = {words[0].data(), words[1].data(), words[2].data(), nullptr};
-    pid_t process = -1;
-    const int failure = ::posix_spawnp(&process, "ip", &files, nullptr, arguments, environ);
-    ::posix_spawn_file_actions_destroy(&files);
-    ::close(input);
-    if (failure != 0) {
-        return Error{fmt::format("{}cannot start `ip`: {}; install iproute2", kNoNamespaces,
-                                 std::strerror(failure))};
-    }
-    int status = 0;
-    ::waitpid(process, &status, 0);
-    if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return std::nullopt;
+    const auto result = run_to_end({.setup = {.words = {"ip", "-batch", "-"}}, .input = text});
+    if (!result.ok())
+        return Error{fmt::format("{}{}; install iproute2", kNoNamespaces, result.error().message)};
+    if (result.value().code == 0) return std::nullopt;
     return Error{fmt::format("{}`ip` refuses one of these:\n{}", kNoNamespaces, text)};
 }
 

@@ -25,9 +25,9 @@ void note_others(Stage& stage) {
 }
 
 // Two tests would take each other's kills for crashes.
-Result<std::unique_ptr<OwnedDescriptor>> lock_folder(const std::string& folder) {
-    auto lock = std::make_unique<OwnedDescriptor>(::open(folder.c_str(), O_RDONLY | O_CLOEXEC));
-    if (::flock(lock->number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+Result<OwnedDescriptor> lock_folder(const std::string& folder) {
+    OwnedDescriptor lock(::open(folder.c_str(), O_RDONLY | O_CLOEXEC));
+    if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         return Error{fmt::format("another torture uses {}", folder)};
     }
     return lock;

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "tools/cluster/this_machine.h"
+#include "core/process/descriptor.h"
 #include "tools/real/torture/torture_run.h"
 
 namespace wavetank {
@@ -22,7 +22,7 @@ struct TortureCall {
 struct Stage {
     LocalCluster cluster;
     std::unique_ptr<ServerNetworks> networks;  // null: the relay, one of the cluster's processes
-    std::unique_ptr<OwnedDescriptor> lock;
+    OwnedDescriptor lock;
     // Processes that were running before.
     std::set<pid_t> others;
 };

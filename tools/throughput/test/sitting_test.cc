@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "core/process/temporary_folder.h"
 #include "tools/throughput/result_file.h"
 #include "tools/throughput/test/scripted_system.h"
 
@@ -30,7 +31,7 @@ class SittingTest : public testing::Test {
     }
     std::string file() const { return folder_->path() + "/results.sqlite"; }
     void SetUp() override {
-        Result<ScratchFolder> made = ScratchFolder::make(testing::TempDir());
+        Result<TemporaryFolder> made = TemporaryFolder::make("bench", testing::TempDir());
         ASSERT_TRUE(made.ok()) << made.error().message;
         folder_ = std::move(made.value());
     }
@@ -38,7 +39,7 @@ class SittingTest : public testing::Test {
     std::vector<std::string> calls_;
     ScriptedSystem system_{"scripted", &calls_};
     std::ostringstream progress_;
-    std::optional<ScratchFolder> folder_;
+    std::optional<TemporaryFolder> folder_;
 };
 
 TEST_F(SittingTest, WhatIsMeasuredIsKept) {
@@ -77,18 +78,6 @@ TEST_F(SittingTest, DoesNotBeginIfResultsCannotBeKept) {
     calls_.clear();
     EXPECT_FALSE(hold(1).ok());
     EXPECT_TRUE(calls_.empty());
-}
-
-TEST(ScratchFolder, GoesWithAllThatIsInIt) {
-    std::string path;
-    {
-        const Result<ScratchFolder> folder = ScratchFolder::make(testing::TempDir());
-        ASSERT_TRUE(folder.ok());
-        path = folder.value().path();
-        std::filesystem::create_directories(path + "/a/b");
-    }
-    EXPECT_FALSE(std::filesystem::exists(path));
-    EXPECT_FALSE(ScratchFolder::make("/no/such/place").ok());
 }
 
 }  // namespace

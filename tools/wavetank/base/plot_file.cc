@@ -4,11 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "core/process/subprocess.h"
 
 namespace wavetank {
 namespace {
@@ -57,7 +57,7 @@ std::optional<Error> check_plot_file(const std::string& file) {
                      [&](const char* ending) { return file.ends_with(ending); })) {
         return Error{fmt::format("--plot is '{}'; it must end in .svg, .pdf, .png or .html", file)};
     }
-    if (std::system("command -v gnuplot >/dev/null") != 0) {
+    if (run_in_shell("command -v gnuplot").code != 0) {
         return Error{"--plot needs gnuplot; on Debian: apt-get install gnuplot-nox"};
     }
     const std::filesystem::path folder = std::filesystem::path(file).parent_path();
@@ -83,7 +83,7 @@ std::optional<Error> draw_plot(const Program& program, const std::string& file,
     const std::string command =
         fmt::format("cd {} && gnuplot {}", shell_quoted(script_path.parent_path().string()),
                     shell_quoted(script_path.filename().string()));
-    if (std::system(command.c_str()) != 0) {
+    if (run_in_shell(command).code != 0) {
         return Error{fmt::format("gnuplot could not draw '{}'", figure)};
     }
     if (!is_whole(figure)) return Error{fmt::format("cannot write all of '{}'", figure)};

@@ -11,6 +11,7 @@
 #include "core/base/letters.h"
 #include "core/base/text.h"
 #include "core/config/suggest.h"
+#include "core/process/temporary_folder.h"
 #include "core/service/deployed.h"
 #include "core/text/quoting.h"
 #include "reports/throughput/throughput_comparison.h"
@@ -396,15 +397,15 @@ Result<WantedHosts> read_wanted_hosts(const Arguments& arguments, const bench::P
 
 // Connects to the hosts, and puts their hardware into `hardware`.
 Result<std::unique_ptr<bench::SystemUnderLoad>> make_hosted_system(
-    const WantedHosts& wanted, const bench::LocalWavetank::Setup& servers,
-    bench::Conditions* hardware) {
+    const WantedHosts& wanted, bench::LocalWavetank::Setup servers, bench::Conditions* hardware) {
     const Result<HostGroup> hosts = HostGroup::reach(wanted.group);
     if (!hosts.ok()) return hosts.error();
     const Result<bench::Conditions> found = bench::hardware_of(hosts.value());
     if (!found.ok()) return found.error();
     *hardware = found.value();
-    return std::unique_ptr<bench::SystemUnderLoad>(
-        new bench::HostedWavetank({hosts.value(), servers, wanted.first_port}));
+    servers.hosts = hosts.value();
+    servers.first_port = wanted.first_port;
+    return std::unique_ptr<bench::SystemUnderLoad>(new bench::LocalWavetank(std::move(servers)));
 }
 
 // Returns the running cluster, or new servers on this machine.
@@ -491,10 +492,10 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
         program.out << plan_text(plan.value());
         return kExitPassed;
     }
-    const Result<bench::ScratchFolder> folder = bench::ScratchFolder::make(
-        arguments.has("data") && !on_hosts ? arguments.text("data") : std::string("."));
+    const Result<TemporaryFolder> folder = TemporaryFolder::make(
+        "bench", arguments.has("data") && !on_hosts ? arguments.text("data") : std::string("."));
     if (!folder.ok()) return folder.error();
-    const std::string directory = std::filesystem::absolute(folder.value().path()).string();
+    const std::string directory = folder.value().path();
     auto system = make_system(program, arguments, directory);
     if (!system.ok()) return system.error();
     const auto predictor = make_predictor(program, arguments, plan.value(), directory);

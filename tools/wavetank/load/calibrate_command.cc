@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "core/base/text.h"
+#include "core/process/temporary_folder.h"
 #include "scenarios/language/settings.h"
 #include "tools/throughput/calibration.h"
 #include "tools/throughput/machine.h"
@@ -42,10 +43,10 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     }
     Duration duration = kCalibrationTime;
     if (auto error = read_option(arguments, "duration", &duration)) return *error;
-    const Result<bench::ScratchFolder> folder =
-        bench::ScratchFolder::make(arguments.has("data") ? arguments.text("data") : ".");
+    const Result<TemporaryFolder> folder =
+        TemporaryFolder::make("bench", arguments.has("data") ? arguments.text("data") : ".");
     if (!folder.ok()) return folder.error();
-    const std::string directory = std::filesystem::absolute(folder.value().path()).string();
+    const std::string directory = folder.value().path();
     bench::LocalWavetank servers(
         {.program = std::filesystem::read_symlink("/proc/self/exe").string(),
          .directory = directory,

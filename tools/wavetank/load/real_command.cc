@@ -3,11 +3,9 @@
 
 #include <fmt/format.h>
 
-#include <cerrno>
-#include <cstdlib>
-#include <cstring>
 #include <filesystem>
 
+#include "core/process/temporary_folder.h"
 #include "reports/session.h"
 #include "tools/cluster/host_group.h"
 #include "tools/real/real_engine.h"
@@ -21,16 +19,12 @@ namespace fs = std::filesystem;
 
 constexpr const char* kKeptFolder = "kept";
 
-Result<std::string> make_work_folder(const Arguments& arguments) {
-    std::error_code failure;
-    const fs::path parent = arguments.has("dir") ? fs::absolute(arguments.text("dir"), failure)
-                                                 : fs::temp_directory_path(failure);
-    if (!failure) fs::create_directories(parent, failure);
-    std::string folder = parent / "wavetank-real-XXXXXX";
-    if (!failure && ::mkdtemp(folder.data()) != nullptr) return folder;
-    return Error{
-        fmt::format("cannot create a folder in '{}' for the servers: {}; give another --dir",
-                    parent.string(), failure ? failure.message() : std::strerror(errno))};
+Result<std::string> make_work_folder(const std::string& parent) {
+    std::error_code ignored;  // then the folder cannot be made
+    if (!parent.empty()) fs::create_directories(parent, ignored);
+    Result<TemporaryFolder> folder = TemporaryFolder::make("real", parent);
+    if (folder.ok()) return folder.value().release();
+    return Error{folder.error().message + "; give another --dir for the servers"};
 }
 
 // A worker that was killed has left its cluster. Folders that are empty go, too.
@@ -58,7 +52,7 @@ Result<int> run_real(const Program& program, const Arguments& arguments) {
         if (!hosts.ok()) return hosts.error();
         places.hosts = std::move(hosts.value());
     }
-    const Result<std::string> work = make_work_folder(arguments);
+    const Result<std::string> work = make_work_folder(arguments.text("dir"));
     if (!work.ok()) return work.error();
     places.work = work.value();
     places.kept = arguments.text("out").empty() ? places.work + "/" + kKeptFolder

@@ -10,12 +10,13 @@
 
 #include "core/base/text.h"
 #include "core/process/signal_guard.h"
+#include "core/process/subprocess.h"
+#include "core/process/temporary_folder.h"
 #include "reports/causes.h"
 #include "reports/stored/record_format.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
-#include "tools/wavetank/simulate/shell.h"
 
 namespace wavetank {
 namespace {
@@ -52,7 +53,7 @@ constexpr std::size_t kSuspectsShown = 15;
 
 // The first line that a git command prints; nothing if it fails.
 std::optional<std::string> git(const std::string& words) {
-    const ShellResult result = run_in_shell("git " + words + " 2>/dev/null");
+    const ProgramResult result = run_in_shell("git " + words + " 2>/dev/null");
     if (result.code != 0) return std::nullopt;
     return result.output.substr(0, result.output.find('\n'));
 }
@@ -86,7 +87,7 @@ class Bisection {
         std::string passing = good;
         std::set<std::string> left_out;
         while (signals_.caught() == 0) {
-            const ShellResult list =
+            const ProgramResult list =
                 run_in_shell(fmt::format("git rev-list --bisect-all {} --not {}", bad, passing));
             if (list.code != 0) return ended_with(kExitNotWritten);
             std::vector<std::string> suspects;
@@ -111,7 +112,7 @@ class Bisection {
     }
 
     int in_clone(const std::string& command) {
-        const ShellResult result =
+        const ProgramResult result =
             run_in_shell(fmt::format("{}cd {} && ({}\n) 2>&1 </dev/null", kForgetRepository,
                                      shell_quoted(commands_.clone), command));
         log_ = result.output;
@@ -266,12 +267,13 @@ Result<int> run_bisect(const Program& program, const Arguments& arguments) {
         return Error{fmt::format("'{}' does not come before '{}'; give the good commit first",
                                  arguments.words[0], arguments.words[1])};
     }
-    const TemporaryFolder folder;
-    const std::string clone = folder.path_of("clone");
-    if (clone.empty()) {
-        program.err << "cannot make a temporary folder; is TMPDIR right?\n";
+    const Result<TemporaryFolder> made = TemporaryFolder::make("bisect");
+    if (!made.ok()) {
+        program.err << made.error().message << "\n";
         return kExitNotWritten;
     }
+    const TemporaryFolder& folder = made.value();
+    const std::string clone = folder.path_of("clone");
     Arguments rest = arguments;
     rest.words.erase(rest.words.begin(), rest.words.begin() + 2);
     const Result<std::string> run =

@@ -11,6 +11,8 @@
 #include <sstream>
 
 #include "core/base/text.h"
+#include "core/process/subprocess.h"
+#include "core/process/temporary_folder.h"
 #include "core/text/text_file.h"
 #include "reports/narration.h"
 #include "reports/page/page.h"
@@ -22,7 +24,6 @@
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
-#include "tools/wavetank/simulate/shell.h"
 
 namespace wavetank {
 namespace {
@@ -51,7 +52,7 @@ could not be written
 // What a shell command prints. Nothing if it cannot run, or is used in a wrong way; other codes
 // tell a verdict.
 std::optional<std::string> output_of(const std::string& command) {
-    const ShellResult result = run_in_shell(command);
+    const ProgramResult result = run_in_shell(command);
     return result.code <= kExitUnknown ? std::optional(result.output) : std::nullopt;
 }
 
@@ -81,8 +82,7 @@ uint64_t event_of(const std::string& line) {
 }
 
 // The digests and the verdict; without the lines.
-Result<Told> old_run(const std::string& replay) {
-    const TemporaryFolder folder;
+Result<Told> old_run(const std::string& replay, const TemporaryFolder& folder) {
     const std::string file = folder.path_of("digests");
     const int code = run_in_shell(replay + " --write-event-digests " + shell_quoted(file)).code;
     Result<EventDigests> digests = read_event_digests(file);
@@ -155,8 +155,8 @@ uint64_t print_difference(const Program& program, const Told& old, const Told& n
 // Writes both pages into one, each open at this event.
 std::optional<std::string> write_pages(Runner& runner, const std::string& path,
                                        const std::string& old_explain, const OneRun& run,
-                                       const Session& session, uint64_t event) {
-    const TemporaryFolder folder;
+                                       const Session& session, uint64_t event,
+                                       const TemporaryFolder& folder) {
     const std::string old = folder.path_of("old.html");
     const std::string now = folder.path_of("new.html");
     if (!output_of(old_explain + " --to " + shell_quoted(old)) ||
@@ -170,10 +170,10 @@ std::optional<std::string> write_pages(Runner& runner, const std::string& path,
         path, pages_side_by_side(read_file(old).value_or(""), read_file(now).value_or(""), event));
 }
 
-// Both quoted for a shell.
 struct Older {
-    std::string program;
-    std::string scenario;  // the options that select it
+    std::string program;            // quoted for a shell
+    std::string scenario;           // the options that select it, also quoted
+    const TemporaryFolder& folder;  // for the files that it reads and writes
 };
 
 // Makes the run, and compares it with that of the older program.
@@ -182,7 +182,7 @@ int compare(const Program& program, Runner& runner, const Selected& scenario, co
     const std::string words =
         fmt::format("{} {} {}", run.seed, older.scenario, words_of(program.engine->system()));
     const std::string replay = fmt::format("{} replay {}", older.program, words);
-    Result<Told> old = old_run(replay);
+    Result<Told> old = old_run(replay, older.folder);
     if (!old.ok()) {
         program.err << old.error().message << "\n";
         return kExitNotWritten;
@@ -223,8 +223,9 @@ int compare(const Program& program, Runner& runner, const Selected& scenario, co
                                result_line(old.value(), session.runs[0].record),
                                result_line(now, session.runs[0].record));
     if (page.empty()) return kExitFailed;
-    const auto problem = write_pages(
-        runner, page, fmt::format("{} explain {}", older.program, words), run, session, event);
+    const auto problem =
+        write_pages(runner, page, fmt::format("{} explain {}", older.program, words), run, session,
+                    event, older.folder);
     if (problem) {
         program.err << *problem << "\n";
         return kExitNotWritten;
@@ -244,9 +245,8 @@ bool needs_copy(const Selection& selection, const Selected& scenario, const Setu
            !selection.known.empty() || scenario.file == kStandardInput;
 }
 
-// `older`: the program, quoted for a shell.
-Result<int> diff_with(const Program& program, Runner& runner, const std::string& older,
-                      ChosenRun run, const std::string& page) {
+Result<int> diff_with(const Program& program, Runner& runner, Older older, ChosenRun run,
+                      const std::string& page) {
     const auto selected = load_selection(*program.engine, run.selection);
     if (!selected.ok()) {
         program.err << selected.error().message << "\n";
@@ -258,19 +258,19 @@ Result<int> diff_with(const Program& program, Runner& runner, const std::string&
     const Setup setup = setup_of(*program.engine, scenario.value(), seed);
     const OneRun ours{*program.engine, setup, seed};
     if (!needs_copy(run.selection, scenario.value(), setup)) {
-        return compare(program, runner, scenario.value(), ours, {older, scenario.value().words},
-                       page);
+        older.scenario = scenario.value().words;
+        return compare(program, runner, scenario.value(), ours, older, page);
     }
-    const TemporaryFolder folder;
-    const std::string copy = folder.path_of("swarm.textproto");
+    const std::string copy = older.folder.path_of("swarm.textproto");
+    older.scenario = shell_quoted(copy);
     std::optional<std::string> problem =
         write_file(copy, text_for_other_builds(*program.engine, scenario.value(), seed));
-    if (!problem && (!run.selection.swarm || can_read(older, copy))) {
-        return compare(program, runner, scenario.value(), ours, {older, shell_quoted(copy)}, page);
+    if (!problem && (!run.selection.swarm || can_read(older.program, copy))) {
+        return compare(program, runner, scenario.value(), ours, older, page);
     }
     // Our scenario has fields that the older program lacks. We can read every scenario of it.
-    const std::string draw = fmt::format("{} run --swarm --seed {} --print-scenario {}", older,
-                                         seed, words_of(program.engine->system()));
+    const std::string draw = fmt::format("{} run --swarm --seed {} --print-scenario {}",
+                                         older.program, seed, words_of(program.engine->system()));
     if (!problem) {
         const std::optional<std::string> drawn = output_of(draw);
         problem = drawn ? write_file(copy, *drawn) : "this command drew no scenario:\n  " + draw;
@@ -293,8 +293,13 @@ Result<int> run_diff(const Program& program, const Arguments& arguments, Runner&
     rest.words.erase(rest.words.begin());
     Result<ChosenRun> run = read_chosen_run(rest);
     if (!run.ok()) return run.error();
-    return diff_with(program, runner, shell_quoted(arguments.words[0]), std::move(run.value()),
-                     arguments.text("to"));
+    const Result<TemporaryFolder> folder = TemporaryFolder::make("diff");
+    if (!folder.ok()) {
+        program.err << folder.error().message << "\n";
+        return kExitNotWritten;
+    }
+    return diff_with(program, runner, {shell_quoted(arguments.words[0]), "", folder.value()},
+                     std::move(run.value()), arguments.text("to"));
 }
 
 }  // namespace

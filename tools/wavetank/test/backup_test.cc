@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "core/process/test/eventually.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -46,7 +46,7 @@ class BackupTest : public ProgramFolder {
     }
     void lose(const std::string& name) const { std::filesystem::remove_all(folder_ + "/" + name); }
 
-    const std::vector<uint16_t> ports_ = bench::free_ports(3).value();
+    const std::vector<uint16_t> ports_ = free_ports(3).value();
 };
 
 TEST_F(BackupTest, IsRestoredIntoANewCluster) {

@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "core/tcp/sockets/listener.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -31,9 +31,7 @@ class OperationsTest : public ProgramFolder {
         }
         return file + more;
     }
-    static std::vector<uint16_t> ports(std::size_t count) {
-        return bench::free_ports(count).value();
-    }
+    static std::vector<uint16_t> ports(std::size_t count) { return free_ports(count).value(); }
     std::string serve(uint32_t id, const std::string& file) const {
         const std::string name = std::to_string(id);
         return "serve --id " + name + " --data " + folder_ + "/" + name + " --cluster " + folder_ +

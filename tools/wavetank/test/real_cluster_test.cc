@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "core/base/check.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -27,7 +27,7 @@ class RealClusterTest : public ProgramFolder {
  protected:
     RealClusterTest() {
         std::string file = "cluster: 4711\n";
-        const std::vector<uint16_t> ports = bench::free_ports(4).value();
+        const std::vector<uint16_t> ports = free_ports(4).value();
         for (std::size_t i = 0; i < ports.size(); ++i) {
             file += "servers { id: " + std::to_string(i + 1) +
                     " host: \"127.0.0.1\" port: " + std::to_string(ports[i]) +
@@ -198,8 +198,7 @@ TEST_F(RealClusterTest, AServerWithoutItsDiskJoinsOrDoesNotStart) {
 TEST_F(RealClusterTest, TheFirstStartIsSaidToBeTheFirst) {
     const std::string one = folder_ + "/one.textproto";
     ASSERT_FALSE(write_file(one, "cluster: 12 servers { id: 1 host: \"127.0.0.1\" port: " +
-                                     std::to_string(bench::free_ports(1).value().front()) +
-                                     " }\n"));
+                                     std::to_string(free_ports(1).value().front()) + " }\n"));
     const std::string serve = "serve --id 1 --cluster " + one + " --data " + folder_ + "/data";
     EXPECT_EQ(wavetank(serve).code, 1);
     EXPECT_THAT(wavetank(serve + " --create --join").err, HasSubstr("exclude each other"));
@@ -245,7 +244,7 @@ TEST_F(RealClusterTest, AClusterWithARelayTakesNewServersFromItsFile) {
     ASSERT_EQ(cluster("stop").code, 0);
     write("cluster.textproto", read("cluster.textproto") +
                                    "servers { id: 5 host: \"127.0.0.1\" role: SPARE port: " +
-                                   std::to_string(bench::free_ports(1).value()[0]) + " }\n");
+                                   std::to_string(free_ports(1).value()[0]) + " }\n");
     start("1 2 3 5");
     const Ended added = client("member add 5");
     EXPECT_EQ(added.code, 0) << added.err;
@@ -382,7 +381,7 @@ TEST_F(RealClusterTest, ThroughputOfAClusterThatRunsIsMeasured) {
 }
 
 TEST_F(RealClusterTest, AGatewayNeedsAPortOfItsOwn) {
-    const std::string port = std::to_string(bench::free_ports(1).value()[0]);
+    const std::string port = std::to_string(free_ports(1).value()[0]);
     ASSERT_FALSE(write_file(folder_ + "/cluster.textproto",
                             "cluster: 1 servers { id: 1 host: \"127.0.0.1\" port: " + port +
                                 " http_port: " + port + " }"));
@@ -390,7 +389,7 @@ TEST_F(RealClusterTest, AGatewayNeedsAPortOfItsOwn) {
                          "/cluster.textproto")
                     .err,
                 HasSubstr("http_port is that of the server itself"));
-    const std::vector<uint16_t> ports = bench::free_ports(2).value();
+    const std::vector<uint16_t> ports = free_ports(2).value();
     ASSERT_FALSE(write_file(
         folder_ + "/cluster.textproto",
         "cluster: 1 servers { id: 1 host: \"127.0.0.1\" port: " + std::to_string(ports[0]) +

@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "core/base/check.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -20,7 +20,7 @@ using testing::HasSubstr;
 class TlsClusterTest : public ProgramFolder {
  protected:
     TlsClusterTest() {
-        const auto ports = bench::free_ports(3);
+        const auto ports = free_ports(3);
         CHECK(ports.ok());
         for (std::size_t i = 0; i < 3; ++i) {
             servers_ += "servers { id: " + std::to_string(i + 1) +
@@ -135,7 +135,7 @@ TEST_F(TlsClusterTest, WithCertificatesAnyAddressMayBeListenedAt) {
 
 TEST_F(TlsClusterTest, TheGatewayHasTheRightsOfItsCertificate) {
     make("ca", "--server 1 --client client=read+write --client gateway=read");
-    const auto ports = bench::free_ports(2);
+    const auto ports = free_ports(2);
     ASSERT_TRUE(ports.ok());
     write("cluster.textproto",
           "cluster: 4711 tls: \"ca\" servers { id: 1 host: \"127.0.0.1\" port: " +
@@ -158,7 +158,7 @@ TEST_F(TlsClusterTest, TheGatewayHasTheRightsOfItsCertificate) {
 
 TEST_F(TlsClusterTest, ANewClusterIsTheOneOfItsCertificates) {
     make("ca", "--server 1 --client client=read");
-    const auto port = bench::free_ports(1);
+    const auto port = free_ports(1);
     ASSERT_TRUE(port.ok());
     const std::string directory = folder_ + "/new";
     const Ended started =

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -18,7 +18,7 @@ class WitnessTest : public ProgramFolder {
     // A server for each of these roles.
     void write_cluster(const std::vector<std::string>& roles) const {
         std::string file = "cluster: 4711\n";
-        const std::vector<uint16_t> ports = bench::free_ports(roles.size()).value();
+        const std::vector<uint16_t> ports = free_ports(roles.size()).value();
         for (std::size_t i = 0; i < roles.size(); ++i) {
             file += "servers { id: " + std::to_string(i + 1) + R"( host: "127.0.0.1" port: )" +
                     std::to_string(ports[i]) + " role: " + roles[i] + " }\n";

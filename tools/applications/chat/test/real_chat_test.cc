@@ -5,7 +5,7 @@
 
 #include <cstdio>
 
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -20,7 +20,7 @@ class RealChatTest : public ProgramFolder {
         if (spread_) file += "options { follower_reads: true forward_proposals: true }\n";
         if (tls) file += "tls: \"tls\"\n";
         uint32_t id = 0;
-        for (const uint16_t port : bench::free_ports(servers).value()) {
+        for (const uint16_t port : free_ports(servers).value()) {
             file += "servers { id: " + std::to_string(++id) +
                     " host: \"127.0.0.1\" port: " + std::to_string(port) + " }\n";
         }
@@ -170,7 +170,7 @@ TEST_F(RealChatTest, AClusterIsFoundByItsNameInAFileFromWindows) {
 
 TEST_F(RealChatTest, TheFollowersOfANewClusterServeClients) {
     clusters_.emplace_back("east");
-    const uint16_t port = bench::free_ports(1).value().front();
+    const uint16_t port = free_ports(1).value().front();
     command("east", "start --servers 1 --port " + std::to_string(port));
     EXPECT_THAT(read("east/cluster.textproto"), testing::HasSubstr("follower_reads: true"));
     EXPECT_THAT(read("east/cluster.textproto"), testing::HasSubstr("forward_proposals: true"));

@@ -10,9 +10,9 @@
 #include <thread>
 
 #include "core/storage/sqlite_storage.h"
+#include "tools/cluster/ports.h"
 #include "tools/relay/control.h"
 #include "tools/relay/relay.h"
-#include "tools/throughput/child_process.h"
 
 namespace wavetank {
 namespace {
@@ -26,7 +26,7 @@ class ElectionTest : public testing::Test {
         std::string pattern = testing::TempDir() + "/election_XXXXXX";
         CHECK(::mkdtemp(pattern.data()) != nullptr);
         folder_ = pattern;
-        ports_ = bench::free_ports(kMembers).value();
+        ports_ = free_ports(kMembers).value();
         Relay::Setup relay{.routes = {}, .control = folder_ + "/relay"};
         for (uint32_t from = 1; from <= kMembers; ++from) {
             for (uint32_t to = 1; to <= kMembers; ++to) {

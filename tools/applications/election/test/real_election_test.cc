@@ -8,7 +8,7 @@
 
 #include "core/application/contract.h"
 #include "core/applications/election/note.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -19,7 +19,7 @@ class RealElectionTest : public ProgramFolder {
     RealElectionTest() {
         std::string file = "cluster: 4712\n";
         uint32_t id = 0;
-        for (const uint16_t port : bench::free_ports(3).value()) {
+        for (const uint16_t port : free_ports(3).value()) {
             file += "servers { id: " + std::to_string(++id) +
                     " host: \"127.0.0.1\" port: " + std::to_string(port) + " }\n";
         }

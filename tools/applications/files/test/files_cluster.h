@@ -7,7 +7,7 @@
 #include <functional>
 #include <thread>
 
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -56,7 +56,7 @@ class FilesCluster : public ProgramFolder {
         return eventually([&] { return read(name).find(text) != std::string::npos; });
     }
 
-    const std::vector<uint16_t> ports_ = bench::free_ports(kPorts).value();
+    const std::vector<uint16_t> ports_ = free_ports(kPorts).value();
 };
 
 }  // namespace wavetank

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/base/hash.h"
-#include "tools/throughput/child_process.h"
+#include "tools/cluster/ports.h"
 #include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
@@ -18,7 +18,7 @@ class RealFilesTest : public ProgramFolder {
     void start(const std::string& more = "") {
         std::string file = "cluster: 4711\n" + more;
         int id = 0;
-        for (const uint16_t port : bench::free_ports(3).value()) {
+        for (const uint16_t port : free_ports(3).value()) {
             file += "servers { id: " + std::to_string(++id) +
                     " host: \"127.0.0.1\" port: " + std::to_string(port) + " }\n";
         }

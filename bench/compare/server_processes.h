@@ -1,5 +1,5 @@
-// The common part of all systems whose servers are processes on this machine: a folder and a
-// process per server, and their CPU time and memory.
+// The servers of another system on this machine: a folder and a process for each, and their CPU
+// time and memory. They end with the thread that has started them.
 #pragma once
 
 #include <filesystem>
@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/throughput/child_process.h"
+#include "core/process/subprocess.h"
+#include "tools/cluster/ports.h"
 #include "tools/throughput/system.h"
 
 namespace wavetank::bench {
@@ -32,8 +33,8 @@ class ServerProcesses {
     std::filesystem::path folder(uint32_t server) const;
 
     std::string directory_;
-    std::vector<ChildProcess> processes_;
-    std::vector<uint32_t> servers_;
+    std::vector<Subprocess> processes_;
+    std::vector<uint32_t> servers_;  // in the same order
 };
 
 }  // namespace wavetank::bench

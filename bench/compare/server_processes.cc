@@ -1,9 +1,15 @@
 // The folders have the numbers of the servers. The processes are in the order of their start.
-#include "tools/throughput/server_processes.h"
+#include "bench/compare/server_processes.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
+
+#include "core/base/text.h"
+#include "core/process/descriptor.h"
 
 namespace wavetank::bench {
 
@@ -24,24 +30,34 @@ Result<std::string> ServerProcesses::make_folder(uint32_t server) const {
 
 std::optional<Error> ServerProcesses::add(uint32_t server, const std::vector<std::string>& words) {
     servers_.push_back(server);
-    Result<ChildProcess> process = ChildProcess::start(words, folder(server).string() + ".log");
+    const std::string path = folder(server).string() + ".log";
+    const OwnedDescriptor log(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+    if (log.number() < 0) return Error{fmt::format("cannot write '{}': {}", path, strerror(errno))};
+    Result<Subprocess> process = Subprocess::start(
+        {.words = words, .output = log.number(), .errors = log.number(), .tied = true});
     if (!process.ok()) return process.error();
     processes_.push_back(std::move(process.value()));
     return std::nullopt;
 }
 
 std::string ServerProcesses::end() {
-    for (ChildProcess& process : processes_) {
-        if (std::string end = process.end(); !end.empty()) return end;
+    for (std::size_t i = 0; i < processes_.size(); ++i) {
+        const std::optional<int> code = processes_[i].code();
+        if (!code) continue;
+        const std::string log = read_file(folder(servers_[i]).string() + ".log").value_or("");
+        const std::vector<std::string_view> lines = lines_of(log);
+        return fmt::format("server {} ended with exit code {}: {:.300}", servers_[i], *code,
+                           lines.empty() ? "" : lines.back());
     }
     return "";
 }
 
 Usage ServerProcesses::usage() const {
     Usage usage{.server_cpu = Duration{}, .memory_peak_bytes = 0};
-    for (const ChildProcess& process : processes_) {
-        usage.server_cpu = *usage.server_cpu + process.cpu();
-        usage.memory_peak_bytes = std::max(*usage.memory_peak_bytes, process.memory_peak_bytes());
+    for (const Subprocess& process : processes_) {
+        const ProcessUsage used = usage_of(process.id());
+        usage.server_cpu = *usage.server_cpu + used.cpu;
+        usage.memory_peak_bytes = std::max(*usage.memory_peak_bytes, used.memory_peak_bytes);
     }
     return usage;
 }
