@@ -14,8 +14,8 @@
 #include "core/base/bytes.h"
 #include "core/base/format_version.h"
 #include "core/base/hash.h"
+#include "core/process/durable_file.h"
 #include "core/raft/log_base_bytes.h"
-#include "core/storage/files/system_directory.h"
 
 namespace wavetank {
 namespace {
@@ -185,11 +185,8 @@ Result<uint64_t> BackupWriter::finish(const Backup& backup) {
     if (::fsync(file_) != 0) return system_error("write", part);
     ::posix_fadvise(file_, 0, 0, POSIX_FADV_DONTNEED);  // so that it is read back from the disk
     if (const Result<Backup> read = read_backup(part); !read.ok()) return read.error();
-    if (::rename(part.c_str(), path_.c_str()) != 0) return system_error("write", path_);
+    if (auto error = publish_draft({.path = path_, .draft = part})) return *std::move(error);
     finished_ = true;
-    const std::string folder = fs::path(path_).parent_path();
-    if (auto error = SystemDirectory(folder.empty() ? "." : folder).sync())
-        return *std::move(error);
     return bytes_;
 }
 

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "core/process/durable_file.h"
 #include "core/server/version_1_state.h"
 #include "core/storage/log_file_storage.h"
 #include "core/tcp/filling_directory.h"

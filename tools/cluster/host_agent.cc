@@ -11,7 +11,7 @@
 #include <sstream>
 #include <tuple>
 
-#include "core/storage/files/system_directory.h"
+#include "core/process/durable_file.h"
 #include "tools/cluster/host_calls.h"
 #include "tools/cluster/host_channel.h"
 #include "tools/cluster/local_cluster.h"

@@ -15,8 +15,8 @@
 
 #include "core/base/text.h"
 #include "core/process/descriptor.h"
+#include "core/process/durable_file.h"
 #include "core/process/subprocess.h"
-#include "core/storage/files/system_directory.h"
 #include "core/tcp/sockets/listener.h"
 #include "tools/relay/control.h"
 
@@ -177,10 +177,9 @@ std::optional<Error> ThisMachine::write(const std::string& path, const FilePiece
         done += static_cast<std::size_t>(count);
     }
     if (!piece.last) return std::nullopt;
-    if (::fsync(file.number()) != 0 || ::rename(part.c_str(), path.c_str()) != 0) return give_up();
-    const OwnedDescriptor folder(::open(parent.c_str(), O_RDONLY | O_CLOEXEC));
-    if (::fsync(folder.number()) != 0) return give_up();
-    return std::nullopt;
+    std::optional<Error> error = publish_draft({.path = path, .draft = part});
+    if (error) ::unlink(part.c_str());
+    return error;
 }
 
 std::optional<Error> ThisMachine::remove(const std::string& path) {

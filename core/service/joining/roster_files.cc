@@ -1,17 +1,16 @@
-// Writes a draft, syncs it, renames it, and syncs the folder.
+// The files are small, so each is read and written as a whole.
 #include "core/service/joining/roster_files.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
 #include <sstream>
 #include <system_error>
 
 #include "core/base/format_version.h"
 #include "core/base/text.h"
+#include "core/process/durable_file.h"
 
 namespace wavetank {
 namespace {
@@ -19,18 +18,6 @@ namespace {
 constexpr const char* kJoined = "/joined-servers";
 constexpr uint64_t kJoinedVersion = 1;
 constexpr const char* kStage = "/joining";
-
-bool sync_path(const std::string& path) {
-    const int handle = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-    if (handle < 0) return false;
-    const bool synced = ::fsync(handle) == 0;
-    ::close(handle);
-    return synced;
-}
-
-Error cannot_write(const std::string& path) {
-    return Error{fmt::format("cannot write {}: {}", path, std::generic_category().message(errno))};
-}
 
 }  // namespace
 
@@ -71,12 +58,13 @@ std::optional<Error> RosterFiles::save(uint64_t cluster, const Joined& joined) c
         text += fmt::format("{} {} {}\n", id.value(), to_string(server.address),
                             server.in_file == Address{} ? "-" : to_string(server.in_file));
     }
-    return replace(folder_ + kJoined, text);
+    return replace_durably({folder_ + kJoined}, text);
 }
 
 std::optional<Error> RosterFiles::save_copy(const Deployment& deployment) const {
-    return replace(copy_path(), "# The server writes this file. Its roles have no meaning.\n" +
-                                    print_deployment(deployment));
+    return replace_durably({copy_path()},
+                           "# The server writes this file. Its roles have no meaning.\n" +
+                               print_deployment(deployment));
 }
 
 JoinStage RosterFiles::stage() const {
@@ -88,20 +76,10 @@ JoinStage RosterFiles::stage() const {
 std::optional<Error> RosterFiles::save(JoinStage stage) const {
     const std::string path = folder_ + kStage;
     if (stage != JoinStage::Over) {
-        return replace(path, stage == JoinStage::Admitted ? "admitted\n" : "asked\n");
+        return replace_durably({path}, stage == JoinStage::Admitted ? "admitted\n" : "asked\n");
     }
-    const bool gone = ::unlink(path.c_str()) == 0 || errno == ENOENT;
-    if (gone && sync_path(folder_)) return std::nullopt;
-    return cannot_write(path);
-}
-
-std::optional<Error> RosterFiles::replace(const std::string& path, const std::string& text) const {
-    const std::string draft = path + ".new";
-    if (const auto problem = write_file(draft, text)) return Error{*problem};
-    if (sync_path(draft) && std::rename(draft.c_str(), path.c_str()) == 0 && sync_path(folder_)) {
-        return std::nullopt;
-    }
-    return cannot_write(path);
+    if (::unlink(path.c_str()) == 0 || errno == ENOENT) return sync_path(folder_);
+    return Error{fmt::format("cannot remove {}: {}", path, std::generic_category().message(errno))};
 }
 
 }  // namespace wavetank

@@ -43,8 +43,6 @@ class RosterFiles {
     std::optional<Error> save(JoinStage stage) const;
 
  private:
-    std::optional<Error> replace(const std::string& path, const std::string& text) const;
-
     std::string folder_;
 };
 

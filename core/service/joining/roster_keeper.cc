@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "core/storage/files/system_directory.h"
+#include "core/process/durable_file.h"
 
 namespace wavetank {
 namespace {

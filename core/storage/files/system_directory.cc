@@ -118,20 +118,4 @@ std::optional<Error> SystemDirectory::sync() {
     return error;
 }
 
-// The name of a folder is durable only after a sync of the folder above it.
-std::optional<Error> create_durable_folders(const std::string& path) {
-    std::error_code failure;
-    std::filesystem::path folder;
-    for (const std::filesystem::path& name : std::filesystem::absolute(path, failure)) {
-        const std::filesystem::path above = folder;
-        folder /= name;
-        if (std::filesystem::create_directory(folder, failure)) {
-            if (auto error = SystemDirectory(above.string()).sync()) return error;
-        }
-        if (failure) break;
-    }
-    if (!failure) return std::nullopt;
-    return Error{fmt::format("cannot create {}: {}", path, failure.message())};
-}
-
 }  // namespace wavetank

@@ -28,7 +28,4 @@ class SystemDirectory : public FileDirectory {
     const Access access_;
 };
 
-// Creates a folder and those above it that are missing, so that they survive a power cut.
-std::optional<Error> create_durable_folders(const std::string& path);
-
 }  // namespace wavetank

@@ -1,5 +1,4 @@
 // Which folders are synced when new ones are made.
-#include "core/storage/files/system_directory.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/process/durable_file.h"
 #include "core/storage/test/test_directory.h"
 
 namespace {

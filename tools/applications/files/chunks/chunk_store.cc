@@ -1,39 +1,17 @@
 // Writes a file, syncs it, renames it, and syncs the folder.
 #include "tools/applications/files/chunks/chunk_store.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 
 #include "core/base/format_version.h"
+#include "core/process/durable_file.h"
 #include "tools/applications/files/chunks/chunk.h"
 
 namespace wavetank {
-namespace {
-
-bool write_all(int file, std::string_view bytes) {
-    while (!bytes.empty()) {
-        const ssize_t count = ::write(file, bytes.data(), bytes.size());
-        if (count < 0 && errno != EINTR) return false;
-        if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
-    }
-    return true;
-}
-
-// Makes new names in the folder durable.
-bool sync_folder(const std::string& folder) {
-    const int handle = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    const bool synced = handle >= 0 && ::fsync(handle) == 0;
-    if (handle >= 0) ::close(handle);
-    return synced;
-}
-
-}  // namespace
 
 std::optional<Error> check_version_of_chunks(const std::string& folder) {
     const std::string path = folder + ".version";
@@ -45,7 +23,7 @@ std::optional<Error> check_version_of_chunks(const std::string& folder) {
 
 ChunkStore::ChunkStore(std::string folder) : folder_(std::move(folder)) {
     // If only the process had crashed, the last name might not be durable yet.
-    sync_folder(folder_);
+    sync_path(folder_);
     std::error_code failure;
     for (const auto& file : std::filesystem::directory_iterator(folder_, failure)) {
         if (!is_chunk_name(file.path().filename().string())) ::unlink(file.path().c_str());
@@ -61,15 +39,9 @@ std::optional<Error> ChunkStore::put(const std::string& chunk, std::string_view 
     std::error_code ignored;              // then the file cannot be created
     std::filesystem::create_directories(folder_, ignored);
     const std::string draft = fmt::format("{}.{}", path(chunk), ++drafts_);
-    const int file = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-    bool done = file >= 0 && write_all(file, bytes) && ::fsync(file) == 0;
-    done = done && ::rename(draft.c_str(), path(chunk).c_str()) == 0 && sync_folder(folder_);
-    const int why = errno;
-    if (file >= 0) ::close(file);
-    if (done) return std::nullopt;
-    ::unlink(draft.c_str());
-    remove(chunk);
-    return Error{fmt::format("cannot write {}: {}", path(chunk), std::strerror(why))};
+    std::optional<Error> error = replace_durably({.path = path(chunk), .draft = draft}, bytes);
+    if (error) remove(chunk);  // it may have its name, which is not durable
+    return error;
 }
 
 std::optional<std::string> ChunkStore::get(const std::string& chunk) const {

@@ -1,0 +1,78 @@
+// The errors name the file that the caller knows, not its draft.
+#include "core/process/durable_file.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <filesystem>
+
+#include "core/process/descriptor.h"
+
+namespace wavetank {
+namespace {
+
+Error cannot_write(const std::string& path) {
+    return Error{fmt::format("cannot write {}: {}", path, std::strerror(errno))};
+}
+
+bool write_all(int file, std::string_view bytes) {
+    while (!bytes.empty()) {
+        const ssize_t count = ::write(file, bytes.data(), bytes.size());
+        if (count < 0 && errno != EINTR) return false;
+        if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
+    }
+    return true;
+}
+
+// `written` is the open draft.
+std::optional<Error> sync_and_rename(const OwnedDescriptor& written, const Draft& file) {
+    if (written.number() < 0 || ::fsync(written.number()) != 0 ||
+        std::rename(file.draft.c_str(), file.path.c_str()) != 0) {
+        return cannot_write(file.path);
+    }
+    const std::string folder = std::filesystem::path(file.path).parent_path();
+    return sync_path(folder.empty() ? "." : folder);
+}
+
+}  // namespace
+
+std::optional<Error> sync_path(const std::string& path) {
+    const OwnedDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (file.number() >= 0 && ::fsync(file.number()) == 0) return std::nullopt;
+    return Error{fmt::format("cannot sync {}: {}", path, std::strerror(errno))};
+}
+
+// The name of a folder is durable only after a sync of the folder above it.
+std::optional<Error> create_durable_folders(const std::string& path) {
+    std::error_code failure;
+    std::filesystem::path folder;
+    for (const std::filesystem::path& name : std::filesystem::absolute(path, failure)) {
+        const std::filesystem::path above = folder;
+        folder /= name;
+        if (std::filesystem::create_directory(folder, failure)) {
+            if (auto error = sync_path(above)) return error;
+        }
+        if (failure) break;
+    }
+    if (!failure) return std::nullopt;
+    return Error{fmt::format("cannot create {}: {}", path, failure.message())};
+}
+
+std::optional<Error> publish_draft(const Draft& file) {
+    return sync_and_rename(OwnedDescriptor(::open(file.draft.c_str(), O_RDONLY | O_CLOEXEC)), file);
+}
+
+std::optional<Error> replace_durably(const Draft& file, std::string_view content) {
+    const OwnedDescriptor draft(
+        ::open(file.draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+    const bool is_written = draft.number() >= 0 && write_all(draft.number(), content);
+    std::optional<Error> error =
+        is_written ? sync_and_rename(draft, file) : cannot_write(file.path);
+    if (error) ::unlink(file.draft.c_str());
+    return error;
+}
+
+}  // namespace wavetank
