@@ -1,9 +1,9 @@
 # Measures the throughput of clusters: plans, measured systems, results.
 add_subdirectory(load)
 wavetank_layer(NAME tools/throughput
-    SOURCES bench_hosts.cc calibration.cc database.cc delayed_links.cc machine.cc plan.cc prediction.cc
-            result_file.cc runner.cc sitting.cc wavetank_system.cc
-    DEPS core/base core/config core/tcp core/text core/tls reports reports/throughput scenarios/run sim/setup
-         tools/cluster tools/relay tools/throughput/load
+    SOURCES bench_hosts.cc calibration.cc delayed_links.cc machine.cc plan.cc prediction.cc result_file.cc
+            runner.cc sitting.cc wavetank_system.cc
+    DEPS core/base core/config core/storage core/tcp core/text core/tls reports reports/throughput
+         scenarios/run sim/setup tools/cluster tools/relay tools/throughput/load
     LIBS fmt::fmt SQLite::SQLite3
     PROTOS bench.proto)

@@ -63,9 +63,9 @@ std::string sample_columns(const Form& form) {
 // Binds values to the parameters of a statement, in order.
 class Binder {
  public:
-    explicit Binder(Statement& statement) : statement_(statement) {}
+    explicit Binder(SqliteStatement& statement) : statement_(statement) {}
     Binder& operator<<(const std::string& text) {
-        statement_.bind(place_++, text);
+        statement_.bind_text(place_++, text);
         return *this;
     }
     Binder& operator<<(uint64_t number) {
@@ -79,40 +79,59 @@ class Binder {
     template <class Value>
     Binder& operator<<(const std::optional<Value>& value) {
         if (value) return *this << *value;
-        statement_.bind_nothing(place_++);
+        statement_.bind_null(place_++);
         return *this;
     }
 
  private:
-    Statement& statement_;
-    int place_ = 0;
+    SqliteStatement& statement_;
+    int place_ = 1;
 };
 
-std::optional<Error> finish(Statement& statement) {
-    const Result<bool> done = statement.step();
-    statement.reset();
-    if (!done.ok()) return Error{"cannot write results: " + done.error().message};
-    return std::nullopt;
-}
+// The values of a row. Their types are checked, because a file may come from another source.
+class Row {
+ public:
+    explicit Row(const SqliteStatement& statement) : statement_(statement) {}
+    std::string text(int column) const { return std::string(statement_.bytes(column)); }
+    uint64_t number(int column) {
+        if (statement_.type(column) == SQLITE_INTEGER && statement_.integer(column) >= 0) {
+            return static_cast<uint64_t>(statement_.integer(column));
+        }
+        if (!mistake_) {
+            mistake_ = Error{fmt::format("column {} holds '{}', which is no number from 0 on",
+                                         statement_.name(column), text(column))};
+        }
+        return 0;
+    }
+    std::optional<uint64_t> optional_number(int column) {
+        if (statement_.type(column) == SQLITE_NULL) return std::nullopt;
+        return number(column);
+    }
+    const std::optional<Error>& mistake() const { return mistake_; }  // the first one
+
+ private:
+    const SqliteStatement& statement_;
+    std::optional<Error> mistake_;
+};
 
 // Prepares `sql`, and runs it once for each of `values`. `bind` sets the parameters.
 template <class Values, class Bind>
-std::optional<Error> insert_all(Database& database, const std::string& sql, const Values& values,
-                                const Bind& bind) {
-    Result<Statement> statement = database.prepare(sql);
+std::optional<Error> insert_all(SqliteDatabase& database, const std::string& sql,
+                                const Values& values, const Bind& bind) {
+    Result<SqliteStatement> statement = database.prepare(sql);
     if (!statement.ok()) return statement.error();
     for (const auto& value : values) {
         bind(Binder(statement.value()), value);
-        if (auto error = finish(statement.value())) return error;
+        if (!statement.value().run()) return database.error("write to");
     }
     return std::nullopt;
 }
 
-std::optional<Error> write_head(Database& database, const ThroughputSession& session) {
+std::optional<Error> write_head(SqliteDatabase& database, const ThroughputSession& session) {
     const std::string head =
         fmt::format("PRAGMA application_id = {}; PRAGMA user_version = {}; BEGIN; {}",
                     kApplicationId, kForm, kSchema);
-    if (auto error = database.run(head)) return error;
+    if (auto error = database.execute(head)) return error;
     auto error =
         insert_all(database, "INSERT INTO session VALUES (?)", std::vector{session.started},
                    [](Binder binder, const std::string& started) { binder << started; });
@@ -132,19 +151,18 @@ std::optional<Error> write_head(Database& database, const ThroughputSession& ses
                            binder << each.against << uint64_t{each.concurrency} << each.percent_min;
                        });
     if (error) return error;
-    return database.run("COMMIT");
+    return database.execute("COMMIT");
 }
 
 // Runs `sql`, and passes every row to `take`.
 template <class Take>
-std::optional<Error> read_all(Database& database, const std::string& sql, const Take& take) {
-    Result<Statement> statement = database.prepare(sql);
+std::optional<Error> read_all(SqliteDatabase& database, const std::string& sql, const Take& take) {
+    Result<SqliteStatement> statement = database.prepare(sql);
     if (!statement.ok()) return statement.error();
-    for (;;) {
-        const Result<bool> row = statement.value().step();
-        if (!row.ok()) return row.error();
-        if (!row.value()) return statement.value().mistake();
-        take(statement.value());
+    for (Row row(statement.value());; take(row)) {
+        const SqliteStatement::Step step = statement.value().step();
+        if (step == SqliteStatement::Step::Failed) return database.error("read");
+        if (step == SqliteStatement::Step::Done) return row.mistake();
     }
 }
 
@@ -152,7 +170,7 @@ Duration span_of(uint64_t nanos) {
     return nanoseconds(static_cast<int64_t>(nanos));
 }
 
-ThroughputSample read_sample(Statement& row) {
+ThroughputSample read_sample(Row& row) {
     ThroughputSample sample{.system = row.text(1)};
     sample.cell = {.table = row.text(0),
                    .servers = static_cast<uint32_t>(row.number(2)),
@@ -181,21 +199,20 @@ ThroughputSample read_sample(Statement& row) {
     return sample;
 }
 
-std::optional<Error> read_session(Database& database, const Form& form,
+std::optional<Error> read_session(SqliteDatabase& database, const Form& form,
                                   ThroughputSession* session) {
     auto error = read_all(database, "SELECT started FROM session",
-                          [&](Statement& row) { session->started = row.text(0); });
+                          [&](Row& row) { session->started = row.text(0); });
     if (error) return error;
-    error = read_all(
-        database, "SELECT name, text FROM condition ORDER BY place",
-        [&](Statement& row) { session->conditions.emplace_back(row.text(0), row.text(1)); });
+    error = read_all(database, "SELECT name, text FROM condition ORDER BY place",
+                     [&](Row& row) { session->conditions.emplace_back(row.text(0), row.text(1)); });
     if (error) return error;
     error =
         read_all(database,
                  fmt::format("SELECT table_title, system, payload_bytes, figure, {} FROM reference "
                              "ORDER BY rowid",
                              form.messages),
-                 [&](Statement& row) {
+                 [&](Row& row) {
                      session->references.push_back({.table = row.text(0),
                                                     .system = row.text(1),
                                                     .payload_bytes = row.number(2),
@@ -205,7 +222,7 @@ std::optional<Error> read_session(Database& database, const Form& form,
     if (error) return error;
     error =
         read_all(database, "SELECT against, concurrency, percent_min FROM bar ORDER BY rowid",
-                 [&](Statement& row) {
+                 [&](Row& row) {
                      session->bars.push_back({.against = row.text(0),
                                               .concurrency = static_cast<uint32_t>(row.number(1)),
                                               .percent_min = row.number(2)});
@@ -213,18 +230,17 @@ std::optional<Error> read_session(Database& database, const Form& form,
     if (error) return error;
     return read_all(database,
                     fmt::format("SELECT {} FROM sample ORDER BY place", sample_columns(form)),
-                    [&](Statement& row) { session->samples.push_back(read_sample(row)); });
+                    [&](Row& row) { session->samples.push_back(read_sample(row)); });
 }
 
 // Returns an error if the file is not a result file of a known format version.
-Result<Form> read_form(Database& database) {
+Result<Form> read_form(SqliteDatabase& database) {
     uint64_t application = 0, form = 0;
-    auto error = read_all(database, "PRAGMA application_id",
-                          [&](Statement& row) { application = row.number(0); });
+    auto error =
+        read_all(database, "PRAGMA application_id", [&](Row& row) { application = row.number(0); });
     if (error) return *error;
     if (application != kApplicationId) return Error{"it is not a file of 'wavetank bench'"};
-    error =
-        read_all(database, "PRAGMA user_version", [&](Statement& row) { form = row.number(0); });
+    error = read_all(database, "PRAGMA user_version", [&](Row& row) { form = row.number(0); });
     if (error) return *error;
     for (const Form& known : kForms) {
         if (known.number == form) return known;
@@ -245,10 +261,11 @@ Result<ResultFile> ResultFile::create(const std::string& path, const ThroughputS
     if (std::filesystem::exists(path)) {
         return Error{fmt::format("'{}' exists already; give the results another name", path)};
     }
-    Result<Database> database = Database::open(path, Database::Mode::Create);
+    Result<SqliteDatabase> database =
+        SqliteDatabase::open({path, ""}, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
     if (!database.ok()) return database.error();
     if (auto error = write_head(database.value(), session)) return *error;
-    Result<Statement> insert = database.value().prepare(
+    Result<SqliteStatement> insert = database.value().prepare(
         fmt::format("INSERT INTO sample({}) VALUES "
                     "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                     sample_columns({.number = kForm})));
@@ -269,12 +286,13 @@ std::optional<Error> ResultFile::add(const ThroughputSample& sample) {
                     << sample.syncs << sample.commits << sample.server_cpu << sample.client_cpu
                     << sample.memory_peak_bytes << sample.others_percent << sample.problem
                     << sample.steal_percent << cell.messages;
-    return finish(insert_);
+    if (insert_.run()) return std::nullopt;
+    return database_.error("write to");
 }
 
 Result<ThroughputSession> read_result_file(const std::string& path) {
     if (!std::filesystem::exists(path)) return Error{fmt::format("there is no file '{}'", path)};
-    Result<Database> database = Database::open(path, Database::Mode::Read);
+    Result<SqliteDatabase> database = SqliteDatabase::open({path, ""}, SQLITE_OPEN_READONLY);
     if (!database.ok()) return database.error();
     ThroughputSession session;
     const Result<Form> form = read_form(database.value());

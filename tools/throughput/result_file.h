@@ -13,8 +13,8 @@
 #include <string>
 
 #include "core/base/result.h"
+#include "core/storage/sqlite/sqlite.h"
 #include "reports/throughput/throughput.h"
-#include "tools/throughput/database.h"
 
 namespace wavetank::bench {
 
@@ -27,11 +27,11 @@ class ResultFile {
     std::optional<Error> add(const ThroughputSample& sample);
 
  private:
-    ResultFile(Database database, Statement insert)
+    ResultFile(SqliteDatabase database, SqliteStatement insert)
         : database_(std::move(database)), insert_(std::move(insert)) {}
 
-    Database database_;
-    Statement insert_;
+    SqliteDatabase database_;
+    SqliteStatement insert_;
 };
 
 // Returns an error if this is not a result file, or if it is damaged or has a newer format version.

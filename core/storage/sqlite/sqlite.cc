@@ -47,6 +47,18 @@ SqliteStatement& SqliteStatement::bind(int parameter, std::string_view bytes) {
     return *this;
 }
 
+SqliteStatement& SqliteStatement::bind_text(int parameter, std::string_view text) {
+    const char* data = text.data() == nullptr ? "" : text.data();
+    CHECK(sqlite3_bind_text64(statement_.get(), parameter, data, text.size(), SQLITE_TRANSIENT,
+                              SQLITE_UTF8) == SQLITE_OK);
+    return *this;
+}
+
+SqliteStatement& SqliteStatement::bind_null(int parameter) {
+    CHECK(sqlite3_bind_null(statement_.get(), parameter) == SQLITE_OK);
+    return *this;
+}
+
 SqliteStatement::Step SqliteStatement::step() {
     const int code = sqlite3_step(statement_.get());
     if (code == SQLITE_ROW) return Step::Row;

@@ -25,6 +25,9 @@ class SqliteStatement {
     // statement is done.
     SqliteStatement& bind(int parameter, int64_t value);
     SqliteStatement& bind(int parameter, std::string_view bytes);
+    // Text is copied.
+    SqliteStatement& bind_text(int parameter, std::string_view text);
+    SqliteStatement& bind_null(int parameter);
 
     enum class Step { Row, Done, Failed };
     // Goes to the next row. If the result is not Row, the statement is reset to its beginning.
@@ -39,6 +42,9 @@ class SqliteStatement {
     // The bytes remain valid until the next step or reset.
     int64_t integer(int column) const;
     std::string_view bytes(int column) const;
+    // SQLITE_INTEGER, SQLITE_NULL and so on. Ask before the value is read, which may convert it.
+    int type(int column) const { return sqlite3_column_type(statement_.get(), column); }
+    const char* name(int column) const { return sqlite3_column_name(statement_.get(), column); }
 
  private:
     friend class SqliteDatabase;

@@ -7,8 +7,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "tools/throughput/database.h"
-
 namespace wavetank::bench {
 namespace {
 
@@ -82,11 +80,12 @@ TEST_F(ResultFileTest, ReadsWhatWasWritten) {
 TEST_F(ResultFileTest, ReadsFilesFromBeforeTheStealTimeWasRecorded) {
     ThroughputSession session = session_with_samples();
     ASSERT_TRUE(ResultFile::create(path("r.sqlite"), session).ok());
-    EXPECT_FALSE(Database::open(path("r.sqlite"), Database::Mode::Create)
-                     .value()
-                     .run("ALTER TABLE sample DROP COLUMN messages; "
-                          "ALTER TABLE reference DROP COLUMN messages; "
-                          "ALTER TABLE sample DROP COLUMN steal_percent; PRAGMA user_version = 3"));
+    EXPECT_FALSE(
+        SqliteDatabase::open({path("r.sqlite"), ""}, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)
+            .value()
+            .execute("ALTER TABLE sample DROP COLUMN messages; "
+                     "ALTER TABLE reference DROP COLUMN messages; "
+                     "ALTER TABLE sample DROP COLUMN steal_percent; PRAGMA user_version = 3"));
     session.samples.back().steal_percent.reset();
     const Result<ThroughputSession> read = read_result_file(path("r.sqlite"));
     ASSERT_TRUE(read.ok()) << read.error().message;
@@ -96,10 +95,11 @@ TEST_F(ResultFileTest, ReadsFilesFromBeforeTheStealTimeWasRecorded) {
 TEST_F(ResultFileTest, ReadsAllOfAFileOfTheFirstRelease) {
     std::filesystem::copy_file(WAVETANK_SOURCE_DIR "/bench/test/releases/82b04be/bench.sqlite",
                                path("r.sqlite"));
-    EXPECT_FALSE(Database::open(path("r.sqlite"), Database::Mode::Create)
-                     .value()
-                     .run("INSERT INTO reference VALUES ('t', 's', 50, 4, '7.6'); "
-                          "INSERT INTO bar VALUES ('etcd', 2, 250)"));
+    EXPECT_FALSE(
+        SqliteDatabase::open({path("r.sqlite"), ""}, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)
+            .value()
+            .execute("INSERT INTO reference VALUES ('t', 's', 50, 4, '7.6'); "
+                     "INSERT INTO bar VALUES ('etcd', 2, 250)"));
     const Result<ThroughputSession> read = read_result_file(path("r.sqlite"));
     ASSERT_TRUE(read.ok()) << read.error().message;
     const ThroughputSession& session = read.value();
@@ -142,9 +142,10 @@ TEST_F(ResultFileTest, RefusesWhatIsNoResultFile) {
     std::ofstream(path("text")) << "this is not a database, however long it may be";
     EXPECT_THAT(error_of(read_result_file(path("text"))), HasSubstr("file is not a database"));
     {
-        Result<Database> other = Database::open(path("other"), Database::Mode::Create);
+        Result<SqliteDatabase> other =
+            SqliteDatabase::open({path("other"), ""}, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
         ASSERT_TRUE(other.ok());
-        EXPECT_FALSE(other.value().run("CREATE TABLE t(a)"));
+        EXPECT_FALSE(other.value().execute("CREATE TABLE t(a)"));
     }
     EXPECT_THAT(error_of(read_result_file(path("other"))),
                 HasSubstr("it is not a file of 'wavetank bench'"));
@@ -153,9 +154,10 @@ TEST_F(ResultFileTest, RefusesWhatIsNoResultFile) {
 TEST_F(ResultFileTest, RefusesANewerFormAndWrongNumbers) {
     ASSERT_TRUE(ResultFile::create(path("r.sqlite"), session_with_samples()).ok());
     const auto alter = [&](const std::string& sql) {
-        Result<Database> database = Database::open(path("r.sqlite"), Database::Mode::Create);
+        Result<SqliteDatabase> database = SqliteDatabase::open(
+            {path("r.sqlite"), ""}, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
         ASSERT_TRUE(database.ok());
-        EXPECT_FALSE(database.value().run(sql));
+        EXPECT_FALSE(database.value().execute(sql));
     };
     alter("UPDATE sample SET elapsed_ns = -5");
     EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))),
