@@ -8,7 +8,6 @@
 #include <tuple>
 
 #include "core/base/text.h"
-#include "reports/reproduction.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -35,7 +34,7 @@ std::string cause_key(const RunRecord& record) {
     const Finding* finding = main_finding(record);
     if (finding == nullptr) return "";
     const std::string key = finding->oracle + "@" + finding->site;
-    return finding->oracle == kTimelineOracle ? key + "@" + record.scenario : key;
+    return finding->oracle == kTimelineRule ? key + "@" + record.scenario : key;
 }
 
 std::string first_line_of(std::string_view message) {

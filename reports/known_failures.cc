@@ -9,7 +9,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/reproduction.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {

@@ -9,6 +9,8 @@
 #include "core/base/text.h"
 #include "reports/recorded_session.h"
 #include "reports/stored/failure_folder.h"
+#include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -18,7 +20,7 @@ constexpr int64_t kMoreTime = 10;  // times as much, for a run that was too slow
 
 bool hung(const RunRecord& record) {
     return std::any_of(record.findings.begin(), record.findings.end(),
-                       [](const Finding& finding) { return finding.oracle == kHangOracle; });
+                       [](const Finding& finding) { return finding.oracle == kHangRule; });
 }
 
 // The first finding that names an event; null if there is none.
@@ -101,38 +103,13 @@ std::string replay_command_line(const Session& session, const RunEntry& entry) {
     return command_line("replay", session, entry);
 }
 
-const Finding* death_in(const RunRecord& record) {
-    for (const Finding& finding : record.findings) {
-        if (finding.oracle == kCrashOracle || finding.oracle == kHangOracle) return &finding;
-    }
-    return nullptr;
-}
-
-bool died(const RunRecord& record) {
-    return death_in(record) != nullptr;
-}
-
-const Finding* limit_in(const RunRecord& record) {
-    for (const Finding& finding : record.findings) {
-        if (finding.oracle != kLimitOracle) continue;
-        for (const char* site : {kTimeoutSite, kMemorySite, kStoppedSite}) {
-            if (finding.site == site) return &finding;
-        }
-    }
-    return nullptr;
-}
-
-bool has_digest(const RunRecord& record) {
-    return !died(record) && limit_in(record) == nullptr;
-}
-
 std::string reproduction_command(const Session& session, const RunEntry& entry) {
     if (is_recorded(entry)) return replay_command_line(session, entry);
     std::string out = fmt::format("{} run {} --seed {}", shell_quoted(session.program),
                                   selection_of(session, entry), entry.record.seed);
     if (session.check_determinism) out += " --check-determinism";
     const Finding* limit = limit_in(entry.record);
-    if (limit != nullptr && limit->site == kTimeoutSite) {
+    if (limit != nullptr && end_of(*limit) == RunEnd::Timeout) {
         return out + timeout_option(session.timeout * kMoreTime);
     }
     return out + (hung(entry.record) ? timeout_option(session.timeout) : longer_timeout(session));

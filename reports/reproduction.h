@@ -31,27 +31,4 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
 // Text for the file next to the record: the same commands, and one that compares the digest.
 std::string reproduction_guide(const Session& session, const RunEntry& entry);
 
-// True if the process died or hung. Then there is no digest, and a replay would die or hang, too.
-bool died(const RunRecord& record);
-// The finding that says so; null if there is none.
-const Finding* death_in(const RunRecord& record);
-
-// The finding of a run that a limit of the tool or of the machine has ended; null if there is none.
-const Finding* limit_in(const RunRecord& record);
-// False if the run did not come to its end in one of these ways.
-bool has_digest(const RunRecord& record);
-
-// The oracle name and the sites of such limits.
-inline constexpr const char* kLimitOracle = "judgement";
-inline constexpr const char* kTimeoutSite = "timeout";
-inline constexpr const char* kMemorySite = "memory";
-inline constexpr const char* kStoppedSite = "stopped";  // from outside, or it could not start
-// The oracle name in the finding for a step of a scenario that failed.
-inline constexpr const char* kTimelineOracle = "timeline";
-// The oracle names in the findings for a worker process that died or hung.
-inline constexpr const char* kCrashOracle = "crash";
-inline constexpr const char* kHangOracle = "hang";
-// The oracle name in the finding for two runs that should be equal but are not.
-inline constexpr const char* kDeterminismOracle = "determinism";
-
 }  // namespace wavetank

@@ -16,6 +16,7 @@
 #include "reports/reproduction.h"
 #include "reports/steps.h"
 #include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -227,7 +228,7 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
                              StepsRoom steps) {
     const RunEntry& run = *cause.runs[0];
     const std::string own = failed_story(run.record);
-    const std::string rule = is_recorded(run) && cause.oracle == kDeterminismOracle
+    const std::string rule = is_recorded(run) && cause.oracle == kDeterminismRule
                                  ? "The same inputs must give the same run."
                                  : words_of_rule(cause.oracle, cause.verdict);
     std::string out = paragraph(own.empty() ? rule : own);

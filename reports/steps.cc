@@ -9,7 +9,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/reproduction.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -103,7 +103,7 @@ std::vector<std::size_t> rows_by_importance(const std::vector<StepRecord>& steps
 
 const FailedTimeline* failed_timeline(const RunRecord& record) {
     const Finding* finding = main_finding(record);
-    const bool is_of_step = finding != nullptr && finding->oracle == kTimelineOracle;
+    const bool is_of_step = finding != nullptr && finding->oracle == kTimelineRule;
     return is_of_step && record.timeline ? &*record.timeline : nullptr;
 }
 

@@ -11,6 +11,7 @@
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {

@@ -11,6 +11,7 @@
 #include "reports/reproduction.h"
 #include "reports/stored/record_format.h"
 #include "reports/summary.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 

@@ -84,7 +84,7 @@ void fill(format::Finding& out, const Finding& finding) {
     out.set_oracle(printable(finding.oracle));
     out.set_verdict(name_of(finding.verdict));
     if (finding.verdict == Verdict::Fail)
-        out.set_kind(std::string(name_of(kind_of(finding.oracle))));
+        out.set_kind(std::string(stored_name_of(kind_of(finding.oracle))));
     out.set_message(printable(finding.message));
     out.set_at_nanos(finding.at.nanos);
     out.set_event(json_number(finding.event));

@@ -42,7 +42,7 @@ Session failing_session() {
         if (seed == 90 || seed == 91) {
             entry.record.verdict = Verdict::Fail;
             entry.record.events = 0;
-            entry.record.findings = {{.oracle = kCrashOracle,
+            entry.record.findings = {{.oracle = std::string(kCrashRule),
                                       .message = seed == 90 ? "CHECK failed: a" : "CHECK failed: b",
                                       .site = seed == 90 ? "a" : "b"}};
         }
@@ -111,7 +111,7 @@ TEST(KnownFailure, CoversOnlyItsRuleAndTheFirstLine) {
 TEST(KnownFailure, MakesNoFailureOfALimit) {
     RunRecord record{.verdict = Verdict::Fail};
     record.findings = {finding("commit rule", Verdict::Pass, ""),
-                       finding(kLimitOracle, Verdict::Unknown, "")};
+                       finding(kJudgementRule, Verdict::Unknown, "")};
     record.findings[1].site = kMemorySite;
     accept_known_death(std::vector<KnownFailure>{{"commit rule"}}, &record);
     EXPECT_EQ(record.verdict, Verdict::Unknown);
@@ -183,8 +183,7 @@ TEST(Rules, EveryOracleHasOne) {
         EXPECT_NE(rule_of((*at)[1].str()), "") << (*at)[1];
     }
     EXPECT_GT(found, 30);
-    // Some oracles write their name where they report. `shrink` needs a rule as the story of a
-    // file.
+    // An id that is written where it is reported could be missing in the table.
     const std::regex literal(R"re(\b(?:report|unknown)\(\s*"([^"]+)")re");
     for (const auto& entry :
          std::filesystem::recursive_directory_iterator(WAVETANK_SOURCE_DIR "/sim")) {
@@ -194,10 +193,7 @@ TEST(Rules, EveryOracleHasOne) {
         if (!entry.is_regular_file() || folder == "test" || folder == "histories") continue;
         std::ifstream source(path);
         const std::string text{std::istreambuf_iterator<char>(source), {}};
-        for (std::sregex_iterator at(text.begin(), text.end(), literal), end; at != end;
-             ++at, ++found) {
-            EXPECT_NE(rule_of((*at)[1].str()), "") << (*at)[1] << " in " << path;
-        }
+        EXPECT_FALSE(std::regex_search(text, literal)) << path;
     }
     EXPECT_EQ(rule_of("no such oracle"), "");
 }

@@ -7,6 +7,7 @@
 
 #include "reports/reproduction.h"
 #include "reports/session.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 
@@ -47,7 +48,7 @@ inline Session example_session() {
         finding("election safety", Verdict::Fail,
                 "two leaders <1> & \"2\" in term 3 ]]>\n\x1b[31m and \xff bytes")};
     RunEntry death = run_entry("partition", 9, Verdict::Fail);
-    death.record.findings = {{.oracle = kHangOracle, .message = "no answer"}};
+    death.record.findings = {{.oracle = std::string(kHangRule), .message = "no answer"}};
     RunEntry unknown = run_entry("election", 2, Verdict::Unknown);
     unknown.record.findings = {finding("linearizability", Verdict::Unknown, "budget ran out")};
     RunEntry pass = run_entry("election", 10, Verdict::Pass);

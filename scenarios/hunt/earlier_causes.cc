@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "reports/causes.h"
-#include "reports/reproduction.h"
 #include "scenarios/run/failed_step.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -41,8 +41,8 @@ std::string EarlierCauses::stored_key(const RunRecord& failure) const {
     std::string key = cause_key(failure);
     if (stored.contains(key)) return key;
     // Those releases had one cause for all steps of a scenario.
-    std::string of_all_steps = kTimelineOracle + failure.scenario;
-    if (main_finding(failure)->oracle == kTimelineOracle && stored.contains(of_all_steps))
+    std::string of_all_steps = std::string(kTimelineRule) + failure.scenario;
+    if (main_finding(failure)->oracle == kTimelineRule && stored.contains(of_all_steps))
         return of_all_steps;
     const auto found = of_key.find(key);
     return found == of_key.end() ? key : found->second;
@@ -67,7 +67,7 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
             earlier.passing.insert(known.cause);
         }
         // The step of a small scenario has another place than in the original one.
-        if (finding->oracle == known.oracle && known.oracle != kTimelineOracle) {
+        if (finding->oracle == known.oracle && known.oracle != kTimelineRule) {
             earlier.of_key.emplace(cause_key(record), known.cause);
         }
     }

@@ -10,6 +10,7 @@
 #include "reports/reproduction.h"
 #include "scenarios/reduce/shrink.h"
 #include "scenarios/run/explain.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {

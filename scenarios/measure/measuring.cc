@@ -9,10 +9,11 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/reproduction.h"
 #include "scenarios/language/fields/measure_fields.h"
 #include "scenarios/language/warnings.h"
 #include "scenarios/run/selection.h"
+#include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -84,7 +85,7 @@ std::string problem_of(const RunRecord& record) {
 bool was_ended_by_oracle(const RunRecord& record) {
     const Finding* finding = main_finding(record);
     if (record.verdict != Verdict::Fail || finding == nullptr || died(record)) return false;
-    return finding->oracle != kTimelineOracle && finding->oracle != "progress";
+    return finding->oracle != kTimelineRule && finding->oracle != kProgressRule;
 }
 
 }  // namespace

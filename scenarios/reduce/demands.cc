@@ -8,6 +8,7 @@
 
 #include "reports/causes.h"
 #include "sim/fault/targets.h"
+#include "sim/record/oracles.h"
 #include "sim/run/client_limits.h"
 #include "sim/setup/start.h"
 
@@ -162,7 +163,7 @@ bool gives_as_much_time(const LivenessSetup& limits, const LivenessSetup& origin
 std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
                                                        const RunRecord& failure) {
     const Finding* finding = main_finding(failure);
-    const bool failed_liveness = finding != nullptr && finding->oracle == "liveness";
+    const bool failed_liveness = finding != nullptr && finding->oracle == kLivenessRule;
     const bool can_win = leaders_can_win(original);
     const bool majority_works = majority_works_at_questions(original);
     const std::vector<Expect> questions = questions_of(original);

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "reports/causes.h"
-#include "reports/reproduction.h"
 #include "scenarios/run/failed_step.h"
 #include "sim/fault/targets.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -49,7 +49,7 @@ bool SameFailure::matches(const Setup& setup, const RunRecord& record) const {
 
 std::string SameFailure::key_of(const Setup& setup, const RunRecord& record) const {
     const Finding* finding = main_finding(record);
-    if (finding == nullptr || finding->oracle != kTimelineOracle) return cause_key(record);
+    if (finding == nullptr || finding->oracle != kTimelineRule) return cause_key(record);
     const std::string message =
         record.timeline ? record.timeline->signature : message_without_label(setup, *finding);
     return is_exact_ ? message : with_rough_numbers(message);

@@ -9,11 +9,11 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/facts.h"
-#include "reports/reproduction.h"
 #include "reports/steps.h"
 #include "scenarios/language/fields/timeline.h"
 #include "scenarios/run/failed_step.h"
 #include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -53,7 +53,7 @@ void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup
         if (!step.action) continue;
         if (auto* restart = std::get_if<Restart>(&*step.action))
             restart->target.may_be_nobody = true;
-        if (finding.oracle == kTimelineOracle) continue;
+        if (finding.oracle == kTimelineRule) continue;
         if (auto* swap = std::get_if<SwapDisk>(&*step.action)) swap->target.may_be_nobody = true;
         if (auto* change = std::get_if<ChangeMembership>(&*step.action))
             change->may_be_nobody = true;
@@ -84,7 +84,7 @@ Setup with_numbered_steps(Setup setup) {
 // Lines change when a scenario is printed, so a known failure that names one gets a label.
 void label_known_steps(Setup* setup) {
     for (KnownFailure& known : setup->known_failures) {
-        if (known.rule != kTimelineOracle || !known.message.starts_with("line ")) continue;
+        if (known.rule != kTimelineRule || !known.message.starts_with("line ")) continue;
         const KnownFailure line{known.rule,
                                 known.message.substr(0, known.message.find_first_of(":,"))};
         for (Step& step : setup->timeline) {

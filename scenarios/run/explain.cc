@@ -11,11 +11,12 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "reports/reproduction.h"
 #include "reports/stored/record_format.h"
 #include "sim/explain/recording.h"
 #include "sim/explain/shown_steps.h"
 #include "sim/explain/story.h"
+#include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 #include "worker.pb.h"
 
 namespace wavetank {
@@ -53,7 +54,7 @@ void locate_death(const OneRun& run, Finding* death) {
         run.engine.run(run.setup, run.seed, RunOptions(), {.event = death->event, .describe = {}});
     death->at = before.record.ended;
     if (!before.next) return;
-    const bool hangs = death->oracle == kHangOracle;
+    const bool hangs = death->oracle == kHangRule;
     death->subject.add(before.next);
     death->facts.push_back(
         {.who = fmt::format("server {}", before.next.value()),
@@ -77,7 +78,7 @@ std::vector<ToldLine> last_lines(Runner& runner, const OneRun& run, const Findin
         if (lines.size() > kEachMax) lines.pop_front();
     };
     RunDisplay display{.told = keep};
-    if (death.oracle == kHangOracle) display.time = time_to_get_there * kTraceSlowdown + seconds(1);
+    if (death.oracle == kHangRule) display.time = time_to_get_there * kTraceSlowdown + seconds(1);
     // The first starts of the servers belong to no event.
     const uint64_t from = death.event == 0 ? 0 : death.event + 1;
     const RunOutcome again =
@@ -159,7 +160,7 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
     std::set<uint64_t> story;
     for (const Fact& fact : entry.record.story) story.insert(fact.event);
     // A step may fail before the first event.
-    if (finding != nullptr && finding->oracle == kTimelineOracle) story.insert(finding->event);
+    if (finding != nullptr && finding->oracle == kTimelineRule) story.insert(finding->event);
     Recorder recorder(end > kEventsKept ? end - kEventsKept : 1, std::move(story));
     Setup unjudged = run.setup;
     unjudged.oracles = false;

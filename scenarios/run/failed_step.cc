@@ -1,7 +1,7 @@
 // One label may be the beginning of another, so the longest one counts.
 #include "scenarios/run/failed_step.h"
 
-#include "reports/reproduction.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -9,7 +9,7 @@ namespace {
 // With the separator after it; empty if there is none.
 std::string label_in(const Setup& setup, const Finding& finding) {
     std::string longest;
-    if (finding.oracle != kTimelineOracle) return longest;
+    if (finding.oracle != kTimelineRule) return longest;
     for (const Step& step : setup.timeline) {
         const std::string label = step.label + ": ";
         if (label.size() > longest.size() && finding.message.starts_with(label)) longest = label;

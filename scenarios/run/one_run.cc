@@ -11,11 +11,12 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/narration.h"
-#include "reports/reproduction.h"
 #include "reports/stored/event_digests.h"
 #include "reports/stored/record_format.h"
 #include "reports/stored/trace_file.h"
 #include "sim/explain/story.h"
+#include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -75,10 +76,8 @@ void add_time_out(const Setup& setup, const RunRecord& partial, std::string_view
         "the real time was over while events still advanced: {} reached {} (event {}), and its "
         "duration is {}; give a larger --timeout",
         which, rounded(partial.ended - Instant()), partial.events, to_string(setup.duration));
-    record->findings.insert(record->findings.begin(), Finding{.oracle = kLimitOracle,
-                                                              .verdict = Verdict::Unknown,
-                                                              .message = std::move(message),
-                                                              .site = kTimeoutSite});
+    record->findings.insert(record->findings.begin(),
+                            limit_finding(RunEnd::Timeout, std::move(message)));
     record->verdict = Verdict::Unknown;
     record->digest = 0;
 }
@@ -92,7 +91,7 @@ std::string event_in_words(const OneRun& run, uint64_t event) {
 
 Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord& second,
                      std::optional<uint64_t> event) {
-    Finding finding{.oracle = kDeterminismOracle, .verdict = Verdict::Fail};
+    Finding finding{.oracle = std::string(kDeterminismRule), .verdict = Verdict::Fail};
     finding.message = fmt::format("two runs of seed {} differ: digests {} and {}, {} and {} events",
                                   run.seed, digest_text(first.digest), digest_text(second.digest),
                                   first.events, second.events);

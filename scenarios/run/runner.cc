@@ -11,11 +11,11 @@
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "reports/known_failures.h"
-#include "reports/reproduction.h"
 #include "reports/stored/record_format.h"
 #include "scenarios/run/contract_check.h"
 #include "scenarios/run/workers/process_traces.h"
 #include "sim/record/check_reasons.h"
+#include "sim/record/run_end.h"
 #include "worker.pb.h"
 
 namespace wavetank {

@@ -18,112 +18,36 @@ using Found = Teller::Found;
 constexpr std::size_t kFaultsMax = 3;
 constexpr std::size_t kStoryMin = 4;
 
-// What an oracle looks at.
-enum class About : uint8_t {
-    Entries,
-    Elections,
-    Disks,
-    Reads,
-    Members,
-    Snapshots,
-    Commands,
-    Progress,
-    Messages,
-    Timers,
-    Run,  // all servers, for example if a scenario expects too much
-};
-
 struct Chain {
-    About about;
+    RuleTopic about;
     std::vector<void (*)(Teller&)> parts;
     std::vector<FaultKind> faults;  // those that can explain it; crashes always can
     // What deposed the leader before is a part of it.
     bool explains_elections = false;
 };
-const Chain& chain_of(About about) {
+const Chain& chain_of(RuleTopic about) {
     using enum FaultKind;
     static const Chain kChains[] = {
-        {About::Entries, {tell_entry, tell_leader, tell_server}, {Network, Disk}},
-        {About::Elections, {tell_votes, tell_link, tell_server}, {Network, Disk}, true},
-        {About::Disks, {tell_writes, tell_entry_or_votes, tell_server}, {Disk}},
-        {About::Reads, {tell_read, tell_leader, tell_entry}, {Network, Clock, Stall, Disk}},
-        {About::Members, {tell_members, tell_leader}, {}},
-        {About::Snapshots,
+        {RuleTopic::Entries, {tell_entry, tell_leader, tell_server}, {Network, Disk}},
+        {RuleTopic::Elections, {tell_votes, tell_link, tell_server}, {Network, Disk}, true},
+        {RuleTopic::Disks, {tell_writes, tell_entry_or_votes, tell_server}, {Disk}},
+        {RuleTopic::Reads, {tell_read, tell_leader, tell_entry}, {Network, Clock, Stall, Disk}},
+        {RuleTopic::Members, {tell_members, tell_leader}, {}},
+        {RuleTopic::Snapshots,
          {tell_last_piece, tell_link, tell_snapshots, tell_server, tell_leader},
          {Disk}},
-        {About::Commands, {tell_commands, tell_server}, {Network}},
-        {About::Progress, {tell_waiting, tell_snapshots, tell_leader}, {Network, Disk, Stall}},
-        {About::Messages, {tell_link, tell_entry, tell_leader}, {Network}},
-        {About::Timers, {tell_votes, tell_server}, {Network, Clock, Stall, Disk}},
-        {About::Run, {tell_last_leaders}, {Network, Disk, Clock, Stall}, true},
+        {RuleTopic::Commands, {tell_commands, tell_server}, {Network}},
+        {RuleTopic::Progress, {tell_waiting, tell_snapshots, tell_leader}, {Network, Disk, Stall}},
+        {RuleTopic::Messages, {tell_link, tell_entry, tell_leader}, {Network}},
+        {RuleTopic::Timers, {tell_votes, tell_server}, {Network, Clock, Stall, Disk}},
+        {RuleTopic::Run, {tell_last_leaders}, {Network, Disk, Clock, Stall}, true},
     };
     return kChains[static_cast<std::size_t>(about)];
 }
 
-About about(std::string_view oracle) {
-    static constexpr std::pair<std::string_view, About> kOracles[] = {
-        {kAckTruth, About::Messages},
-        {kAcknowledgedWrites, About::Commands},
-        {kActiveConfiguration, About::Members},
-        {kAnswers, About::Messages},
-        {kApplying, About::Disks},
-        {kBounds, About::Messages},
-        {kBroadcasts, About::Messages},
-        {kClientRules, About::Commands},
-        {kDiskWork, About::Disks},
-        {kFlow, About::Messages},
-        {kLeaseUse, About::Reads},
-        {kLostVotes, About::Elections},
-        {kMembershipSteps, About::Members},
-        {kCandidacy, About::Elections},
-        {kCompaction, About::Snapshots},
-        {kElectionSafety, About::Elections},
-        {kElectionTimeout, About::Timers},
-        {kEntryTime, About::Timers},
-        {kEqualsPrefix, About::Snapshots},
-        {kExactlyOnce, About::Commands},
-        {kHeartbeats, About::Timers},
-        {kLaterTerm, About::Elections},
-        {kLeaderWork, About::Messages},
-        {kLeaseExclusivity, About::Reads},
-        {kLogSearch, About::Messages},
-        {kMessageTruth, About::Messages},
-        {kMonotonic, About::Disks},
-        {kOutcomeTruth, About::Commands},
-        {kPersistBeforeSend, About::Disks},
-        {kQuorumCheck, About::Timers},
-        {kReadIndex, About::Reads},
-        {kRecovery, About::Disks},
-        {kRefusals, About::Messages},
-        {kRefusedMessage, About::Messages},
-        {kRepetition, About::Messages},
-        {kReplies, About::Reads},
-        {kRequests, About::Commands},
-        {kRoleEdges, About::Elections},
-        {kSessionRules, About::Commands},
-        {kConfigurationSafety, About::Members},
-        {kStickiness, About::Elections},
-        {kTransfers, About::Snapshots},
-        {kSnapshotTruth, About::Snapshots},
-        {kVoteTruth, About::Elections},
-        {kWriteTruth, About::Disks},
-        {"crash", About::Messages},
-        {"equality", About::Run},
-        {"hang", About::Messages},
-        {"linearizability", About::Reads},
-        {"liveness", About::Progress},
-        {"progress", About::Run},
-        {"service", About::Progress},
-        {"timeline", About::Run},
-    };
-    const auto* found = std::find_if(std::begin(kOracles), std::end(kOracles),
-                                     [&](const auto& each) { return each.first == oracle; });
-    return found == std::end(kOracles) ? About::Entries : found->second;
-}
-
 // The same commands have given other states or replies.
 bool blames_application(std::string_view oracle) {
-    return oracle == "equality" || oracle == kStateMachineSafety || oracle == kEqualsPrefix ||
+    return oracle == kEqualityRule || oracle == kStateMachineSafety || oracle == kEqualsPrefix ||
            oracle == kReplies;
 }
 
@@ -309,14 +233,14 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
         tell_snapshots(teller);
         return teller.steps();
     }
-    const About topic = about(finding->oracle);
+    const RuleTopic topic = row_of_rule(finding->oracle).topic;
     const Chain& chain = chain_of(topic);
-    const bool dies = finding->oracle == "crash" || finding->oracle == "hang";
+    const bool dies = finding->oracle == kCrashRule || finding->oracle == kHangRule;
     dies ? tell_state(teller) : tell_cause(teller);
-    if (topic != About::Progress && topic != About::Run) tell_interruptions(teller);
+    if (topic != RuleTopic::Progress && topic != RuleTopic::Run) tell_interruptions(teller);
     const std::size_t steps_of_cause = teller.size();
     const bool old_messages = tell_old_messages(teller);
-    if (topic != About::Run) tell_open_requests(teller);
+    if (topic != RuleTopic::Run) tell_open_requests(teller);
     for (const auto part : chain.parts) part(teller);
     Suspects suspects{.kinds = chain.faults, .beginning = teller.beginning()};
     if (chain.explains_elections) {
@@ -331,8 +255,9 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     if (old_messages) {
         suspects.kinds.insert(suspects.kinds.end(), {FaultKind::Network, FaultKind::Stall});
     }
-    suspects.delays_count = old_messages || (topic != About::Messages && topic != About::Commands);
-    suspects.old_disks_count = topic == About::Elections || topic == About::Progress;
+    suspects.delays_count =
+        old_messages || (topic != RuleTopic::Messages && topic != RuleTopic::Commands);
+    suspects.old_disks_count = topic == RuleTopic::Elections || topic == RuleTopic::Progress;
     tell_faults(teller, suspects);
     // A short story also says how the cluster came into its state.
     for (const auto part : {tell_members, tell_leader}) {

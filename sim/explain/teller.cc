@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "sim/observe/findings.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 
@@ -22,8 +23,8 @@ Teller::Teller(const Course& course, const Finding* finding)
       end_(finding == nullptr || finding->event == 0 ? UINT64_MAX : finding->event),
       named_(subject_.servers.begin(), subject_.servers.end()),
       has_cause_(finding != nullptr && subject_.input != Subject::kLaterInput &&
-                 finding->oracle != "crash" && finding->oracle != "hang" &&
-                 finding->oracle != "timeline") {
+                 finding->oracle != kCrashRule && finding->oracle != kHangRule &&
+                 finding->oracle != kTimelineRule) {
     if (has_cause_) find_deciding();
 }
 

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "sim/record/oracles.h"
+
 namespace wavetank {
 
 struct KnownFailure {
@@ -22,7 +24,7 @@ struct KnownFailure {
         if (oracle != rule) return false;
         if (message.empty()) return true;
         std::size_t end = text.find('\n');
-        if (rule == "crash" && end != std::string_view::npos) end = text.find('\n', end + 1);
+        if (rule == kCrashRule && end != std::string_view::npos) end = text.find('\n', end + 1);
         text = text.substr(0, end);
         const auto is_digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9'; };
         const auto cuts_number = [&](std::size_t at) {
@@ -30,7 +32,7 @@ struct KnownFailure {
         };
         const bool is_line = message.starts_with("line ");
         const auto is_reference = [&](std::size_t at) {
-            return rule == "timeline" && at > 0 &&
+            return rule == kTimelineRule && at > 0 &&
                    (is_line || text.substr(0, at).ends_with("step \""));
         };
         for (std::size_t at = text.find(message); at != std::string_view::npos;

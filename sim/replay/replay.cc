@@ -16,7 +16,6 @@ namespace {
 constexpr std::string_view kCheckOfTurns = "each turn is as recorded";
 constexpr std::string_view kCheckWithoutCauses = "one leader in a term, and equal states";
 constexpr const char* kIncomplete = "the recordings are not complete";
-constexpr const char* kNoJudgement = "judgement";
 
 }  // namespace
 
@@ -119,7 +118,7 @@ Finding Replay::Impl::finding_of(const TurnDifference& difference) const {
     message += other_build ? phrase(". Build {} has recorded it, and this is {}; use that one",
                                     printable(difference.file->build), setup_.build)
                            : ". Another program has recorded it, or this one is not deterministic";
-    return {.oracle = other_build ? kNoJudgement : "determinism",
+    return {.oracle = std::string(other_build ? kJudgementRule : kDeterminismRule),
             .verdict = other_build ? Verdict::Unknown : Verdict::Fail,
             .message = std::move(message),
             .at = stage_.record.ended,
@@ -129,7 +128,7 @@ Finding Replay::Impl::finding_of(const TurnDifference& difference) const {
 
 // The first gap is the cause of most others.
 Finding Replay::Impl::finding_of_gaps() const {
-    Finding finding{.oracle = kNoJudgement, .verdict = Verdict::Unknown};
+    Finding finding{.oracle = std::string(kJudgementRule), .verdict = Verdict::Unknown};
     const std::vector<std::string>& unusable = recordings_.unusable;
     finding.message =
         phrase("{}: {}", kIncomplete, unusable.empty() ? gaps_.front().words : unusable.front());
@@ -153,7 +152,7 @@ std::vector<Finding> Replay::Impl::all_findings() {
             "the clocks were further apart than --clock-error says, so the order of "
             "the replay may be the cause of this: " +
             finding.message;
-        finding.oracle = kNoJudgement;
+        finding.oracle = kJudgementRule;
         finding.verdict = Verdict::Unknown;
     }
     if (all.empty() && !(gaps_.empty() && recordings_.unusable.empty())) {

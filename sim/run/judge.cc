@@ -175,7 +175,7 @@ void Judge::judge_service() {
     const Fact fact{phrase("client {}", complaint->client),
                     phrase("asks for: {}", words_of_command(last->command.body)),
                     invoked_in_[complaint->client]};
-    findings_.report("service", complaint->words, {fact}, subject_of(complaint->client));
+    findings_.report(kServiceRule, complaint->words, {fact}, subject_of(complaint->client));
 }
 
 void Judge::on_invoke(const Operation& operation) {
@@ -229,7 +229,7 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
         if (digests.emplace(server.applied, server.machine_digest).first->second !=
             server.machine_digest) {
             findings_.report(
-                "equality",
+                kEqualityRule,
                 "server {} has applied the same entries as the others, but its state differs",
                 server.id);
         }
@@ -294,7 +294,7 @@ void Judge::report_history(const Operation& wrong, const std::string& evidence,
     Subject subject;
     subject.add(wrong.client);
     if (missed != nullptr) subject.add(CommandName{missed->session, missed->sequence});
-    findings_.report("linearizability", evidence + contract, {}, std::move(subject));
+    findings_.report(kLinearizabilityRule, evidence + contract, {}, std::move(subject));
     findings_.now(world_->counts().events, world_->now());
 }
 

@@ -115,7 +115,7 @@ class Simulation::Impl {
     bool decide_by_log();
     void judge_evidence();
     bool is_stuck() const {
-        return findings_.has_known("liveness") || findings_.has_known("progress");
+        return findings_.has_known(kLivenessRule) || findings_.has_known(kProgressRule);
     }
 
     const Setup setup_;
@@ -276,7 +276,7 @@ bool Simulation::Impl::real_servers_work() {
     const auto& problem = options_.real->problem();
     if (!problem) return true;
     if (problem->is_crash) {
-        findings_.report("crash", problem->words);
+        findings_.report(kCrashRule, problem->words);
         phase_ = Phase::Over;
     } else {
         cut_short(problem->words);
@@ -308,12 +308,12 @@ void Simulation::Impl::look_at_limits() {
     if (!alarm->is_storm || !server) return cut_short(alarm->words);
     findings_.now(events, world_.now());
     const char* deed = alarm->busiest ? "sends the most messages" : "is woken again and again";
-    findings_.report("progress", alarm->words, {fact(server, "{}", deed)});
+    findings_.report(kProgressRule, alarm->words, {fact(server, "{}", deed)});
     phase_ = Phase::Over;
 }
 
 void Simulation::Impl::cut_short(const std::string& why) {
-    findings_.unknown("judgement", why);
+    findings_.unknown(kJudgementRule, why);
     cut_short_ = true;
     phase_ = Phase::Over;
 }
@@ -327,7 +327,7 @@ void Simulation::Impl::update_health() {
 }
 
 void Simulation::Impl::give_up(const std::string& why) {
-    findings_.report("progress", why, questions_.who_waits());
+    findings_.report(kProgressRule, why, questions_.who_waits());
     phase_ = Phase::Over;
 }
 
@@ -335,7 +335,7 @@ void Simulation::Impl::give_up(const std::string& why) {
 void Simulation::Impl::end_of_duration() {
     duration_over_ = true;
     // Nothing else continues the timeline after a backup or a restore that has failed.
-    if (findings_.has_known("timeline")) timeline_.advance();
+    if (findings_.has_known(kTimelineRule)) timeline_.advance();
     if (timeline_.finished()) {
         heal();
     } else {
@@ -492,10 +492,10 @@ void Simulation::Impl::fail_liveness() {
                            faults_.replacing() ? "; the operator still replaces a server" : "");
     }
     const std::string excuse = options_.real != nullptr ? options_.real->excuse() : "";
-    if (!excuse.empty()) return findings_.unknown("liveness", what + "; " + excuse);
+    if (!excuse.empty()) return findings_.unknown(kLivenessRule, what + "; " + excuse);
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
-    findings_.report("liveness", what, questions_.who_waits(), std::move(subject));
+    findings_.report(kLivenessRule, what, questions_.who_waits(), std::move(subject));
 }
 
 FinalState Simulation::Impl::final_state() const {
@@ -532,14 +532,14 @@ void Simulation::Impl::judge_history(Checks& checks) {
     if (setup_.judged_by_log && options_.real != nullptr) {
         const std::string why_not = options_.real->judge_by_log(clients_.history(), findings_);
         checks.made_if(why_not.empty(), kCheckOfHistory, why_not);
-        if (!why_not.empty()) findings_.unknown("judgement", why_not);
+        if (!why_not.empty()) findings_.unknown(kJudgementRule, why_not);
     } else if (clients_.counts().ok == 0 && !setup_.judged_by_log) {
         checks.skipped(kCheckOfHistory, "no operation was answered");
     } else if (judge_.judge_history() || decide_by_log()) {
         checks.made(kCheckOfHistory);
     } else {
         checks.skipped(kCheckOfHistory, "the history is too long");
-        findings_.unknown("linearizability", "the history is too long to be decided");
+        findings_.unknown(kLinearizabilityRule, "the history is too long to be decided");
     }
 }
 
@@ -555,12 +555,12 @@ void Simulation::Impl::judge_evidence() {
         workload.clients + workload.readers > 0 || extra_clients_for(setup_.timeline) > 0;
     const uint64_t answered = tests_without_clients(setup_) ? clients_.counts().ok : answered_;
     if (has_clients && answered == 0) {
-        findings_.unknown("judgement",
+        findings_.unknown(kJudgementRule,
                           "no client operation was answered before the recovery, so nothing was "
                           "tested; if that is intended, say clients { count: 0 }, or clients { "
                           "may_be_unanswered: true } if there is a recovery");
     }
-    for (const std::string& fault : idle_faults_.required) findings_.unknown("judgement", fault);
+    for (const std::string& fault : idle_faults_.required) findings_.unknown(kJudgementRule, fault);
 }
 
 // What the scenario or the command asks for, but a run can pass without.
@@ -615,7 +615,7 @@ std::vector<Check> Simulation::Impl::judge() {
     Checks checks;
     if (!setup_.oracles) {
         if (over && findings_.empty()) {
-            findings_.unknown("judgement",
+            findings_.unknown(kJudgementRule,
                               "the scenario has oracles: false, so nothing was checked");
         }
         checks.skipped("anything", "the scenario has oracles: false");

@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "core/base/text.h"
+#include "sim/record/oracles.h"
 #include "sim/timeline/step_reasons.h"
 #include "sim/timeline/timeline_advice.h"
 
@@ -172,7 +173,7 @@ bool Timeline::condition_is_true(const Step& step) {
     const Duration waited = parts_.world.now() - condition_since_;
     if (waited <= step.within) return true;
     was_late_ = true;
-    parts_.findings.unknown("timeline",
+    parts_.findings.unknown(kTimelineRule,
                             labelled(step, fmt::format("waited {} for {}, and {} are allowed; {}",
                                                        rounded(waited), question_words(question),
                                                        to_string(step.within), kMachineMayBeSlow)));
@@ -265,7 +266,7 @@ void Timeline::look() {
         // The statuses of real servers are from different moments.
         if (parts_.real != nullptr && is_true(question, watch.cluster, watch.servers)) {
             parts_.findings.unknown(
-                "timeline",
+                kTimelineRule,
                 labelled(
                     watch.step,
                     demand + "; one look at the servers did not show that, but the next one did"));
@@ -470,13 +471,13 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
     if (was_late_) excuse = "an earlier step was late";
     if (parts_.real != nullptr && excuse.empty()) excuse = parts_.real->excuse();
     if (!excuse.empty() && !failure.is_timeless) {
-        parts_.findings.unknown("timeline", message + "; " + excuse);
+        parts_.findings.unknown(kTimelineRule, message + "; " + excuse);
         if (!first_failure_) first_failure_ = failure;
         leave_out_the_rest();
         return true;
     }
     const uint64_t before = parts_.findings.count();
-    parts_.findings.report("timeline", message);
+    parts_.findings.report(kTimelineRule, message);
     const bool is_new = parts_.findings.count() > before;
     if (!first_failure_ || (is_new && !has_new_failure_)) first_failure_ = failure;
     has_new_failure_ |= is_new;

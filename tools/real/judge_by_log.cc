@@ -70,7 +70,7 @@ void judge_by_log(MakeMachine machine, const std::vector<Entry>& log, uint64_t d
     }
     if (state.digest() != digest) {
         return findings.report(
-            "equality",
+            kEqualityRule,
             "the servers have another state than the application alone, after the same commands");
     }
     if (const std::string wrong = lost_or_doubled(executions, history); !wrong.empty()) {

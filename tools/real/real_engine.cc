@@ -9,6 +9,7 @@
 
 #include "reports/stored/failure_folder.h"
 #include "scenarios/recorded/recorded_engine.h"
+#include "sim/record/oracles.h"
 #include "tools/real/real_cluster.h"
 #include "tools/real/real_needs.h"
 #include "tools/real/scenario_processes.h"
@@ -17,8 +18,10 @@ namespace wavetank {
 namespace {
 
 void add_unknown(const std::string& why, RunRecord* record) {
-    record->findings.push_back(
-        {.oracle = "judgement", .verdict = Verdict::Unknown, .message = why, .at = record->ended});
+    record->findings.push_back({.oracle = std::string(kJudgementRule),
+                                .verdict = Verdict::Unknown,
+                                .message = why,
+                                .at = record->ended});
     if (record->verdict == Verdict::Pass) record->verdict = Verdict::Unknown;
 }
 

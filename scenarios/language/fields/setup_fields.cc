@@ -18,6 +18,7 @@
 #include "scenarios/language/fields/names.h"
 #include "scenarios/language/fields/region_fields.h"
 #include "scenarios/language/fields/values.h"
+#include "sim/record/oracles.h"
 #include "sim/run/simulation.h"
 #include "sim/setup/start.h"
 #include "sim/workload/templates.h"
@@ -374,7 +375,7 @@ std::optional<Error> mistake_in(const KnownFailure& failure) {
                                  meant.empty() ? "a failure prints its rule before its message"
                                                : fmt::format("did you mean \"{}\"?", meant))};
     }
-    if (rule == "judgement" || rule == "determinism") {
+    if (rule == kJudgementRule || rule == kDeterminismRule) {
         return Error{fmt::format(
             "\"{}\" cannot be a known failure, because such a run has no verdict to rely on",
             rule)};
@@ -383,7 +384,7 @@ std::optional<Error> mistake_in(const KnownFailure& failure) {
         return Error{"message and reason of a known failure have one line each"};
     }
     const bool is_blank = failure.message.find_first_not_of(" \t") == std::string::npos;
-    if (is_blank && (rule == "crash" || rule == "timeline")) {
+    if (is_blank && (rule == kCrashRule || rule == kTimelineRule)) {
         return Error{fmt::format(
             "\"{}\" alone would hide every other failure of this rule; add a part of its message",
             rule)};

@@ -4,6 +4,7 @@
 
 #include <dirent.h>
 #include <gmock/gmock.h>
+#include <google/protobuf/wrappers.pb.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -17,12 +18,11 @@
 #include <stdexcept>
 #include <utility>
 
-#include <google/protobuf/wrappers.pb.h>
-
 #include "core/base/check.h"
 #include "reports/reproduction.h"
 #include "reports/stored/record_format.h"
 #include "scenarios/run/workers/isolated.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -276,7 +276,7 @@ TEST(WorkerPool, AnEventThatComputesWithoutEndIsAHang) {
         while (progress.stage == RunStage::Events) {
         }
     });
-    EXPECT_EQ(finding.oracle, kHangOracle);
+    EXPECT_EQ(finding.oracle, kHangRule);
     EXPECT_EQ(finding.event, 4U);
 }
 

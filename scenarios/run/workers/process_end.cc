@@ -11,8 +11,9 @@
 #include <string_view>
 
 #include "core/base/text.h"
-#include "reports/reproduction.h"
 #include "scenarios/run/workers/worker_process.h"
+#include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -74,9 +75,9 @@ std::string site_of_crash(const ProcessEnd& end) {
     return line.empty() ? how : how + " " + without_numbers(line);
 }
 
-Finding failure_of(const ProcessEnd& end, const char* oracle, std::string site,
+Finding failure_of(const ProcessEnd& end, std::string_view oracle, std::string site,
                    const std::string& message) {
-    Finding finding{.oracle = oracle,
+    Finding finding{.oracle = std::string(oracle),
                     .verdict = Verdict::Fail,
                     .message = message,
                     .event = end.stage == RunStage::Events ? end.events : 0,
@@ -87,13 +88,6 @@ Finding failure_of(const ProcessEnd& end, const char* oracle, std::string site,
     const bool is_all = end.output.size() <= line.size() + 1;
     if (!is_all) finding.message += "; its output:\n" + end.output;
     return finding;
-}
-
-Finding limit_of(const char* site, std::string message) {
-    return {.oracle = kLimitOracle,
-            .verdict = Verdict::Unknown,
-            .message = std::move(message),
-            .site = site};
 }
 
 // For example " after event 5512".
@@ -113,35 +107,38 @@ Finding finding_of(const ProcessEnd& end) {
     const std::string timeout = to_string(end.timeout);
     switch (end.kind) {
         case Kind::Crashed:
-            return failure_of(end, kCrashOracle, site_of_crash(end),
+            return failure_of(end, kCrashRule, site_of_crash(end),
                               "the worker process ended before its result: " + status);
         case Kind::InvalidResult:
             return failure_of(
-                end, kCrashOracle, "invalid result",
+                end, kCrashRule, "invalid result",
                 "the worker process sent a result that cannot be read, and was killed");
         case Kind::Stuck:
-            return failure_of(end, kHangOracle, "",
+            return failure_of(end, kHangRule, "",
                               fmt::format("no result after {} of real time, and one event does not "
                                           "end; the worker process was killed",
                                           timeout));
         case Kind::TimedOut:
-            return limit_of(kTimeoutSite, fmt::format("the {} of real time were over{}; give a "
-                                                      "larger --timeout",
-                                                      timeout, how_far(end)));
+            return limit_finding(RunEnd::Timeout,
+                                 fmt::format("the {} of real time were over{}; give a "
+                                             "larger --timeout",
+                                             timeout, how_far(end)));
         case Kind::OutOfMemory:
-            return limit_of(kMemorySite,
-                            fmt::format("the worker process ran out of memory{}; give it more, or "
-                                        "make the scenario smaller",
-                                        how_far(end)));
+            return limit_finding(
+                RunEnd::Memory,
+                fmt::format("the worker process ran out of memory{}; give it more, or "
+                            "make the scenario smaller",
+                            how_far(end)));
         case Kind::Killed:
-            return limit_of(kStoppedSite,
-                            fmt::format("the worker process was {} from outside{}; if memory ran "
-                                        "out, use fewer --jobs or a smaller scenario",
-                                        status, how_far(end)));
+            return limit_finding(
+                RunEnd::Stopped,
+                fmt::format("the worker process was {} from outside{}; if memory ran "
+                            "out, use fewer --jobs or a smaller scenario",
+                            status, how_far(end)));
         case Kind::Abandoned:
             break;
     }
-    return limit_of(kStoppedSite, end.output.empty() ? "interrupted" : end.output);
+    return limit_finding(RunEnd::Stopped, end.output.empty() ? "interrupted" : end.output);
 }
 
 }  // namespace wavetank

@@ -4,11 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-
 #include <set>
+
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "scenarios/run/simulation_engine.h"
+#include "sim/record/oracles.h"
 #include "sim/run/judge.h"
 #include "sim/run/simulation.h"
 #include "tools/real/real_cluster.h"
@@ -43,7 +44,7 @@ std::string words_of_pass(const Setup& setup, const TorturePlan& plan) {
 TortureResult result_of(const RunRecord& record, const Setup& setup, const TorturePlan& plan) {
     if (record.verdict != Verdict::Pass) {
         const Finding& finding = *main_finding(record);
-        TortureResult result{.has_crash = finding.oracle == "crash",
+        TortureResult result{.has_crash = finding.oracle == kCrashRule,
                              .words = fmt::format("{}: {}", finding.oracle, finding.message)};
         if (!result.has_crash) result.history = record.verdict;
         for (const Fact& fact : finding.facts) {

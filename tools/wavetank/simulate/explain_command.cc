@@ -7,10 +7,10 @@
 
 #include "core/base/text.h"
 #include "reports/export/formats.h"
-#include "reports/reproduction.h"
 #include "reports/result.h"
 #include "scenarios/reduce/what_if.h"
 #include "scenarios/run/explain.h"
+#include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"

@@ -157,7 +157,7 @@ void print_cause(const Program& program, const Overview::CauseRow& cause, bool o
     print(fmt::format("{}: {}; the shortest is {}", cause.oracle,
                       counted(cause.runs, "run", "runs"), cause.shortest));
     // A cluster that does not work names no defect, and no run tells whether it has one of its own.
-    if (cause.oracle == "liveness" && !only_one) print("It may follow from another cause.");
+    if (cause.oracle == kLivenessRule && !only_one) print("It may follow from another cause.");
     if (!cause.command.empty()) program.out << "        " << cause.command << "\n";
     for (const Overview::Link& page : cause.pages) {
         program.out << fmt::format("        {} shows it in a browser\n", page.path);

@@ -21,6 +21,7 @@
 #include "scenarios/recorded/recorded_engine.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
+#include "sim/record/run_end.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"

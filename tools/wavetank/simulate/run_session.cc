@@ -19,6 +19,7 @@
 #include "scenarios/run/explain.h"
 #include "scenarios/run/merge_results.h"
 #include "scenarios/run/one_run.h"
+#include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/kept_failures.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/runner_options.h"
