@@ -80,8 +80,10 @@ void Outline::on_event(const TraceEvent& event) {
         Item& item = items_.back();
         if (!item.label.empty()) {
             item.parts.clear();
-            const std::string label = std::exchange(item.label, "") + ": ";
-            if (!words.starts_with("fails: " + label)) words = label + words;
+            const std::string label = std::exchange(item.label, "");
+            const bool has_label =
+                event.topic == TraceTopic::StepFails && printable(event.gist) == label;
+            if (!has_label) words = fmt::format("{}: {}", label, words);
         }
         item.parts.push_back(std::move(words));
         return;

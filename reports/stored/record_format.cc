@@ -91,6 +91,7 @@ void fill(format::Finding& out, const Finding& finding) {
     for (const Fact& fact : finding.facts) fill(*out.add_facts(), fact);
     fill_subject(out, finding.subject);
     out.set_site(printable(finding.site));
+    out.set_step(finding.step);
 }
 
 void fill(format::FailedTimeline& out, const FailedTimeline& timeline) {
@@ -190,6 +191,7 @@ Finding finding_from(const format::Finding& in) {
     for (const format::Fact& fact : in.facts()) finding.facts.push_back(fact_from(fact));
     finding.subject = subject_from(in.subject());
     finding.site = in.site();
+    finding.step = in.step();
     return finding;
 }
 

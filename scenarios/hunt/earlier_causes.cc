@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "reports/causes.h"
-#include "scenarios/run/failed_step.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -61,9 +60,8 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
         if (record.verdict == Verdict::Pass) earlier.passing.insert(known.cause);
         const Finding* finding = main_finding(record);
         if (record.verdict != Verdict::Fail || finding == nullptr) continue;
-        const std::vector<std::size_t> steps = failed_steps(setup.value(), *finding);
-        if (!steps.empty() &&
-            was_corrected(runner, known, setup.value().timeline[steps[0]], scenarios)) {
+        if (finding->step > 0 &&
+            was_corrected(runner, known, setup.value().timeline.at(finding->step - 1), scenarios)) {
             earlier.passing.insert(known.cause);
         }
         // The step of a small scenario has another place than in the original one.

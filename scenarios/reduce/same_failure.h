@@ -1,29 +1,30 @@
 // Whether a run of a changed scenario fails in the same way as the original run. For an oracle or a
-// crash, that is the same cause (reports/causes.h). The site of a failed step is its place in the
-// file, which edits change. So there the signatures are compared (FailedTimeline), which have
-// the fact and the kinds of its reasons: equal for an exact expectation, and otherwise equal except
-// for numbers that are not zero.
+// crash, that is the same cause (reports/causes.h). The cause of a failed step has its place in the
+// file, which edits change. So there the signatures are compared (FailedTimeline).
 #pragma once
 
 #include <string>
 
-#include "sim/record/run_record.h"
-#include "sim/setup/setup.h"
+#include "reports/causes.h"
 
 namespace wavetank {
 
 class SameFailure {
  public:
-    // `failure` is a record of `original` with the verdict Fail.
-    SameFailure(const Setup& original, const RunRecord& failure);
+    // Requires the verdict Fail.
+    explicit SameFailure(const RunRecord& failure) : key_(key_of(failure)) {}
 
-    // `record` is of a run of `setup`.
-    bool matches(const Setup& setup, const RunRecord& record) const;
+    bool matches(const RunRecord& record) const {
+        return record.verdict == Verdict::Fail && key_of(record) == key_;
+    }
 
  private:
-    std::string key_of(const Setup& setup, const RunRecord& record) const;
+    static std::string key_of(const RunRecord& record) {
+        const Finding* finding = main_finding(record);
+        const bool is_of_step = finding != nullptr && finding->step > 0 && record.timeline;
+        return is_of_step ? record.timeline->signature : cause_key(record);
+    }
 
-    bool is_exact_ = false;
     std::string key_;
 };
 

@@ -11,7 +11,6 @@
 #include "reports/facts.h"
 #include "reports/steps.h"
 #include "scenarios/language/fields/timeline.h"
-#include "scenarios/run/failed_step.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 
@@ -39,10 +38,13 @@ std::optional<Sample> sample_of(Trials& trials, const std::string& text) {
     return trials.time_is_over() ? std::nullopt : std::optional(sample);
 }
 
-// The first line of the message. A crash has more of them.
-std::string in_one_line(const Setup& setup, const Finding& finding) {
-    const std::string message = message_without_label(setup, finding);
-    return printable(message.substr(0, message.find('\n')));
+// The first line of the message; a crash has more. A step is told without its label, because a line
+// number means nothing in another file.
+std::string in_one_line(const RunRecord& record) {
+    const Finding& finding = *main_finding(record);
+    if (finding.step == 0 || !record.timeline) return first_line_of(finding.message);
+    const FailedTimeline& failed = *record.timeline;
+    return first_line_of(failed.fact + (failed.reason.empty() ? "" : "; " + failed.reason));
 }
 
 // Changes nothing in the failing run, but lets a correct program pass with all seeds.
@@ -121,9 +123,8 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
                            std::filesystem::path(setup.system.library).filename().string());
     }
     if (sample) {
-        const std::string comment =
-            fmt::format("Fails with {} of the seeds 1..100: {}", sample->failing.size(),
-                        in_one_line(with_numbered_steps(setup), finding));
+        const std::string comment = fmt::format("Fails with {} of the seeds 1..100: {}",
+                                                sample->failing.size(), in_one_line(record));
         for (const std::string& line : wrapped(comment, kScreenColumns - 2))
             text += "# " + line + "\n";
     }

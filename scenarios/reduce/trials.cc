@@ -19,7 +19,7 @@ constexpr uint64_t kControlSeeds = 8;
 Trials::Trials(Runner& runner, const Setup& original, const RunRecord& failure, TrialLimits limits)
     : runner_(runner),
       limits_(std::move(limits)),
-      failure_(original, failure),
+      failure_(failure),
       wanted_(demands_no_more_than(original, failure)),
       events_max_(std::max<uint64_t>(100'000, failure.events * 4)) {}
 
@@ -74,7 +74,7 @@ std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>&
     make_runs(
         setups, tasks, {.last_event = last_event},
         [&](const RunOutcome& result) {
-            if (!failure_.matches(setups[result.task.file], result.record)) return;
+            if (!failure_.matches(result.record)) return;
             first[result.task.file] = std::min(first[result.task.file], place(result.task));
         },
         [&](const RunTask& task) { return place(task) < first[task.file]; });

@@ -11,7 +11,6 @@
 #include "scenarios/language/files.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/print.h"
-#include "scenarios/run/failed_step.h"
 #include "scenarios/run/scenario_libraries.h"
 #include "sim/explain/story.h"
 #include "sim/fault/targets.h"
@@ -57,6 +56,14 @@ std::optional<Error> kv_mistake(const std::string& command) {
         "clients.command \"{}\" is not for the key-value store ({}); if it is for another "
         "application, run this file with the program of that application",
         command, parsed.error().message)};
+}
+
+// Each step is a cause of its own. The rounds of a repeat have the same label, and count as one.
+void place_at_step(const std::vector<Step>& timeline, Finding* finding) {
+    const std::string& label = timeline.at(finding->step - 1).label;
+    if (label.empty()) return;
+    const auto first = std::ranges::find(timeline, label, &Step::label);
+    finding->site = fmt::format("step {}", first - timeline.begin() + 1);
 }
 
 // False if the time is over before the run is, and before its event `last`.
@@ -158,8 +165,7 @@ StoppedRun SimulationEngine::run(const Setup& setup, uint64_t seed, const RunOpt
     if (stop.keep_history) out.history = simulation.history().operations();
     out.record = simulation.finish();
     for (Finding& finding : out.record.findings) {
-        const std::vector<std::size_t> steps = failed_steps(setup, finding);
-        if (!steps.empty()) finding.site = fmt::format("step {}", steps.front() + 1);
+        if (finding.step > 0) place_at_step(setup.timeline, &finding);
     }
     return out;
 }

@@ -368,7 +368,7 @@ void Moments::on_event(const TraceEvent& event) {
     }
     if (event.kind != TraceKind::Fault || event.fault == FaultKind::Request) return;
     if (event.fault == FaultKind::Process) return;
-    if (event.words.ends_with("no server")) return;  // a fault without a target
+    if (event.topic == TraceTopic::NoTarget) return;
     if (!course_.moments.empty() && course_.moments.back().event == event_) {
         const Moment& last = course_.moments.back();
         if (last.kind == Moment::Kind::Fault && last.fault == event.fault) return;

@@ -134,9 +134,10 @@ void Faults::note(Noted noted, const std::vector<uint32_t>& targets) {
     for (const uint32_t position : targets) world_.note(position);
 }
 
-void Faults::tell(FaultKind kind, const std::string& words, const std::vector<uint32_t>& targets) {
+void Faults::tell(FaultKind kind, const std::string& words, const std::vector<uint32_t>& targets,
+                  TraceTopic topic) {
     if (!world_.tracing()) return;
-    World::TraceLine line{TraceKind::Fault, {}, {}, kind};
+    World::TraceLine line{.kind = TraceKind::Fault, .fault = kind, .topic = topic};
     for (const uint32_t position : targets) line.concerned.push_back(world_.node(position).id());
     world_.trace(std::move(line), words);
 }
@@ -171,7 +172,8 @@ FaultKind Faults::kind_of(FaultEvent event) {
 
 void Faults::trace(Noted noted, const char* what, const std::vector<uint32_t>& targets) {
     note(noted, targets);
-    tell(kind_of(noted.event), what + in_words(targets), targets);
+    tell(kind_of(noted.event), what + in_words(targets), targets,
+         targets.empty() ? TraceTopic::NoTarget : TraceTopic::None);
 }
 
 void Faults::carry_out(const Crash& crash) {
@@ -359,7 +361,8 @@ std::function<void()> Faults::start_partition(const Partition& partition) {
     ends.erase(std::unique(ends.begin(), ends.end()), ends.end());
     const auto shape = static_cast<std::size_t>(partition.shape);
     note({FaultEvent::Partition, shape}, ends);
-    tell(FaultKind::Network, kNames[shape] + sides, targets.empty() ? ends : targets);
+    tell(FaultKind::Network, kNames[shape] + sides, targets.empty() ? ends : targets,
+         targets.empty() && ends.empty() ? TraceTopic::NoTarget : TraceTopic::None);
     return [this, cuts = std::move(cuts)] {
         bool any = false;
         for (const OngoingFaults::Fault& cut : cuts) any |= ongoing_.end(cut);

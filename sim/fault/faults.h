@@ -217,7 +217,8 @@ class Faults {
     static FaultKind kind_of(FaultEvent event);
     void note(Noted noted, const std::vector<uint32_t>& targets);  // adds to the digest
     // Writes to the trace.
-    void tell(FaultKind kind, const std::string& words, const std::vector<uint32_t>& targets);
+    void tell(FaultKind kind, const std::string& words, const std::vector<uint32_t>& targets,
+              TraceTopic topic = TraceTopic::None);
     // Adds the event and its targets to the digest, and writes `what` and the targets to the trace.
     void trace(Noted noted, const char* what, const std::vector<uint32_t>& targets);
     // For events without targets.

@@ -41,8 +41,15 @@ bool Findings::take_if_known(const RuleAt& oracle, const std::string& message) {
             return f.site == site && expected.covers(f.oracle, f.message);
         };
         if (std::ranges::any_of(known_, is_same)) continue;
-        known_.push_back(
-            {std::string(oracle.id), Verdict::Pass, message, at_, event_, {}, {}, std::move(site)});
+        known_.push_back({std::string(oracle.id),
+                          Verdict::Pass,
+                          message,
+                          at_,
+                          event_,
+                          {},
+                          {},
+                          std::move(site),
+                          oracle.step});
         if (listener_) listener_(known_.back());
     }
     return is_known;
@@ -66,16 +73,17 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
     const auto place = kind == RuleKind::Safety
                            ? std::find_if(kept_.begin(), kept_.end(), is_lesser)
                            : kept_.end();
-    const auto kept =
-        kept_.insert(place, Finding{std::string(oracle.id), Verdict::Fail, std::move(message), at_,
-                                    event_, std::move(facts), std::move(subject), site_of(oracle)});
+    const auto kept = kept_.insert(
+        place, Finding{std::string(oracle.id), Verdict::Fail, std::move(message), at_, event_,
+                       std::move(facts), std::move(subject), site_of(oracle), oracle.step});
     if (listener_) listener_(*kept);
 }
 
-void Findings::unknown(std::string_view oracle, std::string message) {
+void Findings::unknown(std::string_view oracle, std::string message, uint32_t step) {
     if (keeps(oracle)) {
         kept_.push_back(
             Finding{std::string(oracle), Verdict::Unknown, std::move(message), at_, event_});
+        kept_.back().step = step;
     }
     ++unknown_count_;
 }

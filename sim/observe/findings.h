@@ -103,6 +103,7 @@ struct RuleAt {
     std::string_view id;
     const char* file;
     const char* function;
+    uint32_t step = 0;  // see Finding
 };
 
 class Findings {
@@ -158,7 +159,7 @@ class Findings {
     }
 
     // Reports that something could not be checked. `message` says what and why.
-    void unknown(std::string_view oracle, std::string message);
+    void unknown(std::string_view oracle, std::string message, uint32_t step = 0);
 
     // Fail if there was a violation; otherwise Unknown if something could not be checked, or Pass.
     Verdict verdict() const;

@@ -16,8 +16,7 @@ namespace wavetank {
 enum class Verdict : uint8_t { Pass, Fail, Unknown };
 const char* name_of(Verdict verdict);  // "pass", "fail", "unknown"
 
-// What a finding is about: the servers, indexes and so on that it names, in that order. Only the
-// process that has made the run knows it; it is not part of records.
+// What a finding is about: the servers, indexes and so on that it names, in that order.
 struct Subject {
     std::vector<ServerId> servers;
     std::vector<LogIndex> indexes;
@@ -67,6 +66,7 @@ struct Finding {
     // A key of the place in the oracle that reported, which does not depend on the wording of the
     // message. Empty if there is none.
     std::string site = {};
+    uint32_t step = 0;  // that has failed: its place in Setup::timeline, from 1; zero: none
 };
 
 // Steps that found no server, or fewer than they name, and allow that (may_be_nobody).
@@ -103,7 +103,9 @@ struct FailedTimeline {
     std::string story;   // the user's sentence
     std::string fact;    // what the first failed step expected, and what it saw
     std::string reason;  // why, if the simulator knows it
-    // Both without the lines and servers that change when a scenario is made smaller.
+    // A key of the question, the answer and the kinds of the reasons. It is equal for runs that
+    // fail in the same way, also after the scenario was made smaller
+    // (sim/timeline/step_signature.h).
     std::string signature;
     uint32_t steps_in_file = 0;
     std::vector<StepRecord> steps;  // of a long file, only those near the failure

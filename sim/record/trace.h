@@ -37,8 +37,10 @@ enum class TraceTopic : uint8_t {
     None,
     Elected,  // `server` begins to lead
     StepsDown,
-    Log,       // a line that a library has logged
-    Recovery,  // the faults of the run end
+    Log,        // a line that a library has logged
+    Recovery,   // the faults of the run end
+    NoTarget,   // a fault has found no server
+    StepFails,  // the words have its label
 };
 
 struct TraceEvent {
@@ -51,7 +53,8 @@ struct TraceEvent {
     FaultKind fault = FaultKind::Process;
     std::vector<ServerId> concerned = {};  // by a fault of the network
     TraceTopic topic = TraceTopic::None;
-    std::string gist = {};  // of Elected and StepsDown: "leads term 3"; of a Step: its label
+    std::string gist =
+        {};  // of Elected and StepsDown: "leads term 3"; of a Step and of StepFails: its label
 };
 
 class TraceSink {

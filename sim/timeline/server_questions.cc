@@ -208,4 +208,37 @@ std::string ServerQuestions::seen_at(uint32_t position, const Expect& question) 
     return value ? "has the value " + value_words(*value) : "has no such key";
 }
 
+void ServerQuestions::add_seen_at(uint32_t position, const Expect& question,
+                                  StepSignature* signature) const {
+    const ServerQuestion& of = question.of.value();
+    const Node& node = world_.node(position);
+    const auto add = [&](bool fact) { signature->add_choice(fact ? 1 : 0); };
+    const auto asks_for = [&](std::initializer_list<ServerState> states) {
+        const bool is_state = of.kind == QuestionKind::Is || of.kind == QuestionKind::IsNot;
+        return is_state && std::ranges::count(states, of.state) > 0;
+    };
+    if (asks_for({ServerState::Voter, ServerState::Learner, ServerState::Member})) {
+        add(is_in(position, ServerState::Voter));
+        return add(is_in(position, ServerState::Member));
+    }
+    add(node.running());
+    if (!node.running()) return;
+    if (asks_for({ServerState::Up, ServerState::Down, ServerState::Paused})) {
+        add(node.paused());
+    } else if (asks_for({ServerState::CaughtUp})) {
+        add(current_leader(world_).has_value());
+        signature->add_amount(node.facts().commit.value());
+    } else if (of.kind == QuestionKind::Is || of.kind == QuestionKind::IsNot) {
+        signature->add_choice(static_cast<uint64_t>(node.facts().role));
+        signature->add_amount(node.facts().term.value());
+    } else if (of.kind == QuestionKind::Number) {
+        if (const auto number = number_at(position, question)) signature->add_amount(*number);
+    } else if (of.kind == QuestionKind::Follows) {
+        add(node.known_leader() == ServerId());
+        add(node.known_leader() == node.id());
+    } else {
+        add(value_at(position, of.key).has_value());
+    }
+}
+
 }  // namespace wavetank

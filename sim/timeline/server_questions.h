@@ -11,6 +11,7 @@
 
 #include "sim/fault/fault.h"
 #include "sim/fault/targets.h"
+#include "sim/timeline/step_signature.h"
 
 namespace wavetank {
 
@@ -41,6 +42,8 @@ class ServerQuestions {
     bool holds(const Expect& question) const;
     // What is true of this server instead, as the rest of a sentence: "is a candidate".
     std::string seen_at(uint32_t position, const Expect& question) const;
+    // The same for the signature of a failure.
+    void add_seen_at(uint32_t position, const Expect& question, StepSignature* signature) const;
     // Of Kind::Number; nothing if the server is down, or was down at the mark that counts.
     std::optional<uint64_t> number_at(uint32_t position, const Expect& question) const;
 

@@ -42,6 +42,22 @@ std::string question_words(const Expect& expect) {
                        range_words(expect));
 }
 
+// What the step has asked for.
+std::string demand_words(Demand demand, const Step& step, const Expect& question) {
+    const std::string what = question_words(question);
+    switch (demand) {
+        case Demand::Within:
+            return fmt::format("waited {} for {}", to_string(step.within), what);
+        case Demand::FromNowOn:
+            return fmt::format("expected {} from now on", what);
+        case Demand::AllTheTime:
+            return fmt::format("expected {} all the time", what);
+        case Demand::Now:
+            break;
+    }
+    return "expected " + what;
+}
+
 bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers) {
     return question.of ? servers.holds(question) : cluster.holds(question);
 }
@@ -149,9 +165,7 @@ bool Timeline::due(const Step& step) {
         parts_.real != nullptr ? std::max(step.within, kRealGraceMin) : Duration();
     const Instant limit = condition_since_ + step.within + grace;
     if (parts_.world.now() >= limit) {
-        const std::string demand =
-            fmt::format("waited {} for {}", to_string(step.within), question_words(*step.when));
-        Failure failure = failure_of(demand, *step.when, parts_.questions, servers_);
+        Failure failure = failure_of(Demand::Within, step, *step.when, parts_.questions, servers_);
         if (is_fleeting(*step.when))
             failure.excuse = "real servers may pass this state between two looks";
         fail(step, failure);
@@ -176,7 +190,8 @@ bool Timeline::condition_is_true(const Step& step) {
     parts_.findings.unknown(kTimelineRule,
                             labelled(step, fmt::format("waited {} for {}, and {} are allowed; {}",
                                                        rounded(waited), question_words(question),
-                                                       to_string(step.within), kMachineMayBeSlow)));
+                                                       to_string(step.within), kMachineMayBeSlow)),
+                            number_of(step));
     return true;
 }
 
@@ -195,16 +210,17 @@ void Timeline::repeat_transfer(const Expect& awaited) {
     }
 }
 
-// `demand` is what the step has asked for, in words.
-Timeline::Failure Timeline::failure_of(const std::string& demand, const Expect& question,
+Timeline::Failure Timeline::failure_of(Demand demand, const Step& step, const Expect& question,
                                        const Questions& cluster,
                                        const ServerQuestions& servers) const {
-    Failure failure{fmt::format("{}; {}", demand, answer_words(question, cluster, servers))};
-    failure.signature = failure.fact;
+    Failure failure{fmt::format("{}; {}", demand_words(demand, step, question),
+                                answer_words(question, cluster, servers))};
+    StepSignature signature(demand, question);
     FailedQuestion failed{question};
     std::string advice;
     if (!question.of) {
         const uint64_t value = cluster.answer(question.metric, question.since_mark);
+        signature.add_amount(value);
         failed.too_high = value > question.max;
         failure.excuse = excuse_of_speed(question, value);
         advice = advice_on(question, value, parts_.world);
@@ -214,16 +230,17 @@ Timeline::Failure Timeline::failure_of(const std::string& demand, const Expect& 
     } else if (failed.servers = servers.failing(question); !failed.servers.empty()) {
         const uint32_t first = failed.servers.front();
         failed.too_high = servers.number_at(first, question).value_or(0) > question.max;
-        failure.signature = fmt::format("{}; {}", demand, servers.seen_at(first, question));
+        servers.add_seen_at(first, question, &signature);
     }
     std::string reasons;
     for (const Reason& reason :
          reasons_for(failed, parts_.world, parts_.clients, parts_.faults.requests())) {
         reasons += "; " + reason.words;
-        if (!failure.signature.ends_with(reason.kind)) failure.signature += "; " + reason.kind;
+        signature.add_kind(reason.kind);
     }
     reasons += advice;
-    failure.signature += advice;
+    if (!advice.empty()) signature.add_kind("advice");
+    failure.signature = signature.key();
     if (!reasons.empty()) failure.reason = reasons.substr(2);
     return failure;
 }
@@ -260,19 +277,19 @@ void Timeline::look() {
         const Expect& question = watch.always.holds;
         if (is_true(question, watch.cluster, watch.servers)) return false;
         if (has_new_failure_ && is_cut_short_) return true;
-        const std::string demand =
-            fmt::format("expected {} all the time", question_words(question));
-        if (parts_.real != nullptr) parts_.real->refresh();
         // The statuses of real servers are from different moments.
-        if (parts_.real != nullptr && is_true(question, watch.cluster, watch.servers)) {
+        if (parts_.timing.refresh() && is_true(question, watch.cluster, watch.servers)) {
+            const std::string demand = demand_words(Demand::AllTheTime, watch.step, question);
             parts_.findings.unknown(
                 kTimelineRule,
                 labelled(
                     watch.step,
-                    demand + "; one look at the servers did not show that, but the next one did"));
+                    demand + "; one look at the servers did not show that, but the next one did"),
+                number_of(watch.step));
             return false;
         }
-        if (fail(watch.step, failure_of(demand, question, watch.cluster, watch.servers)))
+        if (fail(watch.step, failure_of(Demand::AllTheTime, watch.step, question, watch.cluster,
+                                        watch.servers)))
             leave_out_the_rest();
         return true;
     });
@@ -399,8 +416,7 @@ void Timeline::carry_out(const ChangeDisk& change, const Step& step) {
 
 void Timeline::carry_out(const Expect& expect, const Step& step) {
     if (!is_true(expect, parts_.questions, servers_)) {
-        const std::string demand = "expected " + question_words(expect);
-        fail(step, failure_of(demand, expect, parts_.questions, servers_));
+        fail(step, failure_of(Demand::Now, step, expect, parts_.questions, servers_));
         return;
     }
     note_servers(step, expect);
@@ -413,8 +429,7 @@ void Timeline::carry_out(const Expect& expect, const Step& step) {
 void Timeline::carry_out(const Always& always, const Step& step) {
     const Expect& question = always.holds;
     if (!is_true(question, parts_.questions, servers_)) {
-        const std::string demand = fmt::format("expected {} from now on", question_words(question));
-        if (fail(step, failure_of(demand, question, parts_.questions, servers_)))
+        if (fail(step, failure_of(Demand::FromNowOn, step, question, parts_.questions, servers_)))
             leave_out_the_rest();
         return;
     }
@@ -465,19 +480,23 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
     log_.set_failed(position_of(step), moment());
     const std::string message =
         labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));
-    if (parts_.world.tracing()) parts_.world.trace({TraceKind::Check, {}, {}}, "fails: " + message);
+    parts_.world.trace(
+        {.kind = TraceKind::Check, .topic = TraceTopic::StepFails, .gist = step.label},
+        "fails: " + message);
     parts_.findings.now(moment().event, moment().at);
     std::string excuse = parts_.real != nullptr ? failure.excuse : "";
     if (was_late_) excuse = "an earlier step was late";
     if (parts_.real != nullptr && excuse.empty()) excuse = parts_.real->excuse();
     if (!excuse.empty() && !failure.is_timeless) {
-        parts_.findings.unknown(kTimelineRule, message + "; " + excuse);
+        parts_.findings.unknown(kTimelineRule, message + "; " + excuse, number_of(step));
         if (!first_failure_) first_failure_ = failure;
         leave_out_the_rest();
         return true;
     }
     const uint64_t before = parts_.findings.count();
-    parts_.findings.report(kTimelineRule, message);
+    RuleAt rule(kTimelineRule);
+    rule.step = number_of(step);
+    parts_.findings.report(rule, message);
     const bool is_new = parts_.findings.count() > before;
     if (!first_failure_ || (is_new && !has_new_failure_)) first_failure_ = failure;
     has_new_failure_ |= is_new;

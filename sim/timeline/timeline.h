@@ -86,8 +86,8 @@ class Timeline {
     void begin(const Step& step, const Action& action);
     void give_names(const Action& action, const Faults::Actor& actor);
     void note_servers(const Step& step, const Expect& question);
-    Failure failure_of(const std::string& demand, const Expect& question, const Questions& cluster,
-                       const ServerQuestions& servers) const;
+    Failure failure_of(Demand demand, const Step& step, const Expect& question,
+                       const Questions& cluster, const ServerQuestions& servers) const;
     void carry_out(const Always& always, const Step& step);
     void carry_out(const Invoke& invoke, const Step& step);
     void carry_out(const ChangeDisk& change, const Step& step);
@@ -97,6 +97,9 @@ class Timeline {
     bool fail(const Step& step, const Failure& failure);
     void leave_out_the_rest();
     std::size_t position_of(const Step& step) const;
+    uint32_t number_of(const Step& step) const {
+        return static_cast<uint32_t>(position_of(step) + 1);
+    }
     StepLog::Moment moment() const { return {parts_.world.now(), parts_.world.counts().events}; }
 
     Parts parts_;

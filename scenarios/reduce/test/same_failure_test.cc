@@ -16,7 +16,7 @@ bool fail_alike(const std::string& original, const std::string& changed) {
     const RunRecord failure = run_simulation(first, 1);
     const RunRecord other = run_simulation(second, 1);
     CHECK(failure.verdict == Verdict::Fail && other.verdict == Verdict::Fail);
-    return SameFailure(first, failure).matches(second, other);
+    return SameFailure(failure).matches(other);
 }
 
 TEST(SameFailure, AnExactExpectationKeepsBothValues) {
@@ -47,10 +47,10 @@ TEST(SameFailure, AnOracleKeepsItsSiteAndItsVerdict) {
         return RunRecord{.verdict = verdict,
                          .findings = {{.oracle = "answers", .verdict = verdict, .site = site}}};
     };
-    const SameFailure failure({}, record(Verdict::Fail, "one"));
-    EXPECT_TRUE(failure.matches({}, record(Verdict::Fail, "one")));
-    EXPECT_FALSE(failure.matches({}, record(Verdict::Fail, "another")));
-    EXPECT_FALSE(failure.matches({}, record(Verdict::Unknown, "one")));
+    const SameFailure failure(record(Verdict::Fail, "one"));
+    EXPECT_TRUE(failure.matches(record(Verdict::Fail, "one")));
+    EXPECT_FALSE(failure.matches(record(Verdict::Fail, "another")));
+    EXPECT_FALSE(failure.matches(record(Verdict::Unknown, "one")));
 }
 
 }  // namespace

@@ -23,6 +23,7 @@
 #include "reports/stored/record_format.h"
 #include "scenarios/run/workers/isolated.h"
 #include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -287,7 +288,7 @@ TEST(WorkerPool, TimeWithoutACpuMakesNoHang) {
         std::raise(SIGSTOP);
     });
     EXPECT_EQ(finding.verdict, Verdict::Unknown);
-    EXPECT_EQ(finding.site, kTimeoutSite);
+    EXPECT_EQ(end_of(finding), RunEnd::Timeout);
 }
 
 TEST(WorkerPool, SlowChecksAreNoHang) {
@@ -304,7 +305,7 @@ TEST(WorkerPool, LackOfMemoryIsNoCrash) {
     // As `new` does when it gets no memory. Sanitizers would end the process before that.
     const Finding finding = end_of({}, [](RunProgress&) { std::get_new_handler()(); });
     EXPECT_EQ(finding.verdict, Verdict::Unknown);
-    EXPECT_EQ(finding.site, kMemorySite);
+    EXPECT_EQ(end_of(finding), RunEnd::Memory);
 }
 
 TEST(WorkerPool, EverySeedMayDie) {
