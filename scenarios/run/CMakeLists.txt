@@ -1,5 +1,5 @@
 wavetank_layer(NAME scenarios/run
-    SOURCES contract_check.cc explain.cc library_abilities.cc loaded_scenarios.cc merge_results.cc one_run.cc
+    SOURCES contract_check.cc explain.cc load_system.cc loaded_scenarios.cc merge_results.cc one_run.cc
             run_plan.cc runner.cc scenario_libraries.cc selection.cc simulation_engine.cc varied_scenarios.cc
             workers/event_watch.cc workers/process_end.cc workers/process_traces.cc workers/worker_pool.cc
             workers/worker_process.cc

@@ -14,6 +14,7 @@
 #include "scenarios/run/scenario_libraries.h"
 #include "sim/explain/story.h"
 #include "sim/fault/targets.h"
+#include "sim/setup/needs.h"
 #include "sim/setup/systems.h"
 #include "sim/workload/generator.h"
 
@@ -93,8 +94,7 @@ Result<Setup> SimulationEngine::parse(std::string_view text, const std::string& 
 }
 
 std::string SimulationEngine::need_of(const Setup& setup) const {
-    if (!system_.empty()) return needs_own_core(setup);
-    if (std::string need = needs_for_single_servers(setup); !need.empty()) return need;
+    if (std::string need = unmet_need(setup); !need.empty() || !system_.empty()) return need;
     if (!examples_.empty() && setup.workload.new_keys_every > Duration()) {
         return "the key-value store, because of clients.new_keys_every";
     }
@@ -118,7 +118,7 @@ std::string SimulationEngine::print(const Setup& setup) const {
 Setup SimulationEngine::draw(uint64_t seed) const {
     Setup setup = draw_swarm(seed);
     setup.system = system_;
-    if (!system_.empty()) without_own_parts(&setup);
+    if (!system_.empty()) leave_out_impossible_parts(&setup);
     return with_application(std::move(setup));
 }
 
@@ -127,7 +127,7 @@ Setup SimulationEngine::with_application(Setup setup) const {
     setup.conformance &= conformance_;
     setup.system = system_;
     if (!system_.empty()) {
-        without_own_faults(&setup);
+        leave_out_impossible_faults(&setup);
         add_waiting_servers(&setup);
     }
     fit_clients_to_store(&setup);

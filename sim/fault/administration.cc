@@ -118,7 +118,7 @@ void Faults::carry_out(const ChangeMembership& change) {
 // A server without an intact disk starts with an empty one, if it can.
 void Faults::set_up(uint32_t position) {
     if (position >= world_.servers() || health_.sound(position)) return;
-    if (!world_.node(position).abilities().starts_empty) return;
+    if (!world_.node(position).capabilities().starts_empty) return;
     if (world_.node(position).running()) world_.crash(position);
     world_.wipe(position);
     world_.start(position);
@@ -141,7 +141,7 @@ std::string Faults::unsupported_in(const Configuration::Members& members) const 
         return fmt::format("adding server {} again after its removal", id.value());
     }
     const bool leaves = now.is_voter(leader.id()) && !holds(members.voters, leader.id());
-    if (!leaves || !leader.abilities().refuses_own_removal) return "";
+    if (!leaves || leader.capabilities().own_removal) return "";
     return fmt::format("the removal of the leader, which is server {}", leader.id().value());
 }
 

@@ -7,9 +7,10 @@ namespace wavetank {
 namespace {
 
 // True for faults that last until a Mend.
-bool lasts(DiskChangeKind kind, const Abilities& abilities) {
+bool lasts(DiskChangeKind kind, const Capabilities& capabilities) {
     return kind == DiskChangeKind::Fail || kind == DiskChangeKind::Fill ||
-           kind == DiskChangeKind::Slow || (!abilities.keeps_damage && kind == DiskChangeKind::Rot);
+           kind == DiskChangeKind::Slow ||
+           (!capabilities.keeps_damage && kind == DiskChangeKind::Rot);
 }
 
 }  // namespace
@@ -61,7 +62,7 @@ void Faults::carry_out(const ChangeDisk& change) {
     for (const uint32_t position : targets) {
         any |= mends ? ongoing_.mend_disk(position) : can_change(position, what);
         if (mends) continue;
-        if (lasts(what.kind, world_.node(position).abilities())) {
+        if (lasts(what.kind, world_.node(position).capabilities())) {
             disturbances.push_back(disturb_disk(position, what));
         } else if (const auto error = change_disk(position, what)) {
             if (problem_.empty()) problem_ = error->message;
@@ -77,10 +78,10 @@ void Faults::carry_out(const ChangeDisk& change) {
 
 bool Faults::can_change(uint32_t position, const DiskChange& change) const {
     const bool clone = change.kind == DiskChangeKind::Clone;
-    if (clone && (change.from == position || !world_.node(change.from).abilities().has_files)) {
+    if (clone && (change.from == position || !world_.node(change.from).capabilities().has_files)) {
         return false;
     }
-    return world_.node(position).abilities().has_files || !facts_of(change.kind).needs_sqlite;
+    return world_.node(position).capabilities().has_files || !facts_of(change.kind).needs_sqlite;
 }
 
 OngoingFaults::Fault Faults::disturb_disk(uint32_t position, const DiskChange& change) {

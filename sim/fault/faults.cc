@@ -442,7 +442,7 @@ void Faults::end_all() {
         ongoing_.resume(position);
         // Where a lost disk is the end of a server, those that are not members may have to replace
         // it.
-        if (members[position] || !world_.node(position).abilities().starts_empty) {
+        if (members[position] || !world_.node(position).capabilities().starts_empty) {
             ongoing_.restart(position);
         } else {
             ongoing_.forget_crashes(position);

@@ -108,7 +108,7 @@ class Faults {
     // `wanted.expected`.
     bool ask_for(const MembersRequest& wanted);
 
-    // What of this change the leader does not support (Abilities); empty if there is nothing.
+    // What of this change the leader does not support (Capabilities); empty if there is nothing.
     // Requires a leader.
     std::string unsupported_in(const Configuration::Members& members) const;
     // The scenario needs such a change, so the run cannot go on.

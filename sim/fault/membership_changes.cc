@@ -128,7 +128,7 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     joins_ = change.joins;
     // A second operator has read the configuration at the same time, and requests the old members.
     if (below(bits(), 4) == 0) faults_.ask_for(second);
-    if (below(bits(), 8) == 0 && world_.node(*leader).abilities().guards_admin_requests) {
+    if (below(bits(), 8) == 0 && world_.node(*leader).capabilities().guards_admin_requests) {
         late_ = (bits() & 1) != 0 ? second : MembersRequest{index, change.members.members()};
     }
     return true;
@@ -142,7 +142,7 @@ void MembershipChanges::prepare(uint32_t position) {
         if (!world_.node(position).running()) faults_.log(Restart{target, {}});
         world_.start(position);
     };
-    if (!world_.node(position).abilities().starts_empty) return start();
+    if (!world_.node(position).capabilities().starts_empty) return start();
     const bool anew = (bits() & 1) != 0 || !faults_.health().sound(position);
     if (anew) {
         if (world_.node(position).storage().hard_state().current_term) {

@@ -12,7 +12,7 @@ std::function<void()> Nemesis::begin_disk_fault(DiskChangeKind kind) {
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         const Node& node = world_.node(i);
         if (node.lost_for_good()) continue;
-        if (any_storage || node.abilities().has_files) servers.push_back(i);
+        if (any_storage || node.capabilities().has_files) servers.push_back(i);
     }
     if (servers.empty()) return {};
     const uint32_t target = servers[below(detail(), servers.size())];
@@ -27,7 +27,7 @@ std::function<void()> Nemesis::begin_disk_fault(DiskChangeKind kind) {
             return begin_failing_disk(target, change);
         case DiskChangeKind::Rot:
             change.bits = 1 + static_cast<uint32_t>(below(detail(), 4));
-            if (!world_.node(target).abilities().keeps_damage)
+            if (!world_.node(target).capabilities().keeps_damage)
                 return begin_changed_bits(target, change);
             return begin_damage(target, change);
         case DiskChangeKind::Misplace:

@@ -66,7 +66,7 @@ void Replacements::start_what_is_down() {
 }
 
 bool Replacements::possible(uint32_t position) const {
-    if (world_.node(position).abilities().starts_empty) return true;
+    if (world_.node(position).capabilities().starts_empty) return true;
     return members_that_count(world_)[position] && waiting_server();
 }
 
@@ -91,7 +91,7 @@ bool Replacements::go_on(Job& job) {
             ask(job, false);
             return false;
         }
-        if (!world_.node(job.position).abilities().starts_empty) {
+        if (!world_.node(job.position).capabilities().starts_empty) {
             const std::optional<uint32_t> other = waiting_server();
             if (!job.returns || !other) return true;
             job.position = *other;
@@ -142,7 +142,7 @@ void Replacements::ask(Job& job, bool add) {
         return faults_.note_unsupported(std::move(what));
     }
     faults_.ask_for(members);
-    if (!world_.node(*leader).abilities().guards_admin_requests)
+    if (!world_.node(*leader).capabilities().guards_admin_requests)
         job.next_request = world_.now() + kPatienceWithLibrary;
 }
 

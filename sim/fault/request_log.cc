@@ -52,7 +52,7 @@ std::string RequestLog::unfinished(RequestKind kind) const {
 Reason RequestLog::obstacle_at(uint32_t leader, RequestKind kind) const {
     const Node& node = world_.node(leader);
     if (node.paused()) return plain_reason("the leader was paused");
-    if (!node.abilities().shows_core) return plain_reason("the leader was busy");
+    if (!node.capabilities().shows_core) return plain_reason("the leader was busy");
     const Raft& raft = node.replica().raft();
     if (raft.transferring()) {
         return {unfinished(RequestKind::Transfer) + " was not finished; wait for transfers_done",

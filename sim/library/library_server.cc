@@ -117,16 +117,8 @@ LibraryServer::~LibraryServer() {
 }
 
 // In an upgrade, both versions must support an order.
-Abilities LibraryServer::abilities() const {
-    const auto excludes = [this](int orders) {
-        return libraries_.first->excludes(orders) || libraries_.later->excludes(orders);
-    };
-    return {.has_files = true,
-            .may_wait_for_write = true,
-            .queues_inputs = true,
-            .refuses_old_ids = excludes(WT_NO_OLD_IDS),
-            .refuses_transfers = excludes(WT_NO_TRANSFERS),
-            .refuses_own_removal = excludes(WT_NO_LEADER_REMOVAL)};
+Capabilities LibraryServer::capabilities() const {
+    return capabilities_of_library(libraries_.first->exports() & libraries_.later->exports());
 }
 
 void LibraryServer::destroy() {

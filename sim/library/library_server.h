@@ -52,7 +52,7 @@ class LibraryServer final : public HostedServer {
     ~LibraryServer() override;
 
     // HostedServer
-    Abilities abilities() const override;
+    Capabilities capabilities() const override;
     std::optional<Recovered> recover() override;
     bool start(const Recovered& recovered) override;
     void crash() override;

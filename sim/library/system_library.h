@@ -9,6 +9,7 @@
 
 #include "core/base/result.h"
 #include "core/system/wavetank_system.h"
+#include "sim/world/capabilities.h"
 
 namespace wavetank {
 
@@ -54,9 +55,16 @@ class SystemLibrary {
 
     // `fault` is WT_DISK_ERRORS or WT_DISK_DAMAGE.
     bool handles(int fault) const { return disk_faults != nullptr && (disk_faults() & fault) != 0; }
-    // `orders` is WT_NO_OLD_IDS, WT_NO_TRANSFERS or WT_NO_LEADER_REMOVAL.
-    bool excludes(int orders) const {
-        return unsupported_orders != nullptr && (unsupported_orders() & orders) != 0;
+    LibraryExports exports() const {
+        const int excluded = unsupported_orders != nullptr ? unsupported_orders() : 0;
+        return {.order = order != nullptr,
+                .entry = entry != nullptr,
+                .operation = operation != nullptr,
+                .disk_errors = handles(WT_DISK_ERRORS),
+                .disk_damage = handles(WT_DISK_DAMAGE),
+                .old_ids = (excluded & WT_NO_OLD_IDS) == 0,
+                .transfers = (excluded & WT_NO_TRANSFERS) == 0,
+                .leader_removal = (excluded & WT_NO_LEADER_REMOVAL) == 0};
     }
 
  private:

@@ -63,7 +63,7 @@ IdleFaults idle_faults_of(const Setup& setup, const World& world, bool nemesis_h
     if (setup.nemesis && !nemesis_has_struck) {
         idle.others.push_back({"random faults", "none happened in this run"});
     }
-    if (setup.system.real) return idle;  // their messages do not pass this network
+    if (!setup.system.can().simulated) return idle;  // real messages do not pass this network
     const std::vector<bool> in_use = links_in_use(setup, world.network());
     for (std::size_t i = 0; i < in_use.size(); ++i) {
         if (in_use[i]) continue;

@@ -29,10 +29,9 @@ class NoOracles final : public OracleGroup {
 };
 
 std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
-    if (setup.system.real) return std::make_unique<NoOracles>();
-    if (!setup.system.empty()) {
-        return std::make_unique<LibraryGroup>(findings, setup.system.is_store);
-    }
+    const Capabilities can = setup.system.can();
+    if (!can.simulated) return std::make_unique<NoOracles>();
+    if (!can.shows_core) return std::make_unique<LibraryGroup>(findings, !can.uses_our_machine);
     return oracles_for(cluster_of(setup), setup, findings);
 }
 
@@ -56,10 +55,9 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
       service_(service_of(setup)),
       client_rules_(client_rules_of(setup)) {
     if (!setup.conformance) findings.ignore_conformance();
-    const bool watches =
-        !setup.workload.watches.never() && setup.system.empty() && !setup.system.real;
+    const bool watches = !setup.workload.watches.never() && can_.shows_core;
     if (setup.judged_by_log || watches) replies_.emplace();
-    if (!setup.system.empty() && !setup.system.is_store) library_log_.emplace();
+    if (can_.simulated && !can_.shows_core && can_.uses_our_machine) library_log_.emplace();
     const auto begins_cluster = [](const Step& step) {
         return step.action && (std::holds_alternative<RestoreBackup>(*step.action) ||
                                std::holds_alternative<Recover>(*step.action));
@@ -78,7 +76,7 @@ void Judge::on_disk_restored(Instant saved) {
 
 // The new cluster gets new oracles, which know only the sessions of the old one.
 void Judge::on_new_cluster(const Successor& successor) {
-    if (setup_.system.real) {
+    if (!can_.simulated) {
         return lineage_->on_new_real_cluster(successor, history_->operations(), world_->now());
     }
     lineage_->on_new_cluster(successor, world_->now());
@@ -156,7 +154,7 @@ void Judge::on_reply(ServerId server, const ClientReply& reply) {
 // --- Clients ---
 
 void Judge::on_conditions(bool calm, int64_t drift_ppm) {
-    if (setup_.system.real) return;
+    if (!can_.simulated) return;
     judge_service();
     service_.on_conditions(calm, world_->now(), drift_ppm);
     if (calm) backlogs_.shrink(logs_of(*world_));
@@ -234,7 +232,7 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
                 server.id);
         }
     }
-    if (!saw_applied_ && !setup_.system.real) {
+    if (!saw_applied_ && can_.simulated) {
         return checks.skipped(kCheckOfStates, "no server has shown a state");
     }
     // Only servers at the same index were compared. Entries for the time may have left each at
@@ -245,11 +243,11 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
 
 void Judge::list_checks(Checks& checks) const {
     servers_->list_checks(checks);
-    const std::string why = setup_.system.real ? "real machines have no known speed"
-                            : restored_        ? "a disk was restored from an older copy"
-                                               : service_.unchecked_because();
+    const std::string why = !can_.simulated ? "real machines have no known speed"
+                            : restored_     ? "a disk was restored from an older copy"
+                                            : service_.unchecked_because();
     checks.made_if(why.empty(), "waiting clients", why);
-    if (setup_.system.real && !setup_.workload.watches.never()) {
+    if (!can_.simulated && !setup_.workload.watches.never()) {
         checks.skipped("watches that stay unanswered", "only a simulated run shows that");
     }
 }

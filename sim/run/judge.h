@@ -95,6 +95,7 @@ class Judge final : public Observer, public ClientObserver {
     void report(const std::optional<std::string>& complaint, ClientId client);
 
     const Setup& setup_;
+    const Capabilities can_ = setup_.system.can();
     Findings& findings_;
     Availability& availability_;
     std::unique_ptr<OracleGroup> servers_;

@@ -1,5 +1,5 @@
 // A run: builds the world, handles the events, and checks the result. It has two parts: the faults,
-// and then the healing, in which the cluster must recover.
+// and then the recovery (recovery_check.h).
 #include "sim/run/simulation.h"
 
 #include <fmt/format.h>
@@ -20,18 +20,18 @@
 #include "sim/record/oracles.h"
 #include "sim/run/idle_faults.h"
 #include "sim/run/judge.h"
+#include "sim/run/recovery_check.h"
 #include "sim/run/recovery_time.h"
+#include "sim/setup/needs.h"
 #include "sim/setup/start.h"
 #include "sim/setup/systems.h"
 #include "sim/timeline/meter.h"
 #include "sim/timeline/operator_requests.h"
 #include "sim/timeline/timeline.h"
-#include "sim/timeline/timeline_advice.h"
 
 namespace wavetank {
 namespace {
 
-constexpr Duration kHealingPoll = milliseconds(5);
 // Beyond this, sums of times could overflow.
 constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
 
@@ -84,12 +84,7 @@ class Simulation::Impl {
  private:
     enum class Phase : uint8_t {
         Faults,     // timeline and nemesis are active
-        Leader,     // healed: a leader must be elected
-        Commit,     // then an operation answered, and a joint configuration left
-        ReadBack,   // then all keys read, with WorkloadSetup::new_keys_every
-        CatchUp,    // then all members equal, also replaced ones
-        Operator,   // then the operator's requests must succeed
-        Rest,       // then all members equal again
+        Recovery,   // healed: the cluster must work again
         Aftermath,  // healed as far as possible: only safety is checked
         Over,
     };
@@ -100,12 +95,10 @@ class Simulation::Impl {
     bool real_servers_work();
     void look_at_limits();
     void cut_short(const std::string& why);
-    void write_if_needed();
     void end_of_duration();
     void heal();
-    void poll_healing();
-    bool phase_done();
-    void fail_liveness();
+    void end_recovery(std::optional<RecoveryCheck::Stall> stall);
+    void fail_liveness(RecoveryCheck::Stall stall);
     void give_up(const std::string& why);
     void update_health();
     std::vector<Check> judge();
@@ -123,12 +116,14 @@ class Simulation::Impl {
     const std::unique_ptr<SystemLibrary> upgrade_;  // null: none
     const uint64_t seed_;
     const RunOptions options_;
+    Timing virtual_time_;
+    Timing& timing_ = options_.real != nullptr ? *options_.real : virtual_time_;
     FaultLog fault_log_;
     Findings findings_;
     Availability availability_;
     Judge judge_;
     World world_;
-    const Abilities abilities_ = world_.node(0).abilities();  // except for files, all have the same
+    const Capabilities can_ = world_.node(0).capabilities();  // except for files, all have the same
     Agenda agenda_{world_};
     Faults faults_{world_, agenda_};
     Clients clients_;
@@ -142,6 +137,9 @@ class Simulation::Impl {
     };
     Figures figures() const;
     std::optional<Figures> until_operator_;
+    RecoveryCheck recovery_{{setup_, world_, agenda_, faults_, clients_, questions_, operator_,
+                             [this] { until_operator_ = figures(); },
+                             [this](auto stall) { end_recovery(std::move(stall)); }}};
     Backups backups_{{setup_, world_, agenda_, faults_, clients_, options_.real}};
     const std::unique_ptr<Meter> meter_ =
         options_.figures != nullptr ? std::make_unique<Meter>(setup_, world_, clients_) : nullptr;
@@ -152,11 +150,6 @@ class Simulation::Impl {
     IdleFaults idle_faults_;  // known when the faults end
 
     Phase phase_ = Phase::Faults;
-    Instant phase_limit_;
-    Instant next_write_;        // see write_if_needed
-    uint64_t commit_seen_ = 0;  // by its last call
-    std::size_t keys_unread_ = 0;
-    bool duration_over_ = false;
     bool cut_short_ = false;        // the run could not go on, but has not failed
     uint64_t answered_ = 0;         // operations with an answer from before the recovery
     bool recovery_judged_ = false;  // it has succeeded or failed
@@ -179,8 +172,8 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
              options.trace),
       clients_(world_, setup.workload, extra_clients_for(setup.timeline),
                setup.oracles ? &judge_ : nullptr),
-      timeline_({world_, agenda_, faults_, clients_, questions_, findings_, backups_,
-                 setup.beyond_limit, meter_.get(), options.real, &nemesis_},
+      timeline_({world_, agenda_, faults_, clients_, questions_, findings_, backups_, timing_,
+                 setup.beyond_limit, meter_.get(), &nemesis_},
                 setup.timeline) {
     findings_.tell(options.on_finding);
     findings_.count_inputs_with(&world_.inputs());
@@ -192,17 +185,17 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     set_distances(setup_, &world_.network());
     clients_.warm_up_until(Instant{} + setup_.measure.warmup);
     clients_.time_with(meter_.get());
-    if (options.real != nullptr) options.real->attach(world_, agenda_);
+    timing_.attach(world_, agenda_);
     world_.start_all();
     clients_.start();
     if (setup_.nemesis) start_nemesis();
     agenda_.at(Instant{} + setup_.duration, [this] { end_of_duration(); });
-    const Step* transfer = abilities_.refuses_transfers ? step_with_transfers(setup_) : nullptr;
+    const Step* transfer = !can_.transfers ? step_with_transfers(setup_) : nullptr;
     if (transfer != nullptr) {
         cut_short(transfer->label + ": the system does not support leadership transfers");
         return;
     }
-    if (const std::string need = needs_for_single_servers(setup_); !need.empty()) {
+    if (const std::string need = unmet_need_of_questions(setup_); !need.empty()) {
         cut_short("the scenario needs " + need);
         return;
     }
@@ -212,7 +205,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
 void Simulation::Impl::start_nemesis() {
     NemesisSetup nemesis = *setup_.nemesis;
     nemesis.beyond_limit = setup_.beyond_limit;
-    if (abilities_.refuses_transfers && std::exchange(nemesis.transfer, 0) > 0) {
+    if (!can_.transfers && std::exchange(nemesis.transfer, 0) > 0) {
         faults_left_out_.emplace_back("transfer");
     }
     nemesis_.emplace(world_, agenda_, faults_, nemesis);
@@ -239,7 +232,7 @@ bool Simulation::Impl::step() {
         give_up(fmt::format("more than {} events; is there a loop?", setup_.events_max));
         return false;
     }
-    if (options_.real != nullptr && !await_real_event()) return false;
+    if (!can_.simulated && !await_real_event()) return false;
     const World::Stepped stepped = world_.step();
     if (!stepped.any) {
         give_up("no event is left, because no server has set a timer");
@@ -252,7 +245,7 @@ bool Simulation::Impl::step() {
     if (timeline_.waiting()) timeline_.advance();
     if (meter_) meter_->look();
     // Also without oracles: a request ends a turn, and the story of a failure needs the same run.
-    if (abilities_.guards_admin_requests) operator_.look();
+    if (can_.guards_admin_requests) operator_.look();
     if (timeline_.watching()) timeline_.look();
     if (health_version_ != world_.condition_version()) update_health();
     if (options_.event_digests != nullptr) options_.event_digests->push_back(world_.digest());
@@ -267,13 +260,13 @@ bool Simulation::Impl::step() {
 // Returns false if the run cannot go on.
 bool Simulation::Impl::await_real_event() {
     const bool asks = timeline_.waiting() || timeline_.watching() || phase_ != Phase::Faults;
-    if (!options_.real->problem()) options_.real->await_event(asks);
+    if (!timing_.problem()) timing_.await_event(asks);
     return real_servers_work();
 }
 
 // If they do not, this ends the run.
 bool Simulation::Impl::real_servers_work() {
-    const auto& problem = options_.real->problem();
+    const std::optional<Timing::Problem> problem = timing_.problem();
     if (!problem) return true;
     if (problem->is_crash) {
         findings_.report(kCrashRule, problem->words);
@@ -333,13 +326,12 @@ void Simulation::Impl::give_up(const std::string& why) {
 
 // The faults last for `duration`, and at least until the timeline is finished.
 void Simulation::Impl::end_of_duration() {
-    duration_over_ = true;
     // Nothing else continues the timeline after a backup or a restore that has failed.
     if (findings_.has_known(kTimelineRule)) timeline_.advance();
     if (timeline_.finished()) {
         heal();
     } else {
-        agenda_.at(world_.now() + kHealingPoll, [this] { end_of_duration(); });
+        agenda_.at(world_.now() + RecoveryCheck::kPoll, [this] { end_of_duration(); });
     }
 }
 
@@ -366,132 +358,19 @@ void Simulation::Impl::heal() {
         agenda_.at(world_.now() + setup_.liveness.leader_within, [this] { phase_ = Phase::Over; });
         return;
     }
-    clients_.run(false);
-    phase_ = Phase::Leader;
-    const Instant mended = std::max(world_.now(), questions_.disks_slow_until());
-    phase_limit_ = mended + setup_.liveness.leader_within;
-    poll_healing();
+    phase_ = Phase::Recovery;
+    recovery_.begin();
 }
 
-bool Simulation::Impl::phase_done() {
-    switch (phase_) {
-        case Phase::Leader:
-            return setup_.system.is_store || current_leader(world_).has_value();
-        case Phase::Commit:
-            if (!clients_.probe_answered()) clients_.start_probe();
-            return clients_.probe_answered() && !questions_.change_half_done();
-        case Phase::ReadBack:
-            // There may be many keys, so the limit is for each of them.
-            if (std::exchange(keys_unread_, clients_.keys_unread()) > clients_.keys_unread()) {
-                phase_limit_ = world_.now() + setup_.liveness.commit_within;
-            }
-            return clients_.read_back();
-        case Phase::CatchUp:
-        case Phase::Rest:
-            if (setup_.system.is_store) return clients_.quiet();
-            if (abilities_.may_wait_for_write) write_if_needed();
-            return questions_.at_rest() && !faults_.replacing();
-        case Phase::Operator:
-            return operator_.done();
-        case Phase::Aftermath:
-        case Phase::Faults:
-        case Phase::Over:
-            break;
-    }
-    return true;
+void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
+    recovery_judged_ = true;
+    if (stall) fail_liveness(*std::move(stall));
+    phase_ = Phase::Over;
 }
 
-// A client writes again if the cluster has waited for that during a whole election timeout. Such a
-// leader may also refuse membership changes until it has committed an entry of its term. Members
-// that are only behind get no help: they must catch up by themselves.
-void Simulation::Impl::write_if_needed() {
-    const uint64_t commit = questions_.answer(Metric::Commit, false);
-    const bool stands = std::exchange(commit_seen_, commit) == commit && clients_.quiet();
-    const bool waits = stands && (questions_.needs_a_write() || faults_.replacing());
-    if (waits && world_.now() < next_write_) return;
-    if (waits) clients_.start_probe();
-    next_write_ = world_.now() + setup_.options.election_timeout_max;
-}
-
-void Simulation::Impl::poll_healing() {
-    while (phase_done()) {
-        switch (phase_) {
-            case Phase::Leader:
-                phase_ = Phase::Commit;
-                phase_limit_ = world_.now() + setup_.liveness.commit_within;
-                break;
-            case Phase::Commit:
-                phase_ = Phase::ReadBack;
-                phase_limit_ = world_.now() + setup_.workload.operation_timeout +
-                               setup_.liveness.commit_within;
-                break;
-            case Phase::ReadBack:
-                phase_ = Phase::CatchUp;
-                phase_limit_ = world_.now() + setup_.liveness.caught_up_within;
-                next_write_ = world_.now() + setup_.options.election_timeout_max;
-                // Otherwise the disks have told who is a member, even if all servers were down.
-                if (!abilities_.shows_core) faults_.start_members();
-                break;
-            case Phase::CatchUp:
-                phase_ = abilities_.guards_admin_requests && every_server_can_win(setup_)
-                             ? Phase::Operator
-                             : Phase::Over;
-                until_operator_ = figures();
-                // One transfer and two membership changes. An election may follow each of them.
-                phase_limit_ = world_.now() + recovery_time(setup_) * 3;
-                break;
-            case Phase::Operator:
-                phase_ = Phase::Rest;
-                phase_limit_ = world_.now() + setup_.liveness.caught_up_within;
-                break;
-            case Phase::Rest:
-            case Phase::Aftermath:
-            case Phase::Faults:
-            case Phase::Over:
-                phase_ = Phase::Over;
-                recovery_judged_ = true;
-                return;
-        }
-    }
-    if (world_.now() >= phase_limit_) {
-        recovery_judged_ = true;
-        fail_liveness();
-        phase_ = Phase::Over;
-        return;
-    }
-    agenda_.at(world_.now() + kHealingPoll, [this] { poll_healing(); });
-}
-
-void Simulation::Impl::fail_liveness() {
-    const LivenessSetup& owed = setup_.liveness;
-    std::string what;
-    Subject subject;
-    if (phase_ == Phase::Leader) {
-        what = fmt::format("no leader {} after the faults stopped", to_string(owed.leader_within));
-        what += advice_on_no_leader(world_);
-    } else if (phase_ == Phase::Commit && clients_.probe_answered()) {
-        what = "the configuration is still joint after " + to_string(owed.commit_within);
-    } else if (phase_ == Phase::Commit) {
-        what = "the leader answered no client operation within " + to_string(owed.commit_within);
-        subject.add(clients_.probe());
-    } else if (phase_ == Phase::ReadBack) {
-        what = fmt::format("{} keys cannot be read within {}", clients_.keys_unread(),
-                           to_string(owed.commit_within));
-        subject.add(clients_.probe());
-    } else if (phase_ == Phase::Operator) {
-        what = fmt::format("{}, {} after the operator's first request", operator_.missing(),
-                           to_string(recovery_time(setup_) * 3));
-    } else if (setup_.system.is_store) {
-        what = fmt::format("{} operations are still open after {}", clients_.counts().open,
-                           to_string(owed.caught_up_within));
-    } else if (questions_.at_rest()) {
-        what = "the operator could not replace a server within " + to_string(owed.caught_up_within);
-    } else {
-        what = fmt::format("the members did not become equal within {}: {}{}",
-                           to_string(owed.caught_up_within), questions_.unrest(),
-                           faults_.replacing() ? "; the operator still replaces a server" : "");
-    }
-    const std::string excuse = options_.real != nullptr ? options_.real->excuse() : "";
+void Simulation::Impl::fail_liveness(RecoveryCheck::Stall stall) {
+    auto& [what, subject] = stall;
+    const std::string excuse = timing_.excuse("");
     if (!excuse.empty()) return findings_.unknown(kLivenessRule, what + "; " + excuse);
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
@@ -505,19 +384,18 @@ FinalState Simulation::Impl::final_state() const {
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         const Node& node = world_.node(i);
         if (!node.running()) continue;
-        state.servers.push_back(
-            {.id = node.id(),
-             .log = abilities_.shows_core ? &node.replica().raft().log() : nullptr,
-             .applied = node.facts().applied,
-             .machine_digest = node.machine_digest(),
-             .caught_up = equal && members.contains(node.id())});
+        state.servers.push_back({.id = node.id(),
+                                 .log = can_.shows_core ? &node.replica().raft().log() : nullptr,
+                                 .applied = node.facts().applied,
+                                 .machine_digest = node.machine_digest(),
+                                 .caught_up = equal && members.contains(node.id())});
     }
     return state;
 }
 
 // Few runs need the log, so only a second run keeps it. Returns false if that cannot decide either.
 bool Simulation::Impl::decide_by_log() {
-    if (!abilities_.shows_core) return false;
+    if (!can_.shows_core) return false;
     Setup again = setup_;
     again.judged_by_log = true;
     for (const Finding& finding : run_simulation(again, seed_).findings) {
@@ -573,7 +451,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     if (!setup_.measure.limits.empty()) {
         checks.skipped("limits of figures", "only the command measure judges them");
     }
-    if (options_.real != nullptr && timeline_.has_watched()) {
+    if (!can_.simulated && timeline_.has_watched()) {
         checks.skipped("`always` at every moment", "real servers are asked every few milliseconds");
     }
     if (upgrade_) {
@@ -584,7 +462,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
     if (timeline_.is_cut_short()) checks.skipped("the later steps", "a step has waited in vain");
     // Our own core must carry out such requests after the recovery; a library need not answer them.
-    if (setup_.nemesis && !abilities_.guards_admin_requests) {
+    if (setup_.nemesis && !can_.guards_admin_requests) {
         const RunCounts& counts = world_.counts();
         if (setup_.nemesis->change_members > 0) {
             checks.made_if(counts.changes_done > 0, "random membership changes", "none was made");
@@ -596,7 +474,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
         checks.skipped("clients during the faults", "only the recovery answered an operation");
     }
-    if (abilities_.guards_admin_requests && !every_server_can_win(setup_)) {
+    if (can_.guards_admin_requests && !every_server_can_win(setup_)) {
         checks.skipped("requests of operators after the recovery",
                        "some servers are too slow to win an election");
     }
@@ -604,12 +482,10 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
 
 std::vector<Check> Simulation::Impl::judge() {
     // Entries for the time may move real servers on after they were seen to be equal.
-    const bool was_equal = options_.real != nullptr && questions_.all_caught_up();
+    const bool was_equal = !can_.simulated && questions_.all_caught_up();
     const FinalState at_rest = was_equal ? final_state() : FinalState();
-    if (options_.real != nullptr && !cut_short_ && !findings_.ends_run()) {
-        options_.real->refresh();  // their last status may be old
-        real_servers_work();
-    }
+    // Their last status may be old.
+    if (!cut_short_ && !findings_.ends_run() && timing_.refresh()) real_servers_work();
     const bool over = phase_ == Phase::Over && !cut_short_;
     const bool failed = findings_.ends_run();
     Checks checks;

@@ -12,28 +12,17 @@
 #include "core/backup/saved_state.h"
 #include "sim/observe/findings.h"
 #include "sim/record/history.h"
-#include "sim/world/agenda.h"
+#include "sim/setup/timing.h"
 #include "sim/world/node.h"
 
 namespace wavetank {
 
 inline constexpr const char* kMachineMayBeSlow = "this machine may be too slow or too busy";
 
-class RealServers {
+class RealServers : public Timing {
  public:
-    virtual ~RealServers() = default;
-
     // For Node::Setup::server.
     virtual std::unique_ptr<HostedServer> make(Node& node) = 0;
-    // To be called before the first server starts. Both must outlive all later calls.
-    virtual void attach(World& world, Agenda& agenda) = 0;
-
-    // Returns when the next event of the world is due; what has arrived meanwhile is among the
-    // events. `closely`: a question waits, so the servers are asked for their status more often.
-    virtual void await_event(bool closely) = 0;
-    // Asks all servers for their status, and waits for it. Within one event it does so only once,
-    // unless a server got an admin request since.
-    virtual void refresh() = 0;
 
     // --- A new cluster; all servers must be down, and stay so. Nothing if there is a problem() ---
     struct Founding {
@@ -49,16 +38,6 @@ class RealServers {
     // For Setup::judged_by_log: judges the history by the log of a server. Returns why it cannot;
     // usually that is empty.
     virtual std::string judge_by_log(const History& history, Findings& findings) = 0;
-
-    // Why real time may be the reason that an expectation is not met now; empty if it is not.
-    virtual std::string excuse() const = 0;
-
-    // Why the run cannot go on.
-    struct Problem {
-        std::string words;
-        bool is_crash = false;  // of a server; otherwise the machine or the tool is at fault
-    };
-    virtual const std::optional<Problem>& problem() const = 0;
 };
 
 }  // namespace wavetank

@@ -4,18 +4,15 @@
 #include <string>
 #include <vector>
 
+#include "sim/world/capabilities.h"
+
 namespace wavetank {
 
 struct SystemSetup {
     std::string library;  // empty: our own core
     std::string upgrade;  // what a server runs after a restart; empty: the same
-    // What it has of the optional functions.
-    bool takes_orders = false;  // membership changes, leadership transfers and snapshots
-    bool shows_log = false;
-    bool is_store = false;  // with a state machine of its own
-    bool handles_disk_errors = false;
-    bool handles_disk_damage = false;
-    // The names of the scenario's random faults that it cannot have (without_own_faults).
+    LibraryExports exports = {};
+    // The names of the scenario's random faults that it cannot have (leave_out_impossible_faults).
     std::vector<std::string> faults_left_out = {};
 
     // Our own core in real processes (sim/setup/real_servers.h), on these hosts or else on this
@@ -27,6 +24,10 @@ struct SystemSetup {
 
     // True if there is no library.
     bool empty() const { return library.empty(); }
+    Capabilities can() const {
+        if (real) return capabilities_of_real_servers(hosts.empty());
+        return empty() ? capabilities_of_own_core() : capabilities_of_library(exports);
+    }
 };
 
 }  // namespace wavetank

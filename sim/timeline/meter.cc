@@ -45,7 +45,7 @@ bool Meter::leads(uint32_t server) {
 
 // The servers of a store do not show who leads.
 bool Meter::has_leader() {
-    if (setup_.system.is_store) return true;
+    if (!setup_.system.can().shows_state) return true;
     for (uint32_t tried = 0; tried < world_.servers(); ++tried) {
         if (leads(leader_)) return true;
         leader_ = (leader_ + 1) % world_.servers();
@@ -161,7 +161,7 @@ void Meter::stop() {
     values_["throughput"].record(
         millionths(now.answers - at_begin_.answers, nanos_of(time), nanos_of(seconds(1))));
     if (setup_.workload.rate > 0) record_backlog(clients_.backlog());
-    if (!setup_.system.is_store) record_costs(now);
+    if (setup_.system.can().shows_state) record_costs(now);
 }
 
 void Meter::record_latencies(const std::string& kind, const FigureHistogram& latencies) {

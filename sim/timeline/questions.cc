@@ -175,7 +175,7 @@ namespace {
 // The end of the leader's log, without the entries there that only bring the time further. These
 // may never end, so a slow member may never have the last one.
 LogIndex before_entries_for_time(const Node& leader) {
-    if (!leader.abilities().shows_core) return leader.facts().last;
+    if (!leader.capabilities().shows_core) return leader.facts().last;
     const Log& log = leader.replica().raft().log();
     LogIndex index = log.last_index();
     for (; log.in_memory(index); index = index.previous()) {
@@ -209,13 +209,13 @@ uint64_t Questions::members_without_vote() const {
     const auto& members = present_configuration(world_).all();
     return static_cast<uint64_t>(std::count_if(members.begin(), members.end(), [&](ServerId id) {
         const Node& node = world_.node(id.value() - 1);
-        return node.abilities().shows_core && !node.storage().hard_state().joined;
+        return node.capabilities().shows_core && !node.storage().hard_state().joined;
     }));
 }
 
 bool Questions::leader_has_set_limits() const {
     const Node& leader = world_.node(*current_leader(world_));
-    if (!leader.abilities().shows_core) return true;  // it has none
+    if (!leader.capabilities().shows_core) return true;  // it has none
     return leader.replica().sessions().limits() == leader.session_limits();
 }
 

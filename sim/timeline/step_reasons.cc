@@ -148,7 +148,7 @@ std::optional<Reason> trouble_of_cluster(const FailedQuestion& failed, const Wor
     }
     // A whole store need not show its roles and terms.
     const Positions showing = members_where(world, [](const Node& node) {
-        return node.running() && (node.abilities().shows_core || node.facts().term);
+        return node.running() && (node.capabilities().shows_core || node.facts().term);
     });
     if (showing.empty()) return std::nullopt;
     if (world.counts().elections_won == 0) {

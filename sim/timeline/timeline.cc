@@ -15,8 +15,6 @@ namespace wavetank {
 namespace {
 
 constexpr std::size_t kServersToldMax = 5;
-// Real servers get this much longer than `within`, or twice its time, to tell late from never.
-constexpr Duration kRealGraceMin = seconds(2);
 
 std::string range_words(const Expect& expect) {
     if (expect.min == expect.max) return fmt::format("{}", expect.min);
@@ -149,7 +147,7 @@ bool Timeline::due(const Step& step) {
         return false;
     }
     if (!step.when) {
-        if (parts_.real != nullptr) parts_.real->refresh();
+        parts_.timing.refresh();
         return true;
     }
     if (!condition_started_) {
@@ -161,9 +159,7 @@ bool Timeline::due(const Step& step) {
         return true;
     }
     repeat_transfer(*step.when);
-    const Duration grace =
-        parts_.real != nullptr ? std::max(step.within, kRealGraceMin) : Duration();
-    const Instant limit = condition_since_ + step.within + grace;
+    const Instant limit = condition_since_ + step.within + parts_.timing.grace(step.within);
     if (parts_.world.now() >= limit) {
         Failure failure = failure_of(Demand::Within, step, *step.when, parts_.questions, servers_);
         if (is_fleeting(*step.when))
@@ -181,8 +177,7 @@ bool Timeline::due(const Step& step) {
 bool Timeline::condition_is_true(const Step& step) {
     const Expect& question = step.when.value();
     if (!is_true(question, parts_.questions, servers_)) return false;
-    if (parts_.real == nullptr) return true;
-    parts_.real->refresh();
+    if (!parts_.timing.refresh()) return true;
     if (!is_true(question, parts_.questions, servers_)) return false;
     const Duration waited = parts_.world.now() - condition_since_;
     if (waited <= step.within) return true;
@@ -484,9 +479,8 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
         {.kind = TraceKind::Check, .topic = TraceTopic::StepFails, .gist = step.label},
         "fails: " + message);
     parts_.findings.now(moment().event, moment().at);
-    std::string excuse = parts_.real != nullptr ? failure.excuse : "";
-    if (was_late_) excuse = "an earlier step was late";
-    if (parts_.real != nullptr && excuse.empty()) excuse = parts_.real->excuse();
+    const std::string excuse =
+        was_late_ ? "an earlier step was late" : parts_.timing.excuse(failure.excuse);
     if (!excuse.empty() && !failure.is_timeless) {
         parts_.findings.unknown(kTimelineRule, message + "; " + excuse, number_of(step));
         if (!first_failure_) first_failure_ = failure;

@@ -33,9 +33,9 @@ class Timeline {
         Questions& questions;
         Findings& findings;
         Backups& backups;
+        Timing& timing;
         bool beyond_limit = false;  // see Setup
         Meter* meter = nullptr;
-        RealServers* real = nullptr;
         std::optional<Nemesis>* nemesis = nullptr;
     };
     Timeline(const Parts& parts, std::vector<Step> steps);

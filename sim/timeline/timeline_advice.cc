@@ -17,7 +17,7 @@ std::vector<const Node*> running_servers(const World& world) {
     std::vector<const Node*> nodes;
     for (uint32_t i = 0; i < world.servers(); ++i) {
         const Node& node = world.node(i);
-        if (node.running() && node.abilities().shows_core) nodes.push_back(&node);
+        if (node.running() && node.capabilities().shows_core) nodes.push_back(&node);
     }
     return nodes;
 }
@@ -25,7 +25,7 @@ std::vector<const Node*> running_servers(const World& world) {
 // Null without a leader, and for a library.
 const Raft* leader_of(const World& world) {
     const auto leader = current_leader(world);
-    if (!leader || !world.node(*leader).abilities().shows_core) return nullptr;
+    if (!leader || !world.node(*leader).capabilities().shows_core) return nullptr;
     return &world.node(*leader).replica().raft();
 }
 

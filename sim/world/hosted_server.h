@@ -15,34 +15,13 @@
 #include "core/env/client_messages.h"
 #include "core/raft/input.h"
 #include "sim/disk/disk_change.h"
+#include "sim/world/capabilities.h"
 #include "sim/world/server_facts.h"
 
 namespace wavetank {
 
 class NodeDisk;
 class Replica;
-
-struct Abilities {
-    // Its core and what it has stored can be read: HostedServer::replica and disk.
-    bool shows_core = false;
-    // It can come back under its id with an empty disk. Otherwise a lost disk is its end.
-    bool starts_empty = false;
-    // It answers every admin request, and refuses one that is repeated or out of date.
-    bool guards_admin_requests = false;
-    // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
-    bool has_files = false;
-    // Changed bits stay on its disk. Otherwise they are only read wrongly, until a Mend.
-    bool keeps_damage = false;
-    // A new leader may leave old entries as they are until a client writes (paper figure 2).
-    bool may_wait_for_write = false;
-    // It may keep an input until its disk is done, and then calls World::begin_input itself.
-    bool queues_inputs = false;
-    // Admin requests that it must never get: to add a server that was removed before, to transfer
-    // the leadership, and to remove itself.
-    bool refuses_old_ids = false;
-    bool refuses_transfers = false;
-    bool refuses_own_removal = false;
-};
 
 // From another server of the same kind, which fills in the field that it knows.
 struct PeerMessage {
@@ -58,7 +37,7 @@ class HostedServer {
     HostedServer(const HostedServer&) = delete;
     HostedServer& operator=(const HostedServer&) = delete;
 
-    virtual Abilities abilities() const = 0;
+    virtual Capabilities capabilities() const = 0;
 
     // --- While it is down ---
     // What its disk holds for a start, as far as it shows it. Nothing if it cannot start.
@@ -99,7 +78,7 @@ class HostedServer {
     virtual void check_leftovers() {}
 
     // --- At any time ---
-    // Null without Abilities::shows_core. The replica is also null while the server is down.
+    // Null without Capabilities::shows_core. The replica is also null while the server is down.
     virtual const Replica* replica() const { return nullptr; }
     virtual NodeDisk* disk() { return nullptr; }
     // Not for Slow. `source` is the other server of a Clone. Returns an error if the given place

@@ -29,7 +29,7 @@ std::vector<Configuration> configurations_that_count(const World& world) {
     for (uint32_t i = 0; i < world.servers(); ++i) {
         const Node& node = world.node(i);
         const bool readable = node.running() || node.disk_state() == DiskState::Sound;
-        if (readable && node.abilities().shows_core) {
+        if (readable && node.capabilities().shows_core) {
             const auto on_disk = node.storage().configuration_after(committed.index);
             if (on_disk) count.push_back(on_disk->configuration);
         }
@@ -61,7 +61,7 @@ std::vector<Configuration> configurations_that_may_return(const World& world) {
 
 bool may_be_added(const World& world, uint32_t position) {
     const Node& node = world.node(position);
-    return !node.abilities().refuses_old_ids || !world.member_history().was_ordered_out(node.id());
+    return node.capabilities().old_ids || !world.member_history().was_ordered_out(node.id());
 }
 
 bool majority_among(const Configuration& configuration, const std::vector<bool>& working) {

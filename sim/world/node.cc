@@ -27,7 +27,7 @@ Node::Node(World& world, const Setup& setup)
       clock_error_(setup.clock.error_bound.value_or(ClockReading::kUnknown)),
       drive_(world, setup.position, setup.disk),
       server_(setup.server(world, *this, setup)),
-      abilities_(server_->abilities()) {
+      capabilities_(server_->capabilities()) {
     if (setup.processor) processor_.emplace(*setup.processor, world.chance(), position_);
     set_witness(setup.witness);
 }
@@ -45,12 +45,12 @@ const Replica& Node::replica() const {
 }
 
 const MemoryStorage& Node::storage() const {
-    CHECK(abilities_.shows_core);
+    CHECK(capabilities_.shows_core);
     return server_->disk()->contents();
 }
 
 const MemoryStorage& Node::saved_storage() const {
-    CHECK(abilities_.shows_core);
+    CHECK(capabilities_.shows_core);
     return server_->disk()->saved();
 }
 
@@ -92,7 +92,7 @@ inline bool Node::stop_if(const char* why) {
 
 void Node::wipe() {
     CHECK(!running());
-    CHECK(abilities_.starts_empty);
+    CHECK(capabilities_.starts_empty);
     server_->disk()->wipe();
     if (world_.observer() != nullptr) world_.observer()->on_wiped(id());
 }

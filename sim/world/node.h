@@ -51,7 +51,7 @@ class Node {
     ServerId id() const { return options_.id; }
     uint32_t position() const { return position_; }
     const Options& options() const { return options_; }
-    const Abilities& abilities() const { return abilities_; }
+    const Capabilities& capabilities() const { return capabilities_; }
     bool running() const { return running_; }
     bool paused() const { return paused_; }
     // True if the node runs, is not paused, and its writes become durable.
@@ -62,7 +62,7 @@ class Node {
     bool is_new_leader() const { return server_->is_new_leader(); }
     // Digest of its state machine and sessions. Requires running().
     uint64_t machine_digest() const { return server_->machine_digest(); }
-    // These require Abilities::shows_core; the first also running().
+    // These require Capabilities::shows_core; the first also running().
     const Replica& replica() const;
     const MemoryStorage& storage() const;
     const MemoryStorage& saved_storage() const;
@@ -86,8 +86,8 @@ class Node {
     bool marked_for_crash() const { return marked_for_crash_; }
     void pause() { server_->set_paused(paused_ = true); }
     void resume() { server_->set_paused(paused_ = false); }
-    // Requires !running() and Abilities::starts_empty. The node then has an empty disk, and starts
-    // as a new server that waits to be added.
+    // Requires !running() and Capabilities::starts_empty. The node then has an empty disk, and
+    // starts as a new server that waits to be added.
     void wipe();
     // The same, but the new disk has this state and this snapshot, and no observer is told.
     void replace_disk(const Recovered& initial, const Payload& snapshot);
@@ -100,8 +100,8 @@ class Node {
     bool disk_stalled() const { return drive_.stalled(); }
     Instant disk_slow_until() const { return drive_.slow_until(); }
     // Requires !running() for RollBack, Restore, Clone and Lose. For Clone, `other` is the source.
-    // Without Abilities::has_files some changes have no effect. Returns an error if the given place
-    // does not exist (Rot).
+    // Without Capabilities::has_files some changes have no effect. Returns an error if the given
+    // place does not exist (Rot).
     std::optional<Error> change_disk(const DiskChange& change, Node* other);
     bool goes_on_after_error() const { return running_ && server_->goes_on_after_error(); }
     void check_leftovers() {
@@ -111,7 +111,7 @@ class Node {
     DiskState disk_state() const { return server_->disk_state(); }
     // Such a server never starts again (replacements.h).
     bool lost_for_good() const {
-        return !abilities_.starts_empty && disk_state() == DiskState::Lost;
+        return !capabilities_.starts_empty && disk_state() == DiskState::Lost;
     }
     // To be called after a change of the clock, because the deadline is now at another true time.
     // If the clock was set back, the deadline is due at once.
@@ -183,7 +183,7 @@ class Node {
     Instant armed_at_ = Instant::never();  // true time of the queued event that checks it
 
     std::unique_ptr<HostedServer> server_;  // last, because it uses the node until its end
-    Abilities abilities_;
+    Capabilities capabilities_;
 };
 
 }  // namespace wavetank

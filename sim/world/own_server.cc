@@ -37,12 +37,8 @@ OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
                               .report = tell_observer(world, setup.options.id)})),
       groups_writes_(setup.processor.has_value()) {}
 
-Abilities OwnServer::abilities() const {
-    return {.shows_core = true,
-            .starts_empty = true,
-            .guards_admin_requests = true,
-            .has_files = disk_->has_files(),
-            .keeps_damage = true};
+Capabilities OwnServer::capabilities() const {
+    return capabilities_of_own_core(disk_->has_files());
 }
 
 ServerFacts OwnServer::facts() const {

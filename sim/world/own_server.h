@@ -20,7 +20,7 @@ class OwnServer final : public HostedServer, public Environment {
     OwnServer(World& world, Node& node, const Node::Setup& setup);
 
     // HostedServer
-    Abilities abilities() const override;
+    Capabilities capabilities() const override;
     std::optional<Recovered> recover() override { return disk_->recover(); }
     bool start(const Recovered& recovered) override;
     void crash() override;

@@ -496,7 +496,7 @@ void World::on_forked() {
 bool World::take_snapshot(uint32_t position) {
     Node& node = *nodes_[position];
     if (!node.running() || node.paused()) return false;
-    if (node.abilities().guards_admin_requests) {
+    if (node.capabilities().guards_admin_requests) {
         ask(position, RequestKind::TakeSnapshot, "");
     } else {
         give(node, TraceKind::Wake, {}, [] { return "is told to take a snapshot"; });

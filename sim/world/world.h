@@ -235,7 +235,7 @@ class World {
     template <class Words>
     void give(const Node& node, TraceKind kind, ServerId from, const Words& words) {
         if (tracing()) describe_input({kind, node.id(), from}, words());
-        if (!node.abilities().queues_inputs) begin_input(given_input_);
+        if (!node.capabilities().queues_inputs) begin_input(given_input_);
     }
     void describe_input(const TraceLine& line, std::string words);
     uint64_t payload_of(const EventQueue::What& input);

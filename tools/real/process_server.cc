@@ -254,4 +254,8 @@ std::string ProcessServer::describe() const {
         shown_.commit.value(), shown_.applied.value());
 }
 
+Capabilities ProcessServer::capabilities() const {
+    return capabilities_of_real_servers(cluster_.is_here());
+}
+
 }  // namespace wavetank

@@ -26,7 +26,7 @@ class ProcessServer final : public HostedServer, private Pipe::User {
     ProcessServer(RealCluster& cluster, Node& node);
 
     // HostedServer
-    Abilities abilities() const override { return {}; }
+    Capabilities capabilities() const override;
     std::optional<Recovered> recover() override { return Recovered(); }
     // Does not wait for the process, so that several can start together.
     bool start(const Recovered& recovered) override;

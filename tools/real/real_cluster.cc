@@ -149,7 +149,7 @@ void RealCluster::after_admin_request(ProcessServer& server) {
     await_statuses({&server});
 }
 
-void RealCluster::refresh() {
+void RealCluster::ask_all() {
     if (std::exchange(refreshed_, world_->counts().events) == world_->counts().events) return;
     await_starts();
     mirror_links();
@@ -241,7 +241,7 @@ std::string RealCluster::standstill() const {
     return "starting or stopping servers took " + rounded(longest_standstill_);
 }
 
-std::string RealCluster::excuse() const {
+std::string RealCluster::excuse_of_machine() const {
     if (const auto lost = processes_.check_hosts(processes_.servers())) return lost->message;
     if (problem_) return problem_->words;
     if (manner_.endurance) return "";

@@ -44,12 +44,20 @@ class RealCluster final : public RealServers {
     std::unique_ptr<HostedServer> make(Node& node) override;
     void attach(World& world, Agenda& agenda) override;
     void await_event(bool closely) override;
-    void refresh() override;
+    // Asks all servers for their status, and waits for it. Within one event it does so only once,
+    // unless a server got an admin request since.
+    bool refresh() override {
+        ask_all();
+        return true;
+    }
+    Duration grace(Duration within) const override { return std::max(within, seconds(2)); }
     std::optional<Founding> restore(const SavedState& backup, Instant began) override;
     std::optional<Founding> recover_from(uint32_t position) override;
     std::string judge_by_log(const History& history, Findings& findings) override;
-    std::string excuse() const override;
-    const std::optional<Problem>& problem() const override { return problem_; }
+    std::string excuse(const std::string& of_question) const override {
+        return of_question.empty() ? excuse_of_machine() : of_question;
+    }
+    std::optional<Problem> problem() const override { return problem_; }
     // How the clock of the scenario was held up, if that may have mattered; otherwise empty.
     std::string standstill() const;
     Counts counts() const { return {kills_, pauses_, links_.cuts_begun()}; }
@@ -97,6 +105,8 @@ class RealCluster final : public RealServers {
     };
 
  private:
+    void ask_all();
+    std::string excuse_of_machine() const;
     struct Slowness {
         Duration time;
         const char* what = "";

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "scenarios/language/test/run_text.h"
+#include "sim/setup/needs.h"
 #include "sim/setup/systems.h"
 
 namespace wavetank {
@@ -92,15 +93,18 @@ TEST(IdleFaults, TheResultNamesWhatChanceHasLeftOut) {
 
 TEST(IdleFaults, ALibraryDoesNotLoseRandomFaultsInSilence) {
     wavetank::Setup some = setup_of_text("nemesis { crash: 1 transfer: 1 crash_at_writes: 9 }");
-    without_own_faults(&some);
+    some.system.library = "other.so";
+    leave_out_impossible_faults(&some);
     EXPECT_THAT(some.system.faults_left_out, ElementsAre("transfer", "crash_at_writes"));
-    EXPECT_EQ(needs_own_core(some), "");
+    EXPECT_EQ(unmet_need(some), "");
+    some.system.library.clear();
     EXPECT_THAT(run_simulation(some, 1).checks,
                 Contains(Check{"the random faults transfer, crash_at_writes",
                                "the system does not support them"}));
     wavetank::Setup all = setup_of_text("nemesis { swap_disk: 1 }");
-    without_own_faults(&all);
-    EXPECT_EQ(needs_own_core(all), "the random fault swap_disk");
+    all.system.library = "other.so";
+    leave_out_impossible_faults(&all);
+    EXPECT_EQ(unmet_need(all), "the random fault swap_disk");
 }
 
 }  // namespace

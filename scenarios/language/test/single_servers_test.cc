@@ -9,6 +9,7 @@
 #include "scenarios/language/print.h"
 #include "scenarios/language/settings.h"
 #include "scenarios/language/test/run_text.h"
+#include "sim/setup/needs.h"
 #include "sim/setup/systems.h"
 
 namespace wavetank {
@@ -131,7 +132,7 @@ TEST(ServerConditions, WhatCannotBeJudgedIsNoPass) {
         key { name: "x" exists: false } } })");
     EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
     setup.system.library = "other.so";
-    EXPECT_THAT(needs_own_core(setup), HasSubstr("their keys (line 2)"));
+    EXPECT_THAT(unmet_need(setup), HasSubstr("their keys (line 2)"));
     setup.system = {};
     setup.workload.commands = {"1 push {unique}"};
     setup.workload.for_key_value = false;

@@ -9,6 +9,7 @@
 #include "scenarios/language/explain.h"
 #include "scenarios/language/print.h"
 #include "scenarios/language/test/run_text.h"
+#include "sim/setup/needs.h"
 #include "sim/setup/systems.h"
 
 namespace wavetank {
@@ -38,7 +39,9 @@ nemesis { change_members: 1 witnesses_max: 1 })");
     EXPECT_THAT(explain(setup), HasSubstr("only voters with priority 0 (server 2)"));
     EXPECT_THAT(setup.notices, ElementsAre(HasSubstr("f:2:26: notice: a witness is a voter")));
     EXPECT_THAT(print_scenario(setup), HasSubstr("members { voters: [1, 3] witnesses: [2] }"));
-    EXPECT_EQ(needs_own_core(setup), "witnesses");
+    wavetank::Setup of_library = setup;
+    of_library.system.library = "other.so";
+    EXPECT_EQ(unmet_need(of_library), "witnesses");
     EXPECT_TRUE(setup_of_text("nemesis { crash: 1 witnesses_max: 0 }").notices.empty());
 }
 

@@ -10,7 +10,7 @@
 #include "reports/measure/measured_plot.h"
 #include "reports/measure/measured_tables.h"
 #include "scenarios/measure/measuring.h"
-#include "scenarios/run/library_abilities.h"
+#include "scenarios/run/load_system.h"
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/plot_file.h"
 #include "tools/wavetank/simulate/commands.h"

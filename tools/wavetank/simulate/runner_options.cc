@@ -10,7 +10,7 @@
 #include "core/base/text.h"
 #include "reports/result.h"
 #include "reports/stored/failure_folder.h"
-#include "scenarios/run/library_abilities.h"
+#include "scenarios/run/load_system.h"
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/build_info.h"
 
@@ -130,14 +130,15 @@ TrialLimits shown_trials(const Program& program, Duration budget) {
 }
 
 std::string system_note(const SystemSetup& system) {
-    const char* outside = system.is_store
+    const Capabilities can = system.can();
+    const char* outside = !can.uses_our_machine
                               ? "linearizability, progress after the faults, crashes"
                               : "linearizability, acknowledged writes, equal state machines, one "
                                 "leader per term, progress after the faults, crashes";
     const char* inside = "";
-    if (system.shows_log) {
+    if (can.shows_log) {
         inside = "; and inside: terms, votes, logs, commits";
-    } else if (!system.is_store) {
+    } else if (can.uses_our_machine) {
         inside =
             "; and inside: terms and votes, if wavetank_look shows them. If the library exports "
             "wavetank_entry, its logs and commits are checked, too";
@@ -147,7 +148,7 @@ std::string system_note(const SystemSetup& system) {
         for (const std::string& line : wrapped(text, kScreenColumns)) out += line + "\n";
     };
     add(fmt::format("what can be checked from outside: {}{}", outside, inside));
-    if (!system.takes_orders) {
+    if (!can.admin_requests) {
         add("not tested, because the library does not export wavetank_order: membership changes, "
             "disks that are lost for good, leadership transfers");
     }

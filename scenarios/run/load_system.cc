@@ -1,5 +1,5 @@
 // If a library were loaded into this process, all workers would inherit its globals.
-#include "scenarios/run/library_abilities.h"
+#include "scenarios/run/load_system.h"
 
 #include <fmt/format.h>
 
@@ -14,21 +14,6 @@
 namespace wavetank {
 namespace {
 
-struct LibraryAbility {
-    bool SystemSetup::*field;
-    bool (*is_in)(const SystemLibrary& library);
-};
-// A new ability needs only a line here.
-constexpr LibraryAbility kLibraryAbilities[] = {
-    {&SystemSetup::takes_orders, [](const SystemLibrary& it) { return it.order != nullptr; }},
-    {&SystemSetup::shows_log, [](const SystemLibrary& it) { return it.entry != nullptr; }},
-    {&SystemSetup::is_store, [](const SystemLibrary& it) { return it.operation != nullptr; }},
-    {&SystemSetup::handles_disk_errors,
-     [](const SystemLibrary& it) { return it.handles(WT_DISK_ERRORS); }},
-    {&SystemSetup::handles_disk_damage,
-     [](const SystemLibrary& it) { return it.handles(WT_DISK_DAMAGE); }},
-};
-
 worker::LoadedLibrary load_here(const std::string& path) {
     worker::LoadedLibrary loaded;
     const auto library = SystemLibrary::load(path);
@@ -36,8 +21,8 @@ worker::LoadedLibrary load_here(const std::string& path) {
         loaded.set_error(library.error().message);
         return loaded;
     }
-    for (const LibraryAbility& ability : kLibraryAbilities)
-        loaded.add_abilities(ability.is_in(*library.value()));
+    const LibraryExports exports = library.value()->exports();
+    for (const auto field : LibraryExports::kFields) loaded.add_exports(exports.*field);
     return loaded;
 }
 
@@ -55,8 +40,8 @@ Result<SystemSetup> load_in_worker(const std::string& path) {
     }
     SystemSetup system{.library = path};
     int place = 0;
-    for (const LibraryAbility& ability : kLibraryAbilities) {
-        system.*ability.field = place < loaded.abilities_size() && loaded.abilities(place);
+    for (const auto field : LibraryExports::kFields) {
+        system.exports.*field = place < loaded.exports_size() && loaded.exports(place);
         ++place;
     }
     return system;
@@ -70,13 +55,11 @@ Result<SystemSetup> load_system(const LibraryPaths& paths) {
     if (!paths.upgrade) return system;
     const Result<SystemSetup> upgrade = load_in_worker(*paths.upgrade);
     if (!upgrade.ok()) return Error{"--upgrade: " + upgrade.error().message};
-    if (system.value().is_store != upgrade.value().is_store) {
+    if (system.value().exports.operation != upgrade.value().exports.operation) {
         return Error{"--upgrade: only one of the two libraries exports wavetank_operation"};
     }
     system.value().upgrade = upgrade.value().library;
-    for (const LibraryAbility& ability : kLibraryAbilities) {
-        system.value().*ability.field &= upgrade.value().*ability.field;
-    }
+    system.value().exports = system.value().exports & upgrade.value().exports;
     return system;
 }
 

@@ -14,7 +14,7 @@ struct LibraryPaths {
     std::optional<std::string> upgrade;
 };
 
-// Loads each library in another process. Both must have an ability, so that a scenario can use it
+// Loads each library in another process. Both must have a capability, so that a scenario can use it
 // during the whole run. The error begins with the option whose library cannot be used. Calls that
 // are not simulated get a warning on stderr.
 Result<SystemSetup> load_system(const LibraryPaths& paths);

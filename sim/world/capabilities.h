@@ -1,0 +1,143 @@
+// What a system under test can do: our own core, a library (core/system), or real servers. This is
+// the only statement of it. All other code asks for a capability, not for the kind of the system.
+// What a scenario needs is in sim/setup/needs.h.
+#pragma once
+
+namespace wavetank {
+
+// What a library exports (core/system/wavetank_system.h).
+struct LibraryExports {
+    bool order = false;
+    bool entry = false;
+    bool operation = false;  // instead of wavetank_request: it is a whole key-value store
+    bool disk_errors = false;
+    bool disk_damage = false;
+    // It does not exclude these admin requests (wavetank_unsupported_orders).
+    bool old_ids = true;
+    bool transfers = true;
+    bool leader_removal = true;
+
+    // What both libraries of an upgrade have.
+    LibraryExports operator&(const LibraryExports& other) const {
+        LibraryExports both;
+        for (const auto field : kFields) both.*field = this->*field && other.*field;
+        return both;
+    }
+    static constexpr bool LibraryExports::*kFields[] = {
+        &LibraryExports::order,       &LibraryExports::entry,         &LibraryExports::operation,
+        &LibraryExports::disk_errors, &LibraryExports::disk_damage,   &LibraryExports::old_ids,
+        &LibraryExports::transfers,   &LibraryExports::leader_removal};
+};
+
+// All are false until a system says otherwise, so a scenario that needs a new one is refused.
+struct Capabilities {
+    // --- Its world ---
+    // Its time, network, disks, clocks and processors are simulated, so a scenario can choose them
+    // and a run repeats.
+    bool simulated = false;
+    // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
+    bool has_files = false;
+    bool disk_errors = false;  // it survives a disk that fails or is full
+    bool disk_damage = false;  // it notices changed bits
+    // Changed bits stay on its disk. Otherwise they are only read wrongly, until a Mend.
+    bool keeps_damage = false;
+    // It notices a disk that loses data, or holds an older or foreign copy.
+    bool lost_data = false;
+    // It can come back under its id with an empty disk. Otherwise a lost disk is its end.
+    bool starts_empty = false;
+    bool initial_state = false;  // it can begin with a given log
+
+    // --- What it shows ---
+    // Its core and what it has stored can be read: HostedServer::replica and disk.
+    bool shows_core = false;
+    bool shows_state = false;   // role, term and commit index
+    bool shows_leader = false;  // whom a server takes for the leader
+    bool shows_log = false;
+
+    // --- What it has of Raft ---
+    // It replicates our state machines. Otherwise it is a whole key-value store with fewer
+    // operations.
+    bool uses_our_machine = false;
+    bool applications = false;  // other ones than the key-value store, with their watches
+    // The replies of an application can be judged without the whole log of a server.
+    bool application_snapshots = false;
+    bool local_data = false;      // this process can reach its data, for backups and logs
+    bool admin_requests = false;  // membership changes, leadership transfers and snapshots
+    // It answers every admin request, and refuses one that is repeated or out of date.
+    bool guards_admin_requests = false;
+    // Admin requests that it may get: to add a server that was removed before, to transfer the
+    // leadership, and to remove itself.
+    bool old_ids = false;
+    bool transfers = false;
+    bool own_removal = false;
+    bool member_roles = false;  // learners, witnesses, joint configurations, and any first members
+    bool lease_reads = false;
+    bool backups = false;  // also restore and recovery
+
+    // --- How it behaves ---
+    // A new leader may leave old entries as they are until a client writes (paper figure 2).
+    bool may_wait_for_write = false;
+    // It may keep an input until its disk is done, and then calls World::begin_input itself.
+    bool queues_inputs = false;
+};
+
+// A disk in memory has no files (Node::Setup::disk).
+constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
+    return {.simulated = true,
+            .has_files = has_files,
+            .disk_errors = true,
+            .disk_damage = true,
+            .keeps_damage = true,
+            .lost_data = true,
+            .starts_empty = true,
+            .initial_state = true,
+            .shows_core = true,
+            .shows_state = true,
+            .shows_leader = true,
+            .shows_log = true,
+            .uses_our_machine = true,
+            .applications = true,
+            .application_snapshots = true,
+            .local_data = true,
+            .admin_requests = true,
+            .guards_admin_requests = true,
+            .old_ids = true,
+            .transfers = true,
+            .own_removal = true,
+            .member_roles = true,
+            .lease_reads = true,
+            .backups = true};
+}
+
+constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
+    return {.simulated = true,
+            .has_files = true,
+            .disk_errors = has.disk_errors,
+            .disk_damage = has.disk_damage,
+            .shows_state = !has.operation,
+            .shows_log = has.entry,
+            .uses_our_machine = !has.operation,
+            .admin_requests = has.order,
+            .old_ids = has.old_ids,
+            .transfers = has.transfers,
+            .own_removal = has.leader_removal,
+            .may_wait_for_write = true,
+            .queues_inputs = true};
+}
+
+// They show only their status.
+constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
+    return {.shows_state = true,
+            .shows_leader = true,
+            .uses_our_machine = true,
+            .applications = true,
+            .local_data = on_this_machine,
+            .admin_requests = true,
+            .old_ids = true,
+            .transfers = true,
+            .own_removal = true,
+            .member_roles = true,
+            .backups = true};
+}
+
+}  // namespace wavetank
