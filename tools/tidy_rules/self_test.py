@@ -129,6 +129,12 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
          {"core/base/base.h": HEADER + "struct alignas(64) A final : B<int> {\n    C c = {1};\n"
           " public:\n    template <class T>\n    auto f(C c = {}) const -> T {\n"
           + '    // "{"\n' * 69 + "    }\n};\n"}),
+    Case("layers", "sim/kernel/part/part.h:3",  # a part has the DEPS of its layer
+         {"sim/kernel/part/part.h": HEADER + '#include "core/wire/wire.h"\n'}),
+    Case("one_way", "core/tcp/tcp.cc:2", {"core/tcp/tcp.cc": SOURCE + "int i = std::system(a);\n"}),
+    Case("typed_options", "tools/wavetank/main.cc:2",
+         {"tools/wavetank/main.cc": SOURCE + 'bool b = given.has("plan");\n'}),
+    Case("folder_size", "bench/0.h:1", {f"bench/{number}.h": HEADER for number in range(36)}),
     Case("opening", "core/base/base.cc:1", {"core/base/base.cc": "\n" + SOURCE}),
     Case("opening", "core/wire/wire.proto:1", {"core/wire/wire.proto": 'syntax = "proto3";\n'}),
     Case("opening", "core/base/base.h:1", {"core/base/base.h": SOURCE + "#include <string>\n"}),

@@ -104,6 +104,16 @@ def one_way(repository):
                     yield file.finding(number, "one_way", f"{match[1]}: use {instead}")
 
 
+def typed_options(repository):
+    """Our commands name an option by its constant, so that a misspelt one does not compile."""
+    for file in repository.cpp:
+        if file.in_test or not file.path.startswith(("tools/wavetank/", "tools/applications/")):
+            continue
+        for number, line in enumerate(file.lines, 1):
+            if re.search(r'\b(given|arguments)(\.has\(|\.text\(|, )"[a-z-]+"[,)]', line):
+                yield file.finding(number, "typed_options", "use a constant of option_names.h")
+
+
 def folder_size(repository):
     """A folder has at most 36 C++ files; a subfolder can take a part of its layer."""
     counts = collections.Counter(file.folder for file in repository.cpp if not file.in_test)
@@ -144,4 +154,5 @@ def absolute_path(repository):
                 yield file.finding(number, "absolute_path", f"{match[0]} is a place on one machine")
 
 
-RULES = [function_size, folder_size, banned, one_way, opening, unfinished, absolute_path]
+RULES = [function_size, folder_size, banned, one_way, typed_options, opening, unfinished,
+         absolute_path]

@@ -8,5 +8,6 @@
 int main(int count, char** words) {
     using namespace wavetank;
     const SimulationEngine engine;
-    return program_main(count, words, {make_machine<KvMachine>, &engine, {&kRunCommand}});
+    return program_main(count, words,
+                        {make_machine<KvMachine>, &engine, {subcommand_of<kRunCommand>()}});
 }

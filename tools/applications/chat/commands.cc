@@ -10,23 +10,20 @@ namespace {
 // The clients of a chat mostly wait for messages, so a new cluster lets its followers serve them.
 Result<int> run_chat_cluster(const Program& program, const Arguments& given) {
     Arguments spread = given;
-    spread.options["spread"] = {""};
+    spread.options[option::kSpread.name] = {""};
     return kClusterCommand.run(program, spread);
 }
 
 }  // namespace
 
-const Subcommand kChatClusterCommand{.name = kClusterCommand.name,
-                                     .summary = kClusterCommand.summary,
-                                     .options = kClusterCommand.options,
-                                     .run = run_chat_cluster,
-                                     .help = kClusterCommand.help,
-                                     .more_help = kClusterCommand.more_help};
+constexpr CommandRow kChatClusterRows[] = {row::like(kClusterCommand)};
+constexpr CommandTable kChatClusterCommand{
+    .name = "cluster", .summary = nullptr, .rows = kChatClusterRows, .run = run_chat_cluster};
 
-Result<Deployed> read_cluster(const Arguments& given, const std::string& option) {
+Result<Deployed> read_cluster(const Arguments& given, const Option& file) {
     if (!given.words.empty()) return Error{fmt::format("what is '{}'?", given.words.front())};
-    if (!given.has(option)) return Error{fmt::format("--{} is missing", option)};
-    return load_deployed(given.text(option), {.folder = given.text("tls")});
+    if (!file.in(given)) return Error{fmt::format("--{} is missing", file.name)};
+    return load_deployed(file.text(given), {.folder = option::kTls.text(given)});
 }
 
 bool begins_with_number(const std::string& reply) {

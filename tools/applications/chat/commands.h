@@ -5,16 +5,16 @@
 
 namespace wavetank {
 
-extern const Subcommand kTalkCommand;
-extern const Subcommand kPullCommand;
-extern const Subcommand kMeasureCommand;
-extern const Subcommand kLinkCommand;
-extern const Subcommand kChatClusterCommand;
-extern const Subcommand kServeChatCommand;
+extern const CommandTable kTalkCommand;
+extern const CommandTable kPullCommand;
+extern const CommandTable kMeasureCommand;
+extern const CommandTable kLinkCommand;
+extern const CommandTable kChatClusterCommand;
+extern const CommandTable kServeChatCommand;
 
 // The cluster whose file is the value of this option. The error says what is wrong, also if there
 // are words besides the options.
-Result<Deployed> read_cluster(const Arguments& given, const std::string& option);
+Result<Deployed> read_cluster(const Arguments& given, const Option& file);
 
 // True for the reply to each successful command.
 bool begins_with_number(const std::string& reply);

@@ -10,27 +10,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kLinkHelp = R"(usage: wavetank link CLUSTER CLUSTER... [OPTIONS]
-
-Lets these clusters exchange messages from now on. They share users and groups,
-and a user gets their messages in the cluster where they have talked last.
-All servers must run this release first.
-
-CLUSTER is a cluster's file, its folder, or find:NAME. Beside each file
-NAME.textproto, it adds the other clusters to NAME.peers. Running servers notice
-that. Each host needs this file, and each cluster must name all others.
-
-  --tls DIR    the certificates for the clusters that are given as find:NAME
-  --timeout T  how long to wait until the servers have the links; default 20s
-
-examples:
-  wavetank link east west north
-  wavetank link /etc/chat/cluster.textproto find:west
-
-exit code: 0 linked, 2 the files are written, but the servers have no link yet,
-64 wrong usage or file, 74 a file could not be written
-)";
-
 constexpr std::chrono::milliseconds kLinkCheck(50);
 
 struct Named {
@@ -44,7 +23,7 @@ Result<std::vector<Named>> read_clusters(const Arguments& given) {
     std::vector<Named> clusters;
     for (const std::string& word : given.words) {
         const bool local = !word.starts_with("find:");
-        const chat::PeerName peer{.cluster = word, .tls = local ? "" : given.text("tls")};
+        const chat::PeerName peer{.cluster = word, .tls = local ? "" : option::kTls.text(given)};
         Result<Deployed> deployed = chat::load_peer(peer);
         if (!deployed.ok()) return deployed.error();
         for (const Named& other : clusters) {
@@ -76,7 +55,7 @@ std::optional<Error> await_link(const Named& cluster, const Named& other,
 
 Result<int> run_link(const Program& program, const Arguments& given) {
     Duration timeout = seconds(20);
-    if (auto error = read_option(given, "timeout", &timeout)) return *error;
+    option::kTimeout.read(given, &timeout);
     const Result<std::vector<Named>> clusters = read_clusters(given);
     if (!clusters.ok()) return clusters.error();
     std::vector<std::pair<const Named*, const Named*>> links;
@@ -107,10 +86,35 @@ Result<int> run_link(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kLinkCommand{.name = "link",
-                              .summary = "let clusters exchange messages",
-                              .options = "tls= timeout=",
-                              .run = run_link,
-                              .help = kLinkHelp};
+constexpr CommandRow kLinkRows[] = {
+    row::text(R"(usage: wavetank link CLUSTER CLUSTER... [OPTIONS]
+
+Lets these clusters exchange messages from now on. They share users and groups,
+and a user gets their messages in the cluster where they have talked last.
+All servers must run this release first.
+
+CLUSTER is a cluster's file, its folder, or find:NAME. Beside each file
+NAME.textproto, it adds the other clusters to NAME.peers. Running servers notice
+that. Each host needs this file, and each cluster must name all others.
+
+)"),
+    row::option(option::kTls, "DIR",
+                "the certificates for the clusters that are given as find:NAME"),
+    row::option(option::kTimeout, "T",
+                "how long to wait until the servers have the links; default 20s"),
+    row::text(R"(
+examples:
+  wavetank link east west north
+  wavetank link /etc/chat/cluster.textproto find:west
+
+exit code: 0 linked, 2 the files are written, but the servers have no link yet,
+64 wrong usage or file, 74 a file could not be written
+)"),
+};
+
+constexpr CommandTable kLinkCommand{.name = "link",
+                                    .summary = "let clusters exchange messages",
+                                    .rows = kLinkRows,
+                                    .run = run_link};
 
 }  // namespace wavetank

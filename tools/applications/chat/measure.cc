@@ -11,24 +11,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kMeasureHelp = R"(usage: wavetank measure --cluster FILE [OPTIONS]
-
-Measures how long it takes to send messages to one user, and until this user has
-received all of them. Each client waits until its message is on the disks of a
-majority, and then sends the next. Checks that no message is missing or arrives
-twice. For 10000 and 100000 messages, it also prints the times of the chat that
-was used before.
-
-  --messages N  default 10000
-  --clients N   how many clients send at the same time; default 64
-
-example:
-  wavetank measure --cluster here/cluster.textproto --messages 100000
-
-exit code: 0 each message has arrived once, 1 one is missing or came twice,
-2 no server answered, 64 wrong usage or file
-)";
-
 struct Old {
     uint64_t messages;
     const char* sent;
@@ -132,12 +114,12 @@ std::string in_seconds(Duration time) {
 }
 
 Result<int> run_measure(const Program& program, const Arguments& given) {
-    const Result<Deployed> cluster = read_cluster(given, "cluster");
+    const Result<Deployed> cluster = read_cluster(given, option::kCluster);
     if (!cluster.ok()) return cluster.error();
     uint64_t messages = 10'000;
     uint64_t clients = 64;
-    if (auto error = read_option(given, "messages", &messages, {1, 100'000'000})) return *error;
-    if (auto error = read_option(given, "clients", &clients, {1, 1000})) return *error;
+    option::kMessages.read(given, &messages);
+    option::kClients.read(given, &clients);
     Measurement measurement(cluster.value(), messages, clients);
     measurement.run();
     if (measurement.no_answer) {
@@ -161,10 +143,32 @@ Result<int> run_measure(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kMeasureCommand{.name = "measure",
-                                 .summary = "measure sending and receiving",
-                                 .options = "cluster= messages= clients=",
-                                 .run = run_measure,
-                                 .help = kMeasureHelp};
+constexpr CommandRow kMeasureRows[] = {
+    row::text(R"(usage: wavetank measure --cluster FILE [OPTIONS]
+
+Measures how long it takes to send messages to one user, and until this user has
+received all of them. Each client waits until its message is on the disks of a
+majority, and then sends the next. Checks that no message is missing or arrives
+twice. For 10000 and 100000 messages, it also prints the times of the chat that
+was used before.
+
+)"),
+    row::option(option::kMessages, "N", "default 10000", NumberRange{1, 100'000'000}),
+    row::option(option::kClients, "N", "how many clients send at the same time; default 64",
+                NumberRange{1, 1000}),
+    row::text(R"(
+example:
+  wavetank measure --cluster here/cluster.textproto --messages 100000
+
+exit code: 0 each message has arrived once, 1 one is missing or came twice,
+2 no server answered, 64 wrong usage or file
+)"),
+    row::unlisted(option::kCluster),
+};
+
+constexpr CommandTable kMeasureCommand{.name = "measure",
+                                       .summary = "measure sending and receiving",
+                                       .rows = kMeasureRows,
+                                       .run = run_measure};
 
 }  // namespace wavetank

@@ -13,24 +13,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kPullHelp = R"(usage: wavetank pull --from FILE --cluster FILE
-
-Takes messages from another cluster: those for names that are not registered
-there, but are registered here. Each message arrives once, also if this command
-is interrupted and started again, or runs twice at the same time.
-Linked clusters (see 'wavetank link --help') need no pull. Between them, it does
-at once what their servers do by themselves.
-
-  --from FILE     the other cluster's file
-  --cluster FILE  the file of the cluster that gets the messages
-
-example:
-  wavetank pull --from west/cluster.textproto --cluster east/cluster.textproto
-
-exit code: 0 all messages were taken, 2 a cluster did not answer or refused, 64
-wrong usage or file
-)";
-
 constexpr std::size_t kNamesAtOnce = 16;  // an inbox may have 1 MB
 
 std::vector<std::string> words_of(const std::string& text) {
@@ -126,9 +108,9 @@ Result<uint64_t> pull_or_fetch(const Deployed& from, const Deployed& to) {
 }
 
 Result<int> run_pull(const Program& program, const Arguments& given) {
-    const Result<Deployed> from = read_cluster(given, "from");
+    const Result<Deployed> from = read_cluster(given, option::kFrom);
     if (!from.ok()) return from.error();
-    const Result<Deployed> to = read_cluster(given, "cluster");
+    const Result<Deployed> to = read_cluster(given, option::kCluster);
     if (!to.ok()) return to.error();
     if (from.value().cluster == to.value().cluster) {
         return Error{"--from and --cluster name the same cluster"};
@@ -144,10 +126,30 @@ Result<int> run_pull(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kPullCommand{.name = "pull",
-                              .summary = "take messages from another cluster",
-                              .options = "from= cluster=",
-                              .run = run_pull,
-                              .help = kPullHelp};
+constexpr CommandRow kPullRows[] = {
+    row::text(R"(usage: wavetank pull --from FILE --cluster FILE
+
+Takes messages from another cluster: those for names that are not registered
+there, but are registered here. Each message arrives once, also if this command
+is interrupted and started again, or runs twice at the same time.
+Linked clusters (see 'wavetank link --help') need no pull. Between them, it does
+at once what their servers do by themselves.
+
+)"),
+    row::option(option::kFrom, "FILE", "the other cluster's file"),
+    row::option(option::kCluster, "FILE", "the file of the cluster that gets the messages"),
+    row::text(R"(
+example:
+  wavetank pull --from west/cluster.textproto --cluster east/cluster.textproto
+
+exit code: 0 all messages were taken, 2 a cluster did not answer or refused, 64
+wrong usage or file
+)"),
+};
+
+constexpr CommandTable kPullCommand{.name = "pull",
+                                    .summary = "take messages from another cluster",
+                                    .rows = kPullRows,
+                                    .run = run_pull};
 
 }  // namespace wavetank

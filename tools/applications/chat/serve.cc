@@ -15,12 +15,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kLookPause(250);  // between looks at the file and the role
 
-constexpr const char* kMoreChatHelp = R"(
-Other clusters:
-  The leader exchanges messages with the clusters in the file NAME.peers beside
-  the cluster's file NAME.textproto; see 'wavetank link --help'.
-)";
-
 // False if it was stopped.
 bool pause_unless(const std::stop_token& stop) {
     std::mutex mutex;
@@ -117,22 +111,23 @@ class Exchanger {
 
 Result<int> run_serve_chat(const Program& program, const Arguments& given) {
     return serve_with(program, given, [&](const OperatorLog& log) -> Result<std::shared_ptr<void>> {
-        const auto id = read_number("--id", given.text("id"));
+        const auto id = read_number("--id", option::kId.text(given));
         if (!id.ok()) return id.error();
-        return std::shared_ptr<void>(std::make_shared<Exchanger>(
-            chat::PeerName{.cluster = given.text("cluster"), .tls = given.text("tls")},
-            ServerId(static_cast<uint32_t>(id.value())), log));
+        return std::shared_ptr<void>(
+            std::make_shared<Exchanger>(chat::PeerName{.cluster = option::kCluster.text(given),
+                                                       .tls = option::kTls.text(given)},
+                                        ServerId(static_cast<uint32_t>(id.value())), log));
     });
 }
 
 }  // namespace
 
-const Subcommand kServeChatCommand{
-    .name = kServeCommand.name,
-    .summary = kServeCommand.summary,
-    .options = kServeCommand.options,
-    .run = run_serve_chat,
-    .help = kServeCommand.help,
-    .more_help = [] { return kServeCommand.more_help() + kMoreChatHelp; }};
+constexpr CommandRow kServeChatRows[] = {row::like(kServeCommand), row::text(R"(
+Other clusters:
+  The leader exchanges messages with the clusters in the file NAME.peers beside
+  the cluster's file NAME.textproto; see 'wavetank link --help'.
+)")};
+constexpr CommandTable kServeChatCommand{
+    .name = "serve", .summary = nullptr, .rows = kServeChatRows, .run = run_serve_chat};
 
 }  // namespace wavetank

@@ -16,28 +16,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kTalkHelp = R"(usage: wavetank talk --cluster FILE --as NAME [OPTIONS]
-
-Sends what you type, and shows the messages that you get, also those that came
-while you were away. If a server fails, it goes on at another one: no message is
-lost or shown twice. Ends at the end of the input (Ctrl-D). What it could not
-show stays unread. Among linked clusters, it moves you to this one.
-
-  NAME TEXT      send TEXT to a user
-  #GROUP TEXT    send TEXT to the members of a group
-  /join #GROUP   become a member; /leave #GROUP ends it
-
-  --wait T       how long to wait at the start for linked clusters; default 5s
-  --tls DIR      the certificates; the default is the folder that FILE names
-
-examples:
-  wavetank talk --cluster here/cluster.textproto --as alice
-  echo 'bob see you at 9' | wavetank talk --cluster FILE --as alice
-
-exit code: 0 all was sent, 1 something was refused, 2 no server answered,
-64 wrong usage or file, 74 the output failed
-)";
-
 constexpr Duration kKeyboardPause = milliseconds(20);
 constexpr Duration kHomeCheck = seconds(2);  // how often a quiet talk asks where its user is
 // A registration loses against a concurrent one in another cluster. The next one wins.
@@ -265,14 +243,14 @@ class Talk {
 };
 
 Result<int> run_talk(const Program& program, const Arguments& given) {
-    const Result<Deployed> cluster = read_cluster(given, "cluster");
+    const Result<Deployed> cluster = read_cluster(given, option::kCluster);
     if (!cluster.ok()) return cluster.error();
-    const std::string name = given.text("as");
+    const std::string name = option::kAs.text(given);
     if (name.empty() || name.find_first_of(" #\n") != std::string::npos) {
         return Error{"--as needs a name without spaces and '#'"};
     }
     Duration wait = seconds(5);
-    if (auto error = read_option(given, "wait", &wait)) return *error;
+    option::kWait.read(given, &wait);
     if (::fcntl(STDOUT_FILENO, F_GETFD) < 0) {  // a socket would get its number
         program.err << "the output is closed, so no message could be shown\n";
         return kExitNotWritten;
@@ -282,10 +260,37 @@ Result<int> run_talk(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kTalkCommand{.name = "talk",
-                              .summary = "send and receive messages as a user",
-                              .options = "cluster= as= wait= tls=",
-                              .run = run_talk,
-                              .help = kTalkHelp};
+constexpr CommandRow kTalkRows[] = {
+    row::text(R"(usage: wavetank talk --cluster FILE --as NAME [OPTIONS]
+
+Sends what you type, and shows the messages that you get, also those that came
+while you were away. If a server fails, it goes on at another one: no message is
+lost or shown twice. Ends at the end of the input (Ctrl-D). What it could not
+show stays unread. Among linked clusters, it moves you to this one.
+
+  NAME TEXT      send TEXT to a user
+  #GROUP TEXT    send TEXT to the members of a group
+  /join #GROUP   become a member; /leave #GROUP ends it
+
+)"),
+    row::option(option::kWait, "T",
+                "how long to wait at the start for linked clusters; default 5s"),
+    row::option(option::kTls, "DIR", "the certificates; the default is the folder that FILE names"),
+    row::text(R"(
+examples:
+  wavetank talk --cluster here/cluster.textproto --as alice
+  echo 'bob see you at 9' | wavetank talk --cluster FILE --as alice
+
+exit code: 0 all was sent, 1 something was refused, 2 no server answered,
+64 wrong usage or file, 74 the output failed
+)"),
+    row::unlisted(option::kCluster),
+    row::unlisted(option::kAs),
+};
+
+constexpr CommandTable kTalkCommand{.name = "talk",
+                                    .summary = "send and receive messages as a user",
+                                    .rows = kTalkRows,
+                                    .run = run_talk};
 
 }  // namespace wavetank

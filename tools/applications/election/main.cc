@@ -12,21 +12,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kHelp = R"(usage: wavetank leader --cluster FILE [--timeout T]
-
-Prints who leads, after a majority has confirmed it.
-
-  --cluster FILE  the servers of the cluster, with their addresses
-  --timeout T     how long to wait for a leader; default 10s
-  --tls DIR       the folder with client.pem and client.key, if it is not the
-                  one that FILE names
-
-example:
-  wavetank leader --cluster here/cluster.textproto
-
-exit code: 0 there is a leader, 2 none was found in time, 64 wrong usage or file
-)";
-
 constexpr Duration kPatience = milliseconds(500);  // for one server
 
 // The status of this server if it leads now. Its term is the same before and after a majority has
@@ -44,11 +29,10 @@ std::optional<ServerStatus> confirmed_leader(const Deployed& deployed, ServerId 
 
 Result<int> run_leader(const Program& program, const Arguments& given) {
     if (!given.words.empty()) return Error{"'" + given.words.front() + "' belongs to no option"};
-    if (!given.has("cluster")) return Error{"--cluster is missing"};
     Duration timeout = seconds(10);
-    if (auto error = read_option(given, "timeout", &timeout)) return *error;
+    option::kTimeout.read(given, &timeout);
     const Result<Deployed> deployed =
-        load_deployed(given.text("cluster"), {.folder = given.text("tls")});
+        load_deployed(option::kCluster.text(given), {.folder = option::kTls.text(given)});
     if (!deployed.ok()) {
         program.err << deployed.error().message << "\n";
         return kExitUsage;
@@ -68,15 +52,32 @@ Result<int> run_leader(const Program& program, const Arguments& given) {
     return kExitUnknown;
 }
 
-constexpr Subcommand kLeader{.name = "leader",
-                             .summary = "print who leads",
-                             .options = "cluster= timeout= tls=",
-                             .run = run_leader,
-                             .help = kHelp};
+constexpr CommandRow kLeaderRows[] = {
+    row::text(R"(usage: wavetank leader --cluster FILE [--timeout T]
+
+Prints who leads, after a majority has confirmed it.
+
+)"),
+    row::option(option::kCluster, "FILE", "the servers of the cluster, with their addresses"),
+    row::option(option::kTimeout, "T", "how long to wait for a leader; default 10s"),
+    row::option(option::kTls, "DIR",
+                "the folder with client.pem and client.key, if it is not the one that FILE names"),
+    row::text(R"(
+example:
+  wavetank leader --cluster here/cluster.textproto
+
+exit code: 0 there is a leader, 2 none was found in time, 64 wrong usage or file
+)"),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kLeader{
+    .name = "leader", .summary = "print who leads", .rows = kLeaderRows, .run = run_leader};
 
 }  // namespace
 }  // namespace wavetank
 
 int main(int count, char** words) {
-    return wavetank::main<wavetank::Note>(count, words, {&wavetank::kLeader});
+    return wavetank::main<wavetank::Note>(count, words,
+                                          {wavetank::subcommand_of<wavetank::kLeader>()});
 }

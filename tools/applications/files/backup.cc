@@ -101,17 +101,26 @@ DataBeside::Names lacking_chunks(const std::string& data, const Machine& catalog
 }
 
 template <auto Run>
-Subcommand with_chunks(Subcommand usual) {
-    usual.run = [](const Program& program, const Arguments& given) {
-        return Run(program, given, DataBeside{save_chunks, chunk_restorer, lacking_chunks});
-    };
-    return usual;
+Result<int> with_chunks(const Program& program, const Arguments& given) {
+    return Run(program, given, DataBeside{save_chunks, chunk_restorer, lacking_chunks});
 }
 
 }  // namespace
 
-const Subcommand kBackupFilesCommand = with_chunks<backup_with>(kBackupCommand);
-const Subcommand kRestoreFilesCommand = with_chunks<restore_with>(kRestoreCommand);
-const Subcommand kRecoverFilesCommand = with_chunks<recover_with>(kRecoverCommand);
+constexpr CommandRow kBackupFilesRows[] = {row::like(kBackupCommand)};
+constexpr CommandTable kBackupFilesCommand{.name = "backup",
+                                           .summary = nullptr,
+                                           .rows = kBackupFilesRows,
+                                           .run = with_chunks<backup_with>};
+constexpr CommandRow kRestoreFilesRows[] = {row::like(kRestoreCommand)};
+constexpr CommandTable kRestoreFilesCommand{.name = "restore",
+                                            .summary = nullptr,
+                                            .rows = kRestoreFilesRows,
+                                            .run = with_chunks<restore_with>};
+constexpr CommandRow kRecoverFilesRows[] = {row::like(kRecoverCommand)};
+constexpr CommandTable kRecoverFilesCommand{.name = "recover",
+                                            .summary = nullptr,
+                                            .rows = kRecoverFilesRows,
+                                            .run = with_chunks<recover_with>};
 
 }  // namespace wavetank

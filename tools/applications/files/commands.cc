@@ -13,29 +13,6 @@ constexpr Duration kQuiet = seconds(2);  // then the progress is shown
 constexpr Duration kOnTerminal = milliseconds(200);
 constexpr Duration kElsewhere = seconds(10);
 
-constexpr const char* kListHelp = R"(usage: wavetank list --cluster FILE [PREFIX]
-
-Lists the files whose names begin with PREFIX, or all, with sizes in bytes.
-
-exit code: 0 done, 2 no server answers, 64 wrong usage or file
-)";
-
-constexpr const char* kRemoveHelp = R"(usage: wavetank remove --cluster FILE NAME
-
-Removes a file. The servers delete its chunks soon afterwards, unless other
-files have the same ones.
-
-exit code: 0 done, 1 there is no such file, 2 no server answers, 64 wrong usage
-)";
-
-constexpr const char* kStatusHelp = R"(usage: wavetank status --cluster FILE
-
-Shows how much is stored, and how much of it each member has. A server that was
-away fetches what it has missed.
-
-exit code: 0 all servers answer, 1 one does not, 2 the catalogue cannot be read
-)";
-
 // False if the cluster runs another application.
 bool has_catalogue(FilesClient& client) {
     const std::optional<std::string> total = client.session.call(true, "total");
@@ -168,8 +145,8 @@ Result<Deployed> read_cluster(const Arguments& given, WordCount words) {
     if (given.words.size() > words.max) {
         return Error{fmt::format("what is '{}'?", given.words[words.max])};
     }
-    if (!given.has("cluster")) return Error{"--cluster is missing"};
-    Result<Deployed> cluster = load_deployed(given.text("cluster"), {.folder = given.text("tls")});
+    Result<Deployed> cluster =
+        load_deployed(option::kCluster.text(given), {.folder = option::kTls.text(given)});
     if (!cluster.ok()) return cluster;
     return with_joined_servers(std::move(cluster.value()));
 }
@@ -209,20 +186,57 @@ void ProgressText::show(uint64_t done) {
                         << (terminal ? "" : "\n") << std::flush;
 }
 
-const Subcommand kListCommand{.name = "list",
-                              .summary = "list the files",
-                              .options = "cluster= tls=",
-                              .run = run_list,
-                              .help = kListHelp};
-const Subcommand kRemoveCommand{.name = "remove",
-                                .summary = "remove a file",
-                                .options = "cluster= tls=",
-                                .run = run_remove,
-                                .help = kRemoveHelp};
-const Subcommand kStatusCommand{.name = "status",
-                                .summary = "show how much each server has stored",
-                                .options = "cluster= tls=",
-                                .run = run_status,
-                                .help = kStatusHelp};
+constexpr CommandRow kListRows[] = {
+    row::text(R"(usage: wavetank list --cluster FILE [PREFIX]
+
+Lists the files whose names begin with PREFIX, or all, with sizes in bytes.
+
+)"),
+    row::option(option::kTls, "DIR", "the certificates; the default is the folder that FILE names"),
+    row::text(R"(
+exit code: 0 done, 2 no server answers, 64 wrong usage or file
+)"),
+    row::unlisted(option::kCluster),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kListCommand{
+    .name = "list", .summary = "list the files", .rows = kListRows, .run = run_list};
+constexpr CommandRow kRemoveRows[] = {
+    row::text(R"(usage: wavetank remove --cluster FILE NAME
+
+Removes a file. The servers delete its chunks soon afterwards, unless other
+files have the same ones.
+
+)"),
+    row::option(option::kTls, "DIR", "the certificates; the default is the folder that FILE names"),
+    row::text(R"(
+exit code: 0 done, 1 there is no such file, 2 no server answers, 64 wrong usage
+)"),
+    row::unlisted(option::kCluster),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kRemoveCommand{
+    .name = "remove", .summary = "remove a file", .rows = kRemoveRows, .run = run_remove};
+constexpr CommandRow kStatusRows[] = {
+    row::text(R"(usage: wavetank status --cluster FILE
+
+Shows how much is stored, and how much of it each member has. A server that was
+away fetches what it has missed.
+
+)"),
+    row::option(option::kTls, "DIR", "the certificates; the default is the folder that FILE names"),
+    row::text(R"(
+exit code: 0 all servers answer, 1 one does not, 2 the catalogue cannot be read
+)"),
+    row::unlisted(option::kCluster),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kStatusCommand{.name = "status",
+                                      .summary = "show how much each server has stored",
+                                      .rows = kStatusRows,
+                                      .run = run_status};
 
 }  // namespace wavetank

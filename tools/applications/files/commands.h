@@ -11,15 +11,15 @@
 
 namespace wavetank {
 
-extern const Subcommand kPutCommand;
-extern const Subcommand kGetCommand;
-extern const Subcommand kListCommand;
-extern const Subcommand kRemoveCommand;
-extern const Subcommand kStatusCommand;
-extern const Subcommand kServeFilesCommand;   // `serve`, with the chunk service
-extern const Subcommand kBackupFilesCommand;  // these three know of the chunks
-extern const Subcommand kRestoreFilesCommand;
-extern const Subcommand kRecoverFilesCommand;
+extern const CommandTable kPutCommand;
+extern const CommandTable kGetCommand;
+extern const CommandTable kListCommand;
+extern const CommandTable kRemoveCommand;
+extern const CommandTable kStatusCommand;
+extern const CommandTable kServeFilesCommand;   // `serve`, with the chunk service
+extern const CommandTable kBackupFilesCommand;  // these three know of the chunks
+extern const CommandTable kRestoreFilesCommand;
+extern const CommandTable kRecoverFilesCommand;
 
 // A command that runs as a client of the cluster.
 struct FilesClient {

@@ -13,22 +13,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kGetHelp = R"(usage: wavetank get --cluster FILE NAME [PATH]
-
-Fetches a file from all servers at the same time. Each chunk is checked; a
-damaged or missing one comes from another server. Until the end, PATH.part has
-the chunks. If the command is interrupted, give it again: it goes on from there.
-
-  PATH  where to store the file; default: the last part of NAME. A folder gets
-        the file, and a link is followed. A pipe or a device gets the bytes in
-        order, without a PATH.part; - is the standard output
-
-example:
-  wavetank get --cluster here/cluster.textproto video.mp4 /tmp/copy.mp4
-
-exit code: 0 done, 1 not done, 2 no server answers, 64 wrong usage or file
-)";
-
 // For a stream, this many chunks are fetched at once, and kept in memory.
 constexpr std::size_t kWindowChunks = 16;
 
@@ -230,10 +214,30 @@ Result<int> run_get(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kGetCommand{.name = "get",
-                             .summary = "fetch a file",
-                             .options = "cluster= tls=",
-                             .run = run_get,
-                             .help = kGetHelp};
+constexpr CommandRow kGetRows[] = {
+    row::text(R"(usage: wavetank get --cluster FILE NAME [PATH]
+
+Fetches a file from all servers at the same time. Each chunk is checked; a
+damaged or missing one comes from another server. Until the end, PATH.part has
+the chunks. If the command is interrupted, give it again: it goes on from there.
+
+  PATH  where to store the file; default: the last part of NAME. A folder gets
+        the file, and a link is followed. A pipe or a device gets the bytes in
+        order, without a PATH.part; - is the standard output
+
+)"),
+    row::option(option::kTls, "DIR", "the certificates; the default is the folder that FILE names"),
+    row::text(R"(
+example:
+  wavetank get --cluster here/cluster.textproto video.mp4 /tmp/copy.mp4
+
+exit code: 0 done, 1 not done, 2 no server answers, 64 wrong usage or file
+)"),
+    row::unlisted(option::kCluster),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kGetCommand{
+    .name = "get", .summary = "fetch a file", .rows = kGetRows, .run = run_get};
 
 }  // namespace wavetank

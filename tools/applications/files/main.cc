@@ -7,8 +7,13 @@
 int main(int count, char** words) {
     return wavetank::main<wavetank::Catalogue>(
         count, words,
-        {&wavetank::kPutCommand, &wavetank::kGetCommand, &wavetank::kListCommand,
-         &wavetank::kRemoveCommand, &wavetank::kStatusCommand, &wavetank::kServeFilesCommand,
-         &wavetank::kBackupFilesCommand, &wavetank::kRestoreFilesCommand,
-         &wavetank::kRecoverFilesCommand});
+        {wavetank::subcommand_of<wavetank::kPutCommand>(),
+         wavetank::subcommand_of<wavetank::kGetCommand>(),
+         wavetank::subcommand_of<wavetank::kListCommand>(),
+         wavetank::subcommand_of<wavetank::kRemoveCommand>(),
+         wavetank::subcommand_of<wavetank::kStatusCommand>(),
+         wavetank::subcommand_of<wavetank::kServeFilesCommand>(),
+         wavetank::subcommand_of<wavetank::kBackupFilesCommand>(),
+         wavetank::subcommand_of<wavetank::kRestoreFilesCommand>(),
+         wavetank::subcommand_of<wavetank::kRecoverFilesCommand>()});
 }

@@ -13,21 +13,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kPutHelp = R"(usage: wavetank put --cluster FILE PATH [NAME]
-
-Stores a file. It appears when a majority of the servers has all of it on disk,
-and then replaces an older file of the same name at once. If the command is
-interrupted, give it again: only what is missing is sent.
-
-  PATH  a file, a pipe or a device; - is the standard input, and needs a NAME
-  NAME  the name in the store; default: the last part of PATH
-
-example:
-  wavetank put --cluster here/cluster.textproto /tmp/video.mp4
-
-exit code: 0 stored, 1 not stored, 2 no server answers, 64 wrong usage or file
-)";
-
 // Chunks may be lost while others are sent, so the servers are asked again.
 constexpr int kRoundsMax = 5;
 
@@ -183,10 +168,29 @@ Result<int> run_put(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kPutCommand{.name = "put",
-                             .summary = "store a file",
-                             .options = "cluster= tls=",
-                             .run = run_put,
-                             .help = kPutHelp};
+constexpr CommandRow kPutRows[] = {
+    row::text(R"(usage: wavetank put --cluster FILE PATH [NAME]
+
+Stores a file. It appears when a majority of the servers has all of it on disk,
+and then replaces an older file of the same name at once. If the command is
+interrupted, give it again: only what is missing is sent.
+
+  PATH  a file, a pipe or a device; - is the standard input, and needs a NAME
+  NAME  the name in the store; default: the last part of PATH
+
+)"),
+    row::option(option::kTls, "DIR", "the certificates; the default is the folder that FILE names"),
+    row::text(R"(
+example:
+  wavetank put --cluster here/cluster.textproto /tmp/video.mp4
+
+exit code: 0 stored, 1 not stored, 2 no server answers, 64 wrong usage or file
+)"),
+    row::unlisted(option::kCluster),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kPutCommand{
+    .name = "put", .summary = "store a file", .rows = kPutRows, .run = run_put};
 
 }  // namespace wavetank

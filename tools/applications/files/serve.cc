@@ -13,29 +13,18 @@ namespace {
 // The certificate with which the service reads and changes the catalogue.
 constexpr const char* kCertificate = "files";
 
-constexpr const char* kMoreHelp = R"(
-Chunks:
-  Each server also stores chunks of files, in the folder `chunks` of --data.
-  --chunks-listen ADDRESS[:PORT]  where it offers them. The default is the host
-                                  of the server and any free port; the catalogue
-                                  tells clients the port
-  With TLS, DIR needs the certificate files.pem and files.key of a client with
-  the rights read and write.
-)";
-
-const std::string kOptions = std::string(kServeCommand.options) + " chunks-listen=";
-
 // The address to listen at; its port may be zero.
 Result<Address> listen_address(const Arguments& given, const std::string& host) {
-    if (given.has("chunks-listen")) return parse_listen_address(given.text("chunks-listen"), 0);
-    if (!given.has("listen")) return Address{host, 0};
-    Result<Address> address = parse_listen_address(given.text("listen"), 0);
+    if (option::kChunksListen.in(given))
+        return parse_listen_address(option::kChunksListen.text(given), 0);
+    if (!option::kListen.in(given)) return Address{host, 0};
+    Result<Address> address = parse_listen_address(option::kListen.text(given), 0);
     if (address.ok()) address.value().port = 0;
     return address;
 }
 
 Result<Beside> start(const Arguments& given, const Deployment& cluster, const OperatorLog& log) {
-    const auto id = read_number("--id", given.text("id"));
+    const auto id = read_number("--id", option::kId.text(given));
     if (!id.ok()) return id.error();
     const ServerId server(static_cast<uint32_t>(id.value()));
     const auto as_client = load_client_credentials(cluster, kCertificate);
@@ -45,13 +34,14 @@ Result<Beside> start(const Arguments& given, const Deployment& cluster, const Op
     const std::string& host = cluster.find(server)->host;
     const Result<Address> address = listen_address(given, host);
     if (!address.ok()) return address.error();
-    if (!credentials.value() && !given.has("insecure") && !is_loopback(address.value().host)) {
+    if (!credentials.value() && !option::kInsecure.in(given) &&
+        !is_loopback(address.value().host)) {
         return Error{
             fmt::format("chunks would be offered at {} without encryption; give --tls "
                         "DIR, or --insecure if that is what you want",
                         address.value().host)};
     }
-    const std::string folder = given.text("data") + "/chunks";
+    const std::string folder = option::kData.text(given) + "/chunks";
     if (auto error = check_version_of_chunks(folder)) return *std::move(error);
     const Result<Listener> listener = Listener::open(address.value());
     if (!listener.ok()) return listener.error();
@@ -73,7 +63,7 @@ Result<Beside> start(const Arguments& given, const Deployment& cluster, const Op
 
 Result<int> run_serve(const Program& program, const Arguments& given) {
     Arguments usual = given;
-    usual.options.erase("chunks-listen");
+    usual.options.erase(option::kChunksListen.name);
     return serve_with_guard(program, usual, [&](const Deployment& cluster, const OperatorLog& log) {
         return start(given, cluster, log);
     });
@@ -81,12 +71,18 @@ Result<int> run_serve(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kServeFilesCommand{
-    .name = kServeCommand.name,
-    .summary = kServeCommand.summary,
-    .options = kOptions.c_str(),
-    .run = run_serve,
-    .help = kServeCommand.help,
-    .more_help = [] { return kServeCommand.more_help() + kMoreHelp; }};
+constexpr CommandRow kServeFilesRows[] = {
+    row::like(kServeCommand), row::text(R"(
+Chunks:
+  Each server also stores chunks of files, in the folder `chunks` of --data.
+)"),
+    row::option(option::kChunksListen, "ADDRESS[:PORT]",
+                "where it offers them. The default is the host of the server and any free port; "
+                "the catalogue tells clients the port"),
+    row::text(R"(  With TLS, DIR needs the certificate files.pem and files.key of a client with
+  the rights read and write.
+)")};
+constexpr CommandTable kServeFilesCommand{
+    .name = "serve", .summary = nullptr, .rows = kServeFilesRows, .run = run_serve};
 
 }  // namespace wavetank

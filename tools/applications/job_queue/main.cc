@@ -16,42 +16,11 @@ constexpr uint64_t kJobBytesLimit = 16'000'000;
 // Each client has a session, and the replicated state has room for 4096.
 constexpr uint64_t kClientsLimit = 4000;
 
-constexpr const char* kHelp =
-    R"(usage: wavetank beanstalk --cluster FILE [--listen ADDRESS:PORT] [OPTIONS]
-
-Serves clients of beanstalkd. Their jobs are in the job queue of a cluster, so
-they survive the failure of servers. Several such processes can use the same
-cluster. Ctrl-C or SIGTERM stops it; reserved jobs are then ready again. After
-SIGUSR1 it accepts no new jobs. A socket from systemd replaces --listen.
-
-  --cluster FILE           the servers of the cluster, with their addresses
-  --listen ADDRESS[:PORT]  where to listen, or unix:PATH; default: 127.0.0.1.
-                           Everybody who can reach it can use the queue
-  --port PORT              for an address without a port; default: 11300
-  --max-job-size BYTES     up to 16000000; default: 65535
-  --max-clients N          served at the same time, up to 4000; default: 1000
-  --user NAME              become this user when the port is open
-  --verbose                log each connection and command
-  --tls DIR                the folder with client.pem and client.key, if it is
-                           not the one that FILE names
-
-example:
-  wavetank cluster start --dir here
-  wavetank beanstalk --cluster here/cluster.textproto
-
-exit code: 0 stopped by a signal, 64 wrong usage, file or address
-)";
-
 Result<beanstalk::Settings> read_settings(const Arguments& given, const OperatorLog& log) {
     beanstalk::Settings settings;
-    if (auto error =
-            read_option(given, "max-job-size", &settings.job_bytes_max, {0, kJobBytesLimit})) {
-        return *error;
-    }
-    if (auto error = read_option(given, "max-clients", &settings.clients_max, {1, kClientsLimit})) {
-        return *error;
-    }
-    if (given.has("verbose")) settings.trace = log;
+    option::kMaxJobSize.read(given, &settings.job_bytes_max);
+    option::kMaxClients.read(given, &settings.clients_max);
+    if (option::kVerbose.in(given)) settings.trace = log;
     return settings;
 }
 
@@ -60,17 +29,18 @@ Result<std::function<Result<beanstalk::Port>()>> read_port(const Arguments& give
     using Open = std::function<Result<beanstalk::Port>()>;
     constexpr std::string_view kUnix = "unix:";
     uint16_t port = kPort;
-    if (auto error = read_option(given, "port", &port, {0, UINT16_MAX})) return *error;
-    const std::string listen = given.has("listen") ? given.text("listen") : "127.0.0.1";
+    option::kPort.read(given, &port);
+    const std::string listen =
+        option::kListen.in(given) ? option::kListen.text(given) : "127.0.0.1";
     if (beanstalk::Port::is_passed()) return Open(beanstalk::Port::passed);
     if (listen.starts_with(kUnix)) {
-        if (given.has("port")) return Error{"a Unix socket has no --port"};
+        if (option::kPort.in(given)) return Error{"a Unix socket has no --port"};
         return Open(
             [path = listen.substr(kUnix.size())] { return beanstalk::Port::open_unix(path); });
     }
     const Result<Address> address = parse_listen_address(listen, port);
     if (!address.ok()) return address.error();
-    if (given.has("port") && address.value().port != port) {
+    if (option::kPort.in(given) && address.value().port != port) {
         return Error{"--listen and --port name different ports"};
     }
     return Open([place = address.value()] { return beanstalk::Port::open(place); });
@@ -78,18 +48,18 @@ Result<std::function<Result<beanstalk::Port>()>> read_port(const Arguments& give
 
 Result<int> run_beanstalk(const Program& program, const Arguments& given) {
     if (!given.words.empty()) return Error{"'" + given.words.front() + "' belongs to no option"};
-    if (!given.has("cluster")) return Error{"--cluster is missing"};
     const auto log = [&](const std::string& line) { program.err << line << std::endl; };
     const Result<beanstalk::Settings> settings = read_settings(given, log);
     if (!settings.ok()) return settings.error();
     const auto open_port = read_port(given);
     if (!open_port.ok()) return open_port.error();
     const Result<Deployed> deployed =
-        load_deployed(given.text("cluster"), {.folder = given.text("tls")});
+        load_deployed(option::kCluster.text(given), {.folder = option::kTls.text(given)});
     const Result<beanstalk::Port> port = deployed.ok() ? open_port.value()() : deployed.error();
     std::optional<Error> error;
     if (!port.ok()) error = port.error();
-    if (!error && given.has("user")) error = beanstalk::become_user(given.text("user"));
+    if (!error && option::kUser.in(given))
+        error = beanstalk::become_user(option::kUser.text(given));
     if (error) {
         log(error->message);
         return kExitUsage;
@@ -98,17 +68,50 @@ Result<int> run_beanstalk(const Program& program, const Arguments& given) {
     return kExitPassed;
 }
 
-constexpr Subcommand kBeanstalk{
-    .name = "beanstalk",
-    .summary = "serve clients of beanstalkd",
-    .options = "cluster= listen= port= max-job-size= max-clients= user= verbose tls=",
-    .run = run_beanstalk,
-    .help = kHelp};
+constexpr CommandRow kBeanstalkRows[] = {
+    row::text(R"(usage: wavetank beanstalk --cluster FILE [--listen ADDRESS:PORT] [OPTIONS]
+
+Serves clients of beanstalkd. Their jobs are in the job queue of a cluster, so
+they survive the failure of servers. Several such processes can use the same
+cluster. Ctrl-C or SIGTERM stops it; reserved jobs are then ready again. After
+SIGUSR1 it accepts no new jobs. A socket from systemd replaces --listen.
+
+)"),
+    row::option(option::kCluster, "FILE", "the servers of the cluster, with their addresses"),
+    row::option(option::kListen, "ADDRESS[:PORT]",
+                "where to listen, or unix:PATH; default: 127.0.0.1. Everybody who can reach it can "
+                "use the queue"),
+    row::option(option::kPort, "PORT", "for an address without a port; default: 11300",
+                NumberRange{0, UINT16_MAX}),
+    row::option(option::kMaxJobSize, "BYTES", "up to 16000000; default: 65535",
+                NumberRange{0, kJobBytesLimit}),
+    row::option(option::kMaxClients, "N", "served at the same time, up to 4000; default: 1000",
+                NumberRange{1, kClientsLimit}),
+    row::option(option::kUser, "NAME", "become this user when the port is open"),
+    row::option(option::kVerbose, "", "log each connection and command"),
+    row::option(option::kTls, "DIR",
+                "the folder with client.pem and client.key, if it is not the one that FILE names"),
+    row::text(R"(
+example:
+  wavetank cluster start --dir here
+  wavetank beanstalk --cluster here/cluster.textproto
+
+exit code: 0 stopped by a signal, 64 wrong usage, file or address
+)"),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kBeanstalk{.name = "beanstalk",
+                                  .summary = "serve clients of beanstalkd",
+                                  .rows = kBeanstalkRows,
+                                  .run = run_beanstalk};
 
 }  // namespace
 }  // namespace wavetank
 
 int main(int count, char** words) {
-    return wavetank::main<wavetank::JobQueue>(count, words,
-                                              {&wavetank::kBeanstalk, &wavetank::kMeasureCommand});
+    return wavetank::main<wavetank::JobQueue>(
+        count, words,
+        {wavetank::subcommand_of<wavetank::kBeanstalk>(),
+         wavetank::subcommand_of<wavetank::kMeasureCommand>()});
 }

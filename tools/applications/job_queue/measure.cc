@@ -15,26 +15,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kMeasureHelp = R"(usage: wavetank measure --dir DIR [OPTIONS]
-
-Measures how many jobs are put, reserved and deleted per second, and checks that
-each job was finished once. Starts a new cluster on this machine for each row of
-the table. In the middle of each phase, its leader is killed (kill -9).
-
-  --dir DIR    for the clusters; they are removed at the end
-  --servers N  only clusters of this size; default: 3, 5, 7 and 13
-  --bytes N    only jobs of this size; default: 4, 200 and 640
-  --jobs N     for each row; default 2000
-  --clients N  how many clients there are at the same time; default 64
-  --port P     port of the first server; default 7601
-
-example:
-  wavetank measure --dir /tmp/measured --servers 3
-
-exit code: 0 each job was finished once, 1 it was not, or a server failed,
-64 wrong usage
-)";
-
 constexpr Duration kPatience = seconds(60);
 
 // What is known of the queue that was used before.
@@ -166,17 +146,16 @@ Result<std::vector<uint64_t>> measure(const std::string& directory, const Round&
 }
 
 Result<int> run_measure(const Program& program, const Arguments& given) {
-    if (!given.has("dir")) return Error{"--dir is missing"};
     Round round;
     std::vector<uint32_t> sizes = {3, 5, 7, 13};
     std::vector<uint64_t> lengths = {4, 200, 640};
-    if (given.has("servers")) sizes.resize(1);
-    if (given.has("bytes")) lengths.resize(1);
-    if (auto error = read_option(given, "servers", &sizes[0], {3, 99})) return *error;
-    if (auto error = read_option(given, "bytes", &lengths[0], {4, 1 << 20})) return *error;
-    if (auto error = read_option(given, "jobs", &round.jobs, {2, 10'000})) return *error;
-    if (auto error = read_option(given, "clients", &round.clients, {1, 1000})) return *error;
-    if (auto error = read_option(given, "port", &round.port, {1, UINT16_MAX - 99})) return *error;
+    if (option::kServers.in(given)) sizes.resize(1);
+    if (option::kBytes.in(given)) lengths.resize(1);
+    option::kServers.read(given, &sizes[0]);
+    option::kBytes.read(given, &lengths[0]);
+    option::kJobs.read(given, &round.jobs);
+    option::kClients.read(given, &round.clients);
+    option::kPort.read(given, &round.port);
     program.out << "| servers | bytes | put/s | reserved/s | deleted/s | predecessor |\n"
                 << "|---|---|---|---|---|---|\n";
     for (const uint32_t servers : sizes) {
@@ -184,7 +163,7 @@ Result<int> run_measure(const Program& program, const Arguments& given) {
             round.servers = servers;
             round.bytes = bytes;
             const std::string directory =
-                fmt::format("{}/{}-{}", given.text("dir"), servers, bytes);
+                fmt::format("{}/{}-{}", option::kDir.text(given), servers, bytes);
             const Result<std::vector<uint64_t>> speeds = measure(directory, round);
             if (!speeds.ok()) {
                 program.err << fmt::format("{} servers, {} bytes: {}\n", servers, bytes,
@@ -206,10 +185,38 @@ Result<int> run_measure(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kMeasureCommand{.name = "measure",
-                                 .summary = "measure the queue with clusters of several sizes",
-                                 .options = "dir= servers= bytes= jobs= clients= port=",
-                                 .run = run_measure,
-                                 .help = kMeasureHelp};
+constexpr CommandRow kMeasureRows[] = {
+    row::text(R"(usage: wavetank measure --dir DIR [OPTIONS]
+
+Measures how many jobs are put, reserved and deleted per second, and checks that
+each job was finished once. Starts a new cluster on this machine for each row of
+the table. In the middle of each phase, its leader is killed (kill -9).
+
+)"),
+    row::option(option::kDir, "DIR", "for the clusters; they are removed at the end"),
+    row::option(option::kServers, "N", "only clusters of this size; default: 3, 5, 7 and 13",
+                NumberRange{3, 99}),
+    row::option(option::kBytes, "N", "only jobs of this size; default: 4, 200 and 640",
+                NumberRange{4, 1 << 20}),
+    row::option(option::kJobs, "N", "for each row; default 2000", NumberRange{2, 10'000}),
+    row::option(option::kClients, "N", "how many clients there are at the same time; default 64",
+                NumberRange{1, 1000}),
+    row::option(option::kPort, "P", "port of the first server; default 7601",
+                NumberRange{1, UINT16_MAX - 99}),
+    row::text(R"(
+example:
+  wavetank measure --dir /tmp/measured --servers 3
+
+exit code: 0 each job was finished once, 1 it was not, or a server failed,
+64 wrong usage
+)"),
+    row::required(option::kDir),
+};
+
+constexpr CommandTable kMeasureCommand{
+    .name = "measure",
+    .summary = "measure the queue with clusters of several sizes",
+    .rows = kMeasureRows,
+    .run = run_measure};
 
 }  // namespace wavetank

@@ -5,6 +5,6 @@
 
 namespace wavetank {
 
-extern const Subcommand kMeasureCommand;
+extern const CommandTable kMeasureCommand;
 
 }  // namespace wavetank

@@ -1,5 +1,4 @@
-// Commands and options come from the table of commands. Operations, such as `start` of `cluster`,
-// are only declared in the help, so they are read from there.
+// Options come from Subcommand::options, and verbs from the table of the command, if it has one.
 #include "tools/wavetank/base/completion.h"
 
 #include <fmt/format.h>
@@ -8,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "core/base/text.h"
+#include "tools/wavetank/base/command_table.h"
 
 namespace wavetank {
 namespace {
@@ -22,44 +21,6 @@ Words split_at_blanks(std::string_view text) {
     return words;
 }
 
-bool is_keyword(std::string_view word) {
-    return !word.empty() && word.front() != '-' &&
-           word.find_first_not_of("abcdefghijklmnopqrstuvwxyz-") == std::string_view::npos;
-}
-
-// Adds the operations at the start of `text`: one for "member add ID", two for "stop, kill".
-void add_operations(std::string_view text, std::vector<Words>* operations) {
-    operations->emplace_back();
-    for (std::string word : split_at_blanks(text.substr(0, text.find("  ")))) {
-        const bool another_follows = word.ends_with(',');
-        if (another_follows) word.pop_back();
-        if (!is_keyword(word)) return;
-        operations->back().push_back(word);
-        if (another_follows) operations->emplace_back();
-    }
-}
-
-// The keywords after the command in its usage lines. If these have the word OPERATION or VERB, also
-// the rows of the table below them, which begin in the third column.
-std::vector<Words> operations_of(const Subcommand& command) {
-    const std::string_view help = command.help;
-    const std::string_view usage = help.substr(0, help.find("\n\n"));
-    const std::string called = fmt::format("wavetank {} ", command.name);
-    std::vector<Words> operations;
-    for (const std::string_view line : lines_of(usage)) {
-        const std::size_t at = line.find(called);
-        if (at != std::string_view::npos) {
-            add_operations(line.substr(at + called.size()), &operations);
-        }
-    }
-    const auto names = [&](const char* word) { return usage.find(word) != std::string_view::npos; };
-    if (!names(" OPERATION") && !names(" VERB")) return operations;
-    for (const std::string_view line : lines_of(help.substr(0, help.find("\nexample")))) {
-        if (line.starts_with("  ")) add_operations(line.substr(2), &operations);
-    }
-    return operations;
-}
-
 // `before` are the words between the command and the word at the cursor.
 std::set<std::string> candidates_after(const Subcommand& command, const Words& before,
                                        bool is_option) {
@@ -70,8 +31,10 @@ std::set<std::string> candidates_after(const Subcommand& command, const Words& b
         options.insert(name);
         if (option.find('=') != std::string::npos) with_value.insert(name);
     }
-    if (with_value.contains("--jobs")) with_value.insert("-j");
-    if (with_value.contains("--filter")) with_value.insert("-k");
+    for (const auto& [letter, named] : option::kLetters) {
+        if (with_value.contains(fmt::format("--{}", named->name)))
+            with_value.insert(std::string{'-', letter});
+    }
     Words given;
     bool value_follows = false;
     for (const std::string& word : before) {
@@ -82,7 +45,8 @@ std::set<std::string> candidates_after(const Subcommand& command, const Words& b
     if (value_follows) return {};
     if (is_option) return options;
     std::set<std::string> next;
-    for (const Words& operation : operations_of(command)) {
+    if (command.table == nullptr) return next;
+    for (const Words& operation : verbs_of(*command.table)) {
         if (operation.size() <= given.size()) continue;
         if (std::equal(given.begin(), given.end(), operation.begin())) {
             next.insert(operation[given.size()]);

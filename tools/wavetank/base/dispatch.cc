@@ -14,6 +14,7 @@
 #include "core/process/installation.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/completion.h"
+#include "tools/wavetank/base/option_names.h"
 
 namespace wavetank {
 namespace {
@@ -35,12 +36,16 @@ constexpr Purpose kServer{"Runs a replicated key-value store on real servers.",
 constexpr std::array<std::string_view, 3> kCopyCommands = {"backup", "restore", "recover"};
 
 std::string command_lines(const std::vector<const Subcommand*>& commands) {
-    const auto shared = std::ranges::search(commands, kCopyCommands, {}, &Subcommand::name);
+    const auto has_name = [](const Subcommand* command, std::string_view name) {
+        return command->name == name;
+    };
+    const auto shared = std::search(commands.begin(), commands.end(), kCopyCommands.begin(),
+                                    kCopyCommands.end(), has_name);
     std::string out;
     for (auto command = commands.begin(); command != commands.end();) {
-        if (command == shared.begin()) {
+        if (command == shared) {
             out += "  backup, restore, recover   save a cluster's state, or begin anew from it\n";
-            command = shared.end();
+            command += kCopyCommands.size();
         } else {
             out += fmt::format("  {:<13}  {}\n", (*command)->name, (*command)->summary);
             ++command;
@@ -79,8 +84,9 @@ std::vector<std::string> with_long_options(const Subcommand& command,
     };
     for (std::size_t i = 0; i < words.size() && words[i] != "--"; ++i) {
         std::string& word = words[i];
-        for (const auto& [letter, name] : {std::pair{"-j", "jobs"}, {"-k", "filter"}}) {
-            if (!word.starts_with(letter) || !takes_value(name)) continue;
+        for (const auto& [letter, named] : option::kLetters) {
+            const char* name = named->name;
+            if (!word.starts_with(std::string{'-', letter}) || !takes_value(name)) continue;
             const bool needs_sign = word.size() > 2 && word[2] != '=';
             word = fmt::format("--{}{}{}", name, needs_sign ? "=" : "", word.substr(2));
         }

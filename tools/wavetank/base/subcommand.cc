@@ -27,6 +27,27 @@ std::string unknown_option(const options::options_description& known, const std:
     return fmt::format("there is no option '{}'; did you mean '{}'?", option, suggestion);
 }
 
+// Boost takes the next option for a missing value. --name=--other is meant so.
+std::optional<Error> missing_value(const Subcommand& command, const Arguments& given,
+                                   const std::vector<std::string>& words) {
+    const std::string known = fmt::format(" {} ", command.options);
+    const auto is_option = [&](const std::string& word) {
+        const auto has = [&](char end) {
+            return known.find(" " + word.substr(2) + end) != std::string::npos;
+        };
+        return word.size() > 2 && word.starts_with("--") && (has(' ') || has('='));
+    };
+    for (std::size_t i = 0; i + 1 < words.size() && words[i] != "--"; ++i) {
+        if (!is_option(words[i]) || !is_option(words[i + 1])) continue;
+        const auto values = given.options.find(words[i].substr(2));
+        if (values == given.options.end() || std::ranges::count(values->second, words[i + 1]) == 0)
+            continue;
+        return Error{
+            fmt::format("{} needs a value, but the option {} follows", words[i], words[i + 1])};
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 bool wants_colour(int descriptor) {
@@ -53,7 +74,11 @@ int usage_error(const Program& program, const std::string& command, const std::s
 
 int run_command(const Subcommand& command, const Program& program,
                 const std::vector<std::string>& words) {
-    const Result<Arguments> arguments = read_arguments(command.options, words);
+    Result<Arguments> arguments = read_arguments(command.options, words);
+    // An application's own command may take any text as a value.
+    if (arguments.ok() && command.table != nullptr) {
+        if (auto error = missing_value(command, arguments.value(), words)) arguments = *error;
+    }
     const Result<int> code =
         arguments.ok() ? command.run(program, arguments.value()) : arguments.error();
     return code.ok() ? code.value() : usage_error(program, command.name, code.error().message);
@@ -102,13 +127,6 @@ Result<Arguments> read_arguments(const std::string& known, const std::vector<std
     for (const auto& [name, value] : found) {
         const auto* list = boost::any_cast<List>(&value.value());
         out.options[name] = list == nullptr ? List{value.as<std::string>()} : *list;
-        // Boost takes the next option for a missing value. --name=--other is meant so.
-        const std::string given = out.text(name);
-        const List pair = {"--" + name, given};
-        if (given.starts_with("--") && all.find_nothrow(given.substr(2), false) != nullptr &&
-            !std::ranges::search(words, pair).empty()) {
-            return Error{fmt::format("--{} needs a value, but the option {} follows", name, given)};
-        }
     }
     if (const auto node = out.options.extract("words")) out.words = node.mapped();
     return out;

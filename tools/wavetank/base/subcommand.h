@@ -69,6 +69,8 @@ struct Subcommand {
     Result<int> (*run)(const Program& program, const Arguments& arguments);
     const char* help;
     std::string (*more_help)() = nullptr;
+    const struct CommandTable* table =
+        nullptr;  // from which it was made; only for our own commands
 };
 
 // True for a terminal, unless the user has disabled colours (https://no-color.org).

@@ -11,27 +11,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kBackupHelp = R"(usage: wavetank backup --cluster FILE TARGET [OPTIONS]
-
-Saves the state of a running cluster in the file TARGET. Clients go on
-meanwhile. The backup has every command that was answered before it began.
-TARGET gets its name only when it is durable, and was read back and verified; an
-earlier backup of that name stays until then.
-
-  --cluster FILE  the cluster's file
-  --timeout T     how long to wait for each answer; default 60s
-  --tls DIR       the certificates, if FILE does not name them. --as NAME takes
-                  another one than `client`. It needs the rights read and admin
-
-example:
-  wavetank backup --cluster here/cluster.textproto monday.backup
-
-'wavetank inspect TARGET' verifies it later; 'wavetank restore' uses it.
-
-exit code: 0 done, 1 not done, 64 wrong usage or file, 74 written, but without
-data that the cluster has lost
-)";
-
 int backup_failed(const Program& program, const Error& why) {
     program.err << fmt::format("{} backup: {}\nno backup was written\n", shown_name(program),
                                why.message);
@@ -48,15 +27,14 @@ std::string words_of(const Backup& backup) {
 }  // namespace
 
 Result<int> backup_with(const Program& program, const Arguments& given, const DataBeside& beside) {
-    if (!given.has("cluster")) return Error{"--cluster is missing"};
     if (given.words.size() != 1)
         return Error{"give one file for the backup, such as monday.backup"};
     if (given.words.front() == "-") return Error{"a backup is read back, so it needs a file"};
     Duration patience = seconds(60);
-    if (auto error = read_option(given, "timeout", &patience)) return *error;
-    OurCertificate ours{.folder = given.text("tls")};
-    if (given.has("as")) ours.name = given.text("as");
-    const Result<Deployed> cluster = load_deployed(given.text("cluster"), ours);
+    option::kTimeout.read(given, &patience);
+    OurCertificate ours{.folder = option::kTls.text(given)};
+    if (option::kAs.in(given)) ours.name = option::kAs.text(given);
+    const Result<Deployed> cluster = load_deployed(option::kCluster.text(given), ours);
     if (!cluster.ok()) return cluster.error();
 
     const std::string& target = given.words.front();
@@ -107,12 +85,37 @@ int inspect_backup(const Program& program, const std::string& path) {
     return kExitPassed;
 }
 
-const Subcommand kBackupCommand{
-    .name = "backup",
-    .summary = "save the state of a running cluster in one file",
-    .options = "cluster= timeout= tls= as=",
-    .run = [](const Program& program,
-              const Arguments& given) { return backup_with(program, given, {}); },
-    .help = kBackupHelp};
+constexpr CommandRow kBackupRows[] = {
+    row::text(R"(usage: wavetank backup --cluster FILE TARGET [OPTIONS]
+
+Saves the state of a running cluster in the file TARGET. Clients go on
+meanwhile. The backup has every command that was answered before it began.
+TARGET gets its name only when it is durable, and was read back and verified; an
+earlier backup of that name stays until then.
+
+)"),
+    row::option(option::kCluster, "FILE", "the cluster's file"),
+    row::option(option::kTimeout, "T", "how long to wait for each answer; default 60s"),
+    row::option(option::kTls, "DIR", "the certificates, if FILE does not name them"),
+    row::option(option::kAs, "NAME",
+                "takes another one than `client`. It needs the rights read and admin"),
+    row::text(R"(
+example:
+  wavetank backup --cluster here/cluster.textproto monday.backup
+
+'wavetank inspect TARGET' verifies it later; 'wavetank restore' uses it.
+
+exit code: 0 done, 1 not done, 64 wrong usage or file, 74 written, but without
+data that the cluster has lost
+)"),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kBackupCommand{.name = "backup",
+                                      .summary = "save the state of a running cluster in one file",
+                                      .rows = kBackupRows,
+                                      .run = [](const Program& program, const Arguments& given) {
+                                          return backup_with(program, given, {});
+                                      }};
 
 }  // namespace wavetank

@@ -12,62 +12,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kClientHelp = R"(usage: wavetank client --cluster FILE OPERATION [OPTIONS]
-
-Executes one operation on a real cluster and prints the result.
-
-  get KEY               print the value
-  put KEY VALUE         store a value
-  append KEY VALUE      add to the end of the value
-  cas KEY EXPECTED NEW  store NEW if the value is EXPECTED
-  delete KEY            remove the key and its value
-
-  status                show the state of every server
-  member list           show the members of the cluster
-  member add ID         add a server of FILE that is running
-  member remove ID      remove a server
-  transfer [ID]         transfer the leadership, to this server or the best one
-  snapshot ID           shorten the log of this server by a new snapshot
-
-examples:
-  wavetank client --cluster cluster.textproto put colour green
-  wavetank client --cluster find:orders get colour
-)";
-
-constexpr const char* kMoreClientHelp = R"(
-options:
-  --cluster FILE           the servers and their addresses
-                           (core/config/deployment.proto)
-  --cluster find:NAME      the cluster that is announced under this name on the
-                           local network. Without TLS, anybody there could
-                           reply, and get what you write
-  --timeout T              how long to wait for an answer; default 10s
-  --as voter|learner       for member add; a new voter first gets the whole log
-  --as witness             the same as voter; the server never leads if its own
-                           FILE gives it priority 0
-  --request-id ID          a name for this write, at most 255 bytes. If it is
-                           repeated with the same ID, it is executed only once,
-                           and has the same result. The cluster remembers it for
-                           an hour or for 100000 later ones (`sessions` in FILE)
-  --tls DIR                use mutual TLS 1.3 with the certificates in DIR; the
-                           default is the folder that FILE names, if any
-  --as-client NAME         use NAME.pem and NAME.key in DIR; default client
-
-Without TLS, everybody may do everything. With TLS, the certificate has rights:
-read (get), write (put, append, cas, delete), admin (member add, member remove,
-transfer, snapshot). Everybody may use status and member list.
-
-more examples:
-  wavetank client --cluster cluster.textproto member add 4
-  id=$(uuidgen); until wavetank client --cluster cluster.textproto \
-      --request-id "$id" append orders " 4711"; do sleep 1; done
-  wavetank client --cluster cluster.textproto --tls certificates \
-      --as-client alice get colour
-
-exit code: 0 done; 1 there is no such key, or the value is not EXPECTED; 2 no
-answer in time, so it may have been done or not; 64 wrong usage or file
-)";
-
 int carry_out(const Program& program, const ClientCall& call, const KvCommand& command) {
     std::optional<std::string> reply;
     std::string refusal;
@@ -124,19 +68,18 @@ Result<int> run_operation(const Program& program, const ClientCall& call) {
 }
 
 Result<int> run_client(const Program& program, const Arguments& given) {
-    if (!given.has("cluster")) return Error{"--cluster is missing"};
     if (given.words.empty()) return Error{"which operation?"};
-    ClientCall call{.words = given.words, .as = given.text("as")};
-    if (auto error = read_option(given, "timeout", &call.timeout)) return *error;
-    if (given.has("request-id")) {
-        call.request_id = given.text("request-id");
+    ClientCall call{.words = given.words, .as = option::kAs.text(given)};
+    option::kTimeout.read(given, &call.timeout);
+    if (option::kRequestId.in(given)) {
+        call.request_id = option::kRequestId.text(given);
         if (call.request_id.empty() || call.request_id.size() > kRequestIdBytesMax) {
             return Error{fmt::format("--request-id has 1 to {} bytes", kRequestIdBytesMax)};
         }
     }
-    OurCertificate certificate{.folder = given.text("tls")};
-    if (given.has("as-client")) certificate.name = given.text("as-client");
-    Result<Deployed> deployment = load_deployed(given.text("cluster"), certificate);
+    OurCertificate certificate{.folder = option::kTls.text(given)};
+    if (option::kAsClient.in(given)) certificate.name = option::kAsClient.text(given);
+    Result<Deployed> deployment = load_deployed(option::kCluster.text(given), certificate);
     if (!deployment.ok()) {
         program.err << deployment.error().message << "\n";
         return kExitUsage;
@@ -148,12 +91,71 @@ Result<int> run_client(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kClientCommand{
+constexpr CommandRow kClientRows[] = {
+    row::text(R"(usage: wavetank client --cluster FILE OPERATION [OPTIONS]
+
+Executes one operation on a real cluster and prints the result.
+
+)"),
+    row::verb({"get"}, "KEY", "print the value"),
+    row::verb({"put"}, "KEY VALUE", "store a value"),
+    row::verb({"append"}, "KEY VALUE", "add to the end of the value"),
+    row::verb({"cas"}, "KEY EXPECTED NEW", "store NEW if the value is EXPECTED"),
+    row::verb({"delete"}, "KEY", "remove the key and its value"),
+    row::text("\n"),
+    row::verb({"status"}, "", "show the state of every server"),
+    row::verb({"member list"}, "", "show the members of the cluster"),
+    row::verb({"member add"}, "ID", "add a server of FILE that is running"),
+    row::verb({"member remove"}, "ID", "remove a server"),
+    row::verb({"transfer"}, "[ID]", "transfer the leadership, to this server or the best one"),
+    row::verb({"snapshot"}, "ID", "shorten the log of this server by a new snapshot"),
+    row::text(R"(
+examples:
+  wavetank client --cluster cluster.textproto put colour green
+  wavetank client --cluster find:orders get colour
+)"),
+    row::more(),
+    row::text("\noptions:\n"),
+    row::option(option::kCluster, "FILE",
+                "the servers and their addresses (core/config/deployment.proto)"),
+    row::option(option::kCluster, "find:NAME",
+                "the cluster that is announced under this name on the local network. Without TLS, "
+                "anybody there could reply, and get what you write"),
+    row::option(option::kTimeout, "T", "how long to wait for an answer; default 10s"),
+    row::option(option::kAs, "voter|learner",
+                "for member add; a new voter first gets the whole log"),
+    row::option(option::kAs, "witness",
+                "the same as voter; the server never leads if its own FILE gives it priority 0"),
+    row::option(option::kRequestId, "ID",
+                "a name for this write, at most 255 bytes. If it is repeated with the same ID, it "
+                "is executed only once, and has the same result. The cluster remembers it for an "
+                "hour or for 100000 later ones (`sessions` in FILE)"),
+    row::option(option::kTls, "DIR",
+                "use mutual TLS 1.3 with the certificates in DIR; the default is the folder that "
+                "FILE names, if any"),
+    row::option(option::kAsClient, "NAME", "use NAME.pem and NAME.key in DIR; default client"),
+    row::text(R"(
+Without TLS, everybody may do everything. With TLS, the certificate has rights:
+read (get), write (put, append, cas, delete), admin (member add, member remove,
+transfer, snapshot). Everybody may use status and member list.
+
+more examples:
+  wavetank client --cluster cluster.textproto member add 4
+  id=$(uuidgen); until wavetank client --cluster cluster.textproto \
+      --request-id "$id" append orders " 4711"; do sleep 1; done
+  wavetank client --cluster cluster.textproto --tls certificates \
+      --as-client alice get colour
+
+exit code: 0 done; 1 there is no such key, or the value is not EXPECTED; 2 no
+answer in time, so it may have been done or not; 64 wrong usage or file
+)"),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kClientCommand{
     .name = "client",
     .summary = "read and write on a real cluster, or change its members",
-    .options = "cluster= timeout= as= tls= as-client= request-id=",
-    .run = run_client,
-    .help = kClientHelp,
-    .more_help = [] { return std::string(kMoreClientHelp); }};
+    .rows = kClientRows,
+    .run = run_client};
 
 }  // namespace wavetank

@@ -19,97 +19,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kClusterHelp = R"(usage: wavetank cluster VERB --dir DIR [ID...] [OPTIONS]
-
-Runs server processes on this machine or, with --hosts, on hosts that ssh
-reaches. They keep running when this command ends. Without ID it is for all.
-
-  start       start the servers; make the cluster first if DIR has none
-  stop, kill  stop servers gracefully, or at once (kill -9)
-  pause, resume  freeze processes (SIGSTOP), and let them continue
-  partition   cut the links between groups of servers, such as 1,2 3,4,5
-  heal        restore all links
-  status      show processes, roles, HTTP addresses and cut links
-  logs        print the logs of the servers
-  find, ping  without --dir: look for clusters on the local network
-
-examples:
-  wavetank cluster start --dir /tmp/five --servers 5 --cuttable
-  wavetank client --cluster /tmp/five/cluster.textproto status
-  wavetank cluster kill --dir /tmp/five leader
-  wavetank cluster partition --dir /tmp/five leader
-  wavetank cluster start --dir far --hosts db1,db2,db3
-)";
-
-constexpr const char* kMoreClusterHelp = R"(
-more verbs:
-  reload         make servers read the cluster's file again (SIGHUP), for new
-                 servers and new addresses
-  remove         remove the files of a stopped cluster from its hosts
-  find           list the clusters that are announced on the local network
-  find NAME      print the file of this cluster, with the servers' addresses
-  ping [NAME...] send a ping to the first cluster; each cluster replies, and
-                 passes it on to another one that it knows, until all have it
-
-options of start:
-  --hosts LIST   for a new cluster: its hosts, as for ssh (db1,alice@db2). The
-                 servers go round them. db1=10.0.0.1 gives the address at which
-                 clients and servers reach a host; default: the one of ssh
-  --data DIR     with --hosts: the folder there; default ~/.wavetank
-  --servers N    size of a new cluster; default 3, or one for each host
-  --port P       port of the first server of a new cluster; the others follow;
-                 default 7001. Each server answers HTTP at its port + 100
-  --tls DIR      for a new cluster: use mutual TLS 1.3 with the certificates in
-                 DIR (tools/test-ca): server-1, server-2, ..., and client for
-                 these commands. Without it, everybody on this machine may do
-                 everything
-  --announce NAME
-                 for a new cluster: announce it under this name, so that clients
-                 find it with '--cluster find:NAME' (`announce` in its file)
-  --spread       for a new cluster: followers serve clients, too (the options
-                 `follower_reads` and `forward_proposals` in its file)
-  --cuttable     put a relay process between the servers, so that links can be
-                 cut; for a cluster that is not running. Changes of its file
-                 then need a 'stop' and 'start' of all servers
-  --join         a server that has lost its data waits to be added (see
-                 'wavetank serve --help=all')
-  --restore BACKUP
-                 for a new cluster: begin with the state in this backup
-  --while-leading COMMAND
-                 these servers run a shell command while they lead (see
-                 'wavetank serve --help=all')
-  --timeout T    how long to wait for servers, and for each login; default 20s
-
-options of partition:
-  --one-way      cut only what the first group sends to the others
-  --how HOW      drop (default): bytes are lost and connections stay open
-                 stall: bytes arrive when the link is restored
-                 reset: connections are closed, and new ones are refused
-
-Servers in no group keep all their links: after 'partition 1,2 4,5', server 3
-connects both groups. A single group is cut off from all others. `leader` is the
-present leader. Clients still reach all servers. Cuts add up until 'heal'.
-
-With --hosts, this program is copied there, and needs its libraries there, too.
-ssh must log in without a question. The servers use TLS with new certificates in
-DIR/tls, and answer no HTTP, unless --tls is given. DIR remembers the hosts for
-the other verbs. If a host cannot be reached, they go on with the others, and
-end with 1. See docs/real-hosts.md.
-
-To add server 4, append this line to DIR/cluster.textproto, with a free port:
-  servers { id: 4 host: "127.0.0.1" port: 7004 role: SPARE }
-Then type the following; with --cuttable, 'stop' and 'start', not 'reload':
-  wavetank cluster reload --dir DIR
-  wavetank cluster start --dir DIR 4
-  wavetank client --cluster DIR/cluster.textproto member add 4
-
-start waits until the servers answer and there is a leader. stop, kill and
-resume also reach servers that are no longer in the cluster's file,
-DIR/cluster.textproto. If it or a certificate is unusable, they only warn.
-
-exit code: 0 done, 1 not done, 64 wrong usage
-)";
-
 constexpr uint32_t kLocalServersMax = 99;
 
 // True if the call is for all servers of the cluster's file.
@@ -143,10 +52,10 @@ int restore_each(const Program& program, const ClusterCall& call, const LocalClu
             return not_done(program, Error{cluster.name_of_server(id) +
                                            " was started before; --restore is for a new cluster"});
         }
-        const int code =
-            run_command(own == program.commands.end() ? kRestoreCommand : **own, program,
-                        {"--cluster", cluster.file(), "--id", std::to_string(id.value()), "--data",
-                         cluster.data_of(id), "--", call.restore});
+        const int code = run_command(
+            own == program.commands.end() ? *subcommand_of<kRestoreCommand>() : **own, program,
+            {"--cluster", cluster.file(), "--id", std::to_string(id.value()), "--data",
+             cluster.data_of(id), "--", call.restore});
         if (code != kExitPassed) return code;
     }
     return kExitPassed;
@@ -316,37 +225,31 @@ Error unknown_verb(const std::string& word) {
 }
 
 Result<ClusterCall> read_cluster_call(const Arguments& given) {
-    ClusterCall call{.directory = given.text("dir"), .size = {.http = true}};
+    ClusterCall call{.directory = option::kDir.text(given), .size = {.http = true}};
     if (call.directory.empty()) return Error{"--dir is missing"};
-    if (given.has("hosts")) {
-        const Result<std::vector<std::string>> hosts = read_hosts(given.text("hosts"));
+    if (option::kHosts.in(given)) {
+        const Result<std::vector<std::string>> hosts = read_hosts(option::kHosts.text(given));
         if (!hosts.ok()) return hosts.error();
         call.size.hosts = hosts.value();
         call.size.servers = static_cast<uint32_t>(hosts.value().size());
     }
-    call.data = given.text("data");
-    if (given.has("data") && !given.has("hosts")) return Error{"--data needs --hosts"};
-    if (auto error =
-            read_option(given, "servers", &call.size.servers, {.min = 1, .max = kLocalServersMax}))
-        return *error;
-    if (auto error = read_option(
-            given, "port", &call.size.first_port,
-            {.min = 1, .max = UINT16_MAX - LocalCluster::kHttpPortsAfter - kLocalServersMax}))
-        return *error;
-    call.size.tls = given.text("tls");
-    call.size.announce = given.text("announce");
-    if (given.has("announce") && !is_cluster_name(call.size.announce)) {
+    call.data = option::kData.text(given);
+    option::kServers.read(given, &call.size.servers);
+    option::kPort.read(given, &call.size.first_port);
+    call.size.tls = option::kTls.text(given);
+    call.size.announce = option::kAnnounce.text(given);
+    if (option::kAnnounce.in(given) && !is_cluster_name(call.size.announce)) {
         return Error{"--announce needs a name of 1 to 63 letters, digits, '.', '_' or '-'"};
     }
-    if (auto error = read_option(given, "timeout", &call.timeout)) return *error;
-    call.size.spread = given.has("spread");
-    call.cuttable = given.has("cuttable");
-    call.restore = given.text("restore");
-    call.join = given.has("join");
-    call.one_way = given.has("one-way");
-    call.while_leading = given.text("while-leading");
-    if (given.has("how")) {
-        const Result<Cut> how = parse_cut(given.text("how"));
+    option::kTimeout.read(given, &call.timeout);
+    call.size.spread = option::kSpread.in(given);
+    call.cuttable = option::kCuttable.in(given);
+    call.restore = option::kRestore.text(given);
+    call.join = option::kJoin.in(given);
+    call.one_way = option::kOneWay.in(given);
+    call.while_leading = option::kWhileLeading.text(given);
+    if (option::kHow.in(given)) {
+        const Result<Cut> how = parse_cut(option::kHow.text(given));
         if (!how.ok()) return how.error();
         call.how = how.value();
     }
@@ -376,7 +279,7 @@ std::optional<Error> read_servers(const LocalCluster& cluster, const Verb& verb,
 // An error if the options ask for a new cluster of some size, but there is a cluster already.
 std::optional<Error> check_size(const Arguments& given, const ClusterCall& call,
                                 const LocalCluster& cluster) {
-    if (given.has("hosts") &&
+    if (option::kHosts.in(given) &&
         !cluster.hosts().matches({.hosts = call.size.hosts, .data = call.data})) {
         return Error{fmt::format(
             "{} holds a cluster already, {}; --hosts and --data are for a new one", call.directory,
@@ -384,9 +287,9 @@ std::optional<Error> check_size(const Arguments& given, const ClusterCall& call,
     }
     const std::vector<DeployedServer>& servers = cluster.deployment().servers;
     const bool same =
-        (!given.has("servers") || servers.size() == call.size.servers) &&
-        (!given.has("port") || servers.front().port == call.size.first_port) &&
-        (!given.has("announce") || cluster.deployment().announce == call.size.announce);
+        (!option::kServers.in(given) || servers.size() == call.size.servers) &&
+        (!option::kPort.in(given) || servers.front().port == call.size.first_port) &&
+        (!option::kAnnounce.in(given) || cluster.deployment().announce == call.size.announce);
     if (same) return std::nullopt;
     return Error{
         fmt::format("{} holds a cluster already, of {} servers from port {} on; --servers, "
@@ -459,7 +362,7 @@ Result<int> be_host_relay(const Arguments& arguments) {
         if (!id.ok()) return id.error();
         servers.emplace_back(static_cast<uint32_t>(id.value()));
     }
-    if (auto error = run_host_relay(arguments.text("dir"), servers)) return *error;
+    if (auto error = run_host_relay(option::kDir.text(arguments), servers)) return *error;
     return kExitPassed;
 }
 
@@ -474,7 +377,7 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     if (!call.ok()) return call.error();
     const bool is_new = !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
     const Result<LocalCluster> cluster = find_cluster(program, *verb, call.value(), arguments);
-    const bool made_on_hosts = is_new && verb->run == start && arguments.has("hosts");
+    const bool made_on_hosts = is_new && verb->run == start && option::kHosts.in(arguments);
     if (!cluster.ok() && made_on_hosts) return not_done(program, cluster.error());
     if (!cluster.ok()) return cluster.error();
     for (const std::string& notice : cluster.value().deployment().notices) {
@@ -504,14 +407,114 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
 
 }  // namespace
 
-const Subcommand kClusterCommand{.name = "cluster",
-                                 .summary = "start and stop a real cluster, here or on hosts",
-                                 .options =
-                                     "dir= restore= servers= port= timeout= how= tls= "
-                                     "while-leading= announce= cuttable join one-way "
-                                     "spread hosts= data=",
-                                 .run = run_cluster,
-                                 .help = kClusterHelp,
-                                 .more_help = [] { return std::string(kMoreClusterHelp); }};
+constexpr CommandRow kClusterRows[] = {
+    row::text(R"(usage: wavetank cluster VERB --dir DIR [ID...] [OPTIONS]
+
+Runs server processes on this machine or, with --hosts, on hosts that ssh
+reaches. They keep running when this command ends. Without ID it is for all.
+
+)"),
+    row::verb({"start"}, "", "start the servers; make the cluster first if DIR has none"),
+    row::verb({"stop", "kill"}, "", "stop servers gracefully, or at once (kill -9)"),
+    row::verb({"pause", "resume"}, "", "freeze processes (SIGSTOP), and let them continue"),
+    row::verb({"partition"}, "", "cut the links between groups of servers, such as 1,2 3,4,5"),
+    row::verb({"heal"}, "", "restore all links"),
+    row::verb({"status"}, "", "show processes, roles, HTTP addresses and cut links"),
+    row::verb({"logs"}, "", "print the logs of the servers"),
+    row::verb({"find", "ping"}, "", "without --dir: look for clusters on the local network"),
+    row::text(R"(
+examples:
+  wavetank cluster start --dir /tmp/five --servers 5 --cuttable
+  wavetank client --cluster /tmp/five/cluster.textproto status
+  wavetank cluster kill --dir /tmp/five leader
+  wavetank cluster partition --dir /tmp/five leader
+  wavetank cluster start --dir far --hosts db1,db2,db3
+)"),
+    row::more(),
+    row::text("\nmore verbs:\n"),
+    row::verb(
+        {"reload"}, "",
+        "make servers read the cluster's file again (SIGHUP), for new servers and new addresses"),
+    row::verb({"remove"}, "", "remove the files of a stopped cluster from its hosts"),
+    row::verb({"find"}, "", "list the clusters that are announced on the local network"),
+    row::verb({"find"}, "NAME", "print the file of this cluster, with the servers' addresses"),
+    row::verb({"ping"}, "[NAME...]",
+              "send a ping to the first cluster; each cluster replies, and passes it on to another "
+              "one that it knows, until all have it"),
+    row::text("\noptions of start:\n"),
+    row::option(option::kHosts, "LIST",
+                "for a new cluster: its hosts, as for ssh (db1,alice@db2). The servers go round "
+                "them. db1=10.0.0.1 gives the address at which clients and servers reach a host; "
+                "default: the one of ssh"),
+    row::option(option::kData, "DIR", "with --hosts: the folder there; default ~/.wavetank"),
+    row::option(option::kServers, "N", "size of a new cluster; default 3, or one for each host",
+                NumberRange{.min = 1, .max = kLocalServersMax}),
+    row::option(option::kPort, "P",
+                "port of the first server of a new cluster; the others follow; default 7001. Each "
+                "server answers HTTP at its port + 100",
+                NumberRange{.min = 1,
+                            .max = UINT16_MAX - LocalCluster::kHttpPortsAfter - kLocalServersMax}),
+    row::option(option::kTls, "DIR",
+                "for a new cluster: use mutual TLS 1.3 with the certificates in DIR "
+                "(tools/test-ca): server-1, server-2, ..., and client for these commands. Without "
+                "it, everybody on this machine may do everything"),
+    row::option(option::kAnnounce, "NAME",
+                "for a new cluster: announce it under this name, so that clients find it with "
+                "'--cluster find:NAME' (`announce` in its file)"),
+    row::option(option::kSpread, "",
+                "for a new cluster: followers serve clients, too (the options `follower_reads` and "
+                "`forward_proposals` in its file)"),
+    row::option(
+        option::kCuttable, "",
+        "put a relay process between the servers, so that links can be cut; for a cluster that is "
+        "not running. Changes of its file then need a 'stop' and 'start' of all servers"),
+    row::option(
+        option::kJoin, "",
+        "a server that has lost its data waits to be added (see 'wavetank serve --help=all')"),
+    row::option(option::kRestore, "BACKUP",
+                "for a new cluster: begin with the state in this backup"),
+    row::option(
+        option::kWhileLeading, "COMMAND",
+        "these servers run a shell command while they lead (see 'wavetank serve --help=all')"),
+    row::option(option::kTimeout, "T",
+                "how long to wait for servers, and for each login; default 20s"),
+    row::text("\noptions of partition:\n"),
+    row::option(option::kOneWay, "", "cut only what the first group sends to the others"),
+    row::option(
+        option::kHow, "HOW",
+        "drop (default): bytes are lost and connections stay open; stall: bytes arrive when the "
+        "link is restored; reset: connections are closed, and new ones are refused"),
+    row::text(R"(
+Servers in no group keep all their links: after 'partition 1,2 4,5', server 3
+connects both groups. A single group is cut off from all others. `leader` is the
+present leader. Clients still reach all servers. Cuts add up until 'heal'.
+
+With --hosts, this program is copied there, and needs its libraries there, too.
+ssh must log in without a question. The servers use TLS with new certificates in
+DIR/tls, and answer no HTTP, unless --tls is given. DIR remembers the hosts for
+the other verbs. If a host cannot be reached, they go on with the others, and
+end with 1. See docs/real-hosts.md.
+
+To add server 4, append this line to DIR/cluster.textproto, with a free port:
+  servers { id: 4 host: "127.0.0.1" port: 7004 role: SPARE }
+Then type the following; with --cuttable, 'stop' and 'start', not 'reload':
+  wavetank cluster reload --dir DIR
+  wavetank cluster start --dir DIR 4
+  wavetank client --cluster DIR/cluster.textproto member add 4
+
+start waits until the servers answer and there is a leader. stop, kill and
+resume also reach servers that are no longer in the cluster's file,
+DIR/cluster.textproto. If it or a certificate is unusable, they only warn.
+
+exit code: 0 done, 1 not done, 64 wrong usage
+)"),
+    row::unlisted(option::kDir),
+    row::needs(option::kData, option::kHosts),
+};
+
+constexpr CommandTable kClusterCommand{.name = "cluster",
+                                       .summary = "start and stop a real cluster, here or on hosts",
+                                       .rows = kClusterRows,
+                                       .run = run_cluster};
 
 }  // namespace wavetank

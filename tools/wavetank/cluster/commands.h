@@ -7,23 +7,25 @@
 
 #include "core/tcp/operator_log.h"
 #include "core/tcp/roster/members_guard.h"
-#include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/base/command_table.h"
 
 namespace wavetank {
 
 struct Deployment;
 
-extern const Subcommand kServeCommand;    // runs one server of a real cluster
-extern const Subcommand kClientCommand;   // executes one operation on a real cluster
-extern const Subcommand kClusterCommand;  // a cluster of processes, here or on hosts
-extern const Subcommand kInspectCommand;  // shows and verifies what is on a server's disk
-extern const Subcommand kBackupCommand;   // these three: see backups.h
-extern const Subcommand kRestoreCommand;
-extern const Subcommand kRecoverCommand;
+extern const CommandTable kServeCommand;    // runs one server of a real cluster
+extern const CommandTable kClientCommand;   // executes one operation on a real cluster
+extern const CommandTable kClusterCommand;  // a cluster of processes, here or on hosts
+extern const CommandTable kInspectCommand;  // shows and verifies what is on a server's disk
+extern const CommandTable kBackupCommand;   // these three: see backups.h
+extern const CommandTable kRestoreCommand;
+extern const CommandTable kRecoverCommand;
 
 inline std::vector<const Subcommand*> cluster_commands() {
-    return {&kClusterCommand, &kClientCommand,  &kServeCommand,  &kInspectCommand,
-            &kBackupCommand,  &kRestoreCommand, &kRecoverCommand};
+    return {subcommand_of<kClusterCommand>(), subcommand_of<kClientCommand>(),
+            subcommand_of<kServeCommand>(),   subcommand_of<kInspectCommand>(),
+            subcommand_of<kBackupCommand>(),  subcommand_of<kRestoreCommand>(),
+            subcommand_of<kRecoverCommand>()};
 }
 
 // Runs kServeCommand, and something else in the same process. `start` is called when the server has

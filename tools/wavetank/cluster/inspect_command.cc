@@ -10,22 +10,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kInspectHelp = R"(usage: wavetank inspect DIR|FILE [--entries A..B]
-
-Shows what a server has on its disk, and verifies all checksums. DIR is the
-folder of the server's data, FILE a database or a backup. Nothing is changed,
-and the server may be running.
-
-  --entries A..B  also list these entries of the log, with their first bytes
-
-examples:
-  wavetank inspect data/1
-  wavetank inspect data/1 --entries 1..20
-
-exit code: 0 no damage, 1 damaged, 64 wrong usage, the data cannot be read, or
-the server is too busy for a verdict
-)";
-
 constexpr std::size_t kShownBytes = 32;
 
 const char* name_of(EntryKind kind) {
@@ -168,16 +152,35 @@ Result<int> run_inspect(const Program& program, const Arguments& arguments) {
         return inspect_backup(program, arguments.words.front());
     }
     SeedRange entries{1, 0};
-    if (auto error = read_option(arguments, "entries", &entries)) return *error;
+    if (auto error = read_option(arguments, option::kEntries.name, &entries)) return *error;
     return inspect(program, arguments.words.front(), entries);
 }
 
 }  // namespace
 
-const Subcommand kInspectCommand{.name = "inspect",
-                                 .summary = "show and verify what a server has on its disk",
-                                 .options = "entries=",
-                                 .run = run_inspect,
-                                 .help = kInspectHelp};
+constexpr CommandRow kInspectRows[] = {
+    row::text(R"(usage: wavetank inspect DIR|FILE [--entries A..B]
+
+Shows what a server has on its disk, and verifies all checksums. DIR is the
+folder of the server's data, FILE a database or a backup. Nothing is changed,
+and the server may be running.
+
+)"),
+    row::option(option::kEntries, "A..B",
+                "also list these entries of the log, with their first bytes"),
+    row::text(R"(
+examples:
+  wavetank inspect data/1
+  wavetank inspect data/1 --entries 1..20
+
+exit code: 0 no damage, 1 damaged, 64 wrong usage, the data cannot be read, or
+the server is too busy for a verdict
+)"),
+};
+
+constexpr CommandTable kInspectCommand{.name = "inspect",
+                                       .summary = "show and verify what a server has on its disk",
+                                       .rows = kInspectRows,
+                                       .run = run_inspect};
 
 }  // namespace wavetank

@@ -9,26 +9,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kRecoverHelp = R"(usage: wavetank recover --data DIR --cluster FILE [--yes]
-
-For a cluster whose majority is gone for good: makes one stopped server the only
-member of a new cluster, with all that it has. Without --yes, it only says what
-may be lost. It keeps a copy of the old data in DIR. If it is interrupted, DIR
-is the old server or the new one; give the same command again.
-
-  --data DIR      the data of the server that has the newest entries
-  --cluster FILE  the cluster's file, with a new number (`cluster:`), so that
-                  the old servers are refused if they come back
-  --yes           do it
-  --old FILE      the old file, with which the other servers are asked; needed
-                  with TLS or other addresses. A leader among them stops this
-
-example:
-  wavetank recover --data data/1 --cluster new.textproto
-
-exit code: 0 done, 1 not done, 64 wrong usage or file
-)";
-
 // Prints what the other members say. An error if the cluster needs no recovery.
 std::optional<Error> ask_the_others(const Program& program, const Survivor& survivor,
                                     const std::optional<Deployed>& old) {
@@ -90,8 +70,8 @@ void announce_loss(const Program& program, const Survivor& survivor, uint64_t nu
 // An error if the new file cannot be used for this server.
 std::optional<Error> check_new_file(const Arguments& given, const Deployment& next,
                                     const Survivor& survivor) {
-    const std::string data = given.text("data");
-    const std::string file = given.text("cluster");
+    const std::string data = option::kData.text(given);
+    const std::string file = option::kCluster.text(given);
     const uint32_t id = survivor.id().value();
     if (next.find(survivor.id()) == nullptr) {
         return Error{fmt::format("{} is of server {}, which {} does not have", data, id, file)};
@@ -109,17 +89,17 @@ std::optional<Error> check_new_file(const Arguments& given, const Deployment& ne
 // How the old cluster can be asked. Nothing if there are no certificates for it.
 Result<std::optional<Deployed>> old_cluster(const Arguments& given, const Deployment& next,
                                             const Survivor& survivor) {
-    if (!given.has("old")) {
+    if (!option::kOld.in(given)) {
         if (!next.tls.empty()) return std::optional<Deployed>();
         Deployed old{next, nullptr};
         old.cluster = survivor.cluster();
         return std::optional(std::move(old));
     }
-    Result<Deployed> old = load_deployed(given.text("old"));
+    Result<Deployed> old = load_deployed(option::kOld.text(given));
     if (!old.ok()) return old.error();
     if (old.value().cluster == survivor.cluster()) return std::optional(std::move(old.value()));
     return Error{fmt::format("{} is for cluster {}, and the data is of cluster {}",
-                             given.text("old"), old.value().cluster, survivor.cluster())};
+                             option::kOld.text(given), old.value().cluster, survivor.cluster())};
 }
 
 int recovery_failed(const Program& program, const Error& why) {
@@ -130,14 +110,11 @@ int recovery_failed(const Program& program, const Error& why) {
 }  // namespace
 
 Result<int> recover_with(const Program& program, const Arguments& given, const DataBeside& beside) {
-    for (const char* needed : {"data", "cluster"}) {
-        if (!given.has(needed)) return Error{fmt::format("--{} is missing", needed)};
-    }
     if (!given.words.empty()) {
         return Error{fmt::format("'{}' belongs to no option", given.words.front())};
     }
-    const std::string data = given.text("data");
-    const std::string file = given.text("cluster");
+    const std::string data = option::kData.text(given);
+    const std::string file = option::kCluster.text(given);
     const Result<Deployment> next = load_deployment(file);
     if (!next.ok()) return next.error();
     const Result<Survivor> looked = look_at_survivor(data);
@@ -159,7 +136,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     const auto lacking = lacking_parts(program.machine, data, survivor, next.value(), beside);
     if (!lacking.ok()) return recovery_failed(program, lacking.error());
     announce_loss(program, survivor, next.value().cluster, lacking.value());
-    if (!given.has("yes")) {
+    if (!option::kYes.in(given)) {
         program.out << "\nNothing was changed. To recover, add --yes.\n";
         return kExitFailed;
     }
@@ -175,12 +152,38 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     return kExitPassed;
 }
 
-const Subcommand kRecoverCommand{
-    .name = "recover",
-    .summary = "go on with one server when the majority is gone",
-    .options = "data= cluster= old= yes",
-    .run = [](const Program& program,
-              const Arguments& given) { return recover_with(program, given, {}); },
-    .help = kRecoverHelp};
+constexpr CommandRow kRecoverRows[] = {
+    row::text(R"(usage: wavetank recover --data DIR --cluster FILE [--yes]
+
+For a cluster whose majority is gone for good: makes one stopped server the only
+member of a new cluster, with all that it has. Without --yes, it only says what
+may be lost. It keeps a copy of the old data in DIR. If it is interrupted, DIR
+is the old server or the new one; give the same command again.
+
+)"),
+    row::option(option::kData, "DIR", "the data of the server that has the newest entries"),
+    row::option(option::kCluster, "FILE",
+                "the cluster's file, with a new number (`cluster:`), so that the old servers are "
+                "refused if they come back"),
+    row::option(option::kYes, "", "do it"),
+    row::option(option::kOld, "FILE",
+                "the old file, with which the other servers are asked; needed with TLS or other "
+                "addresses. A leader among them stops this"),
+    row::text(R"(
+example:
+  wavetank recover --data data/1 --cluster new.textproto
+
+exit code: 0 done, 1 not done, 64 wrong usage or file
+)"),
+    row::required(option::kData),
+    row::required(option::kCluster),
+};
+
+constexpr CommandTable kRecoverCommand{.name = "recover",
+                                       .summary = "go on with one server when the majority is gone",
+                                       .rows = kRecoverRows,
+                                       .run = [](const Program& program, const Arguments& given) {
+                                           return recover_with(program, given, {});
+                                       }};
 
 }  // namespace wavetank

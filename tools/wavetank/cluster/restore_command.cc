@@ -7,34 +7,11 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kRestoreHelp =
-    R"(usage: wavetank restore BACKUP --cluster FILE --id N --data DIR
-
-Makes the data of one server of a new cluster from a backup. Do this for each
-first member, with the same BACKUP and FILE. Then start them with 'wavetank
-serve', without --create. If it is interrupted, give the same command again.
-
-  --cluster FILE  the file of the new cluster. Its servers may be others than
-                  before. Its number must be new, so that servers and clients of
-                  the old cluster are refused
-  --id N          the id of this server in FILE
-  --data DIR      a folder without the data of a server
-
-examples:
-  wavetank restore monday.backup --cluster new.textproto --id 1 --data data/1
-  wavetank cluster start --dir /tmp/again --restore monday.backup
-
-exit code: 0 done, 1 not done, 64 wrong usage or file
-)";
-
 Result<RestoreCall> read_restore_call(const Arguments& given) {
-    for (const char* needed : {"cluster", "id", "data"}) {
-        if (!given.has(needed)) return Error{fmt::format("--{} is missing", needed)};
-    }
     if (given.words.size() != 1) return Error{"give one backup, such as monday.backup"};
     uint32_t id = 0;
-    if (auto error = read_option(given, "id", &id, {.min = 1, .max = UINT32_MAX})) return *error;
-    const std::string file = given.text("cluster");
+    option::kId.read(given, &id);
+    const std::string file = option::kCluster.text(given);
     Result<Deployment> deployment = load_deployment(file);
     if (!deployment.ok()) return deployment.error();
     const DeployedServer* server = deployment.value().find(ServerId(id));
@@ -43,8 +20,8 @@ Result<RestoreCall> read_restore_call(const Arguments& given) {
         return Error{fmt::format(
             "server {} is a spare, so it needs no backup: start it with --join, and add it", id)};
     }
-    return RestoreCall{given.words.front(), std::move(deployment.value()), given.text("data"),
-                       ServerId(id)};
+    return RestoreCall{given.words.front(), std::move(deployment.value()),
+                       option::kData.text(given), ServerId(id)};
 }
 
 }  // namespace
@@ -58,7 +35,7 @@ Result<int> restore_with(const Program& program, const Arguments& given, const D
         return Error{fmt::format(
             "the backup is of cluster {}, and {} has the same number. Write a new one there "
             "(`cluster:`), so that the old servers cannot mix their data with the restored one",
-            call.deployment.cluster, given.text("cluster"))};
+            call.deployment.cluster, option::kCluster.text(given))};
     }
     const std::optional<Error> problem =
         backup.ok() ? restore_server(program.machine, call, backup.value(), beside)
@@ -74,12 +51,36 @@ Result<int> restore_with(const Program& program, const Arguments& given, const D
     return kExitPassed;
 }
 
-const Subcommand kRestoreCommand{
-    .name = "restore",
-    .summary = "make a server of a new cluster from a backup",
-    .options = "cluster= id= data=",
-    .run = [](const Program& program,
-              const Arguments& given) { return restore_with(program, given, {}); },
-    .help = kRestoreHelp};
+constexpr CommandRow kRestoreRows[] = {
+    row::text(R"(usage: wavetank restore BACKUP --cluster FILE --id N --data DIR
+
+Makes the data of one server of a new cluster from a backup. Do this for each
+first member, with the same BACKUP and FILE. Then start them with 'wavetank
+serve', without --create. If it is interrupted, give the same command again.
+
+)"),
+    row::option(option::kCluster, "FILE",
+                "the file of the new cluster. Its servers may be others than before. Its number "
+                "must be new, so that servers and clients of the old cluster are refused"),
+    row::option(option::kId, "N", "the id of this server in FILE"),
+    row::option(option::kData, "DIR", "a folder without the data of a server"),
+    row::text(R"(
+examples:
+  wavetank restore monday.backup --cluster new.textproto --id 1 --data data/1
+  wavetank cluster start --dir /tmp/again --restore monday.backup
+
+exit code: 0 done, 1 not done, 64 wrong usage or file
+)"),
+    row::required(option::kCluster),
+    row::required(option::kId),
+    row::required(option::kData),
+};
+
+constexpr CommandTable kRestoreCommand{.name = "restore",
+                                       .summary = "make a server of a new cluster from a backup",
+                                       .rows = kRestoreRows,
+                                       .run = [](const Program& program, const Arguments& given) {
+                                           return restore_with(program, given, {});
+                                       }};
 
 }  // namespace wavetank

@@ -17,135 +17,40 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kServeHelp =
-    R"(usage: wavetank serve --id N --cluster FILE --data DIR [OPTIONS]
-
-Runs one server of a cluster. It logs to standard error. Ctrl-C or SIGTERM stops
-it gracefully.
-
-  --id N          the id of this server in FILE
-  --cluster FILE  the servers of the cluster, with their addresses
-                  (core/config/deployment.proto); the same for all of them
-  --data DIR      the folder of this server's data
-  --create        make the database: for the first start of a new cluster only
-  --join          make a database that waits until the server is added to the
-                  cluster: for a new server, or after its disk was lost
-  --tls DIR       use mutual TLS 1.3 with the certificates in DIR
-  --record DIR    write all inputs there, for 'wavetank replay --recorded'
-
-example:
-  wavetank serve --id 1 --cluster cluster.textproto --data data/1 --create
-
-'wavetank cluster start' runs a whole cluster on this machine.
-)";
-
-constexpr const char* kMoreServeHelp = R"(
-more options:
-  --listen ADDRESS[:PORT]       where to listen, if other servers use another
-                                address to reach this one: in a container, or
-                                behind NAT ("0.0.0.0", "10.0.0.5:7001", "[::]")
-  --http-listen ADDRESS[:PORT]  the same for HTTP; default: as --listen
-  --clock-error T               the maximum error of the system's clock, such as
-                                2ms. Without it there are no leases
-  --insecure                    without TLS: listen on addresses that other
-                                machines can reach, although everybody there may
-                                do everything. With TLS: do so for HTTP
-  --adopt                       once, after the application was renamed: use the
-                                data although it carries another name. With the
-                                data of another application, this destroys it
-  --record-limit SIZE           of all recordings in that folder; default 1GiB
-  --while-leading COMMAND       run this shell command while this server leads,
-                                and never on two servers at the same time
-
-While leading:
-  COMMAND has WAVETANK_SERVER and WAVETANK_TERM in its environment. It is killed
-  when the leadership ends, and gets a SIGTERM and ten seconds when this server
-  is stopped. If it ends by itself, it is started again after a second.
-  If this server is killed or frozen, COMMAND and the processes that it has
-  started are killed, except those that leave its process group (setsid).
-
-Starting:
-  Without a database in DIR, the server starts only with --create or --join.
-  --create is refused if there is a database. So it must not stay in the
-  configuration of a service manager, which would repeat it after the disk was
-  lost. If the start is refused for another reason, nothing was created.
-  --join has no effect if there is a database, so it can stay. A server that
-  joins has no vote until 'wavetank client ... member add' has added it.
-
-Joining by discovery:
-  wavetank serve --cluster find:NAME --id 4 --listen HOST:PORT --data DIR --join
-  finds an announced cluster, takes its options, and becomes a voter when it has
-  caught up. The same command starts it again. If the others reach it at another
-  address than that of --listen, add --advertise HOST[:PORT].
-
-Recording:
-  Each start adds a file to the folder of --record. It has the users' data, so
-  only its owner can read it. At the limit, or if the disk is full, the
-  recording ends and the server goes on. Record all servers from their first
-  start on: only then can a replay use all of its oracles.
-
-Stopping and reloading:
-  On SIGTERM or SIGINT, a leader transfers its leadership, and accepted writes
-  reach the disk. A second signal stops the server at once. On SIGHUP it reads
-  FILE again, for new servers and new addresses.
-
-TLS:
-  DIR has ca.pem, server-N.pem and server-N.key (tools/test-ca makes them). The
-  default is the folder that FILE names, if any. Certificates determine what
-  clients may do. Renewed files are used for new connections.
-
-HTTP:
-  If the server has an http_port in FILE, it also answers HTTP, for curl. This
-  connection is not encrypted. With TLS, HTTP is only answered on the loopback
-  interface, by a client with the certificate gateway.pem and gateway.key.
-
-exit code: 0 stopped by a signal, 1 it cannot continue (the disk is full, failed
-or damaged, or DIR does not have the expected database), 64 wrong usage, file or
-address
-)";
-
 std::optional<Error> read_recording(const Arguments& arguments, ServeRequest& request) {
-    constexpr uint64_t kRecordBytesMin = 4096;
-    request.record = arguments.text("record");
-    if (arguments.has("record") && request.record.empty()) return Error{"--record needs a folder"};
-    if (!arguments.has("record-limit")) return std::nullopt;
-    if (!arguments.has("record")) return Error{"--record-limit needs --record"};
-    const Result<uint64_t> limit =
-        read_size("--record-limit", arguments.text("record-limit"), {.min = kRecordBytesMin});
-    if (!limit.ok()) return limit.error();
-    request.record_bytes_max = limit.value();
+    request.record = option::kRecord.text(arguments);
+    if (option::kRecord.in(arguments) && request.record.empty())
+        return Error{"--record needs a folder"};
+    option::kRecordLimit.read(arguments, &request.record_bytes_max);
     return std::nullopt;
 }
 
 Result<ServeRequest> read_request(const Arguments& arguments) {
-    for (const char* needed : {"id", "cluster", "data"}) {
-        if (!arguments.has(needed)) return Error{fmt::format("--{} is missing", needed)};
-    }
     if (!arguments.words.empty()) {
         return Error{fmt::format("'{}' belongs to no option", arguments.words.front())};
     }
-    ServeRequest request{.cluster_file = arguments.text("cluster"),
-                         .tls = arguments.text("tls"),
-                         .data = arguments.text("data"),
-                         .listen = arguments.text("listen"),
-                         .http_listen = arguments.text("http-listen"),
-                         .while_leading = arguments.text("while-leading")};
-    const auto id = read_number("--id", arguments.text("id"), {.min = 1, .max = UINT32_MAX});
-    if (!id.ok()) return id.error();
-    request.id = ServerId(static_cast<uint32_t>(id.value()));
-    request.create = arguments.has("create");
-    request.join = arguments.has("join");
+    ServeRequest request{.cluster_file = option::kCluster.text(arguments),
+                         .tls = option::kTls.text(arguments),
+                         .data = option::kData.text(arguments),
+                         .listen = option::kListen.text(arguments),
+                         .http_listen = option::kHttpListen.text(arguments),
+                         .while_leading = option::kWhileLeading.text(arguments)};
+    uint32_t id = 0;
+    option::kId.read(arguments, &id);
+    request.id = ServerId(id);
+    request.create = option::kCreate.in(arguments);
+    request.join = option::kJoin.in(arguments);
     if (request.create && request.join) {
         return Error{"--create and --join exclude each other: is the cluster new, or is it not?"};
     }
-    request.advertise = arguments.text("advertise");
-    if (arguments.has("advertise") && !starts_by_discovery(request)) {
+    request.advertise = option::kAdvertise.text(arguments);
+    if (option::kAdvertise.in(arguments) && !starts_by_discovery(request)) {
         return Error{"--advertise is for --cluster find:NAME; a file has the server's address"};
     }
-    request.adopt = arguments.has("adopt");
-    request.insecure = arguments.has("insecure");
-    if (arguments.has("clock-error")) {
-        const auto error = parse_duration(arguments.text("clock-error"));
+    request.adopt = option::kAdopt.in(arguments);
+    request.insecure = option::kInsecure.in(arguments);
+    if (option::kClockError.in(arguments)) {
+        const auto error = parse_duration(option::kClockError.text(arguments));
         if (!error) return Error{"--clock-error must be a time such as 2ms"};
         request.clock_error = *error;
     }
@@ -287,15 +192,107 @@ Result<int> serve_with_guard(const Program& program, const Arguments& arguments,
     return serve(program, request.value(), start);
 }
 
-const Subcommand kServeCommand{
-    .name = "serve",
-    .summary = "run one server of a real cluster",
-    .options =
-        "id= cluster= data= listen= http-listen= clock-error= tls= "
-        "advertise= while-leading= record= record-limit= insecure create "
-        "join adopt",
-    .run = run_serve,
-    .help = kServeHelp,
-    .more_help = [] { return std::string(kMoreServeHelp); }};
+constexpr CommandRow kServeRows[] = {
+    row::text(R"(usage: wavetank serve --id N --cluster FILE --data DIR [OPTIONS]
+
+Runs one server of a cluster. It logs to standard error. Ctrl-C or SIGTERM stops
+it gracefully.
+
+)"),
+    row::option(option::kId, "N", "the id of this server in FILE"),
+    row::option(option::kCluster, "FILE",
+                "the servers of the cluster, with their addresses (core/config/deployment.proto); "
+                "the same for all of them"),
+    row::option(option::kData, "DIR", "the folder of this server's data"),
+    row::option(option::kCreate, "",
+                "make the database: for the first start of a new cluster only"),
+    row::option(option::kJoin, "",
+                "make a database that waits until the server is added to the cluster: for a new "
+                "server, or after its disk was lost"),
+    row::option(option::kTls, "DIR", "use mutual TLS 1.3 with the certificates in DIR"),
+    row::option(option::kRecord, "DIR", "write all inputs there, for 'wavetank replay --recorded'"),
+    row::text(R"(
+example:
+  wavetank serve --id 1 --cluster cluster.textproto --data data/1 --create
+
+'wavetank cluster start' runs a whole cluster on this machine.
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::option(option::kListen, "ADDRESS[:PORT]",
+                "where to listen, if other servers use another address to reach this one: in a "
+                "container, or behind NAT (\"0.0.0.0\", \"10.0.0.5:7001\", \"[::]\")"),
+    row::option(option::kHttpListen, "ADDRESS[:PORT]", "the same for HTTP; default: as --listen"),
+    row::option(
+        option::kClockError, "T",
+        "the maximum error of the system's clock, such as 2ms. Without it there are no leases"),
+    row::option(option::kInsecure, "",
+                "without TLS: listen on addresses that other machines can reach, although "
+                "everybody there may do everything. With TLS: do so for HTTP"),
+    row::option(option::kAdopt, "",
+                "once, after the application was renamed: use the data although it carries another "
+                "name. With the data of another application, this destroys it"),
+    row::option(option::kRecordLimit, "SIZE", "of all recordings in that folder; default 1GiB"),
+    row::option(option::kWhileLeading, "COMMAND",
+                "run this shell command while this server leads, and never on two servers at the "
+                "same time"),
+    row::text(R"(
+While leading:
+  COMMAND has WAVETANK_SERVER and WAVETANK_TERM in its environment. It is killed
+  when the leadership ends, and gets a SIGTERM and ten seconds when this server
+  is stopped. If it ends by itself, it is started again after a second.
+  If this server is killed or frozen, COMMAND and the processes that it has
+  started are killed, except those that leave its process group (setsid).
+
+Starting:
+  Without a database in DIR, the server starts only with --create or --join.
+  --create is refused if there is a database. So it must not stay in the
+  configuration of a service manager, which would repeat it after the disk was
+  lost. If the start is refused for another reason, nothing was created.
+  --join has no effect if there is a database, so it can stay. A server that
+  joins has no vote until 'wavetank client ... member add' has added it.
+
+Joining by discovery:
+  wavetank serve --cluster find:NAME --id 4 --listen HOST:PORT --data DIR --join
+  finds an announced cluster, takes its options, and becomes a voter when it has
+  caught up. The same command starts it again. If the others reach it at another
+  address than that of --listen, add --advertise HOST[:PORT].
+
+Recording:
+  Each start adds a file to the folder of --record. It has the users' data, so
+  only its owner can read it. At the limit, or if the disk is full, the
+  recording ends and the server goes on. Record all servers from their first
+  start on: only then can a replay use all of its oracles.
+
+Stopping and reloading:
+  On SIGTERM or SIGINT, a leader transfers its leadership, and accepted writes
+  reach the disk. A second signal stops the server at once. On SIGHUP it reads
+  FILE again, for new servers and new addresses.
+
+TLS:
+  DIR has ca.pem, server-N.pem and server-N.key (tools/test-ca makes them). The
+  default is the folder that FILE names, if any. Certificates determine what
+  clients may do. Renewed files are used for new connections.
+
+HTTP:
+  If the server has an http_port in FILE, it also answers HTTP, for curl. This
+  connection is not encrypted. With TLS, HTTP is only answered on the loopback
+  interface, by a client with the certificate gateway.pem and gateway.key.
+
+exit code: 0 stopped by a signal, 1 it cannot continue (the disk is full, failed
+or damaged, or DIR does not have the expected database), 64 wrong usage, file or
+address
+)"),
+    row::unlisted(option::kAdvertise),
+    row::required(option::kId),
+    row::required(option::kCluster),
+    row::required(option::kData),
+    row::needs(option::kRecordLimit, option::kRecord),
+};
+
+constexpr CommandTable kServeCommand{.name = "serve",
+                                     .summary = "run one server of a real cluster",
+                                     .rows = kServeRows,
+                                     .run = run_serve};
 
 }  // namespace wavetank

@@ -31,120 +31,30 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kBenchHelp = R"(usage: wavetank bench cluster [OPTIONS]
-       wavetank bench show FILE... [OPTIONS]
-
-Measures the throughput and latency of real servers, over TCP and with every
-message on the disks of a majority. Each combination of the lists is measured
-several times with new servers. Clients put keys, or send the examples of your
-application (Application::examples), whose {unique} is as long as the payload.
-`show` prints result files again; several files are compared.
-
-  --payload LIST      sizes of a message, such as 64 or 4KiB; default 4,200,640
-  --concurrency LIST  numbers of messages in flight; default 1,64,256
-  --rate LIST         messages per second to send, whether or not the cluster
-                      keeps up; latencies count from the intended times
-  --duration TIME     how long each measurement lasts; default 10s
-  --messages LIST     measure these numbers of messages instead of a time
-  --repeats N         measurements of each combination; default 3
-  --plot FILE         draw latency over throughput: .svg, .pdf, .png or .html
-
-examples:
-  wavetank bench cluster --payload 4,4096 --concurrency 64
-  wavetank bench show out/bench-20260102-030405.sqlite --plot paper.pdf
-)";
-
-constexpr const char* kMoreBenchHelp = R"(
-more options:
-  --servers LIST      sizes of the cluster; default 3, or the number of hosts
-  --hosts LIST        start the servers on these hosts, as 'wavetank cluster
-                      start' does, with TLS; the load comes from this machine
-  --port P            with --hosts: the servers use the ports from P on;
-                      default: free ones from 7001 on
-  --reads PERCENT     this share of the messages are gets; default 0
-  --delay TIME        each message between two servers takes this much longer,
-                      through a relay in this process; at most 200ms
-  --predict           also simulate each measurement, and show the errors
-  --calibration FILE  with --predict: a file of `wavetank calibrate`; default:
-                      calibrate first, which takes about 20 seconds
-  --cluster FILE      measure a cluster that is running already
-  --out FILE          the result file; default out/bench-DATE-TIME.sqlite
-  --plan FILE         the tables to measure (tools/throughput/bench.proto; there
-                      are examples in bench/plans). Lists on the command line
-                      replace the lists of all its tables
-  --dry-run           list what would be measured, and start nothing
-  --warmup TIME       the same load before each measurement; default 1s. A
-                      number without a unit means seconds, but with --messages
-                      or --time-limit it means messages
-  --warmup-messages N with --messages: the warm-up as a number of messages;
-                      default 1000, unless --warmup is given
-  --time-limit TIME   with --messages: end a measurement after this time, also
-                      if not all messages were sent; default 60s
-  --data DIR          the folder for the servers' data, and so the disk that is
-                      measured; default: the current folder. With --hosts it is
-                      a folder there; default ~/.wavetank
-  --page-bytes N      page size of the servers' databases, a power of two from
-                      512 to 65536; default 8192. Use more for large messages
-  --log-in-database   the servers keep the log in SQLite, not in its own files
-                      (log_files in core/config/deployment.proto)
-  --tls DIR           use mutual TLS 1.3 with the certificates in DIR
-                      (tools/test-ca): those of the servers, and one called
-                      client that may write. With --cluster, the default is the
-                      folder that FILE names, if any
-  --format FORMAT     print the result as text (default), markdown, csv, or svg
-                      (a picture of messages/s, which needs no gnuplot)
-
-Without --rate, the next message is sent when an answer arrives (closed loop).
-With it, at most --concurrency messages are in flight (default 256); the others
-wait, and their latencies show it.
-
---warmup-messages and --time-limit imply --messages 10000, unless a number is
-given. None of these three can be combined with --duration or --rate.
-
-With --hosts, the default is the message-count table and the payload table,
-unless a plan, payloads, a rate, a duration or numbers of messages are given.
-Servers and their data end with this command, or with the connection to them.
-
-With --cluster, servers are neither started nor stopped, and keep the messages.
-The result file must not exist. Also an interrupted measurement can be shown.
---plot needs gnuplot (Debian: gnuplot-nox). Its script stays beside the figure,
-and is not replaced if you changed it.
-
-more examples:
-  wavetank bench cluster --messages 100,2000 --payload 4 --servers 3,13
-  wavetank bench cluster --payload 200 --rate 1000,5000,20000 --plot rates.svg
-  wavetank bench cluster --cluster /tmp/three/cluster.textproto
-  wavetank bench cluster --hosts db1,db2,db3 --data /mnt/ssd
-  wavetank bench cluster --delay 2ms --reads 50 --servers 3,5 --predict
-  wavetank bench show monday.sqlite friday.sqlite
-
-exit code: 0 everything was measured, 1 something could not be measured,
-64 wrong usage or file
-)";
-
 // --- What to measure ---
 
-struct ListOption {
-    const char* name;
+struct PlanList {
+    const Option& option;
     std::vector<uint64_t> bench::PlanTable::*list;
     uint64_t max;
     decltype(&read_number) read = read_number;
 };
-constexpr ListOption kLists[] = {
-    {"messages", &bench::PlanTable::messages, bench::PlanLimits::kMessages},
-    {"payload", &bench::PlanTable::payload_bytes, bench::PlanLimits::kPayloadBytes, read_size},
-    {"concurrency", &bench::PlanTable::concurrency, bench::PlanLimits::kConcurrency},
-    {"rate", &bench::PlanTable::rate, bench::PlanLimits::kRate},
-    {"servers", &bench::PlanTable::servers, bench::PlanLimits::kServers},
+constexpr PlanList kLists[] = {
+    {option::kMessageCounts, &bench::PlanTable::messages, bench::PlanLimits::kMessages},
+    {option::kPayload, &bench::PlanTable::payload_bytes, bench::PlanLimits::kPayloadBytes,
+     read_size},
+    {option::kConcurrency, &bench::PlanTable::concurrency, bench::PlanLimits::kConcurrency},
+    {option::kRate, &bench::PlanTable::rate, bench::PlanLimits::kRate},
+    {option::kServerCounts, &bench::PlanTable::servers, bench::PlanLimits::kServers},
 };
 
-Result<std::vector<uint64_t>> read_list(const ListOption& option, const std::string& text) {
-    const std::string what = fmt::format("--{}", option.name);
+Result<std::vector<uint64_t>> read_list(const PlanList& each, const std::string& text) {
+    const std::string what = fmt::format("--{}", each.option.name);
     std::vector<uint64_t> numbers;
     std::istringstream stream(text);
     for (std::string word; std::getline(stream, word, ',');) {
-        const Result<uint64_t> number = option.read(
-            "each number of " + what, std::string(trimmed(word)), {.min = 1, .max = option.max});
+        const Result<uint64_t> number = each.read(
+            "each number of " + what, std::string(trimmed(word)), {.min = 1, .max = each.max});
         if (!number.ok()) return number.error();
         if (std::find(numbers.begin(), numbers.end(), number.value()) != numbers.end()) {
             return Error{fmt::format("{} has {} twice; once is enough", what, number.value())};
@@ -179,14 +89,17 @@ bench::Plan count_and_payload_plan() {
 }
 
 Result<bench::Plan> plan_before_options(const Arguments& arguments) {
-    if (arguments.has("plan")) return bench::load_plan(arguments.text("plan"));
-    bench::Plan plan = default_plan(arguments.has("rate"));
-    if (!arguments.has("hosts")) return plan;
-    const auto given = [&](const char* option) { return arguments.has(option); };
-    if (std::ranges::none_of(std::array{"payload", "rate", "duration", "messages"}, given)) {
+    if (option::kPlan.in(arguments)) return bench::load_plan(option::kPlan.text(arguments));
+    bench::Plan plan = default_plan(option::kRate.in(arguments));
+    if (!option::kHosts.in(arguments)) return plan;
+    const auto given = [&](const Option* each) { return each->in(arguments); };
+    if (std::ranges::none_of(
+            std::array<const Option*, 4>{&option::kPayload, &option::kRate, &option::kDuration,
+                                         &option::kMessageCounts},
+            given)) {
         plan = count_and_payload_plan();
     }
-    const Result<std::vector<std::string>> hosts = read_hosts(arguments.text("hosts"));
+    const Result<std::vector<std::string>> hosts = read_hosts(option::kHosts.text(arguments));
     if (!hosts.ok()) return hosts.error();
     for (bench::PlanTable& table : plan.tables) table.servers = {hosts.value().size()};
     return plan;
@@ -196,20 +109,21 @@ Result<bench::Plan> plan_before_options(const Arguments& arguments) {
 std::optional<Error> choose_length(const Arguments& arguments, bench::Plan* plan) {
     constexpr uint64_t kDefaultMessages = 10'000;
     bool counted = false;
-    for (const char* option : {"messages", "time-limit", "warmup-messages"}) {
-        if (!arguments.has(option)) continue;
+    for (const char* name :
+         {option::kMessageCounts.name, option::kTimeLimit.name, option::kWarmupMessages.name}) {
+        if (!arguments.has(name)) continue;
         counted = true;
-        for (const char* timed : {"duration", "rate"}) {
+        for (const char* timed : {option::kDuration.name, option::kRate.name}) {
             if (!arguments.has(timed)) continue;
             return Error{
                 fmt::format("--{} is for a number of messages, and --{} for a measurement of a "
                             "fixed time; give only one of them",
-                            option, timed)};
+                            name, timed)};
         }
     }
     const bool needs_default = counted && !bench::has_counted_table(*plan);
     for (bench::PlanTable& table : plan->tables) {
-        if (arguments.has("duration") || arguments.has("rate")) table.messages.clear();
+        if (option::kDuration.in(arguments) || option::kRate.in(arguments)) table.messages.clear();
         if (needs_default) table.messages = {kDefaultMessages};
         if (table.messages.empty() || table.rate.empty()) continue;
         return Error{
@@ -223,22 +137,24 @@ std::optional<Error> choose_length(const Arguments& arguments, bench::Plan* plan
 // Beside numbers of messages, which release b4c874ca does not accept, --warmup without a unit has
 // the meaning that it has in 82b04be.
 bool warmup_counts_messages(const Arguments& arguments, const bench::Plan& plan) {
-    return bench::has_counted_table(plan) && !arguments.has("warmup-messages") &&
-           read_number("--warmup", arguments.text("warmup")).ok();
+    return bench::has_counted_table(plan) && !option::kWarmupMessages.in(arguments) &&
+           read_number("--warmup", option::kWarmup.text(arguments)).ok();
 }
 
 std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) {
     const bool counts = warmup_counts_messages(arguments, *plan);
-    if (arguments.has("warmup")) plan->warmup_messages.reset();
-    if (const std::string name = counts ? "warmup" : "warmup-messages"; arguments.has(name)) {
+    if (option::kWarmup.in(arguments)) plan->warmup_messages.reset();
+    if (const std::string name = counts ? option::kWarmup.name : option::kWarmupMessages.name;
+        arguments.has(name)) {
         const auto count =
             read_number("--" + name, arguments.text(name), {.max = bench::PlanLimits::kMessages});
         if (!count.ok()) return count.error();
         plan->warmup_messages = count.value();
     }
     if (counts) return std::nullopt;
-    const std::string text = arguments.text("warmup");
-    if (text != "0" && text != "0s") return read_option(arguments, "warmup", &plan->warmup);
+    const std::string text = option::kWarmup.text(arguments);
+    if (text != "0" && text != "0s")
+        return read_option(arguments, option::kWarmup.name, &plan->warmup);
     plan->warmup = Duration{};
     return std::nullopt;
 }
@@ -247,7 +163,8 @@ std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) 
 // one: it has no unit, and it is large.
 std::string warmup_notice(const Arguments& arguments, const bench::Plan& plan) {
     constexpr uint64_t kUsualSecondsMax = 10;
-    const Result<uint64_t> number = read_number("--warmup", arguments.text("warmup"), {.min = 1});
+    const Result<uint64_t> number =
+        read_number("--warmup", option::kWarmup.text(arguments), {.min = 1});
     if (!number.ok()) return "";
     if (number.value() <= kUsualSecondsMax || warmup_counts_messages(arguments, plan)) return "";
     return fmt::format(
@@ -257,29 +174,28 @@ std::string warmup_notice(const Arguments& arguments, const bench::Plan& plan) {
 }
 
 std::optional<Error> read_numbers(const Arguments& arguments, bench::Plan* plan) {
-    if (auto error = read_option(arguments, "repeats", &plan->repeats,
-                                 {.min = 1, .max = bench::PlanLimits::kRepeats}))
-        return error;
+    option::kRepeats.read(arguments, &plan->repeats);
     if (auto error = read_warmup(arguments, plan)) return error;
-    if (arguments.has("reads")) {
-        std::string text = arguments.text("reads");
+    if (option::kReads.in(arguments)) {
+        std::string text = option::kReads.text(arguments);
         if (text.ends_with('%')) text.pop_back();
         const Result<uint64_t> percent = read_number("--reads", text, {.max = 100});
         if (!percent.ok()) return percent.error();
         plan->reads_percent = static_cast<uint32_t>(percent.value());
     }
-    if (auto error = read_option(arguments, "time-limit", &plan->time_limit)) return error;
-    return read_option(arguments, "duration", &plan->duration);
+    option::kTimeLimit.read(arguments, &plan->time_limit);
+    option::kDuration.read(arguments, &plan->duration);
+    return std::nullopt;
 }
 
 Result<bench::Plan> read_plan(const Arguments& arguments) {
     Result<bench::Plan> plan = plan_before_options(arguments);
     if (!plan.ok()) return plan;
-    for (const ListOption& option : kLists) {
-        if (!arguments.has(option.name)) continue;
-        const auto list = read_list(option, arguments.text(option.name));
+    for (const PlanList& each : kLists) {
+        if (!each.option.in(arguments)) continue;
+        const auto list = read_list(each, each.option.text(arguments));
         if (!list.ok()) return list.error();
-        for (bench::PlanTable& table : plan.value().tables) table.*option.list = list.value();
+        for (bench::PlanTable& table : plan.value().tables) table.*each.list = list.value();
     }
     if (auto error = choose_length(arguments, &plan.value())) return *error;
     if (auto error = read_numbers(arguments, &plan.value())) return *error;
@@ -293,9 +209,10 @@ std::string plan_text(const bench::Plan& plan) {
     for (const bench::PlanTable& table : plan.tables) {
         text +=
             fmt::format("\n{}\n", table.title.empty() ? "(no title)" : single_line(table.title));
-        for (const ListOption& option : kLists) {
-            if ((table.*option.list).empty()) continue;
-            text += fmt::format("  {:<12} {}\n", option.name, fmt::join(table.*option.list, ", "));
+        for (const PlanList& each : kLists) {
+            if ((table.*each.list).empty()) continue;
+            text +=
+                fmt::format("  {:<12} {}\n", each.option.name, fmt::join(table.*each.list, ", "));
         }
         const bool is_timed = table.messages.empty();
         text += fmt::format("  {:<12} {}\n", is_timed ? "duration" : "time limit",
@@ -308,7 +225,7 @@ std::string plan_text(const bench::Plan& plan) {
 
 // The file for the results. Creates the default folder.
 Result<std::string> result_file(const Arguments& arguments) {
-    if (arguments.has("out")) return arguments.text("out");
+    if (option::kOut.in(arguments)) return option::kOut.text(arguments);
     std::error_code failure;
     std::filesystem::create_directories("out", failure);
     if (failure) {
@@ -320,22 +237,18 @@ Result<std::string> result_file(const Arguments& arguments) {
 }
 
 Result<uint32_t> read_page_bytes(const Arguments& arguments) {
-    if (!arguments.has("page-bytes")) return Deployment().page_bytes;
-    const auto number =
-        read_size("--page-bytes", arguments.text("page-bytes"), {.min = 512, .max = 65'536});
-    if (!number.ok()) return number.error();
-    if ((number.value() & (number.value() - 1)) != 0) {
-        return Error{fmt::format("--page-bytes is {}; it must be a power of two", number.value())};
-    }
-    return static_cast<uint32_t>(number.value());
+    uint32_t bytes = Deployment().page_bytes;
+    option::kPageBytes.read(arguments, &bytes);
+    if ((bytes & (bytes - 1)) == 0) return bytes;
+    return Error{fmt::format("--page-bytes is {}; it must be a power of two", bytes)};
 }
 
 // With more, a leader gets no answer within the election timeout.
 Result<Duration> read_delay(const Arguments& arguments) {
     constexpr Duration kDelayMax = milliseconds(200);
-    const std::string text = arguments.text("delay");
+    const std::string text = option::kDelay.text(arguments);
     const std::optional<Duration> delay =
-        !arguments.has("delay") || text == "0" ? Duration{} : parse_duration(text);
+        !option::kDelay.in(arguments) || text == "0" ? Duration{} : parse_duration(text);
     if (delay && *delay <= kDelayMax) return *delay;
     return Error{fmt::format("--delay is '{}'; it must be a time such as 2ms, at most {}", text,
                              to_string(kDelayMax))};
@@ -349,7 +262,7 @@ Result<bench::LocalWavetank::Setup> read_server_setup(const Program& program,
     if (!page_bytes.ok()) return page_bytes.error();
     const Result<Duration> delay = read_delay(arguments);
     if (!delay.ok()) return delay.error();
-    if (arguments.has("reads") && !program.examples.empty()) {
+    if (option::kReads.in(arguments) && !program.examples.empty()) {
         return Error{
             "--reads is for the key-value store; an application's examples have their weights"};
     }
@@ -357,9 +270,10 @@ Result<bench::LocalWavetank::Setup> read_server_setup(const Program& program,
         .program = std::filesystem::read_symlink("/proc/self/exe").string(),
         .directory = folder,
         .page_bytes = page_bytes.value(),
-        .log_files = !arguments.has("log-in-database"),
-        .tls = arguments.has("tls") ? std::filesystem::absolute(arguments.text("tls")).string()
-                                    : std::string(),
+        .log_files = !option::kLogInDatabase.in(arguments),
+        .tls = option::kTls.in(arguments)
+                   ? std::filesystem::absolute(option::kTls.text(arguments)).string()
+                   : std::string(),
         .examples = program.examples,
         .delay = delay.value()};
 }
@@ -371,24 +285,19 @@ struct WantedHosts {
 };
 
 Result<WantedHosts> read_wanted_hosts(const Arguments& arguments, const bench::Plan& plan) {
-    if (!arguments.has("hosts")) {
-        if (arguments.has("port")) return Error{"--port needs --hosts"};
-        return WantedHosts();
-    }
-    for (const char* option : {"cluster", "delay"}) {
-        if (auto error = exclusive(arguments, "hosts", option)) return *error;
-    }
-    Result<std::vector<std::string>> hosts = read_hosts(arguments.text("hosts"));
+    if (!option::kHosts.in(arguments)) return WantedHosts();
+    Result<std::vector<std::string>> hosts = read_hosts(option::kHosts.text(arguments));
     if (!hosts.ok()) return hosts.error();
     std::size_t needed = 1;
     for (const ThroughputCell& cell : bench::cells_of(plan)) {
         needed = std::max<std::size_t>(needed, cell.servers);
     }
     hosts.value().resize(std::min(needed, hosts.value().size()));
-    WantedHosts wanted{{.hosts = hosts.value(), .data = arguments.text("data"), .temporary = true}};
+    WantedHosts wanted{
+        {.hosts = hosts.value(), .data = option::kData.text(arguments), .temporary = true}};
     uint16_t port = 0;
-    if (auto error =
-            read_option(arguments, "port", &port, {.min = 1, .max = UINT16_MAX - needed})) {
+    if (auto error = read_option(arguments, option::kPort.name, &port,
+                                 {.min = 1, .max = UINT16_MAX - needed})) {
         return *error;
     }
     if (port != 0) wanted.first_port = port;
@@ -414,16 +323,18 @@ Result<std::unique_ptr<bench::SystemUnderLoad>> make_system(const Program& progr
                                                             const std::string& folder) {
     const auto servers = read_server_setup(program, arguments, folder);
     if (!servers.ok()) return servers.error();
-    if (!arguments.has("cluster")) {
+    if (!option::kCluster.in(arguments)) {
         return std::unique_ptr<bench::SystemUnderLoad>(new bench::LocalWavetank(servers.value()));
     }
-    for (const char* option : {"page-bytes", "data", "log-in-database", "servers", "delay"}) {
-        if (!arguments.has(option)) continue;
+    for (const char* name :
+         {option::kPageBytes.name, option::kData.name, option::kLogInDatabase.name,
+          option::kServerCounts.name, option::kDelay.name}) {
+        if (!arguments.has(name)) continue;
         return Error{fmt::format(
-            "--{} is for servers that are started here, not for those of --cluster", option)};
+            "--{} is for servers that are started here, not for those of --cluster", name)};
     }
     const Result<Deployed> deployed =
-        load_deployed(arguments.text("cluster"), {.folder = arguments.text("tls")});
+        load_deployed(option::kCluster.text(arguments), {.folder = option::kTls.text(arguments)});
     if (!deployed.ok()) return deployed.error();
     return std::unique_ptr<bench::SystemUnderLoad>(new bench::DeployedWavetank(
         deployed.value(), deployed.value().credentials, program.examples));
@@ -442,19 +353,16 @@ void use_size_of(const std::string& file, bench::Plan* plan) {
 Result<std::optional<Predictor>> make_predictor(const Program& program, Arguments arguments,
                                                 const bench::Plan& plan,
                                                 const std::string& folder) {
-    if (!arguments.has("predict")) {
-        if (arguments.has("calibration")) return Error{"--calibration needs --predict"};
-        return std::optional<Predictor>();
-    }
+    if (!option::kPredict.in(arguments)) return std::optional<Predictor>();
     const Predictor::Load load{read_delay(arguments).value(), plan.reads_percent};
-    std::string file = arguments.text("calibration");
-    if (!arguments.has("calibration")) {
-        for (const char* option : {"cluster", "hosts"}) {
-            if (!arguments.has(option)) continue;
+    std::string file = option::kCalibration.text(arguments);
+    if (!option::kCalibration.in(arguments)) {
+        for (const char* name : {option::kCluster.name, option::kHosts.name}) {
+            if (!arguments.has(name)) continue;
             return Error{fmt::format(
-                "--predict with --{} needs --calibration, with the times of that cluster", option)};
+                "--predict with --{} needs --calibration, with the times of that cluster", name)};
         }
-        arguments.options.erase("delay");
+        arguments.options.erase(option::kDelay.name);
         const auto system = make_system(program, arguments, folder);
         if (!system.ok()) return system.error();
         const EndBySignal signals(program.err, folder, "nothing was measured yet");
@@ -486,14 +394,16 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
     program.err << warmup_notice(arguments, plan.value());
     const Result<WantedHosts> wanted = read_wanted_hosts(arguments, plan.value());
     if (!wanted.ok()) return wanted.error();
-    const bool on_hosts = arguments.has("hosts");
-    if (arguments.has("cluster")) use_size_of(arguments.text("cluster"), &plan.value());
-    if (arguments.has("dry-run")) {
+    const bool on_hosts = option::kHosts.in(arguments);
+    if (option::kCluster.in(arguments))
+        use_size_of(option::kCluster.text(arguments), &plan.value());
+    if (option::kDryRun.in(arguments)) {
         program.out << plan_text(plan.value());
         return kExitPassed;
     }
     const Result<TemporaryFolder> folder = TemporaryFolder::make(
-        "bench", arguments.has("data") && !on_hosts ? arguments.text("data") : std::string("."));
+        "bench", option::kData.in(arguments) && !on_hosts ? option::kData.text(arguments)
+                                                          : std::string("."));
     if (!folder.ok()) return folder.error();
     const std::string directory = folder.value().path();
     auto system = make_system(program, arguments, directory);
@@ -517,7 +427,7 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
                                 .systems = {system.value().get()},
                                 .build = build_info(),
                                 .directory = folder.value().path(),
-                                .local = !on_hosts && !arguments.has("cluster"),
+                                .local = !on_hosts && !option::kCluster.in(arguments),
                                 .result_file = out.value(),
                                 .progress = program.err,
                                 .progress_is_terminal = program.err_is_terminal,
@@ -559,9 +469,9 @@ int bench_hardware(const Program& program, const Arguments& arguments) {
     for (const auto& [name, words] : bench::machine_conditions()) {
         text += fmt::format("{}: {}; ", name, words);
     }
-    const Result<std::string> disk = bench::disk_condition(arguments.text("data"));
+    const Result<std::string> disk = bench::disk_condition(option::kData.text(arguments));
     if (!disk.ok()) return not_measured(program, disk.error());
-    const auto problem = write_file(arguments.text("out"), text + "disk: " + disk.value());
+    const auto problem = write_file(option::kOut.text(arguments), text + "disk: " + disk.value());
     return problem ? not_measured(program, Error{*problem}) : kExitPassed;
 }
 
@@ -569,7 +479,7 @@ Result<int> run_bench(const Program& program, const Arguments& arguments) {
     const std::vector<std::string>& words = arguments.words;
     if (!words.empty() && words[0] == "cluster") return bench_cluster(program, arguments);
     if (!words.empty() && words[0] == "show") return bench_show(program, arguments);
-    if (!words.empty() && words[0] == bench::kHardwareVerb && arguments.has("data")) {
+    if (!words.empty() && words[0] == bench::kHardwareVerb && option::kData.in(arguments)) {
         return bench_hardware(program, arguments);
     }
     return Error{words.empty() ? "write bench cluster, or bench show FILE"
@@ -578,15 +488,122 @@ Result<int> run_bench(const Program& program, const Arguments& arguments) {
 
 }  // namespace
 
-const Subcommand kBenchCommand{
+constexpr CommandRow kBenchRows[] = {
+    row::text(R"(usage: wavetank bench cluster [OPTIONS]
+       wavetank bench show FILE... [OPTIONS]
+
+Measures the throughput and latency of real servers, over TCP and with every
+message on the disks of a majority. Each combination of the lists is measured
+several times with new servers. Clients put keys, or send the examples of your
+application (Application::examples), whose {unique} is as long as the payload.
+`show` prints result files again; several files are compared.
+
+)"),
+    row::option(option::kPayload, "LIST",
+                "sizes of a message, such as 64 or 4KiB; default 4,200,640"),
+    row::option(option::kConcurrency, "LIST", "numbers of messages in flight; default 1,64,256"),
+    row::option(option::kRate, "LIST",
+                "messages per second to send, whether or not the cluster keeps up; latencies count "
+                "from the intended times"),
+    row::option(option::kDuration, "TIME", "how long each measurement lasts; default 10s"),
+    row::option(option::kMessageCounts, "LIST",
+                "measure these numbers of messages instead of a time"),
+    row::option(option::kRepeats, "N", "measurements of each combination; default 3",
+                NumberRange{.min = 1, .max = bench::PlanLimits::kRepeats}),
+    row::option(option::kPlot, "FILE", "draw latency over throughput: .svg, .pdf, .png or .html"),
+    row::text(R"(
+examples:
+  wavetank bench cluster --payload 4,4096 --concurrency 64
+  wavetank bench show out/bench-20260102-030405.sqlite --plot paper.pdf
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::option(option::kServerCounts, "LIST",
+                "sizes of the cluster; default 3, or the number of hosts"),
+    row::option(option::kHosts, "LIST",
+                "start the servers on these hosts, as 'wavetank cluster start' does, with TLS; the "
+                "load comes from this machine"),
+    row::option(
+        option::kPort, "P",
+        "with --hosts: the servers use the ports from P on; default: free ones from 7001 on"),
+    row::option(option::kReads, "PERCENT", "this share of the messages are gets; default 0"),
+    row::option(option::kDelay, "TIME",
+                "each message between two servers takes this much longer, through a relay in this "
+                "process; at most 200ms"),
+    row::option(option::kPredict, "", "also simulate each measurement, and show the errors"),
+    row::option(option::kCalibration, "FILE",
+                "with --predict: a file of `wavetank calibrate`; default: calibrate first, which "
+                "takes about 20 seconds"),
+    row::option(option::kCluster, "FILE", "measure a cluster that is running already"),
+    row::option(option::kOut, "FILE", "the result file; default out/bench-DATE-TIME.sqlite"),
+    row::option(option::kPlan, "FILE",
+                "the tables to measure (tools/throughput/bench.proto; there are examples in "
+                "bench/plans). Lists on the command line replace the lists of all its tables"),
+    row::option(option::kDryRun, "", "list what would be measured, and start nothing"),
+    row::option(option::kWarmup, "TIME",
+                "the same load before each measurement; default 1s. A number without a unit means "
+                "seconds, but with --messages or --time-limit it means messages"),
+    row::option(option::kWarmupMessages, "N",
+                "with --messages: the warm-up as a number of messages; default 1000, unless "
+                "--warmup is given"),
+    row::option(option::kTimeLimit, "TIME",
+                "with --messages: end a measurement after this time, also if not all messages were "
+                "sent; default 60s"),
+    row::option(option::kData, "DIR",
+                "the folder for the servers' data, and so the disk that is measured; default: the "
+                "current folder. With --hosts it is a folder there; default ~/.wavetank"),
+    row::option(option::kPageBytes, "N",
+                "page size of the servers' databases, a power of two from 512 to 65536; default "
+                "8192. Use more for large messages"),
+    row::option(option::kLogInDatabase, "",
+                "the servers keep the log in SQLite, not in its own files (log_files in "
+                "core/config/deployment.proto)"),
+    row::option(option::kTls, "DIR",
+                "use mutual TLS 1.3 with the certificates in DIR (tools/test-ca): those of the "
+                "servers, and one called client that may write. With --cluster, the default is the "
+                "folder that FILE names, if any"),
+    row::option(option::kFormat, "FORMAT",
+                "print the result as text (default), markdown, csv, or svg (a picture of "
+                "messages/s, which needs no gnuplot)"),
+    row::text(R"(
+Without --rate, the next message is sent when an answer arrives (closed loop).
+With it, at most --concurrency messages are in flight (default 256); the others
+wait, and their latencies show it.
+
+--warmup-messages and --time-limit imply --messages 10000, unless a number is
+given. None of these three can be combined with --duration or --rate.
+
+With --hosts, the default is the message-count table and the payload table,
+unless a plan, payloads, a rate, a duration or numbers of messages are given.
+Servers and their data end with this command, or with the connection to them.
+
+With --cluster, servers are neither started nor stopped, and keep the messages.
+The result file must not exist. Also an interrupted measurement can be shown.
+--plot needs gnuplot (Debian: gnuplot-nox). Its script stays beside the figure,
+and is not replaced if you changed it.
+
+more examples:
+  wavetank bench cluster --messages 100,2000 --payload 4 --servers 3,13
+  wavetank bench cluster --payload 200 --rate 1000,5000,20000 --plot rates.svg
+  wavetank bench cluster --cluster /tmp/three/cluster.textproto
+  wavetank bench cluster --hosts db1,db2,db3 --data /mnt/ssd
+  wavetank bench cluster --delay 2ms --reads 50 --servers 3,5 --predict
+  wavetank bench show monday.sqlite friday.sqlite
+
+exit code: 0 everything was measured, 1 something could not be measured,
+64 wrong usage or file
+)"),
+    row::verb({"cluster", "show"}),
+    row::conflict(option::kHosts, option::kCluster),
+    row::conflict(option::kHosts, option::kDelay),
+    row::needs(option::kPort, option::kHosts),
+    row::needs(option::kCalibration, option::kPredict),
+};
+
+constexpr CommandTable kBenchCommand{
     .name = "bench",
     .summary = "measure the throughput and latency of real servers",
-    .options =
-        "plan= payload= concurrency= rate= servers= repeats= warmup= duration= data= page-bytes= "
-        "log-in-database tls= cluster= out= format= plot= messages= warmup-messages= time-limit= "
-        "reads= delay= predict calibration= dry-run hosts= port=",
-    .run = run_bench,
-    .help = kBenchHelp,
-    .more_help = [] { return std::string(kMoreBenchHelp); }};
+    .rows = kBenchRows,
+    .run = run_bench};
 
 }  // namespace wavetank

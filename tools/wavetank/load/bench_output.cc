@@ -7,6 +7,7 @@
 #include "reports/throughput/throughput_plot.h"
 #include "reports/throughput/throughput_svg.h"
 #include "reports/throughput/throughput_table.h"
+#include "tools/wavetank/base/option_names.h"
 #include "tools/wavetank/base/plot_file.h"
 
 namespace wavetank {
@@ -24,15 +25,16 @@ constexpr Format kFormats[] = {{.name = "text", .render = throughput_text},
 }  // namespace
 
 Result<BenchOutput> bench_output(const Arguments& arguments) {
-    BenchOutput output{.plot = arguments.text("plot")};
-    const std::string name = arguments.has("format") ? arguments.text("format") : "text";
+    BenchOutput output{.plot = option::kPlot.text(arguments)};
+    const std::string name =
+        option::kFormat.in(arguments) ? option::kFormat.text(arguments) : "text";
     for (const Format& format : kFormats) {
         if (name == format.name) output.render = format.render;
     }
     if (output.render == nullptr) {
         return Error{fmt::format("--format is '{}'; it can be text, markdown, csv or svg", name)};
     }
-    if (!arguments.has("plot")) return output;
+    if (!option::kPlot.in(arguments)) return output;
     if (auto error = check_plot_file(output.plot)) return *error;
     return output;
 }

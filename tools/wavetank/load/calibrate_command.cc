@@ -16,35 +16,14 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kCalibrateHelp = R"(usage: wavetank calibrate [OPTIONS]
-
-Measures the times that the simulator needs to play this machine: a sync of its
-disk, a round trip over its loopback, and the processor time of a server for a
-turn, a message and a byte. Prints them as settings for scenarios. It starts
-three real servers nine times, and needs an idle machine for about 20 seconds.
-
-  --out FILE       write the settings to this file
-  --data DIR       the folder for the servers' data, and so the disk that is
-                   measured; default: the current folder
-  --duration TIME  how long each load lasts; default 1s
-
-examples:
-  wavetank calibrate --out here.settings
-  wavetank measure throughput --set @here.settings --vary servers=3,5,7
-  wavetank bench cluster --delay 2ms --predict --calibration here.settings
-
-exit code: 0 measured, 1 the servers did not work, 64 wrong usage, 74 the file
-could not be written
-)";
-
 Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     if (!arguments.words.empty()) {
         return Error{fmt::format("'{}' belongs to no option", arguments.words[0])};
     }
     Duration duration = kCalibrationTime;
-    if (auto error = read_option(arguments, "duration", &duration)) return *error;
-    const Result<TemporaryFolder> folder =
-        TemporaryFolder::make("bench", arguments.has("data") ? arguments.text("data") : ".");
+    option::kDuration.read(arguments, &duration);
+    const Result<TemporaryFolder> folder = TemporaryFolder::make(
+        "bench", option::kData.in(arguments) ? option::kData.text(arguments) : ".");
     if (!folder.ok()) return folder.error();
     const std::string directory = folder.value().path();
     bench::LocalWavetank servers(
@@ -67,18 +46,42 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     text += bench::settings_for(times.value());
     program.out << text << std::flush;
     const auto problem =
-        arguments.has("out") ? write_file(arguments.text("out"), text) : std::nullopt;
+        option::kOut.in(arguments) ? write_file(option::kOut.text(arguments), text) : std::nullopt;
     if (problem) program.err << *problem << "\n";
     return problem ? kExitNotWritten : kExitPassed;
 }
 
 }  // namespace
 
-const Subcommand kCalibrateCommand{
+constexpr CommandRow kCalibrateRows[] = {
+    row::text(R"(usage: wavetank calibrate [OPTIONS]
+
+Measures the times that the simulator needs to play this machine: a sync of its
+disk, a round trip over its loopback, and the processor time of a server for a
+turn, a message and a byte. Prints them as settings for scenarios. It starts
+three real servers nine times, and needs an idle machine for about 20 seconds.
+
+)"),
+    row::option(option::kOut, "FILE", "write the settings to this file"),
+    row::option(option::kData, "DIR",
+                "the folder for the servers' data, and so the disk that is measured; default: the "
+                "current folder"),
+    row::option(option::kDuration, "TIME", "how long each load lasts; default 1s"),
+    row::text(R"(
+examples:
+  wavetank calibrate --out here.settings
+  wavetank measure throughput --set @here.settings --vary servers=3,5,7
+  wavetank bench cluster --delay 2ms --predict --calibration here.settings
+
+exit code: 0 measured, 1 the servers did not work, 64 wrong usage, 74 the file
+could not be written
+)"),
+};
+
+constexpr CommandTable kCalibrateCommand{
     .name = "calibrate",
     .summary = "measure this machine, so that the simulator can play it",
-    .options = "out= data= duration=",
-    .run = run_calibrate,
-    .help = kCalibrateHelp};
+    .rows = kCalibrateRows,
+    .run = run_calibrate};
 
 }  // namespace wavetank

@@ -1,6 +1,4 @@
 // Chooses the engine; all else is the usual command.
-#include "tools/wavetank/load/real_command.h"
-
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -10,6 +8,7 @@
 #include "tools/cluster/host_group.h"
 #include "tools/real/real_engine.h"
 #include "tools/wavetank/base/build_info.h"
+#include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/simulate/commands.h"
 
 namespace wavetank {
@@ -40,53 +39,40 @@ void remove_work(const RealEngine::Places& places) {
 }
 
 Result<int> run_real(const Program& program, const Arguments& arguments) {
-    for (const char* other : {"swarm", "matrix", "system", "upgrade", "check-determinism",
-                              "digests", "coverage", "merge"}) {
-        if (auto error = exclusive(arguments, "real", other)) return *error;
-    }
     Duration timeout = kRunTimeout;
-    if (auto error = read_option(arguments, "timeout", &timeout)) return *error;
+    option::kTimeout.read(arguments, &timeout);
     RealEngine::Places places;
-    if (arguments.has("hosts")) {
-        Result<std::vector<std::string>> hosts = read_hosts(arguments.text("hosts"));
+    if (option::kHosts.in(arguments)) {
+        Result<std::vector<std::string>> hosts = read_hosts(option::kHosts.text(arguments));
         if (!hosts.ok()) return hosts.error();
         places.hosts = std::move(hosts.value());
     }
-    const Result<std::string> work = make_work_folder(arguments.text("dir"));
+    const Result<std::string> work = make_work_folder(option::kDir.text(arguments));
     if (!work.ok()) return work.error();
     places.work = work.value();
-    places.kept = arguments.text("out").empty() ? places.work + "/" + kKeptFolder
-                                                : arguments.text("out") + "/real";
-    const RealEngine engine(program.machine, places, timeout, !arguments.has("no-conformance"),
+    places.kept = option::kOut.text(arguments).empty() ? places.work + "/" + kKeptFolder
+                                                       : option::kOut.text(arguments) + "/real";
+    const RealEngine engine(program.machine, places, timeout, !option::kNoConformance.in(arguments),
                             build_info());
     Program real = program;
     real.engine = &engine;
     Arguments all = arguments;
-    all.options.try_emplace("jobs", std::vector<std::string>{"1"});  // runs slow each other down
+    all.options.try_emplace(option::kJobs.name,
+                            std::vector<std::string>{"1"});  // runs slow each other down
     Result<int> code = kRunCommand.run(real, all);
     remove_work(places);
     return code;
 }
 
 Result<int> run_in_either(const Program& program, const Arguments& arguments) {
-    if (arguments.has("real")) return run_real(program, arguments);
-    for (const char* option : {"hosts", "dir"}) {
-        if (arguments.has(option)) return Error{fmt::format("--{} needs --real", option)};
-    }
-    return kRunCommand.run(program, arguments);
+    return option::kReal.in(arguments) ? run_real(program, arguments)
+                                       : kRunCommand.run(program, arguments);
 }
 
 }  // namespace
 
-const Subcommand& run_in_both_worlds() {
-    static const std::string kOptions = std::string(kRunCommand.options) + " real hosts= dir=";
-    static const Subcommand kCommand{.name = kRunCommand.name,
-                                     .summary = kRunCommand.summary,
-                                     .options = kOptions.c_str(),
-                                     .run = run_in_either,
-                                     .help = kRunCommand.help,
-                                     .more_help = kRunCommand.more_help};
-    return kCommand;
-}
+constexpr CommandRow kRunOrRealRows[] = {row::like(kRunCommand)};
+constexpr CommandTable kRunOrRealCommand{
+    .name = "run", .summary = nullptr, .rows = kRunOrRealRows, .run = run_in_either};
 
 }  // namespace wavetank

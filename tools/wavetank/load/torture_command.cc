@@ -14,87 +14,24 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kTortureHelp = R"(usage: wavetank torture --dir DIR [OPTIONS]
-
-Puts load on a real cluster on this machine while it kills and pauses servers
-and cuts links. Then it checks that no acknowledged write is lost, that the
-history is linearizable, and that all servers have the same state. It also
-replays the servers under the oracles of safety, from their recordings.
-
-  --dir DIR      the cluster ('wavetank cluster'); it is made if DIR has none
-  --minutes N    how long; or --seconds N; default: 60 seconds
-  --seed N       determines which faults happen when; default 1
-  --lanes N      number of concurrent operations, 1 to 60; default 16
-  --servers N    size of a new cluster, 3 to 99; default 5
-  --port P       port of the first server of a new cluster; default 7001
-  --namespaces   give servers their own network namespaces, and cut real links;
-                 needs root and a new DIR. The namespaces end with the test
-
-example:
-  wavetank torture --dir /tmp/tortured --minutes 30 --seed 7
-
-exit code: 0 passed, 1 failed, 2 unknown, 64 wrong usage, 130 Ctrl-C
-)";
-
-constexpr const char* kMoreTortureHelp = R"(
-It plays a scenario with a nemesis, as 'wavetank run --real' does, and writes it
-to DIR/torture.textproto; 'wavetank run' plays that file in the simulator.
-
-It kills one server, several or all (kill -9), and starts them again. It cuts
-off a minority or the leader, and cuts links in one direction or in a pattern;
-by loss, delay or reset. A server that ends by itself is a failure.
-
-more options:
-  --disasters    after a third of the time, make a backup under load, lose all
-                 disks, and restore it. After two thirds, lose all disks but
-                 one, recover that server, and add the others. Needs a new DIR,
-                 with voters only and without TLS; only for the key-value store
-  --skew-clocks  give each start of a server a clock that is wrong by up to a
-                 day, and check that the state does not count that as time;
-                 needs libfaketime
-
-The recordings of a test that has not passed stay in DIR/recording-N, for
-'wavetank replay --recorded'. If the cluster has run before, or a recording
-reaches its limit, the replay says what it could not check.
-
-The cluster is started with a relay ('wavetank cluster start --cuttable'), and
-stopped at the end. If it runs already, it must have a relay, and its servers
-are restarted. If it was made with --tls, it uses TLS here, too.
-
-Ctrl-C, SIGTERM or SIGHUP ends the test without a result, and stops the servers
-and a relay that it has started. After a second signal they keep running.
-)";
-
 Result<TortureCall> read_call(const Arguments& given) {
-    TortureCall call{.directory = given.text("dir")};
+    TortureCall call{.directory = option::kDir.text(given)};
     if (call.directory.empty()) return Error{"--dir is missing"};
-    if (auto error = exclusive(given, "seconds", "minutes")) return *error;
     call.plan.span = seconds(60);
-    for (const char* option : {"seconds", "minutes"}) {
-        if (!given.has(option)) continue;
-        const char* unit = option == std::string("minutes") ? "m" : "s";
+    for (const auto& [time, unit] : {std::pair{&option::kSeconds, "s"}, {&option::kMinutes, "m"}}) {
+        if (!time->in(given)) continue;
         const Result<Duration> span =
-            read_time(fmt::format("--{}", option), given.text(option), unit);
+            read_time(fmt::format("--{}", time->name), time->text(given), unit);
         if (!span.ok()) return span.error();
         call.plan.span = span.value();
     }
-    const struct {
-        const char* name;
-        uint32_t* value;
-        NumberRange range;
-    } numbers[] = {{"lanes", &call.plan.lanes, {.min = 1, .max = 60}},
-                   {"servers", &call.size.servers, {.min = 3, .max = 99}}};
-    for (const auto& [name, value, range] : numbers) {
-        if (auto error = read_option(given, name, value, range)) return *error;
-    }
-    if (auto error = read_option(given, "seed", &call.plan.seed, {.min = 1})) return *error;
-    if (auto error =
-            read_option(given, "port", &call.size.first_port, {.min = 1, .max = UINT16_MAX - 99})) {
-        return *error;
-    }
-    call.plan.disasters = given.has("disasters");
-    call.skew_clocks = given.has("skew-clocks");
-    call.namespaces = call.plan.has_plain_links = given.has("namespaces");
+    option::kLanes.read(given, &call.plan.lanes);
+    option::kServers.read(given, &call.size.servers);
+    option::kSeed.read(given, &call.plan.seed);
+    option::kPort.read(given, &call.size.first_port);
+    call.plan.disasters = option::kDisasters.in(given);
+    call.skew_clocks = option::kSkewClocks.in(given);
+    call.namespaces = call.plan.has_plain_links = option::kNamespaces.in(given);
     if (call.namespaces && call.size.servers > ServerNetworks::kServersMax) {
         return Error{
             fmt::format("--namespaces is for {} servers at most", ServerNetworks::kServersMax)};
@@ -193,7 +130,7 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
         if (auto refusal = refuse_disasters(program, call.value().directory)) return *refusal;
     }
     const bool is_new = !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
-    if (!is_new && (arguments.has("servers") || arguments.has("port"))) {
+    if (!is_new && (option::kServers.in(arguments) || option::kPort.in(arguments))) {
         program.err << "the cluster exists, so --servers and --port have no effect\n";
     }
     call.value().size.whole_log = !program.examples.empty();  // an application is judged by it
@@ -202,13 +139,74 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
 
 }  // namespace
 
-const Subcommand kTortureCommand{
+constexpr CommandRow kTortureRows[] = {
+    row::text(R"(usage: wavetank torture --dir DIR [OPTIONS]
+
+Puts load on a real cluster on this machine while it kills and pauses servers
+and cuts links. Then it checks that no acknowledged write is lost, that the
+history is linearizable, and that all servers have the same state. It also
+replays the servers under the oracles of safety, from their recordings.
+
+)"),
+    row::option(option::kDir, "DIR",
+                "the cluster ('wavetank cluster'); it is made if DIR has none"),
+    row::option(option::kMinutes, "N", "how long; or --seconds N; default: 60 seconds"),
+    row::option(option::kSeed, "N", "determines which faults happen when; default 1",
+                NumberRange{.min = 1}),
+    row::option(option::kLanes, "N", "number of concurrent operations, 1 to 60; default 16",
+                NumberRange{1, 60}),
+    row::option(option::kServers, "N", "size of a new cluster, 3 to 99; default 5",
+                NumberRange{3, 99}),
+    row::option(option::kPort, "P", "port of the first server of a new cluster; default 7001",
+                NumberRange{.min = 1, .max = UINT16_MAX - 99}),
+    row::option(option::kNamespaces, "",
+                "give servers their own network namespaces, and cut real links; needs root and a "
+                "new DIR. The namespaces end with the test"),
+    row::text(R"(
+example:
+  wavetank torture --dir /tmp/tortured --minutes 30 --seed 7
+
+exit code: 0 passed, 1 failed, 2 unknown, 64 wrong usage, 130 Ctrl-C
+)"),
+    row::more(),
+    row::text(R"(
+It plays a scenario with a nemesis, as 'wavetank run --real' does, and writes it
+to DIR/torture.textproto; 'wavetank run' plays that file in the simulator.
+
+It kills one server, several or all (kill -9), and starts them again. It cuts
+off a minority or the leader, and cuts links in one direction or in a pattern;
+by loss, delay or reset. A server that ends by itself is a failure.
+
+more options:
+)"),
+    row::option(
+        option::kDisasters, "",
+        "after a third of the time, make a backup under load, lose all disks, and restore it. "
+        "After two thirds, lose all disks but one, recover that server, and add the others. Needs "
+        "a new DIR, with voters only and without TLS; only for the key-value store"),
+    row::option(option::kSkewClocks, "",
+                "give each start of a server a clock that is wrong by up to a day, and check that "
+                "the state does not count that as time; needs libfaketime"),
+    row::text(R"(
+The recordings of a test that has not passed stay in DIR/recording-N, for
+'wavetank replay --recorded'. If the cluster has run before, or a recording
+reaches its limit, the replay says what it could not check.
+
+The cluster is started with a relay ('wavetank cluster start --cuttable'), and
+stopped at the end. If it runs already, it must have a relay, and its servers
+are restarted. If it was made with --tls, it uses TLS here, too.
+
+Ctrl-C, SIGTERM or SIGHUP ends the test without a result, and stops the servers
+and a relay that it has started. After a second signal they keep running.
+)"),
+    row::unlisted(option::kSeconds),
+    row::conflict(option::kSeconds, option::kMinutes),
+};
+
+constexpr CommandTable kTortureCommand{
     .name = "torture",
     .summary = "put load and faults on such a cluster, and check it",
-    .options =
-        "dir= seconds= minutes= seed= lanes= servers= port= namespaces disasters skew-clocks",
-    .run = run_torture,
-    .help = kTortureHelp,
-    .more_help = [] { return std::string(kMoreTortureHelp); }};
+    .rows = kTortureRows,
+    .run = run_torture};
 
 }  // namespace wavetank

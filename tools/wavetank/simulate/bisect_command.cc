@@ -21,29 +21,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kBisectHelp = R"(usage: wavetank bisect GOOD BAD SCENARIO --seed N [OPTIONS]
-       wavetank bisect GOOD BAD --swarm --seed N [OPTIONS]
-       wavetank bisect GOOD BAD FAILURE_FOLDER [OPTIONS]
-
-Names the first commit with which a run fails. GOOD and BAD are commits of the
-git repository in which you stand. Each commit that is tried is built in a
-temporary clone. It is left out if it cannot be built, gives no verdict, or
-breaks another rule than BAD does. The seed may also stand before the scenario.
-
-  --build COMMAND   builds a commit, at the top of the clone; default: the
-                    commands that build build/release/wavetank
-  --program PATH    the program that COMMAND builds, such as your application
-  --system PATH     or the library that it builds; this program then runs it
-  --set, --known-failure, --end-at-known   as for 'run'
-
-examples:
-  wavetank bisect HEAD~20 HEAD out/failures/swarm-seed-7
-  wavetank bisect v1.2 HEAD 19 --swarm --build make --system libraft.so
-
-exit code: 0 the commit was found; 1 GOOD does not pass, or BAD does not fail;
-2 it is one of several commits; 64 wrong usage or file; 74 git has failed
-)";
-
 constexpr const char* kOwnBuild =
     "cmake --preset release && cmake --build build/release --target wavetank";
 // With these variables, git would change the user's repository instead of the clone.
@@ -215,17 +192,17 @@ Result<std::string> run_command_of(const Program& program, const Arguments& give
         return Error{*problem};
     }
     const auto path = [](const std::string& inside) { return shell_quoted("./" + inside); };
-    if (!given.has("system")) {
-        return fmt::format(
-            "{} run {} --seed {}",
-            path(given.has("program") ? given.text("program") : "build/release/wavetank"),
-            shell_quoted(file), seed);
+    if (!option::kSystem.in(given)) {
+        return fmt::format("{} run {} --seed {}",
+                           path(option::kProgram.in(given) ? option::kProgram.text(given)
+                                                           : "build/release/wavetank"),
+                           shell_quoted(file), seed);
     }
     // The swarm draws what the library can do.
     return fmt::format("{} run {} --seed {} --system {}",
                        shell_quoted(std::filesystem::read_symlink("/proc/self/exe").string()),
                        run.value().selection.swarm ? scenario.value().words : shell_quoted(file),
-                       seed, path(given.text("system")));
+                       seed, path(option::kSystem.text(given)));
 }
 
 // Submodules are cloned from the user's copies of them, so no other repository is needed.
@@ -239,18 +216,13 @@ bool make_clone(const std::string& top, const std::string& clone) {
 }
 
 std::optional<Error> check_bisect_options(const Arguments& given) {
-    if (given.words.size() < (given.has("seed") ? 2 : 3))
+    if (given.words.size() < (option::kSeed.in(given) ? 2 : 3))
         return Error{"give a good commit, a bad commit, and the run"};
     if (auto error = missing_system(given)) return error;
-    if (auto error = exclusive(given, "program", "system")) return error;
-    for (const char* built : {"program", "system"}) {
-        if (!given.has(built)) continue;
-        if (!given.has("build"))
-            return Error{fmt::format("--{} needs --build, which makes it", built)};
-        if (given.text(built).starts_with('/')) {
-            return Error{fmt::format(
-                "--{} is built in a clone; give its path from the top of the repository", built)};
-        }
+    for (const Option* built : {&option::kProgram, &option::kSystem}) {
+        if (!built->text(given).starts_with('/')) continue;
+        return Error{fmt::format(
+            "--{} is built in a clone; give its path from the top of the repository", built->name)};
     }
     return std::nullopt;
 }
@@ -280,22 +252,58 @@ Result<int> run_bisect(const Program& program, const Arguments& arguments) {
         run_command_of(program, rest, folder.path_of("scenario.textproto"));
     if (!run.ok()) return run.error();
     if (!make_clone(*top, clone)) return kExitNotWritten;  // git has said why
-    Bisection bisection(program,
-                        {.clone = clone,
-                         .build = arguments.has("build") ? arguments.text("build") : kOwnBuild,
-                         .run = run.value(),
-                         .result = folder.path_of("result.json")});
+    Bisection bisection(
+        program,
+        {.clone = clone,
+         .build = option::kBuild.in(arguments) ? option::kBuild.text(arguments) : kOwnBuild,
+         .run = run.value(),
+         .result = folder.path_of("result.json")});
     return bisection.run(good.value(), bad.value());
 }
 
 }  // namespace
 
-const Subcommand kBisectCommand{.name = "bisect",
-                                .summary = "name the first commit with which a run fails",
-                                .options =
-                                    "swarm matrix row= set=+ build= program= system= seed= "
-                                    "known-failure=+ end-at-known",
-                                .run = run_bisect,
-                                .help = kBisectHelp};
+constexpr CommandRow kBisectRows[] = {
+    row::text(R"(usage: wavetank bisect GOOD BAD SCENARIO --seed N [OPTIONS]
+       wavetank bisect GOOD BAD --swarm --seed N [OPTIONS]
+       wavetank bisect GOOD BAD FAILURE_FOLDER [OPTIONS]
+
+Names the first commit with which a run fails. GOOD and BAD are commits of the
+git repository in which you stand. Each commit that is tried is built in a
+temporary clone. It is left out if it cannot be built, gives no verdict, or
+breaks another rule than BAD does. The seed may also stand before the scenario.
+
+)"),
+    row::option(option::kBuild, "COMMAND",
+                "builds a commit, at the top of the clone; default: the commands that build "
+                "build/release/wavetank"),
+    row::option(option::kProgram, "PATH",
+                "the program that COMMAND builds, such as your application"),
+    row::option(option::kSystem, "PATH",
+                "or the library that it builds; this program then runs it"),
+    row::as_for_run(option::kMatrix),
+    row::as_for_run(option::kRow),
+    row::as_for_run(option::kSet),
+    row::as_for_run(option::kKnownFailure),
+    row::as_for_run(option::kEndAtKnown),
+    row::text(R"(
+examples:
+  wavetank bisect HEAD~20 HEAD out/failures/swarm-seed-7
+  wavetank bisect v1.2 HEAD 19 --swarm --build make --system libraft.so
+
+exit code: 0 the commit was found; 1 GOOD does not pass, or BAD does not fail;
+2 it is one of several commits; 64 wrong usage or file; 74 git has failed
+)"),
+    row::unlisted(option::kSwarm),
+    row::unlisted(option::kSeed),
+    row::conflict(option::kProgram, option::kSystem),
+    row::needs(option::kProgram, option::kBuild, ", which makes it"),
+    row::needs(option::kSystem, option::kBuild, ", which makes it"),
+};
+
+constexpr CommandTable kBisectCommand{.name = "bisect",
+                                      .summary = "name the first commit with which a run fails",
+                                      .rows = kBisectRows,
+                                      .run = run_bisect};
 
 }  // namespace wavetank

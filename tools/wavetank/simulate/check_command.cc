@@ -19,25 +19,6 @@ namespace {
 
 constexpr std::size_t kExplainedLineBytesMax = 2000;
 
-constexpr const char* kCheckHelp = R"(usage: wavetank check FILE... [OPTIONS]
-
-Reads scenarios, cluster files and plans of 'bench', and explains them in words,
-without running them. FILE is a path, the name of a scenario or folder of the
-library, or - for standard input. All mistakes are listed with their line and
-column. Settings of a scenario that cannot work together get a warning, such as
-an election timeout below the round trip.
-
-  --quiet            print only mistakes, notices and warnings
-  --set PATH=VALUE   for scenarios, as for 'run'
-
-examples:
-  wavetank check leader_crash
-  wavetank check my.textproto cluster.textproto
-  wavetank check scenarios/library --quiet
-
-exit code: 0 all files are correct, 64 a file has mistakes, or wrong usage
-)";
-
 // Wraps long lines. The rest of a line begins below its first word, or below that after its number.
 std::string wrapped_page(const std::string& page) {
     std::string out;
@@ -163,7 +144,8 @@ class FileChecks {
         std::ostringstream page;
         const Result<int> code =
             (*bench)->run({.name = program_.name, .out = page, .err = program_.err},
-                          {.options = {{"plan", {file}}, {"dry-run", {""}}}, .words = {"cluster"}});
+                          {.options = {{option::kPlan.name, {file}}, {option::kDryRun.name, {""}}},
+                           .words = {"cluster"}});
         if (is_good(code)) explain(file, page.str());
     }
 
@@ -207,10 +189,32 @@ Result<int> run_check(const Program& program, const Arguments& arguments) {
 
 }  // namespace
 
-const Subcommand kCheckCommand{.name = "check",
-                               .summary = "check and explain scenarios, cluster files and plans",
-                               .options = "set=+ quiet",
-                               .run = run_check,
-                               .help = kCheckHelp};
+constexpr CommandRow kCheckRows[] = {
+    row::text(R"(usage: wavetank check FILE... [OPTIONS]
+
+Reads scenarios, cluster files and plans of 'bench', and explains them in words,
+without running them. FILE is a path, the name of a scenario or folder of the
+library, or - for standard input. All mistakes are listed with their line and
+column. Settings of a scenario that cannot work together get a warning, such as
+an election timeout below the round trip.
+
+)"),
+    row::option(option::kQuiet, "", "print only mistakes, notices and warnings"),
+    row::option(option::kSet, "PATH=VALUE", "for scenarios, as for 'run'"),
+    row::text(R"(
+examples:
+  wavetank check leader_crash
+  wavetank check my.textproto cluster.textproto
+  wavetank check scenarios/library --quiet
+
+exit code: 0 all files are correct, 64 a file has mistakes, or wrong usage
+)"),
+};
+
+constexpr CommandTable kCheckCommand{
+    .name = "check",
+    .summary = "check and explain scenarios, cluster files and plans",
+    .rows = kCheckRows,
+    .run = run_check};
 
 }  // namespace wavetank

@@ -24,78 +24,22 @@ constexpr uint64_t kMemoryBytes = uint64_t{1} << 30;
 constexpr std::string_view kIndent = "      ";
 constexpr std::size_t kTextWidth = kScreenColumns - kIndent.size();
 
-constexpr const char* kCheckHistoryHelp = R"(usage: wavetank check-history FILE... [OPTIONS]
-
-Checks whether a recorded history is linearizable. If not, it prints the answer
-that no order of the operations can explain. FILE is a history in EDN (Jepsen,
-Knossos, Porcupine), in JSON, or a log of Jepsen; - is standard input. Each file
-is judged alone.
-
-  --model register|kv  register: read, write and cas; kv: get, put, append, cas
-                       and delete with a :key. The default depends on the file
-  --initial VALUE      the initial value of each key; the default is nil
-  --order ORDER        lines, time or index: what gives the order of events. The
-                       default is lines, unless :time or :index contradicts it
-  --effort N           steps of the search, after which the result is unknown;
-                       default 10000000, about ten seconds
-  --junit FILE, --json FILE  also write the results as JUnit XML or JSON
-
-example:
-  wavetank check-history store.edn --initial 0
-
-exit code: 0 linearizable, 1 not linearizable, 2 unknown, 64 wrong usage or file
-)";
-
-constexpr const char* kMoreCheckHistoryHelp = R"(
-more options:
-  --nil-reads check|ignore
-        check: a register's read of nil means that there was no value; the
-        default for a log. ignore: it says nothing, as in Knossos. For EDN the
-        default is to try both; the result is unknown if they disagree
-  --failed-cas ignore|mismatch
-        ignore, the default: a :cas with :fail had no effect and says nothing,
-        as in Knossos. mismatch: it also shows that the value was another one,
-        as in Porcupine
-
-The result is also unknown if a line that looks like an event was not read, or
-if no read was judged. With several files, the exit code is 64 if one is
-refused; otherwise it is 1 if one fails, and 2 if one is unknown.
-
-JSON is an array of events, or an event on each line:
-  {"process": 0, "type": "invoke", "f": "write", "value": 1}
-
-A register has a value for each key if the values are [key value]. In the kv
-model the initial value is "" if a get returned "" and no get found nothing.
-
-A get that returns nil means that there was no such key. Events of :nemesis are
-ignored, and so are events of processes without a number that only have the
-:type :info.
-
-example:
-  cat > lost.edn <<END
-  {:process 0, :type :invoke, :f :write, :value 1}
-  {:process 0, :type :ok,     :f :write, :value 1}
-  {:process 1, :type :invoke, :f :read,  :value nil}
-  {:process 1, :type :ok,     :f :read,  :value 0}
-  END
-  wavetank check-history lost.edn
-)";
-
 // Leaves `value` unchanged if the option is not given.
 template <class Value, class Target>
-std::optional<Error> read_history_choice(const Arguments& given, const std::string& option,
+std::optional<Error> read_history_choice(const Arguments& given, const Option& option,
                                          const std::vector<std::pair<std::string, Value>>& choices,
                                          Target& value) {
-    if (!given.has(option)) return std::nullopt;
+    if (!option.in(given)) return std::nullopt;
     std::string names;
     for (const auto& [name, meaning] : choices) {
-        if (name == given.text(option)) {
+        if (name == option.text(given)) {
             value = meaning;
             return std::nullopt;
         }
         names += (names.empty() ? "" : name == choices.back().first ? " or " : ", ") + name;
     }
-    return Error{fmt::format("--{} must be {}, but it is '{}'", option, names, given.text(option))};
+    return Error{
+        fmt::format("--{} must be {}, but it is '{}'", option.name, names, option.text(given))};
 }
 
 Result<HistoryJudging> read_options(const Arguments& given) {
@@ -103,22 +47,23 @@ Result<HistoryJudging> read_options(const Arguments& given) {
     HistoryReading& reading = judging.reading;
     for (const std::optional<Error>& error :
          {read_history_choice<HistoryModel>(
-              given, "model",
+              given, option::kModel,
               {{"register", HistoryModel::Register}, {"kv", HistoryModel::KeyValue}},
               reading.model),
-          read_history_choice<HistoryOrder>(given, "order",
+          read_history_choice<HistoryOrder>(given, option::kOrder,
                                             {{"lines", HistoryOrder::Lines},
                                              {"time", HistoryOrder::Time},
                                              {"index", HistoryOrder::Index}},
                                             judging.order),
-          read_history_choice<bool>(given, "nil-reads", {{"check", true}, {"ignore", false}},
+          read_history_choice<bool>(given, option::kNilReads, {{"check", true}, {"ignore", false}},
                                     reading.checks_nil_reads),
-          read_history_choice<bool>(given, "failed-cas", {{"ignore", false}, {"mismatch", true}},
-                                    reading.failed_cas_is_mismatch),
-          read_option(given, "effort", &judging.budget.expansions_max, {.min = 1})}) {
+          read_history_choice<bool>(given, option::kFailedCas,
+                                    {{"ignore", false}, {"mismatch", true}},
+                                    reading.failed_cas_is_mismatch)}) {
         if (error) return *error;
     }
-    if (given.has("initial")) reading.initial = given.text("initial");
+    option::kEffort.read(given, &judging.budget.expansions_max);
+    if (option::kInitial.in(given)) reading.initial = option::kInitial.text(given);
     return judging;
 }
 
@@ -295,12 +240,12 @@ void print_judged(const Program& program, const JudgedHistory& judged) {
 }
 
 // In `--json *.json`, the first history would be taken for the report, and be lost.
-std::optional<Error> check_report_path(const Arguments& given, const std::string& option) {
-    const std::string path = given.text(option);
+std::optional<Error> check_report_path(const Arguments& given, const Option& option) {
+    const std::string path = option.text(given);
     std::error_code failed;
     if (path == kStandardInput)
         return Error{
-            fmt::format("--{} needs a file; for standard output write /dev/stdout", option)};
+            fmt::format("--{} needs a file; for standard output write /dev/stdout", option.name)};
     if (!std::filesystem::is_regular_file(path, failed)) return std::nullopt;
     const bool is_given = std::ranges::any_of(given.words, [&](const std::string& word) {
         return std::filesystem::equivalent(word, path, failed);
@@ -315,21 +260,22 @@ std::optional<Error> check_report_path(const Arguments& given, const std::string
     return Error{
         fmt::format("--{} would replace '{}', which may be a history; name another file "
                     "for the results",
-                    option, path)};
+                    option.name, path)};
 }
 
 // Returns false if a report could not be written.
 bool write_history_reports(const Program& program, const Arguments& given,
                            const std::vector<JudgedHistory>& all, const std::string& started) {
     bool written = true;
-    for (const std::string option : {"json", "junit"}) {
-        if (!given.has(option)) continue;
-        const std::string folder = std::filesystem::path(given.text(option)).parent_path().string();
+    for (const Option* each : {&option::kJson, &option::kJunit}) {
+        const Option& option = *each;
+        if (!option.in(given)) continue;
+        const std::string folder = std::filesystem::path(option.text(given)).parent_path().string();
         std::optional<std::string> problem = folder.empty() ? std::nullopt : make_folder(folder);
         if (!problem) {
-            problem =
-                write_file(given.text(option),
-                           option == "json" ? histories_json(all) : histories_junit(all, started));
+            problem = write_file(option.text(given), each == &option::kJson
+                                                         ? histories_json(all)
+                                                         : histories_junit(all, started));
         }
         if (problem) program.err << *problem << "\n";
         written = written && !problem;
@@ -341,8 +287,8 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
     if (given.words.empty()) return Error{"which history? Give a file, or - for standard input"};
     const Result<HistoryJudging> judging = read_options(given);
     if (!judging.ok()) return judging.error();
-    for (const char* option : {"json", "junit"}) {
-        if (auto error = check_report_path(given, option)) return *error;
+    for (const Option* report : {&option::kJson, &option::kJunit}) {
+        if (auto error = check_report_path(given, *report)) return *error;
     }
     const std::string started =
         fmt::format("{:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(std::time(nullptr)));
@@ -367,12 +313,72 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kCheckHistoryCommand{
+constexpr CommandRow kCheckHistoryRows[] = {
+    row::text(R"(usage: wavetank check-history FILE... [OPTIONS]
+
+Checks whether a recorded history is linearizable. If not, it prints the answer
+that no order of the operations can explain. FILE is a history in EDN (Jepsen,
+Knossos, Porcupine), in JSON, or a log of Jepsen; - is standard input. Each file
+is judged alone.
+
+)"),
+    row::option(option::kModel, "register|kv",
+                "register: read, write and cas; kv: get, put, append, cas and delete with a :key. "
+                "The default depends on the file"),
+    row::option(option::kInitial, "VALUE", "the initial value of each key; the default is nil"),
+    row::option(option::kOrder, "ORDER",
+                "lines, time or index: what gives the order of events. The default is lines, "
+                "unless :time or :index contradicts it"),
+    row::option(option::kEffort, "N",
+                "steps of the search, after which the result is unknown; default 10000000, about "
+                "ten seconds"),
+    row::text(R"(
+example:
+  wavetank check-history store.edn --initial 0
+
+exit code: 0 linearizable, 1 not linearizable, 2 unknown, 64 wrong usage or file
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::option(option::kJunit, "FILE", "also write the results as JUnit XML"),
+    row::option(option::kJson, "FILE", "also write the results as JSON"),
+    row::option(option::kNilReads, "check|ignore",
+                "check: a register's read of nil means that there was no value; the default for a "
+                "log. ignore: it says nothing, as in Knossos. For EDN the default is to try both; "
+                "the result is unknown if they disagree"),
+    row::option(option::kFailedCas, "ignore|mismatch",
+                "ignore, the default: a :cas with :fail had no effect and says nothing, as in "
+                "Knossos. mismatch: it also shows that the value was another one, as in Porcupine"),
+    row::text(R"(
+The result is also unknown if a line that looks like an event was not read, or
+if no read was judged. With several files, the exit code is 64 if one is
+refused; otherwise it is 1 if one fails, and 2 if one is unknown.
+
+JSON is an array of events, or an event on each line:
+  {"process": 0, "type": "invoke", "f": "write", "value": 1}
+
+A register has a value for each key if the values are [key value]. In the kv
+model the initial value is "" if a get returned "" and no get found nothing.
+
+A get that returns nil means that there was no such key. Events of :nemesis are
+ignored, and so are events of processes without a number that only have the
+:type :info.
+
+example:
+  cat > lost.edn <<END
+  {:process 0, :type :invoke, :f :write, :value 1}
+  {:process 0, :type :ok,     :f :write, :value 1}
+  {:process 1, :type :invoke, :f :read,  :value nil}
+  {:process 1, :type :ok,     :f :read,  :value 0}
+  END
+  wavetank check-history lost.edn
+)"),
+};
+
+constexpr CommandTable kCheckHistoryCommand{
     .name = "check-history",
     .summary = "check whether a recorded history is linearizable",
-    .options = "model= initial= effort= order= nil-reads= failed-cas= json= junit=",
-    .run = run_check_history,
-    .help = kCheckHistoryHelp,
-    .more_help = [] { return std::string(kMoreCheckHistoryHelp); }};
+    .rows = kCheckHistoryRows,
+    .run = run_check_history};
 
 }  // namespace wavetank

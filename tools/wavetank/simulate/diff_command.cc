@@ -28,27 +28,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kDiffHelp = R"(usage: wavetank diff OLD_PROGRAM SCENARIO --seed N
-       wavetank diff OLD_PROGRAM --swarm --seed N
-
-Makes the same run with an older program and with this one, and shows the first
-event that differs, as both programs tell it. --set, --system and --upgrade are
-as for 'run', and both programs use them. With --swarm, both run the scenario
-that this program draws, or that of the older one if it cannot read ours. The
-seed may also stand before the scenario.
-
-  --to FILE   also make a page with both runs side by side, open at this event;
-              none if they are the same
-  --known-failure, --end-at-known   as for 'run'
-
-example:
-  wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --to diff.html
-
-exit code: 0 the runs are the same, 1 they differ, 2 the run did not end, 64
-wrong usage or file, 74 the older program could not make the run, or the page
-could not be written
-)";
-
 // What a shell command prints. Nothing if it cannot run, or is used in a wrong way; other codes
 // tell a verdict.
 std::optional<std::string> output_of(const std::string& command) {
@@ -299,20 +278,49 @@ Result<int> run_diff(const Program& program, const Arguments& arguments, Runner&
         return kExitNotWritten;
     }
     return diff_with(program, runner, {shell_quoted(arguments.words[0]), "", folder.value()},
-                     std::move(run.value()), arguments.text("to"));
+                     std::move(run.value()), option::kTo.text(arguments));
 }
 
 }  // namespace
 
-const Subcommand kDiffCommand{.name = "diff",
-                              .summary = "show the first event at which two builds differ",
-                              .options =
-                                  "system= upgrade= swarm matrix row= set=+ to= seed= "
-                                  "known-failure=+ end-at-known",
-                              .run =
-                                  [](const Program& program, const Arguments& arguments) {
-                                      return show_with_runner(program, arguments, run_diff);
-                                  },
-                              .help = kDiffHelp};
+constexpr CommandRow kDiffRows[] = {
+    row::text(R"(usage: wavetank diff OLD_PROGRAM SCENARIO --seed N
+       wavetank diff OLD_PROGRAM --swarm --seed N
+
+Makes the same run with an older program and with this one, and shows the first
+event that differs, as both programs tell it. --set, --system and --upgrade are
+as for 'run', and both programs use them. With --swarm, both run the scenario
+that this program draws, or that of the older one if it cannot read ours. The
+seed may also stand before the scenario.
+
+)"),
+    row::option(option::kTo, "FILE",
+                "also make a page with both runs side by side, open at this event; none if they "
+                "are the same"),
+    row::as_for_run(option::kMatrix),
+    row::as_for_run(option::kRow),
+    row::as_for_run(option::kKnownFailure),
+    row::as_for_run(option::kEndAtKnown),
+    row::text(R"(
+example:
+  wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --to diff.html
+
+exit code: 0 the runs are the same, 1 they differ, 2 the run did not end, 64
+wrong usage or file, 74 the older program could not make the run, or the page
+could not be written
+)"),
+    row::unlisted(option::kSwarm),
+    row::unlisted(option::kSeed),
+    row::unlisted(option::kSystem),
+    row::unlisted(option::kUpgrade),
+    row::unlisted(option::kSet),
+};
+
+constexpr CommandTable kDiffCommand{.name = "diff",
+                                    .summary = "show the first event at which two builds differ",
+                                    .rows = kDiffRows,
+                                    .run = [](const Program& program, const Arguments& arguments) {
+                                        return show_with_runner(program, arguments, run_diff);
+                                    }};
 
 }  // namespace wavetank

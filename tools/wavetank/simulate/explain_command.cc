@@ -18,29 +18,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kExplainHelp = R"(usage: wavetank explain SCENARIO --seed N [OPTIONS]
-       wavetank explain --swarm --seed N [OPTIONS]
-       wavetank explain FAILURE_FOLDER [OPTIONS]
-
-Makes a page that shows what happened in a run: its deciding events, the logs of
-all servers at each event, and the life of each entry. It is one HTML file that
-needs no network. 'run --out' makes the same page for each failure.
-Also prints which faults and settings a failure needs, and what happens without
-the last message.
-
-  --as FORMAT   write it for another tool: perfetto, shiviz, jepsen or mermaid
-  --to FILE     the file to write; default: failure.html, or as --help=all says
-  --timeout T   real time of one run, as for 'run'
-  --no-conformance, --set, --known-failure, --end-at-known   as for 'run'
-
-examples:
-  wavetank explain --swarm --seed 267
-  wavetank explain 7 leader_crash --as perfetto --to leader_crash.json
-
-exit code: 0 the file was written, 1 the application breaks its contract, 2 the
-run did not end, 64 wrong usage or file, 74 the file could not be written
-)";
-
 constexpr Duration kWhatIfTime = seconds(20);
 constexpr std::size_t kNeedsMax = 8;
 
@@ -130,8 +107,8 @@ deciding ones. jepsen has all operations of the clients.
 }
 
 Result<const Format*> chosen_format(const Arguments& arguments) {
-    if (!arguments.has("as")) return &formats()[0];
-    const std::string name = arguments.text("as");
+    if (!option::kAs.in(arguments)) return &formats()[0];
+    const std::string name = option::kAs.text(arguments);
     const Format* format = find_format(name);
     if (format == nullptr) {
         std::vector<std::string> names;
@@ -174,7 +151,7 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
 
     const bool is_page = &format == &formats()[0];
     const char* usual = is_page && record.verdict == Verdict::Pass ? "run.html" : format.file;
-    const std::string file = arguments.has("to") ? arguments.text("to") : usual;
+    const std::string file = option::kTo.in(arguments) ? option::kTo.text(arguments) : usual;
     if (const auto problem = write_run(runner, file, format, run, session, session.runs[0])) {
         if (runner.signal() != 0) return kExitSignal + runner.signal();
         program.out << result_text(session,
@@ -196,17 +173,52 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
 
 }  // namespace
 
-const Subcommand kExplainCommand{
+constexpr CommandRow kExplainRows[] = {
+    row::text(R"(usage: wavetank explain SCENARIO --seed N [OPTIONS]
+       wavetank explain --swarm --seed N [OPTIONS]
+       wavetank explain FAILURE_FOLDER [OPTIONS]
+
+Makes a page that shows what happened in a run: its deciding events, the logs of
+all servers at each event, and the life of each entry. It is one HTML file that
+needs no network. 'run --out' makes the same page for each failure.
+Also prints which faults and settings a failure needs, and what happens without
+the last message.
+
+)"),
+    row::option(option::kAs, "FORMAT",
+                "write it for another tool: perfetto, shiviz, jepsen or mermaid"),
+    row::option(option::kTo, "FILE",
+                "the file to write; default: failure.html, or as --help=all says"),
+    row::text(R"(
+examples:
+  wavetank explain --swarm --seed 267
+  wavetank explain 7 leader_crash --as perfetto --to leader_crash.json
+
+exit code: 0 the file was written, 1 the application breaks its contract, 2 the
+run did not end, 64 wrong usage or file, 74 the file could not be written
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::as_for_run(option::kSystem),
+    row::as_for_run(option::kUpgrade),
+    row::as_for_run(option::kNoConformance),
+    row::as_for_run(option::kMatrix),
+    row::as_for_run(option::kRow),
+    row::as_for_run(option::kSet),
+    row::as_for_run(option::kTimeout),
+    row::as_for_run(option::kKnownFailure),
+    row::as_for_run(option::kEndAtKnown),
+    row::text(help_of_formats),
+    row::unlisted(option::kSwarm),
+    row::unlisted(option::kSeed),
+};
+
+constexpr CommandTable kExplainCommand{
     .name = "explain",
     .summary = "make a page that shows a run in a browser",
-    .options =
-        "system= upgrade= no-conformance swarm matrix row= set=+ as= to= timeout= seed= "
-        "known-failure=+ end-at-known",
-    .run =
-        [](const Program& program, const Arguments& arguments) {
-            return run_with_runner(program, arguments, run_explain);
-        },
-    .help = kExplainHelp,
-    .more_help = help_of_formats};
+    .rows = kExplainRows,
+    .run = [](const Program& program, const Arguments& arguments) {
+        return run_with_runner(program, arguments, run_explain);
+    }};
 
 }  // namespace wavetank

@@ -23,37 +23,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kHuntHelp = R"(usage: wavetank hunt [SCENARIO...] [OPTIONS]
-
-Searches for bugs with new seeds, for example over night. Without SCENARIO, each
-seed draws its own (the swarm). Failures with the same cause are one result; for
-each cause there is a small scenario that fails like it, and a page for it.
-
-  --for TIME    search so long; default: 10m. A new cause takes up to a minute
-  --causes N    stop after N different causes; default: 5
-  --dir DIR     keep the results here; default: hunt. A later hunt continues
-  --merge DIR   only add the results of another folder; may be repeated
-  --guided      every second run varies one that has reached something new
-  -j, --jobs N  use N processes; default: the number of cores
-  --junit FILE, --html FILE   write JUnit XML; write a page with all causes
-  --system LIBRARY, --upgrade LIBRARY
-                as for 'run'. Use a folder of its own (--dir)
-
-examples:
-  wavetank hunt --for 8h
-  wavetank hunt leader_crash --for 5m --causes 1
-)";
-
-constexpr const char* kHuntMore = R"(
-These are as for 'run', too: --timeout, --no-conformance, --set, -k, --filter,
---exclude, --junit-flavor, --known-failure, --end-at-known and --strict-known.
-A known failure is counted, but it is no cause.
-
-exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 2 no run was judged; 64 wrong usage; 74 the folder cannot be used,
-or a report could not be written
-)";
-
 struct HuntRequest {
     Selection selection;
     HuntOptions options;
@@ -65,21 +34,20 @@ struct HuntRequest {
 Result<HuntRequest> read_hunt_request(const Arguments& given) {
     HuntRequest request;
     Arguments with_swarm = given;
-    if (given.words.empty()) with_swarm.options["swarm"] = {""};
+    if (given.words.empty()) with_swarm.options[option::kSwarm.name] = {""};
     Result<Selection> selection = read_selection(with_swarm, given.words);
     if (!selection.ok()) return selection.error();
     request.selection = std::move(selection.value());
     if (auto error = read_ci_reports(given, &request.reports)) return *error;
-    request.options.guided = given.has("guided");
+    request.options.guided = option::kGuided.in(given);
     if (request.options.guided && !request.selection.swarm) {
         return Error{
             "--guided varies the scenarios of the swarm; it cannot be used with a SCENARIO"};
     }
-    if (given.has("dir")) request.folder = given.text("dir");
-    if (given.has("merge")) request.others = given.options.at("merge");
-    if (auto error = read_option(given, "for", &request.options.budget)) return *error;
-    if (auto error = read_option(given, "causes", &request.options.causes, {.min = 1}))
-        return *error;
+    if (option::kDir.in(given)) request.folder = option::kDir.text(given);
+    if (option::kMergeAll.in(given)) request.others = option::kMergeAll.all(given);
+    option::kFor.read(given, &request.options.budget);
+    option::kCauses.read(given, &request.options.causes);
     return request;
 }
 
@@ -273,8 +241,8 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     HuntOptions options = request.value().options;
     options.shrinking = shown_trials(program);
     options.known = selected.value().known;
-    options.known.set(arguments.has("strict-known") ? KnownFailures::WhenGone::Fail
-                                                    : KnownFailures::WhenGone::Tell);
+    options.known.set(option::kStrictKnown.in(arguments) ? KnownFailures::WhenGone::Fail
+                                                         : KnownFailures::WhenGone::Tell);
     Hunt hunt(runner, results.value(), selected.value().scenarios, options);
     const bool searches = request.value().others.empty();
     const std::optional<Error> lost = searches ? run_with_progress(program, hunt, options.budget)
@@ -292,15 +260,57 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
 
 }  // namespace
 
-const Subcommand kHuntCommand{
-    .name = "hunt",
-    .summary = "search for bugs for a time, and keep what is found",
-    .options =
-        "system= upgrade= no-conformance set=+ for= causes= dir= merge=+ jobs= timeout= guided "
-        "filter=+ exclude=+ known-failure=+ end-at-known strict-known junit= junit-flavor= html=",
-    .run = [](const Program& program,
-              const Arguments& arguments) { return run_with_runner(program, arguments, run_hunt); },
-    .help = kHuntHelp,
-    .more_help = [] { return std::string(kHuntMore); }};
+constexpr CommandRow kHuntRows[] = {
+    row::text(R"(usage: wavetank hunt [SCENARIO...] [OPTIONS]
+
+Searches for bugs with new seeds, for example over night. Without SCENARIO, each
+seed draws its own (the swarm). Failures with the same cause are one result; for
+each cause there is a small scenario that fails like it, and a page for it.
+
+)"),
+    row::option(option::kFor, "TIME",
+                "search so long; default: 10m. A new cause takes up to a minute"),
+    row::option(option::kCauses, "N", "stop after N different causes; default: 5"),
+    row::option(option::kDir, "DIR",
+                "keep the results here; default: hunt. A later hunt continues"),
+    row::option(option::kMergeAll, "DIR",
+                "only add the results of another folder; may be repeated"),
+    row::option(option::kGuided, "", "every second run varies one that has reached something new"),
+    row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
+    row::option(option::kJunit, "FILE", "write JUnit XML"),
+    row::option(option::kHtml, "FILE", "write a page with all causes"),
+    row::option(option::kSystem, "LIBRARY", "as for 'run'. Use a folder of its own (--dir)"),
+    row::text(R"(
+examples:
+  wavetank hunt --for 8h
+  wavetank hunt leader_crash --for 5m --causes 1
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::as_for_run(option::kUpgrade),
+    row::as_for_run(option::kNoConformance),
+    row::as_for_run(option::kSet),
+    row::as_for_run(option::kTimeout),
+    row::as_for_run(option::kFilter),
+    row::as_for_run(option::kExclude),
+    row::as_for_run(option::kKnownFailure),
+    row::as_for_run(option::kEndAtKnown),
+    row::as_for_run(option::kStrictKnown),
+    row::as_for_run(option::kJunitFlavor),
+    row::text(R"(
+A known failure is counted, but it is no cause.
+
+exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
+are causes; 2 no run was judged; 64 wrong usage; 74 the folder cannot be used,
+or a report could not be written
+)"),
+};
+
+constexpr CommandTable kHuntCommand{.name = "hunt",
+                                    .summary = "search for bugs for a time, and keep what is found",
+                                    .rows = kHuntRows,
+                                    .run = [](const Program& program, const Arguments& arguments) {
+                                        return run_with_runner(program, arguments, run_hunt);
+                                    }};
 
 }  // namespace wavetank

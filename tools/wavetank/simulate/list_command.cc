@@ -13,22 +13,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kListHelp = R"(usage: wavetank list [SCENARIO...] [OPTIONS]
-
-Prints a line for each scenario: the word that 'run' takes for it, its story,
-and its known failures. SCENARIO is the name of a scenario or folder of the
-library, or a path. The default is the whole library.
-
-  -k, --filter TEXT  only the scenarios with this text in their names
-  --exclude TEXT     leave those out. Both may be repeated, and may have * and ?
-
-examples:
-  wavetank list -k lease --exclude clock
-  wavetank list scenarios
-
-exit code: 0 listed, 64 a file has mistakes, nothing fits, or wrong usage
-)";
-
 constexpr std::size_t kNameColumnsMax = 48;  // a longer name moves only its own story
 
 std::optional<std::string> first_library() {
@@ -72,10 +56,29 @@ Result<int> run_list(const Program& program, const Arguments& arguments) {
 
 }  // namespace
 
-const Subcommand kListScenariosCommand{.name = "list",
-                                       .summary = "list scenarios with their stories",
-                                       .options = "filter=+ exclude=+",
-                                       .run = run_list,
-                                       .help = kListHelp};
+constexpr CommandRow kListScenariosRows[] = {
+    row::text(R"(usage: wavetank list [SCENARIO...] [OPTIONS]
+
+Prints a line for each scenario: the word that 'run' takes for it, its story,
+and its known failures. SCENARIO is the name of a scenario or folder of the
+library, or a path. The default is the whole library.
+
+)"),
+    row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
+    row::option(option::kExclude, "TEXT",
+                "leave those out. Both may be repeated, and may have * and ?"),
+    row::text(R"(
+examples:
+  wavetank list -k lease --exclude clock
+  wavetank list scenarios
+
+exit code: 0 listed, 64 a file has mistakes, nothing fits, or wrong usage
+)"),
+};
+
+constexpr CommandTable kListScenariosCommand{.name = "list",
+                                             .summary = "list scenarios with their stories",
+                                             .rows = kListScenariosRows,
+                                             .run = run_list};
 
 }  // namespace wavetank

@@ -22,66 +22,12 @@ namespace wavetank {
 namespace measure_command {
 namespace {
 
-constexpr const char* kHelp = R"(usage: wavetank measure SCENARIO... [OPTIONS]
-
-Runs scenarios in the simulator with many seeds, and prints figures such as
-throughput, latency and the time of a failover. Every run is checked. The same
-command gives the same table on every machine. The library has failover,
-throughput, three_regions and figure_16 for this (docs/measure.md).
-
-  --set PATH=VALUE      change a setting of the scenario; may be repeated
-  --vary PATH=A,B,...   a line for each value; several: for each combination
-  --seeds A..B          the seeds; default: as the file says, or 1..100
-  --figure LIST         the figures to show, such as throughput,write_p99; all
-  --limit 'F.p99 < X'   fail unless this holds, as in 'outage.max < 1s'
-  --system LIBRARY      also another Raft, beside our core; may be repeated
-  --format FORMAT       text (default), markdown, csv or json
-  --plot FILE           draw the figures: .svg, .pdf, .png or .html
-
-examples:
-  wavetank measure failover --vary servers=3,5,9 --plot failover.svg
-  wavetank measure throughput --vary network.latency=1ms,10ms --set servers=5
-)";
-
-constexpr const char* kMoreHelp = R"(
-more options:
-  --seed N          only this seed
-  --variant NAME    only this variant of the file; may be repeated
-  --details         show every figure with median, mean, p99 and maximum
-  --kind KIND       with --plot: only cumulative distributions (cumulative), or
-                    only figures over the first varied setting (curve)
-  --no-core         with --system: leave our core out
-  --jobs N, --timeout T, --no-conformance, --check-determinism   as for 'run'
-
-settings:
-  servers=5                         any field of docs/scenario-reference.md
-  options.heartbeat_interval=20ms   in a block; texts need no quotes
-  network.latency=2ms               a constant time instead of a distribution
-  'disk.write={ uniform { max: "1ms" } }'   a whole block
-  'step[3].after=1s'                the third one; step[NAME] by label or name
-  'link[+]={ ... }'                 one more block
-  nemesis=                          without this field
-  @FILE                             those in the lines of a file
-  --vary A:B=1:2,3:4                two settings that change together
-
-figures, from the end of the warm-up until the faults end:
-{}  NAME                  the time that a step of the scenario measures (ms)
-
-A figure has a value for each seed. read_latency and write_latency have one for
-each operation of all seeds. FIGURE.median, .mean, .min, .max, .p99, .p99.9 and
-so on are statistics of these values.
-
-exit code: 0 all runs passed and all limits hold, 1 a run or a limit failed, 2
-unknown, 64 wrong usage or file, 74 the plot could not be drawn, 130 Ctrl-C
-)";
-
-std::string more_help() {
+std::string help_of_figures() {
     std::string figures;
     for (const FigureFacts& figure : kFigures) {
         figures += fmt::format("  {:<20}  {}\n", figure.name, title_of_figure(figure.name));
     }
-    std::string text = kMoreHelp;
-    return text.replace(text.find("{}"), 2, figures);
+    return figures;
 }
 
 struct Format {
@@ -100,31 +46,34 @@ struct Output {
 };
 
 Result<Output> read_output(const Arguments& given) {
-    Output output{.plot = given.text("plot")};
-    if (given.has("format")) {
+    Output output{.plot = option::kPlot.text(given)};
+    if (option::kFormat.in(given)) {
         const auto is_it = [&](const Format& format) {
-            return given.text("format") == format.name;
+            return option::kFormat.text(given) == format.name;
         };
         output.format = std::find_if(std::begin(kFormats), std::end(kFormats), is_it);
     }
     if (output.format == std::end(kFormats)) {
         return Error{fmt::format("--format is '{}'; it can be text, markdown, csv or json",
-                                 given.text("format"))};
+                                 option::kFormat.text(given))};
     }
-    if (given.text("kind") == "cumulative") output.kind = PlotKind::Cumulative;
-    if (given.text("kind") == "curve") output.kind = PlotKind::Curve;
-    if (given.has("kind") && (output.kind == PlotKind::Fitting || !given.has("plot"))) {
+    if (option::kKind.text(given) == "cumulative") output.kind = PlotKind::Cumulative;
+    if (option::kKind.text(given) == "curve") output.kind = PlotKind::Curve;
+    if (option::kKind.in(given) && (output.kind == PlotKind::Fitting || !option::kPlot.in(given))) {
         return Error{"--kind is cumulative or curve, and needs --plot"};
     }
-    if (!given.has("plot")) return output;
+    if (!option::kPlot.in(given)) return output;
     if (auto error = check_plot_file(output.plot)) return *error;
     return output;
 }
 
+// The values of --system, which the runner of our core must not see.
+constexpr ListOption kLibraries{"libraries"};
+
 // The values of an option that may be repeated, each of which may be a list.
-std::vector<std::string> listed(const Arguments& given, const std::string& option) {
+std::vector<std::string> listed(const Arguments& given, const ListOption& option) {
     std::vector<std::string> words;
-    for (const std::string& list : all_values(given, option)) {
+    for (const std::string& list : option.all(given)) {
         std::istringstream stream(list + ",");
         for (std::string word; std::getline(stream, word, ',');) words.push_back(word);
     }
@@ -136,22 +85,21 @@ Result<MeasureRequest> read_request(const Arguments& given) {
         return Error{"which scenario? Give a name such as failover, or a file"};
     MeasureRequest request{.scenarios = {},
                            .changes = read_changes(given),
-                           .variants = all_values(given, "variant"),
-                           .figures = listed(given, "figure"),
-                           .limits = all_values(given, "limit")};
-    if (auto error = exclusive(given, "seed", "seeds")) return *error;
+                           .variants = option::kVariant.all(given),
+                           .figures = listed(given, option::kFigure),
+                           .limits = option::kLimit.all(given)};
     SeedRange seeds;
-    if (auto error = read_option(given, "seed", &seeds.first)) return *error;
+    option::kSeed.read(given, &seeds.first);
     seeds.last = seeds.first;
-    if (read_number("", given.text("seeds"), {.min = 2}).ok()) {
+    if (read_number("", option::kSeeds.text(given), {.min = 2}).ok()) {
         return Error{fmt::format("write --seeds 1..{0} for {0} seeds, or --seed {0} for one",
-                                 given.text("seeds"))};
+                                 option::kSeeds.text(given))};
     }
-    if (auto error = read_option(given, "seeds", &seeds)) return *error;
+    if (auto error = read_option(given, option::kSeeds.name, &seeds)) return *error;
     if (seeds.last - seeds.first >= kRunsMax) {
         return Error{fmt::format("--seeds are too many; at most {} at once", kRunsMax)};
     }
-    if (given.has("seed") || given.has("seeds")) {
+    if (option::kSeed.in(given) || option::kSeeds.in(given)) {
         request.seeds = {.first = seeds.first, .count = seeds.last - seeds.first + 1};
     }
     return request;
@@ -177,8 +125,8 @@ std::string name_of_library(const std::string& path) {
 Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const Arguments& given,
                                                  Runner& core, std::list<Library>* libraries) {
     std::vector<MeasuredSystem> systems;
-    if (!given.has("no-core")) systems.push_back({"wavetank", &core});
-    for (const std::string& path : listed(given, "libraries")) {
+    if (!option::kNoCore.in(given)) systems.push_back({"wavetank", &core});
+    for (const std::string& path : listed(given, kLibraries)) {
         if (!program.examples.empty()) {
             return Error{"--system is only for the key-value store of `wavetank`"};
         }
@@ -221,8 +169,7 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
     request.value().systems = systems.value();
     Result<LoadedScenarios> loaded = load_scenarios(runner.engine(), arguments.words);
     if (loaded.ok()) request.value().scenarios = std::move(loaded.value().scenarios);
-    const bool keeps_known =
-        std::ranges::count(all_values(arguments, "set"), "known_failure=") == 0;
+    const bool keeps_known = std::ranges::count(option::kSet.all(arguments), "known_failure=") == 0;
     for (const LoadedScenario& scenario : request.value().scenarios) {
         if (scenario.setup.known_failures.empty() || !keeps_known) continue;
         return Error{
@@ -240,7 +187,7 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
         measuring.value().run([&](const VerdictCounts& counts) { progress.show(counts); });
     progress.clear();
     if (!measured.ok()) return measured.error();
-    measured.value().in_detail = arguments.has("details");
+    measured.value().in_detail = option::kDetails.in(arguments);
     const int code = report(program, measured.value(), output.value());
     for (const MeasuredSystem& system : systems.value()) {
         if (system.runner->signal() != 0) return kExitSignal + system.runner->signal();
@@ -251,8 +198,8 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
 // The first runner is that of our core, so it must not see --system.
 Result<int> run_with_core(const Program& program, const Arguments& given) {
     Arguments arguments = given;
-    if (auto system = arguments.options.extract("system")) {
-        arguments.options["libraries"] = system.mapped();
+    if (auto system = arguments.options.extract(option::kSystems.name)) {
+        arguments.options[kLibraries.name] = system.mapped();
     }
     return run_with_runner(program, arguments, run);
 }
@@ -260,14 +207,73 @@ Result<int> run_with_core(const Program& program, const Arguments& given) {
 }  // namespace
 }  // namespace measure_command
 
-const Subcommand kMeasureRunsCommand{
+constexpr CommandRow kMeasureRunsRows[] = {
+    row::text(R"(usage: wavetank measure SCENARIO... [OPTIONS]
+
+Runs scenarios in the simulator with many seeds, and prints figures such as
+throughput, latency and the time of a failover. Every run is checked. The same
+command gives the same table on every machine. The library has failover,
+throughput, three_regions and figure_16 for this (docs/measure.md).
+
+)"),
+    row::option(option::kSet, "PATH=VALUE", "change a setting of the scenario; may be repeated"),
+    row::option(option::kVary, "PATH=A,B,...",
+                "a line for each value; several: for each combination"),
+    row::option(option::kSeeds, "A..B", "the seeds; default: as the file says, or 1..100"),
+    row::option(option::kFigure, "LIST", "the figures to show, such as throughput,write_p99; all"),
+    row::option(option::kLimit, "'F.p99 < X'", "fail unless this holds, as in 'outage.max < 1s'"),
+    row::option(option::kSystems, "LIBRARY", "also another Raft, beside our core; may be repeated"),
+    row::option(option::kFormat, "FORMAT", "text (default), markdown, csv or json"),
+    row::option(option::kPlot, "FILE", "draw the figures: .svg, .pdf, .png or .html"),
+    row::text(R"(
+examples:
+  wavetank measure failover --vary servers=3,5,9 --plot failover.svg
+  wavetank measure throughput --vary network.latency=1ms,10ms --set servers=5
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::option(option::kSeed, "N", "only this seed"),
+    row::option(option::kVariant, "NAME", "only this variant of the file; may be repeated"),
+    row::option(option::kDetails, "", "show every figure with median, mean, p99 and maximum"),
+    row::option(option::kKind, "KIND",
+                "with --plot: only cumulative distributions (cumulative), or only figures over the "
+                "first varied setting (curve)"),
+    row::option(option::kNoCore, "", "with --system: leave our core out"),
+    row::as_for_run(option::kJobs),
+    row::as_for_run(option::kTimeout),
+    row::as_for_run(option::kNoConformance),
+    row::as_for_run(option::kCheckDeterminism),
+    row::text(R"(
+settings:
+  servers=5                         any field of docs/scenario-reference.md
+  options.heartbeat_interval=20ms   in a block; texts need no quotes
+  network.latency=2ms               a constant time instead of a distribution
+  'disk.write={ uniform { max: "1ms" } }'   a whole block
+  'step[3].after=1s'                the third one; step[NAME] by label or name
+  'link[+]={ ... }'                 one more block
+  nemesis=                          without this field
+  @FILE                             those in the lines of a file
+  --vary A:B=1:2,3:4                two settings that change together
+
+figures, from the end of the warm-up until the faults end:
+)"),
+    row::text(measure_command::help_of_figures),
+    row::text(R"(  NAME                  the time that a step of the scenario measures (ms)
+
+A figure has a value for each seed. read_latency and write_latency have one for
+each operation of all seeds. FIGURE.median, .mean, .min, .max, .p99, .p99.9 and
+so on are statistics of these values.
+
+exit code: 0 all runs passed and all limits hold, 1 a run or a limit failed, 2
+unknown, 64 wrong usage or file, 74 the plot could not be drawn, 130 Ctrl-C
+)"),
+    row::conflict(option::kSeed, option::kSeeds),
+};
+
+constexpr CommandTable kMeasureRunsCommand{
     .name = "measure",
     .summary = "simulate a cluster, and show throughput, latency, failover",
-    .options =
-        "set=+ vary=+ variant=+ seed= seeds= figure=+ limit=+ system=+ no-core format= plot= kind= "
-        "details jobs= timeout= no-conformance check-determinism",
-    .run = measure_command::run_with_core,
-    .help = measure_command::kHelp,
-    .more_help = measure_command::more_help};
+    .rows = kMeasureRunsRows,
+    .run = measure_command::run_with_core};
 
 }  // namespace wavetank

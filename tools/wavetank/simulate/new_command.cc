@@ -14,27 +14,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kNewHelp = R"(usage: wavetank new scenario [FILE]
-       wavetank new system --language LANGUAGE DIR
-
-'new scenario' writes a first scenario, which passes and is easy to change. The
-default is first.textproto. An existing file is not replaced.
-
-'new system' writes a project into the new folder DIR: a Raft that can elect a
-leader, as a shared library, with a scenario that tests it. Continue from there,
-or replace it by the Raft that you have. The project uses the kit of its
-language: docs/kits.md, or docs/go.md for goroutines.
-
-  --language LANGUAGE  c, cpp, rust or go
-
-examples:
-  wavetank new scenario scenarios/leader_fails.textproto
-  wavetank new system --language c my_raft
-  make -C my_raft test
-
-exit code: 0 written, 64 wrong usage, 74 the file or folder could not be written
-)";
-
 // After the line that names the schema.
 constexpr const char* kFirstScenario = R"(# proto-message: wavetank.scenario.Scenario
 #
@@ -115,7 +94,8 @@ std::string place_of_schema() {
 }
 
 Result<int> new_scenario(const Program& program, const Arguments& given) {
-    if (given.words.size() > 2 || given.has("language")) return Error{"write: new scenario FILE"};
+    if (given.words.size() > 2 || option::kLanguage.in(given))
+        return Error{"write: new scenario FILE"};
     std::filesystem::path file = given.words.size() == 2 ? given.words[1] : "";
     std::error_code none;
     if (!file.has_filename() || std::filesystem::is_directory(file, none)) file /= "first";
@@ -144,7 +124,7 @@ Result<int> run_new(const Program& program, const Arguments& given) {
     if (given.words.empty() || given.words[0] != "system")
         return Error{"write: new scenario FILE, or new system --language c DIR"};
     if (given.words.size() != 2) return Error{"which folder? It is created"};
-    const std::string language = given.text("language");
+    const std::string language = option::kLanguage.text(given);
     const SystemTemplate* chosen = find_template(language);
     if (chosen == nullptr) {
         return Error{fmt::format("--language '{}': it is c, cpp, rust or go", language)};
@@ -179,10 +159,34 @@ Result<int> run_new(const Program& program, const Arguments& given) {
 
 }  // namespace
 
-const Subcommand kNewCommand{.name = "new",
-                             .summary = "write a first scenario, or begin a Raft of your own",
-                             .options = "language=",
-                             .run = run_new,
-                             .help = kNewHelp};
+constexpr CommandRow kNewRows[] = {
+    row::text(R"(usage: wavetank new scenario [FILE]
+       wavetank new system --language LANGUAGE DIR
+
+'new scenario' writes a first scenario, which passes and is easy to change. The
+default is first.textproto. An existing file is not replaced.
+
+'new system' writes a project into the new folder DIR: a Raft that can elect a
+leader, as a shared library, with a scenario that tests it. Continue from there,
+or replace it by the Raft that you have. The project uses the kit of its
+language: docs/kits.md, or docs/go.md for goroutines.
+
+)"),
+    row::option(option::kLanguage, "LANGUAGE", "c, cpp, rust or go"),
+    row::text(R"(
+examples:
+  wavetank new scenario scenarios/leader_fails.textproto
+  wavetank new system --language c my_raft
+  make -C my_raft test
+
+exit code: 0 written, 64 wrong usage, 74 the file or folder could not be written
+)"),
+    row::verb({"scenario", "system"}),
+};
+
+constexpr CommandTable kNewCommand{.name = "new",
+                                   .summary = "write a first scenario, or begin a Raft of your own",
+                                   .rows = kNewRows,
+                                   .run = run_new};
 
 }  // namespace wavetank

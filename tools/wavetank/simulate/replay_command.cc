@@ -30,62 +30,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kReplayHelp =
-    R"(usage: wavetank replay SCENARIO --seed N [OPTIONS]      (or: replay N SCENARIO)
-       wavetank replay --swarm --seed N [OPTIONS]
-       wavetank replay FAILURE_FOLDER [OPTIONS]          (from 'run --out')
-       wavetank replay --recorded DIR... [OPTIONS]       (from 'serve --record')
-
-Repeats one run exactly, and tells its steps, faults and leaders in a dozen
-lines. Recordings of real servers are checked by the oracles of safety.
-
-  --narrate RANGE  describe each event: 500..560, 1s..1.2s, 670.., or all
-  --only LIST      only events of these servers and kinds: step, fault, leader,
-                   check, client, deliver, lost, wake, durable
-  --until N|TIME   stop after event N, or at a time such as 1.5s
-  --server ID      show the state of this server at the end, or at --until
-  --digest HEX     compare the run with an earlier one that had this digest
-
-examples:
-  wavetank replay 7 leader_crash
-  wavetank replay 7 leader_crash --narrate 1s..1.5s --only 2,deliver
-  wavetank replay 7 leader_crash --until 553 --server 1 --server 2
-  wavetank replay 17 --swarm --only fault,leader
-  wavetank replay out/leader_crash-seed-7
-)";
-
-constexpr const char* kMoreReplayHelp = R"(
-more options:
-  --system LIBRARY              as for 'run'
-  --no-conformance              as for 'run'
-  --set PATH=VALUE              as for 'run'
-  --known-failure RULE, --end-at-known   as for 'run'
-  --matrix --row N              the scenario with the options of this row of
-                                'run --matrix'
-  --record PATH                 compare with a folder that 'run --out' wrote, or
-                                with its record.json
-  --write-event-digests FILE    write the digest after every event
-  --compare-event-digests FILE  compare with such a file, and name the first
-                                event that differs
-  --details                     print all findings, and the lines "verdict ..."
-                                and "digest ..." at the end, for scripts
-  --quiet                       print the result in one line
-  --debugger                    make the run in this process, and do not stop
-                                before a crash; the default under a debugger
-  --timeout T                   as for 'run'; default: only a hang is stopped
-
-What the system under test prints goes to standard error.
-
-With --recorded:
-  Give the folders of all servers, or the folder that has them. Use the program
-  that has made them. A turn that differs from its recording is a failure. If a
-  part of the run was not recorded, the verdict is unknown at best.
-  --page FILE                   write the run as a page for a browser
-
-exit code: if the run is compared, 0 the same, 1 different; otherwise 0 passed,
-1 failed, 2 unknown; 64 wrong usage or file, 74 a file could not be written
-)";
-
 struct ReplayRequest {
     ChosenRun run;
     std::optional<uint64_t> digest;
@@ -160,10 +104,10 @@ std::optional<Error> read_only(const std::string& word, TraceFilter& filter) {
 }
 
 std::optional<Error> read_narration(const Arguments& given, ReplayRequest& request) {
-    if (!given.has("narrate") && !given.has("only")) return std::nullopt;
+    if (!option::kNarrate.in(given) && !option::kOnly.in(given)) return std::nullopt;
     TraceFilter& filter = request.narrate.emplace();
-    if (auto error = read_narrated_range(given.text("narrate"), filter)) return error;
-    for (const std::string& list : all_values(given, "only")) {
+    if (auto error = read_narrated_range(option::kNarrate.text(given), filter)) return error;
+    for (const std::string& list : option::kOnly.all(given)) {
         std::istringstream words(list + ",");
         for (std::string word; std::getline(words, word, ',');) {
             if (auto error = read_only(word, filter)) return error;
@@ -173,14 +117,14 @@ std::optional<Error> read_narration(const Arguments& given, ReplayRequest& reque
 }
 
 std::optional<Error> read_stop(const Arguments& given, ReplayRequest& request) {
-    if (given.has("until")) {
-        const Result<PointOfRun> point = read_point("--until", given.text("until"));
+    if (option::kUntil.in(given)) {
+        const Result<PointOfRun> point = read_point("--until", option::kUntil.text(given));
         if (!point.ok()) return point.error();
         request.until = point.value().event.value_or(UINT64_MAX);
         request.until_time = point.value().time;
     }
-    if (!given.has("server")) return std::nullopt;
-    for (const std::string& text : given.options.at("server")) {
+    if (!option::kServer.in(given)) return std::nullopt;
+    for (const std::string& text : option::kServer.all(given)) {
         const auto server = read_number("--server", text, {.min = 1, .max = UINT32_MAX});
         if (!server.ok()) return server.error();
         request.servers.emplace_back(static_cast<uint32_t>(server.value()));
@@ -199,42 +143,36 @@ bool is_traced() {
 
 // Recordings take the place of the scenario and the seed.
 Result<ChosenRun> read_recorded_run(const Arguments& given) {
-    constexpr std::string_view kAllowed[] = {"recorded", "page",     "narrate", "only",
-                                             "until",    "server",   "digest",  "details",
-                                             "quiet",    "debugger", "timeout"};
-    for (const auto& [option, values] : given.options) {
-        if (std::ranges::count(kAllowed, option) == 0) return *exclusive(given, "recorded", option);
-    }
     if (given.words.empty()) return Error{"--recorded needs the folders of 'serve --record'"};
-    if (given.has("page") && given.text("page").empty()) return Error{"--page needs a file"};
+    if (option::kPage.in(given) && option::kPage.text(given).empty())
+        return Error{"--page needs a file"};
     return ChosenRun{.selection = {}, .seed = 0};
 }
 
 Result<ReplayRequest> read_request(const Arguments& given) {
     ReplayRequest request;
-    if (given.has("page") && !given.has("recorded")) {
+    if (option::kPage.in(given) && !option::kRecorded.in(given)) {
         return Error{"--page is for --recorded; 'explain' makes the page of a seed"};
     }
     Result<ChosenRun> run =
-        given.has("recorded") ? read_recorded_run(given) : read_chosen_run(given);
+        option::kRecorded.in(given) ? read_recorded_run(given) : read_chosen_run(given);
     if (!run.ok()) return run.error();
     request.run = std::move(run.value());
-    request.details = given.has("details");
-    request.quiet = given.has("quiet");
-    request.debugger = given.has("debugger") || is_traced();
-    if (auto error = exclusive(given, "details", "quiet")) return *error;
-    request.record_path = given.text("record");
-    request.compare_file = given.text("compare-event-digests");
-    request.write_file = given.text("write-event-digests");
-    if (given.has("digest")) {
-        request.digest = parse_digest(given.text("digest"));
+    request.details = option::kDetails.in(given);
+    request.quiet = option::kQuiet.in(given);
+    request.debugger = option::kDebugger.in(given) || is_traced();
+    request.record_path = option::kRecord.text(given);
+    request.compare_file = option::kCompareEventDigests.text(given);
+    request.write_file = option::kWriteEventDigests.text(given);
+    if (option::kDigest.in(given)) {
+        request.digest = parse_digest(option::kDigest.text(given));
         if (!request.digest) {
             return Error{fmt::format("--digest must be 1 to 16 hexadecimal digits, but it is '{}'",
-                                     given.text("digest"))};
+                                     option::kDigest.text(given))};
         }
     }
-    request.compares =
-        given.has("digest") || given.has("record") || given.has("compare-event-digests");
+    request.compares = option::kDigest.in(given) || option::kRecord.in(given) ||
+                       option::kCompareEventDigests.in(given);
     if (const auto error = read_narration(given, request)) return *error;
     if (const auto error = read_stop(given, request)) return *error;
     return request;
@@ -514,11 +452,11 @@ Result<int> replay_recorded(const Program& program, const Arguments& arguments,
     };
     Result<int> code = replay(program, runner, request, {engine.the_run(), "", keep_session},
                               {.digest = request.digest, .event_digests = std::nullopt});
-    if (!session || !arguments.has("page")) return code;
-    const auto problem = engine.write_page(runner, arguments.text("page"), *session);
+    if (!session || !option::kPage.in(arguments)) return code;
+    const auto problem = engine.write_page(runner, option::kPage.text(arguments), *session);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     if (!problem) {
-        program.err << fmt::format("{} shows it in a browser\n", arguments.text("page"));
+        program.err << fmt::format("{} shows it in a browser\n", option::kPage.text(arguments));
         return code;
     }
     const int without_page = not_written(program, *problem);
@@ -528,7 +466,7 @@ Result<int> replay_recorded(const Program& program, const Arguments& arguments,
 Result<int> run_replay(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<ReplayRequest> request = read_request(arguments);
     if (!request.ok()) return request.error();
-    if (arguments.has("recorded")) {
+    if (option::kRecorded.in(arguments)) {
         return replay_recorded(program, arguments, runner.options(), std::move(request.value()));
     }
     const auto selected = load_selection(*program.engine, request.value().run.selection);
@@ -561,19 +499,94 @@ Result<int> run_replay(const Program& program, const Arguments& arguments, Runne
 
 }  // namespace
 
-const Subcommand kReplayCommand{
+constexpr CommandRow kReplayRows[] = {
+    row::text(R"(usage: wavetank replay SCENARIO --seed N [OPTIONS]      (or: replay N SCENARIO)
+       wavetank replay --swarm --seed N [OPTIONS]
+       wavetank replay FAILURE_FOLDER [OPTIONS]          (from 'run --out')
+       wavetank replay --recorded DIR... [OPTIONS]       (from 'serve --record')
+
+Repeats one run exactly, and tells its steps, faults and leaders in a dozen
+lines. Recordings of real servers are checked by the oracles of safety.
+
+)"),
+    row::option(option::kNarrate, "RANGE",
+                "describe each event: 500..560, 1s..1.2s, 670.., or all"),
+    row::option(option::kOnly, "LIST",
+                "only events of these servers and kinds: step, fault, leader, check, client, "
+                "deliver, lost, wake, durable"),
+    row::option(option::kUntil, "N|TIME", "stop after event N, or at a time such as 1.5s"),
+    row::option(option::kServer, "ID", "show the state of this server at the end, or at --until"),
+    row::option(option::kDigest, "HEX", "compare the run with an earlier one that had this digest"),
+    row::text(R"(
+examples:
+  wavetank replay 7 leader_crash
+  wavetank replay 7 leader_crash --narrate 1s..1.5s --only 2,deliver
+  wavetank replay 7 leader_crash --until 553 --server 1 --server 2
+  wavetank replay 17 --swarm --only fault,leader
+  wavetank replay out/leader_crash-seed-7
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::as_for_run(option::kKnownFailure),
+    row::as_for_run(option::kEndAtKnown),
+    row::as_for_run(option::kSystem),
+    row::as_for_run(option::kUpgrade),
+    row::as_for_run(option::kNoConformance),
+    row::as_for_run(option::kMatrix),
+    row::as_for_run(option::kSet),
+    row::option(option::kRow, "N",
+                "with --matrix: the scenario with the options of this row of 'run --matrix'"),
+    row::option(option::kRecord, "PATH",
+                "compare with a folder that 'run --out' wrote, or with its record.json"),
+    row::option(option::kWriteEventDigests, "FILE", "write the digest after every event"),
+    row::option(option::kCompareEventDigests, "FILE",
+                "compare with such a file, and name the first event that differs"),
+    row::option(option::kDetails, "",
+                "print all findings, and the lines \"verdict ...\" and \"digest ...\" at the end, "
+                "for scripts"),
+    row::option(option::kQuiet, "", "print the result in one line"),
+    row::option(option::kDebugger, "",
+                "make the run in this process, and do not stop before a crash; the default under a "
+                "debugger"),
+    row::option(option::kTimeout, "T", "as for 'run'; default: only a hang is stopped"),
+    row::text(R"(
+What the system under test prints goes to standard error.
+
+With --recorded:
+  Give the folders of all servers, or the folder that has them. Use the program
+  that has made them. A turn that differs from its recording is a failure. If a
+  part of the run was not recorded, the verdict is unknown at best.
+)"),
+    row::option(option::kPage, "FILE", "write the run as a page for a browser"),
+    row::text(R"(
+exit code: if the run is compared, 0 the same, 1 different; otherwise 0 passed,
+1 failed, 2 unknown; 64 wrong usage or file, 74 a file could not be written
+)"),
+    row::unlisted(option::kSwarm),
+    row::unlisted(option::kSeed),
+    row::unlisted(option::kRecorded),
+    row::conflict(option::kDetails, option::kQuiet),
+    row::conflict(option::kRecorded, option::kCompareEventDigests),
+    row::conflict(option::kRecorded, option::kEndAtKnown),
+    row::conflict(option::kRecorded, option::kKnownFailure),
+    row::conflict(option::kRecorded, option::kMatrix),
+    row::conflict(option::kRecorded, option::kNoConformance),
+    row::conflict(option::kRecorded, option::kRecord),
+    row::conflict(option::kRecorded, option::kRow),
+    row::conflict(option::kRecorded, option::kSeed),
+    row::conflict(option::kRecorded, option::kSet),
+    row::conflict(option::kRecorded, option::kSwarm),
+    row::conflict(option::kRecorded, option::kSystem),
+    row::conflict(option::kRecorded, option::kUpgrade),
+    row::conflict(option::kRecorded, option::kWriteEventDigests),
+};
+
+constexpr CommandTable kReplayCommand{
     .name = "replay",
     .summary = "repeat one run, and show what happened in it",
-    .options =
-        "seed= known-failure=+ end-at-known "
-        "system= upgrade= no-conformance swarm matrix row= set=+ digest= record= "
-        "compare-event-digests= write-event-digests= "
-        "narrate=? only=+ until= server=+ details quiet debugger timeout= recorded page=",
-    .run =
-        [](const Program& program, const Arguments& arguments) {
-            return show_with_runner(program, arguments, run_replay);
-        },
-    .help = kReplayHelp,
-    .more_help = [] { return std::string(kMoreReplayHelp); }};
+    .rows = kReplayRows,
+    .run = [](const Program& program, const Arguments& arguments) {
+        return show_with_runner(program, arguments, run_replay);
+    }};
 
 }  // namespace wavetank

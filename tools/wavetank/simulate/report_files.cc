@@ -13,6 +13,7 @@
 #include "core/base/text.h"
 #include "reports/stored/failure_folder.h"
 #include "scenarios/language/files.h"
+#include "tools/wavetank/base/option_names.h"
 
 namespace wavetank {
 namespace {
@@ -33,10 +34,10 @@ std::string host_name() {
 }  // namespace
 
 std::optional<Error> read_ci_reports(const Arguments& given, CiReports* reports) {
-    reports->junit_file = given.text("junit");
-    reports->html_file = given.text("html");
-    if (!given.has("junit-flavor")) return std::nullopt;
-    const std::string flavor = given.text("junit-flavor");
+    reports->junit_file = option::kJunit.text(given);
+    reports->html_file = option::kHtml.text(given);
+    if (!option::kJunitFlavor.in(given)) return std::nullopt;
+    const std::string flavor = option::kJunitFlavor.text(given);
     const auto parsed = parse_junit_flavor(flavor);
     if (!parsed) {
         return Error{

@@ -3,6 +3,7 @@
 
 #include "core/base/text.h"
 #include "reports/stored/failure_folder.h"
+#include "scenarios/generate/matrix.h"
 #include "scenarios/language/warnings.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/run_request.h"
@@ -52,29 +53,22 @@ std::string warnings_of_only(const std::vector<Selected>& scenarios) {
     return text;
 }
 
-constexpr const char* kRunHelp = R"(usage: wavetank run SCENARIO... [OPTIONS]
-       wavetank run --swarm [OPTIONS]
-
-Runs scenarios with many seeds and checks every run. SCENARIO is the name of a
-scenario or folder of the library (leader_crash, elections), or a path. --swarm
-makes a random scenario from each seed.
-
-  --seed N           only this seed; default: those that the file names, or 1
-  --seeds 18,30..50  these, and those of the file; fresh: 1000 new seeds
-  -k, --filter TEXT  only the scenarios with this text in their names
-  --for TIME         start new runs for this time, such as 30s, 10m or 8h
-  --stop-on-failure  start no more runs after the first failure
-  --details          print all figures and findings
-  --out DIR          write a folder for each run that did not pass
-  --junit FILE       write JUnit XML for a CI system
-  --html FILE        write a page with all runs, which links to these folders
-
-examples:
-  wavetank run leader_crash --seed 7
-  wavetank run scenarios/library --seeds 1..100 --junit out/junit.xml
-)";
+std::string help_of_factors() {
+    constexpr std::size_t kFactorWidth = 55;
+    std::string factors;
+    for (const MatrixFactor& factor : matrix_factors()) {
+        const std::vector<std::string> lines = wrapped(factor.words, kFactorWidth);
+        factors += fmt::format("  {:<22} {}\n", factor.name, lines.at(0));
+        for (std::size_t i = 1; i < lines.size(); ++i) {
+            factors += fmt::format("  {:<22} {}\n", "", lines[i]);
+        }
+    }
+    return factors;
+}
 
 Result<int> run(const Program& program, const Arguments& arguments, Runner& runner) {
+    if (option::kReal.in(arguments) && !program.engine->system().real)
+        return Error{"--real is for the command `run` of a program that has real servers"};
     Result<RunRequest> request = read_run_request(arguments);
     if (!request.ok()) return request.error();
     auto selected = load_selection(*program.engine, request.value().selection);
@@ -105,18 +99,134 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
 
 }  // namespace
 
-const Subcommand kRunCommand{
-    .name = "run",
-    .summary = "run scenarios with many seeds, and check every run",
-    .options =
-        "system= upgrade= no-conformance swarm matrix row= print-scenario seed= seeds= shard= "
-        "set=+ vary=+ merge= jobs= "
-        "timeout= for= "
-        "stop-on-failure filter=+ exclude=+ known-failure=+ end-at-known strict-known keep= html= "
-        "check-determinism coverage details quiet out= junit= junit-flavor= json= trace= digests=",
-    .run = [](const Program& program,
-              const Arguments& arguments) { return run_with_runner(program, arguments, run); },
-    .help = kRunHelp,
-    .more_help = more_run_help};
+constexpr CommandRow kRunRows[] = {
+    row::text(R"(usage: wavetank run SCENARIO... [OPTIONS]
+       wavetank run --swarm [OPTIONS]
+
+Runs scenarios with many seeds and checks every run. SCENARIO is the name of a
+scenario or folder of the library (leader_crash, elections), or a path. --swarm
+makes a random scenario from each seed.
+
+)"),
+    row::option(option::kSeed, "N", "only this seed; default: those that the file names, or 1"),
+    row::option(option::kSeeds, "18,30..50", "these, and those of the file; fresh: 1000 new seeds"),
+    row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
+    row::option(option::kFor, "TIME", "start new runs for this time, such as 30s, 10m or 8h"),
+    row::option(option::kStopOnFailure, "", "start no more runs after the first failure"),
+    row::option(option::kDetails, "", "print all figures and findings"),
+    row::option(option::kOut, "DIR", "write a folder for each run that did not pass"),
+    row::option(option::kJunit, "FILE", "write JUnit XML for a CI system"),
+    row::option(option::kHtml, "FILE", "write a page with all runs, which links to these folders"),
+    row::text(R"(
+examples:
+  wavetank run leader_crash --seed 7
+  wavetank run scenarios/library --seeds 1..100 --junit out/junit.xml
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::option(option::kExclude, "TEXT",
+                "leave out the scenarios with this text in their names. Like --filter, it may be "
+                "repeated, and may have * and ?"),
+    row::option(option::kKnownFailure, "RULE",
+                "or 'RULE: PART OF ITS MESSAGE': this failure is expected, and the run goes on; "
+                "may be repeated. A file can have it as a field; see docs/ci.md"),
+    row::option(option::kEndAtKnown, "",
+                "a known failure ends its run, so nothing follows from it"),
+    row::option(option::kStrictKnown, "", "fail if a known failure does not occur in any run"),
+    row::option(option::kSet, "PATH=VALUE",
+                "change a setting of the scenarios, such as servers=5; 'wavetank measure "
+                "--help=all' shows all forms"),
+    row::option(option::kVary, "PATH=A,B,...",
+                "run them with each of these values; several --vary: with each combination"),
+    row::option(
+        option::kMatrix, "SCENARIO...",
+        "run each scenario with a table of options in which every two values occur together. The "
+        "factors are below. With matrix { leave_out: \"loss\" } a scenario keeps its loss"),
+    row::option(option::kReal, "",
+                "play the scenarios on real processes, with TCP and real disks, one run at a time; "
+                "see docs/real-runs.md"),
+    row::option(option::kHosts, "A,B,C", "with --real: on these hosts, which ssh reaches"),
+    row::option(
+        option::kDir, "DIR",
+        "with --real: the folder for the servers' data; default: the one for temporary files"),
+    row::option(option::kSystem, "LIBRARY",
+                "the servers are those of a shared library; see docs/own-raft.md"),
+    row::option(
+        option::kUpgrade, "LIBRARY",
+        "with --system: what each server runs after its first restart, to test a rolling upgrade"),
+    row::option(option::kNoConformance, "",
+                "check only safety and liveness, not the policy of our core; to try a variant of "
+                "Raft (docs/checks.md)"),
+    row::option(option::kRow, "N", "only this row of the matrix"),
+    row::option(option::kPrintScenario, "", "print the chosen scenario as a file, and run nothing"),
+    row::option(option::kCheckDeterminism, "",
+                "make each run twice. If they differ, this is a failure; the first event that "
+                "differs is printed"),
+    row::option(option::kJobs, "N", "number of worker processes; default: number of cores"),
+    row::option(option::kTimeout, "SECONDS",
+                "real time of one run; default 120. A run that is stuck in one event then fails; a "
+                "slow one is unknown"),
+    row::option(option::kShard, "I/N", "only part I of N equal parts of the seeds"),
+    row::option(option::kMerge, "DIR",
+                "run nothing; read the results of all parts, which --json wrote to DIR/*.json. If "
+                "runs are missing, the verdict is unknown"),
+    row::option(option::kCoverage, "", "also print how many runs reached each rare code path"),
+    row::option(
+        option::kQuiet, "",
+        "print only the verdict, a line for each failing file, and a command for each cause"),
+    row::option(option::kKeep, "N",
+                "--out keeps only the N shortest runs of each cause, or all, and moves older "
+                "folders to DIR/earlier"),
+    row::option(option::kJunitFlavor, "F",
+                "strict (default), or gitlab: with file names and output"),
+    row::option(option::kJson, "FILE", "write the results as JSON"),
+    row::option(option::kTrace, "FILE", "write every event as a line of JSON; only for one run"),
+    row::option(
+        option::kDigests, "FILE",
+        "write a line \"scenario seed digest\" for each run, to compare two builds with diff"),
+    row::text(R"(
+--details prints the lines "verdict ..." and "digest ..." last, for scripts. For
+a scenario in a folder that --out wrote, the default is the seed that failed.
+The SCENARIO - is read from standard input.
+
+factors of the matrix:
+)"),
+    row::text(help_of_factors),
+    row::text(R"(
+more examples:
+  wavetank run --swarm --for 10m --seeds fresh
+  wavetank run my.textproto --seeds 1..50 --check-determinism
+  wavetank run --swarm --seed 17 --print-scenario > seventeen.textproto
+  wavetank run --matrix scenarios/library/general --seeds 1..20
+  wavetank run out/my-seed-17
+
+exit code: 0 passed, 1 failed, 2 unknown (and no failure), 64 wrong usage or
+file, 74 passed, but a report could not be written, 130 Ctrl-C
+)"),
+    row::unlisted(option::kSwarm),
+    row::conflict(option::kSeed, option::kSeeds),
+    row::conflict(option::kDetails, option::kQuiet),
+    row::needs(option::kKeep, option::kOut, ", in which the folders are kept"),
+    row::needs(option::kHosts, option::kReal),
+    row::needs(option::kDir, option::kReal),
+    row::conflict(option::kMerge, option::kFor),
+    row::conflict(option::kMerge, option::kCoverage),
+    row::conflict(option::kMerge, option::kTrace),
+    row::conflict(option::kReal, option::kSwarm),
+    row::conflict(option::kReal, option::kMatrix),
+    row::conflict(option::kReal, option::kSystem),
+    row::conflict(option::kReal, option::kUpgrade),
+    row::conflict(option::kReal, option::kCheckDeterminism),
+    row::conflict(option::kReal, option::kDigests),
+    row::conflict(option::kReal, option::kCoverage),
+    row::conflict(option::kReal, option::kMerge),
+};
+
+constexpr CommandTable kRunCommand{.name = "run",
+                                   .summary = "run scenarios with many seeds, and check every run",
+                                   .rows = kRunRows,
+                                   .run = [](const Program& program, const Arguments& arguments) {
+                                       return run_with_runner(program, arguments, run);
+                                   }};
 
 }  // namespace wavetank

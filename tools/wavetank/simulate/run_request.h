@@ -52,7 +52,4 @@ struct RunRequest {
 Result<RunRequest> read_run_request(const Arguments& given);
 ChosenSeeds chosen_seeds(const RunRequest& request);
 
-// The options that are not on the first screen of the help, with the factors of the matrix.
-std::string more_run_help();
-
 }  // namespace wavetank

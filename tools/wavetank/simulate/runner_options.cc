@@ -13,11 +13,10 @@
 #include "scenarios/run/load_system.h"
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/build_info.h"
+#include "tools/wavetank/base/option_names.h"
 
 namespace wavetank {
 namespace {
-
-constexpr uint64_t kJobsMax = 1024;
 
 enum class RunnerUse : uint8_t { Judges, Shows };
 
@@ -28,11 +27,10 @@ Result<RunnerOptions> read_runner_options(const Program& program, const Argument
         .build = build_info(),
         .machine = program.machine,
         .jobs = std::max(1U, std::thread::hardware_concurrency()),
-        .waits_for_slow_runs = use == RunnerUse::Shows && !arguments.has("timeout"),
-        .check_determinism = arguments.has("check-determinism")};
-    if (auto error = read_option(arguments, "jobs", &options.jobs, {.min = 1, .max = kJobsMax}))
-        return *error;
-    if (auto error = read_option(arguments, "timeout", &options.timeout)) return *error;
+        .waits_for_slow_runs = use == RunnerUse::Shows && !option::kTimeout.in(arguments),
+        .check_determinism = option::kCheckDeterminism.in(arguments)};
+    option::kJobs.read(arguments, &options.jobs);
+    option::kTimeout.read(arguments, &options.timeout);
     if (use == RunnerUse::Shows) return options;
     options.on_long_run = [&program, timeout = options.timeout] {
         program.err << fmt::format(
@@ -43,15 +41,15 @@ Result<RunnerOptions> read_runner_options(const Program& program, const Argument
 
 // Nothing for our own core.
 Result<std::optional<SystemSetup>> read_system(const Program& program, const Arguments& arguments) {
-    if (!arguments.has("system")) {
-        if (arguments.has("upgrade")) return Error{"--upgrade needs --system"};
+    if (!option::kSystem.in(arguments)) {
+        if (option::kUpgrade.in(arguments)) return Error{"--upgrade needs --system"};
         if (auto error = missing_system(arguments)) return *error;
         return std::optional<SystemSetup>();
     }
     if (!program.examples.empty())
         return Error{"--system is only for the key-value store of `wavetank`"};
-    LibraryPaths paths{.library = arguments.text("system")};
-    if (arguments.has("upgrade")) paths.upgrade = arguments.text("upgrade");
+    LibraryPaths paths{.library = option::kSystem.text(arguments)};
+    if (option::kUpgrade.in(arguments)) paths.upgrade = option::kUpgrade.text(arguments);
     const Result<SystemSetup> system = load_system(paths);
     if (!system.ok()) return system.error();
     return std::optional(system.value());
@@ -81,7 +79,7 @@ Result<int> with_runner(const Program& program, const Arguments& arguments, Comm
     if (!system.ok()) return system.error();
     std::optional<SimulationEngine> engine;
     Program with_system = program;
-    const bool conformance = !arguments.has("no-conformance");
+    const bool conformance = !option::kNoConformance.in(arguments);
     if ((system.value() || !conformance) && !program.engine->system().real) {
         with_system.engine =
             &engine.emplace(program.machine != nullptr ? program.machine : make_machine<KvMachine>,
@@ -99,13 +97,13 @@ Result<int> with_runner(const Program& program, const Arguments& arguments, Comm
 
 std::optional<Error> missing_system(const Arguments& arguments) {
     for (const std::string& word : arguments.words) {
-        if (!arguments.has("real") && is_failure_of_real_run(word)) {
+        if (!option::kReal.in(arguments) && is_failure_of_real_run(word)) {
             return Error{fmt::format(
                 "'{0}' is a run on real servers, which no seed repeats; {0}/{1} has the commands "
                 "that replay its recordings, and that play it again with --real",
                 word, kReproduceFile)};
         }
-        if (arguments.has("system") || !is_failure_of_library(word)) continue;
+        if (option::kSystem.in(arguments) || !is_failure_of_library(word)) continue;
         return Error{fmt::format("'{}' is a run with --system; give that option again ({}/{})",
                                  word, word, kReproduceFile)};
     }

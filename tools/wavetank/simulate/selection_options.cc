@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "scenarios/language/fields/setup_fields.h"
+#include "tools/wavetank/base/option_names.h"
 
 namespace wavetank {
 namespace {
@@ -19,8 +20,8 @@ std::string without_outer_blanks(const std::string& text) {
 
 // Sorted, so that the order of the options makes no other scenario of a file.
 Result<KnownOptions> read_known(const Arguments& given) {
-    KnownOptions known{.end_runs = given.has("end-at-known")};
-    for (const std::string& text : all_values(given, "known-failure")) {
+    KnownOptions known{.end_runs = option::kEndAtKnown.in(given)};
+    for (const std::string& text : option::kKnownFailure.all(given)) {
         const std::size_t colon = text.find(':');
         KnownFailure failure{.rule = without_outer_blanks(text.substr(0, colon))};
         if (colon != std::string::npos)
@@ -43,16 +44,12 @@ bool is_a_seed(const std::string& word) {
 
 }  // namespace
 
-std::vector<std::string> all_values(const Arguments& given, const std::string& option) {
-    return given.has(option) ? given.options.at(option) : std::vector<std::string>();
-}
-
 ScenarioChanges read_changes(const Arguments& given) {
-    return {.settings = all_values(given, "set"), .variations = all_values(given, "vary")};
+    return {.settings = option::kSet.all(given), .variations = option::kVary.all(given)};
 }
 
 Result<NameFilter> read_filter(const Arguments& given) {
-    NameFilter filter{all_values(given, "filter"), all_values(given, "exclude")};
+    NameFilter filter{option::kFilter.all(given), option::kExclude.all(given)};
     if (std::ranges::count(filter.wanted, "") + std::ranges::count(filter.unwanted, "") > 0) {
         return Error{"--filter and --exclude need a part of a name, but one of them is empty"};
     }
@@ -62,8 +59,8 @@ Result<NameFilter> read_filter(const Arguments& given) {
 Result<Selection> read_selection(const Arguments& given, std::vector<std::string> paths) {
     Selection selection;
     selection.paths = std::move(paths);
-    selection.swarm = given.has("swarm");
-    selection.matrix = given.has("matrix");
+    selection.swarm = option::kSwarm.in(given);
+    selection.matrix = option::kMatrix.in(given);
     selection.changes = read_changes(given);
     const Result<NameFilter> filter = read_filter(given);
     if (!filter.ok()) return filter.error();
@@ -71,8 +68,9 @@ Result<Selection> read_selection(const Arguments& given, std::vector<std::string
     const Result<KnownOptions> known = read_known(given);
     if (!known.ok()) return known.error();
     selection.known = known.value();
-    for (const char* of_files : {"matrix", "filter", "exclude"}) {
-        if (auto error = exclusive(given, "swarm", of_files)) return *error;
+    for (const Option& of_files :
+         std::initializer_list<Option>{option::kMatrix, option::kFilter, option::kExclude}) {
+        if (auto error = exclusive(given, option::kSwarm, of_files)) return *error;
     }
     if (selection.swarm && !selection.paths.empty()) {
         return Error{
@@ -83,20 +81,18 @@ Result<Selection> read_selection(const Arguments& given, std::vector<std::string
     if (!selection.swarm && selection.paths.empty()) {
         return Error{"which scenario? Give a file or a folder, or --swarm"};
     }
-    if (!given.has("row")) return selection;
+    if (!option::kRow.in(given)) return selection;
     if (!selection.matrix) return Error{"--row needs --matrix, whose row it is"};
-    const auto row = read_number("--row", given.text("row"), {.min = 1, .max = UINT32_MAX});
-    if (!row.ok()) return row.error();
-    selection.row = static_cast<uint32_t>(row.value());
+    option::kRow.read(given, &selection.row.emplace());
     return selection;
 }
 
 Result<ChosenRun> read_chosen_run(const Arguments& given) {
     ChosenRun run;
-    const bool swarm = given.has("swarm");
+    const bool swarm = option::kSwarm.in(given);
     std::vector<std::string> words = given.words;
-    if (given.has("seed")) {
-        if (auto error = read_option(given, "seed", &run.seed.emplace())) return *error;
+    if (option::kSeed.in(given)) {
+        option::kSeed.read(given, &run.seed.emplace());
         if (!words.empty() && is_a_seed(words[0])) {
             return Error{fmt::format("there are two seeds: {} and --seed {}", words[0], *run.seed)};
         }

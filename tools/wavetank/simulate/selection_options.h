@@ -11,8 +11,6 @@
 
 namespace wavetank {
 
-// The values of an option that may be repeated.
-std::vector<std::string> all_values(const Arguments& given, const std::string& option);
 // --set and --vary.
 ScenarioChanges read_changes(const Arguments& given);
 

@@ -18,29 +18,6 @@
 namespace wavetank {
 namespace {
 
-constexpr const char* kShrinkHelp = R"(usage: wavetank shrink SCENARIO --seed N [OPTIONS]
-       wavetank shrink --swarm --seed N [OPTIONS]
-       wavetank shrink FAILURE_FOLDER [OPTIONS]
-
-Finds the smallest scenario that fails in the same way as this run: with fewer
-servers, clients, faults and options, and with the random faults as steps with
-their times. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may
-also stand before the scenario, without --seed.
-
-  --to FILE     write the scenario to this file instead of the screen
-  --for TIME    search so long at most, after the run itself; default: 1m
-  -j, --jobs N  use N processes; default: the number of cores
-  --timeout T   real time of one run, as for 'run'
-  --no-conformance, --set, --known-failure, --end-at-known   as for 'run'
-
-examples:
-  wavetank shrink --swarm --seed 267
-  wavetank shrink out/leader_crash-seed-7 --to lost_write.textproto
-
-exit code: 0 the scenario was found, 1 the run does not fail, or the application
-breaks its contract, 64 wrong usage or file, 74 the file could not be written
-)";
-
 struct ShrinkRequest {
     ChosenRun run;
     std::string file;
@@ -52,8 +29,8 @@ Result<ShrinkRequest> read_shrink_request(const Arguments& given) {
     Result<ChosenRun> run = read_chosen_run(given);
     if (!run.ok()) return run.error();
     request.run = std::move(run.value());
-    request.file = given.text("to");
-    if (auto error = read_option(given, "for", &request.budget)) return *error;
+    request.file = option::kTo.text(given);
+    option::kFor.read(given, &request.budget);
     return request;
 }
 
@@ -130,16 +107,47 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
 
 }  // namespace
 
-const Subcommand kShrinkCommand{
+constexpr CommandRow kShrinkRows[] = {
+    row::text(R"(usage: wavetank shrink SCENARIO --seed N [OPTIONS]
+       wavetank shrink --swarm --seed N [OPTIONS]
+       wavetank shrink FAILURE_FOLDER [OPTIONS]
+
+Finds the smallest scenario that fails in the same way as this run: with fewer
+servers, clients, faults and options, and with the random faults as steps with
+their times. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may
+also stand before the scenario, without --seed.
+
+)"),
+    row::option(option::kTo, "FILE", "write the scenario to this file instead of the screen"),
+    row::option(option::kFor, "TIME", "search so long at most, after the run itself; default: 1m"),
+    row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
+    row::as_for_run(option::kSystem),
+    row::as_for_run(option::kUpgrade),
+    row::as_for_run(option::kNoConformance),
+    row::as_for_run(option::kMatrix),
+    row::as_for_run(option::kRow),
+    row::as_for_run(option::kSet),
+    row::as_for_run(option::kTimeout),
+    row::as_for_run(option::kKnownFailure),
+    row::as_for_run(option::kEndAtKnown),
+    row::text(R"(
+examples:
+  wavetank shrink --swarm --seed 267
+  wavetank shrink out/leader_crash-seed-7 --to lost_write.textproto
+
+exit code: 0 the scenario was found, 1 the run does not fail, or the application
+breaks its contract, 64 wrong usage or file, 74 the file could not be written
+)"),
+    row::unlisted(option::kSwarm),
+    row::unlisted(option::kSeed),
+};
+
+constexpr CommandTable kShrinkCommand{
     .name = "shrink",
     .summary = "find the smallest scenario that fails in the same way",
-    .options =
-        "system= upgrade= no-conformance swarm matrix row= set=+ to= for= jobs= timeout= "
-        "seed= known-failure=+ end-at-known",
-    .run =
-        [](const Program& program, const Arguments& arguments) {
-            return run_with_runner(program, arguments, run_shrink);
-        },
-    .help = kShrinkHelp};
+    .rows = kShrinkRows,
+    .run = [](const Program& program, const Arguments& arguments) {
+        return run_with_runner(program, arguments, run_shrink);
+    }};
 
 }  // namespace wavetank

@@ -24,7 +24,7 @@ struct Called {
 Called bench_with(const std::vector<std::string>& arguments) {
     std::ostringstream out, err;
     const Program program{.name = "wavetank", .out = out, .err = err};
-    const int code = run_command(kBenchCommand, program, arguments);
+    const int code = run_command(*subcommand_of<kBenchCommand>(), program, arguments);
     return {.code = code, .out = out.str(), .err = err.str()};
 }
 

@@ -63,6 +63,18 @@ TEST(Help, AllHasTheRest) {
     }
 }
 
+// Also those that have no line of their own.
+TEST(Help, NamesEveryOption) {
+    for (const Subcommand* command : all_commands()) {
+        const std::string all = help_with({command->name, "--help=all"});
+        std::istringstream options(command->options);
+        for (std::string each; options >> each;) {
+            const std::string name = each.substr(0, each.find('='));
+            EXPECT_THAT(all, testing::ContainsRegex("--" + name + "[^a-z-]")) << command->name;
+        }
+    }
+}
+
 TEST(Help, ServerProgramSaysItsOwnName) {
     std::ostringstream out, err;
     const Program program{

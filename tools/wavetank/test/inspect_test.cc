@@ -38,8 +38,8 @@ class InspectTest : public testing::Test {
     int inspect(const std::vector<std::string>& arguments) {
         out_.str("");
         err_.str("");
-        return run_command(kInspectCommand, {.name = "wavetank", .out = out_, .err = err_},
-                           arguments);
+        return run_command(*subcommand_of<kInspectCommand>(),
+                           {.name = "wavetank", .out = out_, .err = err_}, arguments);
     }
 
     TestDirectory directory_;

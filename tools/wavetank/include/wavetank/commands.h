@@ -5,6 +5,6 @@
 #include "core/service/deployed.h"
 #include "core/service/joining/roster_client.h"
 #include "tools/cluster/local_cluster.h"
-#include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/base/command_table.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"

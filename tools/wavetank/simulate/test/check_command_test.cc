@@ -24,8 +24,9 @@ std::string check_folder_with(const std::vector<std::string>& texts,
     words.push_back(folder);
     const SimulationEngine engine;
     std::ostringstream out;
-    const int code = run_command(
-        kCheckCommand, {.name = "wavetank", .engine = &engine, .out = out, .err = out}, words);
+    const int code =
+        run_command(*subcommand_of<kCheckCommand>(),
+                    {.name = "wavetank", .engine = &engine, .out = out, .err = out}, words);
     std::filesystem::remove_all(folder);
     return std::to_string(code) + " " + out.str();
 }

@@ -18,8 +18,8 @@ std::string check_history_with(const std::string& history, std::vector<std::stri
     EXPECT_FALSE(write_file(path, history));
     words.push_back(path);
     std::ostringstream out;
-    const int code =
-        run_command(kCheckHistoryCommand, {.name = "wavetank", .out = out, .err = out}, words);
+    const int code = run_command(*subcommand_of<kCheckHistoryCommand>(),
+                                 {.name = "wavetank", .out = out, .err = out}, words);
     std::filesystem::remove(path);
     return std::to_string(code) + " " + out.str();
 }
