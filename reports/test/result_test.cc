@@ -111,7 +111,7 @@ TEST(KnownFailure, CoversOnlyItsRuleAndTheFirstLine) {
 TEST(KnownFailure, MakesNoFailureOfALimit) {
     RunRecord record{.verdict = Verdict::Fail};
     record.findings = {finding("commit rule", Verdict::Pass, ""),
-                       finding(kJudgementRule, Verdict::Unknown, "")};
+                       finding(std::string(kJudgementRule), Verdict::Unknown, "")};
     record.findings[1].site = "memory";
     accept_known_death(std::vector<KnownFailure>{{"commit rule"}}, &record);
     EXPECT_EQ(record.verdict, Verdict::Unknown);

@@ -23,7 +23,7 @@ using testing::Not;
 // Of 40 steps, one in each line, this one has failed.
 Session session_with_failed_step(uint32_t failed) {
     RunEntry entry = run_entry("mine", 1, Verdict::Fail);
-    entry.record.findings = {finding(kTimelineRule, Verdict::Fail, "too late")};
+    entry.record.findings = {finding(std::string(kTimelineRule), Verdict::Fail, "too late")};
     FailedTimeline& timeline = entry.record.timeline.emplace();
     timeline = {
         .story = "All goes well.", .fact = "too late", .signature = "s", .steps_in_file = 40};

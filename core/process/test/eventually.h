@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "core/base/text.h"
-#include "tools/cluster/kept_process.h"
+#include "core/process/deadline.h"
 
 namespace wavetank {
 

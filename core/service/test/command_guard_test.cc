@@ -3,13 +3,19 @@
 
 #include <gtest/gtest.h>
 
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+
+#include "core/base/check.h"
+#include "core/base/text.h"
+#include "core/process/temporary_folder.h"
 #include "core/process/test/eventually.h"
-#include "tools/wavetank/test/program_folder.h"
 
 namespace wavetank {
 namespace {
 
-class CommandGuardTest : public ProgramFolder {
+class CommandGuardTest : public testing::Test {
  protected:
     // The command is a shell with a child. Returns when both run.
     GuardedCommand start() {
@@ -30,6 +36,12 @@ class CommandGuardTest : public ProgramFolder {
         return eventually([&] { return command.has_ended() && !process_runs(child_); });
     }
 
+    std::string read(const std::string& name) const {
+        return read_file(temporary_.value().path_of(name)).value_or("");
+    }
+
+    Result<TemporaryFolder> temporary_ = TemporaryFolder::make("test");
+    std::string folder_ = temporary_.value().path();
     pid_t child_ = 0;
     pid_t guard_ = 0;
 };

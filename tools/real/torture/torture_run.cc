@@ -24,8 +24,11 @@ std::string words_of(const RealCluster::Counts& counts) {
 }
 
 std::string words_of_keys(const History& history) {
-    std::set<std::string_view> keys;
-    for (const auto& operation : history.operations()) keys.insert(operation.command.key);
+    std::set<std::string> keys;
+    for (const Operation& operation : history.operations()) {
+        if (const auto command = decode_kv_command(operation.command.body))
+            keys.insert(command->key);
+    }
     return fmt::format(" on {} keys", keys.size());
 }
 

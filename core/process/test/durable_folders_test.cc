@@ -9,8 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "core/base/text.h"
 #include "core/process/durable_file.h"
-#include "core/storage/test/test_directory.h"
+#include "core/process/temporary_folder.h"
 
 namespace {
 
@@ -39,19 +40,19 @@ std::vector<std::filesystem::path> synced_for(const std::string& folder) {
 }
 
 TEST(DurableFolders, TheParentOfEachNewOneIsSynced) {
-    const TestDirectory directory;
+    const TemporaryFolder directory = std::move(TemporaryFolder::make("test").value());
     const std::filesystem::path top = std::filesystem::canonical(directory.path());
-    EXPECT_THAT(synced_for(directory.file("new/1/")), testing::ElementsAre(top, top / "new"));
-    EXPECT_THAT(synced_for(directory.file("new/1/../2")), testing::ElementsAre(top / "new"));
-    EXPECT_THAT(synced_for(directory.file("new/2")), testing::IsEmpty());
+    EXPECT_THAT(synced_for(directory.path_of("new/1/")), testing::ElementsAre(top, top / "new"));
+    EXPECT_THAT(synced_for(directory.path_of("new/1/../2")), testing::ElementsAre(top / "new"));
+    EXPECT_THAT(synced_for(directory.path_of("new/2")), testing::IsEmpty());
 }
 
 TEST(DurableFolders, AFileInTheWayIsAnError) {
-    const TestDirectory directory;
-    directory.write("file", "");
+    const TemporaryFolder directory = std::move(TemporaryFolder::make("test").value());
+    ASSERT_FALSE(write_file(directory.path_of("file"), ""));
     for (const char* name : {"file", "file/1"}) {
-        EXPECT_THAT(create_durable_folders(directory.file(name)).value_or(Error{}).message,
-                    testing::StartsWith("cannot create " + directory.file(name)));
+        EXPECT_THAT(create_durable_folders(directory.path_of(name)).value_or(Error{}).message,
+                    testing::StartsWith("cannot create " + directory.path_of(name)));
     }
 }
 
