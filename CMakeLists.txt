@@ -6,6 +6,7 @@ project(wavetank VERSION 0.2.0 LANGUAGES C CXX)
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/tools/cmake)
 include(options)
 include(profile)
+include(compile_as)
 include(layer)
 
 if(PROJECT_IS_TOP_LEVEL)

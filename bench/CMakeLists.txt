@@ -64,6 +64,11 @@ target_link_libraries(cluster_load PRIVATE wavetank_tools_throughput_load waveta
     wavetank_core_service)
 set_target_properties(cluster_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
+foreach(target wavetank_bench_setup wavetank_bench wavetank_training core_bench wire_bench storage_bench
+        raft_fixture_bench cluster_load)
+    wavetank_compile_as(${target} normal)
+endforeach()
+
 # Plans, options and programs of earlier releases, with real servers.
 add_test(NAME bench_with_servers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/with_servers_test.py
     $<TARGET_FILE:wavetank> $<TARGET_FILE:cluster_load>)

@@ -25,6 +25,9 @@ target_link_libraries(wavetank_libraft_server PRIVATE wavetank_core_config wavet
 add_executable(wavetank_skeleton_server skeleton_server.cc)
 target_link_libraries(wavetank_skeleton_server PRIVATE wavetank_core_base)
 set_target_properties(wavetank_libraft_server wavetank_skeleton_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+foreach(target wavetank_compare wavetank_libraft_server wavetank_skeleton_server)
+    wavetank_compile_as(${target} normal)
+endforeach()
 # The programs that it starts.
 add_dependencies(wavetank_compare wavetank wavetank_libraft_server wavetank_skeleton_server)
 add_test(NAME libraft_snapshots COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/libraft_snapshots_test.py

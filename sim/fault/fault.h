@@ -303,11 +303,22 @@ struct Always {
 };
 WAVETANK_FIELDS(Always, holds, lasts, until, also_in_recovery);
 
-using Action =
+using ActionKinds =
     std::variant<Crash, Restart, Pause, Resume, Partition, ChangeLinks, HealNetwork, ChangeClock,
                  ChangeMembership, TransferLeadership, TakeSnapshot, WipeDisk, StallDisk,
                  ReleaseDisk, ChangeDisk, SwapDisk, ReplaceServer, Invoke, RunClients, Mark, Expect,
                  MakeBackup, RestoreBackup, Recover, MeasureTime, Choose, Always, RunNemesis>;
+// Its copies are compiled once. Otherwise each file that copies a step or a setup needs seconds for
+// them.
+struct Action : ActionKinds {
+    using ActionKinds::variant;
+    Action();
+    Action(const Action& other);
+    Action(Action&& other) noexcept;
+    Action& operator=(const Action& other);
+    Action& operator=(Action&& other) noexcept;
+    ~Action();
+};
 
 // A step as a scenario file has it. All its repetitions share this.
 struct WrittenStep {

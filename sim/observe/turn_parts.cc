@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/raft/raft.h"
+
 namespace wavetank {
 namespace {
 

@@ -7,9 +7,11 @@
 
 #include <cstddef>
 
-#include "core/raft/raft.h"
+#include "core/raft/output.h"
 
 namespace wavetank {
+
+class Raft;
 
 class TurnParts {
  public:

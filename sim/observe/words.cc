@@ -8,6 +8,7 @@
 
 #include "core/applications/key_value/kv.h"
 #include "core/env/administration.h"
+#include "core/raft/raft.h"
 #include "core/raft/reasons.h"
 #include "sim/record/history.h"
 

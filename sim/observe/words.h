@@ -6,10 +6,13 @@
 #include <vector>
 
 #include "core/env/client_messages.h"
-#include "core/raft/raft.h"
+#include "core/raft/input.h"
+#include "core/raft/output.h"
 #include "sim/storage/memory_storage.h"
 
 namespace wavetank {
+
+class Raft;
 
 // "AppendEntries term 3 prev (5, t2) entries 6..8 commit 5"
 std::string words_of(const Message& message);

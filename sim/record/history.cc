@@ -1,6 +1,8 @@
 // Translates between the operations of any application and those of the key-value store.
 #include "sim/record/history.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace wavetank {
@@ -54,8 +56,7 @@ std::string short_value(std::string_view value) {
     constexpr std::size_t kShown = 20;
     if (value.empty()) return "\"\"";
     if (value.size() <= 2 * kShown) return std::string(value);
-    return std::string(value.substr(0, kShown)) + "... (" + std::to_string(value.size()) +
-           " bytes)";
+    return fmt::format("{}... ({} bytes)", value.substr(0, kShown), value.size());
 }
 
 std::string words_of_command(std::string_view body) {

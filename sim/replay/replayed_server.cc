@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/server/session_command.h"
+#include "sim/observe/observe_step.h"
 #include "sim/observe/step_line.h"
 #include "sim/observe/words.h"
 

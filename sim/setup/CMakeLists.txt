@@ -1,6 +1,6 @@
 # What a run is made of, and the world that is built from it.
 wavetank_layer(NAME sim/setup
-    SOURCES needs.cc regions.cc start.cc systems.cc
+    SOURCES needs.cc regions.cc setup.cc start.cc systems.cc
     DEPS core/application core/applications/key_value core/backup core/base core/raft core/server
          sim/check/linearizability sim/check/shadow sim/fault sim/library sim/observe sim/record sim/workload
          sim/world

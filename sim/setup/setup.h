@@ -78,6 +78,14 @@ struct MeasureSetup {
 };
 
 struct Setup {
+    // These are compiled once, because they are long.
+    Setup();
+    Setup(const Setup& other);
+    Setup(Setup&& other) noexcept;
+    Setup& operator=(const Setup& other);
+    Setup& operator=(Setup&& other) noexcept;
+    ~Setup();
+
     std::string name;
     std::string story;  // what it shows, in one line
     uint32_t servers = 3;

@@ -5,6 +5,7 @@
 
 #include "sim/library/library_server.h"
 #include "sim/setup/real_servers.h"
+#include "sim/workload/clients.h"
 #include "sim/world/past.h"
 
 namespace wavetank {

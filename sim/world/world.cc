@@ -8,6 +8,7 @@
 #include "sim/network/message_digest.h"
 #include "sim/network/payloads.h"
 #include "sim/network/round_trip.h"
+#include "sim/observe/observe_step.h"
 #include "sim/observe/words.h"
 
 namespace wavetank {

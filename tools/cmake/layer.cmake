@@ -4,11 +4,14 @@
 #   - a static library wavetank_core_raft that can use only the layers in DEPS and the external LIBS;
 #   - a check that compiles every header of the folder by itself.
 #   - a test program core_raft_test of all test/*_test.cc, registered with ctest test by test.
-# Headers are not listed: they are all *.h files of the folder, without its subfolders.
+# Headers are not listed. A subfolder without a CMakeLists.txt is a part of the layer.
+
 # Layers whose speed nobody notices: they read scenarios and options, or write reports.
-set(WAVETANK_COLD_LAYERS "^(core/config|reports|scenarios/(language|measure|reduce|run)|sim/explain|tools/(relay|wavetank))")
+set(WAVETANK_COLD_LAYERS "^(core/(config|discovery|process|service)|reports|scenarios/(hunt|language|measure|recorded|reduce|run)|sim/explain|tools/(cluster|real|relay|throughput$|wavetank))")
+# Layers whose files include Asio.
+set(WAVETANK_ASIO_LAYERS "^(core/(http|tcp)|tools/(applications/(files/chunks|job_queue/beanstalk)|real|relay|throughput/load))")
 # Layers that work at every event or request.
-set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim(/(check(/(shadow|safety|conformance|clients|library))?|disk|library|network|storage|workload|world))?)$")
+set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|library))?|disk|library|network|run|storage|timeline|workload|world))$")
 set(WAVETANK_MUTABLE_LAYERS core/backup core/client core/quorum core/raft core/server core/storage sim/storage)
 
 function(wavetank_layer)
@@ -34,6 +37,7 @@ function(wavetank_layer)
             # own object.
             add_library(${target}_objects OBJECT EXCLUDE_FROM_ALL ${ARG_SOURCES})
             target_link_libraries(${target}_objects PUBLIC wavetank_options ${dep_targets} ${ARG_LIBS})
+            wavetank_compile_as(${target}_objects normal)
         endif()
         target_link_libraries(${target} PUBLIC wavetank_options ${dep_targets} ${ARG_LIBS})
     else()
@@ -41,16 +45,19 @@ function(wavetank_layer)
         target_link_libraries(${target} INTERFACE wavetank_options ${dep_targets} ${ARG_LIBS})
     endif()
 
-    set(cold)
+    set(kind normal)
     if(ARG_NAME MATCHES ${WAVETANK_COLD_LAYERS})
-        set(cold "$<$<CONFIG:Release>:${WAVETANK_OPTIMIZE_COLD}>")
+        set(kind cold)
+    elseif(ARG_NAME MATCHES ${WAVETANK_HOT_LAYERS})
+        set(kind hot)
+    endif()
+    set(asio)
+    if(ARG_NAME MATCHES ${WAVETANK_ASIO_LAYERS})
+        set(asio ASIO)
     endif()
     if(ARG_SOURCES)
-        target_compile_options(${target} PRIVATE "${cold}")
+        wavetank_compile_as(${target} ${kind} ${asio})
         wavetank_profile(${ARG_NAME} ${target})
-    endif()
-    if(ARG_NAME MATCHES ${WAVETANK_HOT_LAYERS} AND NOT WAVETANK_SANITIZE)
-        target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${WAVETANK_OPTIMIZE_HOT}>")
     endif()
 
     if(ARG_PROTOS)
@@ -69,7 +76,9 @@ function(wavetank_layer)
         add_library(${target}_proto STATIC ${proto_sources})
         target_include_directories(${target}_proto SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR} ${Protobuf_INCLUDE_DIRS})
         target_link_libraries(${target}_proto PUBLIC protobuf::libprotobuf ${imported})
-        target_compile_options(${target}_proto PRIVATE "${cold}")
+        if(kind STREQUAL cold)
+            target_compile_options(${target}_proto PRIVATE "${WAVETANK_OPTIMIZE_cold}")
+        endif()
         target_link_libraries(${target} PUBLIC ${target}_proto)
     endif()
 
@@ -79,16 +88,20 @@ function(wavetank_layer)
     wavetank_header_check(${target})
     file(GLOB test_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/test/*_test.cc)
     if(test_sources)
-        wavetank_test(${id}_test ${target} "${test_sources}" "${ARG_TEST_DEPS}")
+        wavetank_test(${id}_test ${target} "${test_sources}" "${ARG_TEST_DEPS}" ${asio})
     endif()
 endfunction()
 
 # Compiles each header of the current folder by itself, so that it does not depend on other
 # includes.
 function(wavetank_header_check target)
-    file(GLOB headers CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.h)
+    file(GLOB headers CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.h ${CMAKE_CURRENT_SOURCE_DIR}/*/*.h)
     set(checks)
     foreach(header ${headers})
+        cmake_path(GET header PARENT_PATH folder)
+        if(NOT folder STREQUAL CMAKE_CURRENT_SOURCE_DIR AND (EXISTS ${folder}/CMakeLists.txt OR folder MATCHES "/test$"))
+            continue()
+        endif()
         file(RELATIVE_PATH path ${CMAKE_SOURCE_DIR} ${header})
         string(REPLACE "/" "_" name ${path})
         set(check ${CMAKE_CURRENT_BINARY_DIR}/header_check/${name}.cc)
@@ -120,9 +133,7 @@ function(wavetank_test name target sources extra_deps)
         list(APPEND extra wavetank_${dep_id})
     endforeach()
     target_link_libraries(${name} PRIVATE ${target} ${extra} GTest::gmock GTest::gtest_main)
-    # The code under test is optimized. The tests themselves are not, which halves their compile
-    # time.
-    target_compile_options(${name} PRIVATE -O0)
+    wavetank_compile_as(${name} test ${ARGN})
     target_compile_definitions(${name} PRIVATE
         WAVETANK_SOURCE_DIR="${CMAKE_SOURCE_DIR}" WAVETANK_SHARED_DIR="${CMAKE_SOURCE_DIR}/../shared")
     include(GoogleTest)
@@ -134,6 +145,7 @@ endfunction()
 function(wavetank_application name)
     add_executable(${name} main.cc)
     target_link_libraries(${name} PRIVATE wavetank_application)
+    wavetank_compile_as(${name} cold)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/applications)
     # The headers in this folder may belong to the program.
     set(headers wavetank_tools_applications_${name}_headers)

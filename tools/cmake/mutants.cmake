@@ -96,6 +96,7 @@ function(wavetank_mutant patch)
     endforeach()
     add_executable(wavetank_${id} EXCLUDE_FROM_ALL ${patched} ${objects} $<TARGET_OBJECTS:wavetank>)
     target_link_libraries(wavetank_${id} PRIVATE wavetank_tools_wavetank wavetank_sim_run wavetank_block_cache)
+    wavetank_compile_as(wavetank_${id} normal)
     set_target_properties(wavetank_${id} PROPERTIES
         RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/mutants EXPORT_COMPILE_COMMANDS OFF)
     add_dependencies(mutants wavetank_${id})

@@ -38,12 +38,19 @@ option(WAVETANK_FUZZ "Build the libFuzzer programs (needs clang++)" OFF)
 # The files of a layer are compiled as one, because most of the compile time is spent on headers.
 option(WAVETANK_UNITY "Compile the files of a layer together" ON)
 
+option(WAVETANK_PRECOMPILE "Use precompiled headers (compile_as.cmake)" ON)
+
+# The first setting lets ccache work with precompiled headers. With the second, it does not preprocess
+# each file once more.
 find_program(CCACHE ccache)
 if(CCACHE)
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 ${CCACHE})
 endif()
-if(CMAKE_BUILD_TYPE STREQUAL First)
-    include(first_verdict)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    # The compiler collects no garbage below 1 GB. No file needs much more than that.
+    add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:-pipe;--param=ggc-min-heapsize=1000000>")
+else()
+    add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-pch-timestamp>")  # for ccache
 endif()
 
 find_package(Threads REQUIRED)
@@ -80,6 +87,10 @@ target_compile_options(wavetank_options INTERFACE
     -Wold-style-cast -Woverloaded-virtual -Wimplicit-fallthrough ${WAVETANK_WERROR_FLAG}
     -Wno-missing-field-initializers  # designated initializers omit fields that have a default
     -ffp-contract=off)
+# All targets have the same macros, because a precompiled header is only used if they are equal.
+# The parts of Asio that are no templates are compiled once, in core/tcp/sockets/asio.cc.
+target_link_libraries(wavetank_options INTERFACE Boost::headers fmt::fmt)
+target_compile_definitions(wavetank_options INTERFACE BOOST_ASIO_SEPARATE_COMPILATION)
 if(WAVETANK_SANITIZE)
     target_compile_options(wavetank_options INTERFACE -fno-omit-frame-pointer)  # for their stack traces
     # g++ 12 gives false warnings about uninitialized variants and std::functions in instrumented

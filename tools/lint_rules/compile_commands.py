@@ -49,6 +49,10 @@ def flags_of(command: str, file: str) -> list[str]:
     words = shlex.split(command)[1:]
     output = words.index("-o")
     del words[output:output + 2]
+    # Without the precompiled header: clang cannot read that of g++, and it would hide an include
+    # that is missing.
+    while "-include" in words:
+        del words[words.index("-include"):words.index("-include") + 2]
     return [word for word in words if word != file and not NOT_FOR_CLANG.match(word)]
 
 

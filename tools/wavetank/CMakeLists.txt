@@ -19,7 +19,7 @@ if(wavetank_IS_TOP_LEVEL)
                    simulate/report_files.cc simulate/run_command.cc simulate/run_request.cc
                    simulate/run_session.cc simulate/runner_options.cc simulate/selection_options.cc)
     target_link_libraries(wavetank_first PRIVATE wavetank_scenarios_run wavetank_tools_wavetank_base)
-    target_compile_options(wavetank_first PRIVATE -O0)
+    wavetank_compile_as(wavetank_first cold)
     set_target_properties(wavetank_first PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
                           RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
     add_test(NAME first_verdict COMMAND wavetank_first run ${PROJECT_SOURCE_DIR}/scenarios/library/elections --seed 1)
@@ -35,6 +35,7 @@ if(NOT WAVETANK_SANITIZE)
 endif()
 foreach(program wavetank wavetank_simulator wavetank_server)
     target_link_libraries(${program} PRIVATE wavetank_block_cache)
+    wavetank_compile_as(${program} cold)
 endforeach()
 set_target_properties(wavetank wavetank_simulator wavetank_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
@@ -48,6 +49,7 @@ set_tests_properties(readme_over_http PROPERTIES TIMEOUT 300)
 if(wavetank_IS_TOP_LEVEL)
     add_executable(wavetank_stub test/stub_main.cc)
     target_link_libraries(wavetank_stub PRIVATE wavetank_tools_wavetank)
+    wavetank_compile_as(wavetank_stub cold)
     add_dependencies(tools_wavetank_test wavetank_stub wavetank student student_with_bug
                      student_with_libc student_with_urandom student_that_crashes
                      student_that_hangs)

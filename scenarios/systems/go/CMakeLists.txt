@@ -33,7 +33,7 @@ function(go_system name folder)
     add_custom_command(OUTPUT ${library}
         COMMAND ${CMAKE_COMMAND} -E env WAVETANK_GO=${GO_PROGRAM} ${build} ${folder} ${library} ${ARGN}
         DEPENDS ${sources} ${build} ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
-        COMMENT "Building ${name}.so with Go" VERBATIM)
+        COMMENT "Building ${name}.so with Go" JOB_POOL go VERBATIM)
     add_custom_target(${name}_system ALL DEPENDS ${library})
 endfunction()
 

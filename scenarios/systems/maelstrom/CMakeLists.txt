@@ -101,7 +101,7 @@ if(go_packages)
         DEPENDS build_go.sh build.sh ${maelstrom_sources} example/main.go ../go/overlay/main.go
                 ../go/overlay/changes.go ../go/overlay/added.go ../go/prepare.sh
                 ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
-        COMMENT "Building maelstrom_go.so with Go" VERBATIM)
+        COMMENT "Building maelstrom_go.so with Go" JOB_POOL go VERBATIM)
     add_custom_target(maelstrom_go_system ALL DEPENDS ${library})
     add_test(NAME maelstrom_go COMMAND wavetank run --swarm --system ${library} --seeds 1..5 --jobs 1
              --check-determinism)

@@ -14,7 +14,7 @@ foreach(example example example_with_snapshots)
         COMMAND ${CMAKE_COMMAND} -E env WAVETANK_GO=${GO_PROGRAM}
                 ${CMAKE_CURRENT_SOURCE_DIR}/build.sh ${CMAKE_CURRENT_SOURCE_DIR}/${example} ${library}
         DEPENDS ${sources} build.sh ../go/build.sh ../go/prepare.sh ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
-        COMMENT "Building mit_labs_${example}.so with Go" VERBATIM)
+        COMMENT "Building mit_labs_${example}.so with Go" JOB_POOL go VERBATIM)
     add_custom_target(mit_labs_${example}_system ALL DEPENDS ${library})
     add_test(NAME mit_labs_${example} COMMAND wavetank run --swarm --system ${library} --seeds 1..5 --jobs 1
              --check-determinism)

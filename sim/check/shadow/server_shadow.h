@@ -10,7 +10,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/raft/options.h"
-#include "core/raft/raft.h"
+#include "core/raft/role.h"
 #include "sim/check/shadow/by_term.h"
 #include "sim/check/shadow/disk_shadow.h"
 #include "sim/check/shadow/log_shadow.h"

@@ -15,6 +15,7 @@
 #include "core/base/hash.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/observation.h"
+#include "sim/observe/observe_step.h"
 #include "sim/storage/memory_storage.h"
 
 namespace wavetank {
