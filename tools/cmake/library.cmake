@@ -1,7 +1,11 @@
-# Wavetank::application, the library for other projects: #include <wavetank/application.h>.
+# The libraries for other projects. Each has the header of its name, as <wavetank/server.h>.
 #
-# It is one static library with the objects of all layers that `wavetank_application` needs. So its
-# users get none of our other targets, include folders and compiler flags.
+#   Wavetank::application   everything
+#   Wavetank::server        only what an application needs on real servers
+#   Wavetank::election      only leader election
+#
+# Each is one static library with the objects of all layers that it needs. So its users get none of
+# our other targets, include folders and compiler flags, and FetchContent builds no other layer.
 
 # Copies a header, and all headers that it includes, to the folder for users. There each include
 # begins with wavetank/, and macros with WAVETANK_, so that they cannot clash with the user's own.
@@ -25,6 +29,7 @@ function(wavetank_publish header copy)
 endfunction()
 wavetank_publish(tools/wavetank/include/wavetank/application.h application.h)
 wavetank_publish(tools/wavetank/include/wavetank/election.h election.h)
+wavetank_publish(tools/wavetank/include/wavetank/server.h server.h)
 wavetank_publish(core/system/wavetank_system.h system.h)
 # Earlier releases had this header here.
 file(GENERATE OUTPUT ${WAVETANK_HEADERS}/wavetank/tools/wavetank/cluster/talk.h
@@ -53,20 +58,34 @@ function(wavetank_collect target)
         endif()
     endforeach()
 endfunction()
-wavetank_collect(wavetank_application)
-get_property(objects GLOBAL PROPERTY wavetank_objects)
-get_property(external GLOBAL PROPERTY wavetank_external)
-list(REMOVE_ITEM external Boost::headers nlohmann_json::nlohmann_json)  # not needed for linking
-list(TRANSFORM external REPLACE "^PkgConfig::XXHASH$" xxhash)
-list(TRANSFORM external REPLACE "^PkgConfig::ISAL$" isal)
 
-add_library(wavetank_library STATIC ${objects})
-add_library(Wavetank::application ALIAS wavetank_library)
-set_target_properties(wavetank_library PROPERTIES
-    OUTPUT_NAME wavetank EXPORT_NAME application LINKER_LANGUAGE CXX)
-target_include_directories(wavetank_library SYSTEM INTERFACE $<BUILD_INTERFACE:${WAVETANK_HEADERS}>)
-target_compile_features(wavetank_library INTERFACE cxx_std_20)
+# The target `target`, which users know as Wavetank::`name`, with all that `layer` needs.
+function(wavetank_library_of target name layer)
+    foreach(property collected objects external)
+        set_property(GLOBAL PROPERTY wavetank_${property})
+    endforeach()
+    wavetank_collect(${layer})
+    get_property(objects GLOBAL PROPERTY wavetank_objects)
+    get_property(external GLOBAL PROPERTY wavetank_external)
+    list(REMOVE_ITEM external Boost::headers nlohmann_json::nlohmann_json)  # not needed for linking
+    list(TRANSFORM external REPLACE "^PkgConfig::XXHASH$" xxhash)
+    list(TRANSFORM external REPLACE "^PkgConfig::ISAL$" isal)
+
+    add_library(${target} STATIC ${objects})
+    add_library(Wavetank::${name} ALIAS ${target})
+    set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} LINKER_LANGUAGE CXX)
+    target_include_directories(${target} SYSTEM INTERFACE $<BUILD_INTERFACE:${WAVETANK_HEADERS}>)
+    target_compile_features(${target} INTERFACE cxx_std_20)
+    target_link_libraries(${target} PRIVATE ${external})
+endfunction()
+
+wavetank_library_of(wavetank_library application wavetank_application)
+set_target_properties(wavetank_library PROPERTIES OUTPUT_NAME wavetank)
 target_compile_definitions(wavetank_library INTERFACE
     "$<BUILD_INTERFACE:WAVETANK_SCENARIOS=\"${PROJECT_SOURCE_DIR}/scenarios/library\">"
     "$<INSTALL_INTERFACE:WAVETANK_SCENARIOS=\"$<INSTALL_PREFIX>/share/wavetank/scenarios\">")
-target_link_libraries(wavetank_library PRIVATE ${external})
+# An installation has only the whole library, under all three names (WavetankConfig.cmake.in).
+if(NOT PROJECT_IS_TOP_LEVEL)
+    wavetank_library_of(wavetank_server_library server wavetank_tools_wavetank_cluster)
+    wavetank_library_of(wavetank_election_library election wavetank_core_applications_election)
+endif()

@@ -11,14 +11,12 @@
 
 #include "core/application/application.h"
 #include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/cluster/server_program.h"
 
 namespace wavetank {
 
 // The commands of `wavetank`.
 std::vector<const Subcommand*> all_commands();
-
-// The `client` of an application, for a program that extends it.
-const Subcommand& text_client_command();
 
 // Returns the exit code.
 int application_main(int count, char** words, MakeMachine machine,

@@ -2,7 +2,7 @@
 wavetank_layer(NAME tools/wavetank/cluster
     SOURCES backup_command.cc client_command.cc client_operators.cc client_text.cc cluster_command.cc
             cluster_files.cc cluster_links.cc inspect_command.cc network_clusters.cc recover_command.cc
-            restore_command.cc serve_command.cc
+            restore_command.cc serve_command.cc server_program.cc
     DEPS core/application core/applications/key_value core/base core/client core/config core/discovery
          core/env core/service core/storage core/tcp tools/cluster tools/relay tools/wavetank/base
     LIBS fmt::fmt)
@@ -15,7 +15,7 @@ if(wavetank_IS_TOP_LEVEL)
     # Real sshd in network namespaces. The program is wavetank_server with one more command.
     add_executable(hosted_cluster_user test/hosted_cluster_user.cc)
     target_link_libraries(hosted_cluster_user PRIVATE wavetank_tools_wavetank_cluster)
-    target_compile_options(hosted_cluster_user PRIVATE -O0)
+    wavetank_compile_as(hosted_cluster_user cold)
     foreach(part cluster refusals temporary bench scenario silent_link)
         add_test(NAME hosts_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/hosts_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:hosted_cluster_user>)
