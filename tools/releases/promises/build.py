@@ -110,7 +110,8 @@ def build_of(commit: str) -> Build:
     run("git", "checkout", "--quiet", full, cwd=source)
     applications = [path.parent.name for path in source.glob("*/applications/*/main.cc")]
     server = ["wavetank_server"] if (source / "tools/wavetank/server_main.cc").exists() else []
-    targets = " ".join(["wavetank", *server, *applications])
+    library = ["wavetank_library"] if (source / "tools/cmake/library.cmake").exists() else []
+    targets = " ".join(["wavetank", *server, *library, *applications])
     steps = f"source tools/lib.sh; install_packages; build release {targets}"
     built = subprocess.run(["bash", "-euo", "pipefail", "-c", steps], cwd=source, check=False)
     need(built.returncode == 0, f"{commit} cannot be built")

@@ -4,8 +4,10 @@ All of it is observed by using the programs, and written down as facts: a subjec
 A later build must give every subject of every release, with the value of the latest release.
 """
 
+import functools
 import json
 import re
+import tempfile
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from xml.etree import ElementTree
@@ -190,13 +192,19 @@ def promised(release: Release) -> dict[str, str]:
     return facts
 
 
-def compare_interface(build: Build, release: Release, work: Path) -> None:
-    facts = promised(release)
-    now = observe(build, work, facts)
+@functools.cache
+def observed(build: Build) -> dict[str, str]:
+    """Once for all releases, because it starts thousands of programs."""
+    with tempfile.TemporaryDirectory() as work:
+        return observe(build, Path(work), {each for one in releases() for each in promised(one)})
+
+
+def compare_interface(build: Build, release: Release) -> None:
+    facts, now = promised(release), observed(build)
     wrong = [f"{subject}: was {value!r}, is {now.get(subject)!r}"
              for subject, value in facts.items() if now.get(subject) != value]
     need(not wrong, "\n".join(wrong))
 
 
 def interface_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    yield f"{len(promised(release))} facts", lambda: compare_interface(build, release, work)
+    yield f"{len(promised(release))} facts", lambda: compare_interface(build, release)

@@ -110,6 +110,15 @@ def plan_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
     yield "certificates", partial(use_certificates, build, top)
 
 
+def install(build: Build, prefix: Path) -> str:
+    """Returns the compiler of the build."""
+    run("cmake", "--install", build.folder, "--prefix", prefix)
+    cache = (build.folder / "CMakeCache.txt").read_text()
+    for sanitizers in re.findall(r"^WAVETANK_SANITIZE:\w+=(.+)$", cache, re.MULTILINE):
+        os.environ["LDFLAGS"] = f"-fsanitize={sanitizers}"  # the installed library needs them
+    return str(re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)$", cache, re.MULTILINE)[0])
+
+
 def compile_project(folder: Path, prefix: Path, compiler: str) -> Path:
     run("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja",
         f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCMAKE_CXX_COMPILER={compiler}")
@@ -144,11 +153,7 @@ def program_checks(build: Build, release: Release, work: Path) -> Iterator[Check
     top, prefix = release.unpack("files", work), work / "prefix"
     if not (top / "tools/examples/jobs").exists():
         return
-    run("cmake", "--install", build.folder, "--prefix", prefix)
-    cache = (build.folder / "CMakeCache.txt").read_text()
-    compiler = re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)$", cache, re.MULTILINE)[0]
-    for sanitizers in re.findall(r"^WAVETANK_SANITIZE:\w+=(.+)$", cache, re.MULTILINE):
-        os.environ["LDFLAGS"] = f"-fsanitize={sanitizers}"  # the installed library needs them
+    compiler = install(build, prefix)
     yield "the example jobs", partial(build_jobs, top, prefix, compiler)
     yield "the example of an election", partial(build_election, top, prefix, compiler)
     yield "a Raft in C", partial(build_system, build, top, prefix)
