@@ -9,10 +9,10 @@ logs=out/ci
 
 # What .ci/run does for each change, and what .ci/full does after that.
 # shellcheck disable=SC2034
-each_change=(packages lint release budget readme page)
+each_change=(packages lint release budget readme page sanitizers mutants-quick)
 # shellcheck disable=SC2034
-before_a_release=(asan-ubsan-io mutants-quick headers tsan slow real torture real-bugs rolling-upgrade asan-ubsan clang newest
-    compile-all go mutants fuzz determinism)
+before_a_release=(headers tsan slow real torture real-bugs rolling-upgrade asan-ubsan clang newest compile-all go
+    mutants fuzz determinism)
 
 # Also what is optional for tools/test, so that CMake leaves out no test.
 step_packages() {
@@ -31,11 +31,17 @@ step_lint() {
 
 step_release() { tools/test release; }
 
-# The code that meets disks, networks and people.
-step_asan-ubsan-io() {
-    tools/test asan-ubsan core_storage_test core_server_test core_tls_test core_tcp_test \
-        core_tcp_client_test core_http_test tools_relay_test
+# The code that meets disks, networks and people's files, and some hundred runs of the simulator.
+# This build is made with clang++, so it also shows that the whole program compiles with it.
+step_sanitizers() {
+    tools/test clang-asan core_storage_test core_backup_test core_server_test core_wire_test core_tls_test \
+        core_tcp_test core_tcp_client_test core_http_test tools_relay_test sim_replay_test core_config_test \
+        scenarios_language_test sim_histories_test
+    build clang-asan wavetank
+    build/clang-asan/wavetank check scenarios/library >/dev/null
+    build/clang-asan/wavetank run --swarm --seeds 1..300 --jobs "$(jobs_number)" --out "$logs/sanitizers"
 }
+step_asan-ubsan-io() { step_sanitizers; } # its name in earlier releases
 
 step_budget() { tools/budget; }
 step_mutants-quick() { tools/mutants --quick; }

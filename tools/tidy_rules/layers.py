@@ -53,7 +53,7 @@ def read_targets(repository):
         if file.name != "CMakeLists.txt":
             continue
         text = re.sub(r"#[^\n]*", lambda match: " " * len(match[0]), file.text)
-        for match in re.finditer(r"\bwavetank_(\w+)\s*\(([^)]*)\)", text):
+        for match in re.finditer(r"\bwavetank_(?!compile_as)(\w+)\s*\(([^)]*)\)", text):
             line = text.count("\n", 0, match.start()) + 1
             targets.append(Target(file, line, match[1], match[2].split()))
     return targets
