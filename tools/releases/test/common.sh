@@ -22,11 +22,12 @@ shape() { python3 "$CASES/shape.py" "$@"; }
 
 http() { curl -s -m 60 -w ' %{http_code} %{content_type}\n' "$@"; }
 
-# make_leader DIR ID: a leader refuses a transfer for a moment after its election.
+# make_leader DIR ID: a leader refuses a transfer to itself, and any for a moment after its election.
 make_leader() {
-    local file=$1/cluster.textproto
-    for _ in {1..100}; do
-        "$WAVETANK" client --cluster "$file" transfer "$2" >/dev/null 2>&1 && echo "$2 leads" && return
+    local port=H$2
+    for _ in {1..300}; do
+        "$WAVETANK" client --cluster "$1/cluster.textproto" transfer "$2" >/dev/null 2>&1
+        curl -s "http://127.0.0.1:${!port}/healthz" | grep -q "\"leader\":$2\b" && echo "$2 leads" && return
         sleep 0.1
     done
 }
