@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/run/client_limits.h"
 #include "sim/run/recovery_time.h"
 #include "sim/timeline/timeline_advice.h"
 #include "sim/world/members.h"
