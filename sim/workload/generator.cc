@@ -18,7 +18,7 @@ std::string padded(std::string value, uint32_t bytes) {
 }  // namespace
 
 std::string name_of_key(uint64_t set, uint64_t key) {
-    if (set == 0) return "k" + std::to_string(key);
+    if (set == 0) return std::string("k").append(std::to_string(key));
     return std::to_string(set) + ".k" + std::to_string(key);
 }
 
