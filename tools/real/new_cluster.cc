@@ -32,9 +32,10 @@ std::optional<Error> restore_all(LocalCluster& cluster, MakeMachine machine,
     const Result<Backup> read = read_backup(path);
     if (!read.ok()) return read.error();
     if (auto problem = abandon_all_but(cluster, ServerId())) return problem;
-    for (const DeployedServer& server : cluster.deployment().servers) {
+    const Deployment& deployment = cluster.deployment();
+    for (const DeployedServer& server : deployment.servers) {
         if (server.role == DeployedRole::Spare) continue;
-        const RestoreCall call{path, cluster.deployment(), cluster.data_of(server.id), server.id};
+        const RestoreCall call{path, deployment, cluster.data_of(server.id), server.id};
         if (auto problem = restore_server(machine, call, read.value(), {})) return problem;
     }
     return std::nullopt;
