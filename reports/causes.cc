@@ -1,5 +1,5 @@
 // A cause is an oracle with the site that reported, so it does not depend on any wording. A failed
-// step is a cause of its scenario only.
+// step or limit is a cause of its scenario only.
 #include "reports/causes.h"
 
 #include <algorithm>
@@ -34,7 +34,7 @@ std::string cause_key(const RunRecord& record) {
     const Finding* finding = main_finding(record);
     if (finding == nullptr) return "";
     const std::string key = finding->oracle + "@" + finding->site;
-    return finding->oracle == kTimelineRule ? key + "@" + record.scenario : key;
+    return kind_of(finding->oracle) == RuleKind::Expectation ? key + "@" + record.scenario : key;
 }
 
 std::string first_line_of(std::string_view message) {

@@ -96,6 +96,13 @@ void KnownFailures::count(const RunEntry& entry) {
     }
 }
 
+void KnownFailures::count_limit(const std::string& file, std::string_view message) {
+    for (Declared& each : declared_) {
+        if ((each.file.empty() || each.file == file) && each.failure.covers(kLimitRule, message))
+            ++each.runs;
+    }
+}
+
 std::vector<std::string> KnownFailures::gone() const {
     std::vector<std::string> sentences;
     for (const Declared& each : declared_) {

@@ -51,6 +51,8 @@ class KnownFailures {
     bool covers(const std::string& file, std::string_view oracle, std::string_view message) const;
 
     void count(const RunEntry& entry);
+    // A limit over many seeds of this file is broken. It counts as one run.
+    void count_limit(const std::string& file, std::string_view message);
     // The runs that passed with a known failure.
     uint64_t passed() const { return passed_; }
 

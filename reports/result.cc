@@ -24,6 +24,7 @@ namespace {
 constexpr std::size_t kScreenLines = 24;
 constexpr std::size_t kEvidenceLinesMax = 6;
 constexpr std::size_t kOtherCausesMax = 2;
+constexpr std::size_t kRemarkLinesMax = 4;
 constexpr std::size_t kStoryEventsMin = 4;  // even if they do not fit on the screen
 constexpr std::string_view kIndent = "      ";
 constexpr std::size_t kTextWidth = kScreenColumns - kIndent.size();
@@ -160,8 +161,8 @@ std::string facts_of_run(const RunRecord& record) {
     if (record.operations_info > 0) {
         out += fmt::format(", {} with an unknown outcome", record.operations_info);
     }
-    if (record.longest_unavailability > Duration()) {
-        out += "; longest outage " + rounded(record.longest_unavailability);
+    if (record.longest_outage > Duration()) {
+        out += "; longest outage " + rounded(record.longest_outage);
     }
     return paragraph(out) +
            paragraph(fmt::format("{}, {}, log committed up to index {}",
@@ -322,6 +323,8 @@ static std::string text_of_verdict(const Session& session, const ResultStyle& st
                                       : paragraph(head, kTextWidth - 3).substr(kIndent.size());
     const std::string missing = missing_runs(session);
     if (!missing.empty()) out += paragraph(missing);
+    if (causes.empty() && verdict_with(Verdict::Pass, session.file_results) != Verdict::Pass)
+        return out;
     if (causes.empty() && verdict == Verdict::Fail)
         return out + paragraph("a known failure is gone, and --strict-known does not allow that");
     if (style.brief && style.names_files) return out + failing_files_text(session, causes);
@@ -353,7 +356,9 @@ static std::string text_of_verdict(const Session& session, const ResultStyle& st
 }
 
 std::string result_text(const Session& session, const ResultStyle& style) {
-    const std::string known = session.known.lines();
+    const std::string known = result_lines(session.file_results, style.brief) +
+                              session.known.lines() +
+                              (style.brief ? "" : remark_lines(session, kRemarkLinesMax));
     ResultStyle rest = style;
     rest.lines_after += lines_of(known).size();
     return text_of_verdict(session, rest) + known;

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <tuple>
 
+#include <cstring>
 #include "core/base/hash.h"
 #include "core/base/text.h"
 
@@ -73,12 +74,25 @@ std::vector<Suite> suites_of(const Session& session) {
         suite.wall = suite.wall + entry.wall;
         suite.events += record.events;
         if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
+        for (const std::string& remark : record.remarks) ++suite.remarks[remark];
         suite.missed_targets += record.missed_targets.steps;
-        if (record.longest_unavailability <= suite.longest_outage) return;
-        suite.longest_outage = record.longest_unavailability;
+        if (record.longest_outage <= suite.longest_outage) return;
+        suite.longest_outage = record.longest_outage;
         suite.seed_of_outage = record.seed;
     });
     return suites;
+}
+
+std::vector<std::string> remarks_of(const Suite& suite) {
+    std::vector<std::string> lines;
+    for (const auto& [remark, runs] : suite.remarks)
+        lines.push_back(runs == suite.runs
+                            ? remark
+                            : fmt::format("{} ({} of {} runs)", remark, runs, suite.runs));
+    std::ranges::sort(lines, [](const std::string& a, const std::string& b) {
+        return ::strverscmp(a.c_str(), b.c_str()) < 0;
+    });
+    return lines;
 }
 
 void add(VerdictCounts& counts, Verdict verdict) {
@@ -113,8 +127,15 @@ Verdict verdict_of(const VerdictCounts& counts) {
     return Verdict::Pass;
 }
 
+Verdict verdict_with(Verdict of_runs, const std::vector<FileResult>& results) {
+    VerdictCounts counts;
+    add(counts, of_runs);
+    for (const FileResult& result : results) add(counts, result.verdict.value_or(Verdict::Pass));
+    return verdict_of(counts);
+}
+
 Verdict verdict_of(const Session& session) {
-    const Verdict verdict = verdict_of(count_verdicts(session));
+    const Verdict verdict = verdict_with(verdict_of(count_verdicts(session)), session.file_results);
     if (verdict != Verdict::Pass) return verdict;
     if (session.interrupted) return Verdict::Unknown;
     return session.known.fails() ? Verdict::Fail : Verdict::Pass;

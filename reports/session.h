@@ -15,6 +15,7 @@
 
 #include "core/base/build_info.h"
 #include "core/base/time.h"
+#include "reports/file_result.h"
 #include "reports/known_failures.h"
 #include "reports/packed_runs.h"
 #include "reports/run_entry.h"
@@ -47,6 +48,7 @@ struct Session {
     // Scenario and seed of the runs that have one; nothing: all of them.
     std::optional<std::set<std::pair<std::string, uint64_t>>> kept_failures;
     KnownFailures known;
+    std::vector<FileResult> file_results;
     uint64_t planned = 0;
     // The seeds outside of the range that were run because scenario files name them.
     std::set<uint64_t> extra_seeds;
@@ -93,14 +95,20 @@ struct Suite {
     uint64_t missed_targets = 0;
     Duration longest_outage = {};
     uint64_t seed_of_outage = 0;
-    uint64_t known = 0;  // runs that passed with a known failure
+    uint64_t known = 0;                            // runs that passed with a known failure
+    std::map<std::string, uint64_t> remarks = {};  // with the number of their runs
 };
+// "line 7: ... (3 of 20 runs)", in the order of the lines.
+std::vector<std::string> remarks_of(const Suite& suite);
 // In the order of the runs. Requires complete().
 std::vector<Suite> suites_of(const Session& session);
 
 // Fail if a run failed; otherwise Unknown if a run has that verdict, or Pass.
 Verdict verdict_of(const VerdictCounts& counts);
-// The verdict over all runs. An interrupted session does not pass. See KnownFailures::fails, too.
+// The worst of `of_runs` and of these.
+Verdict verdict_with(Verdict of_runs, const std::vector<FileResult>& results);
+// The verdict over all runs and limits. An interrupted session does not pass. See
+// KnownFailures::fails, too.
 Verdict verdict_of(const Session& session);
 // The exit code for a verdict: 0 for pass, 1 for fail, 2 for unknown.
 int exit_code(Verdict verdict);

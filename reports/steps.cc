@@ -103,7 +103,7 @@ std::vector<std::size_t> rows_by_importance(const std::vector<StepRecord>& steps
 
 const FailedTimeline* failed_timeline(const RunRecord& record) {
     const Finding* finding = main_finding(record);
-    const bool is_of_step = finding != nullptr && finding->oracle == kTimelineRule;
+    const bool is_of_step = finding != nullptr && kind_of(finding->oracle) == RuleKind::Expectation;
     return is_of_step && record.timeline ? &*record.timeline : nullptr;
 }
 

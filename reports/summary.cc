@@ -90,8 +90,11 @@ std::string figures(const RunEntry& entry) {
     // Zero means that it was not measured, because there were no oracles or no clients. In all
     // other runs, the first election takes some time.
     if (record.longest_unavailability > Duration{}) {
-        out += fmt::format("longest outage {}\n", rounded(record.longest_unavailability));
+        out += fmt::format("longest wait with a healthy majority {}\n",
+                           rounded(record.longest_unavailability));
     }
+    if (record.longest_outage > Duration{})
+        out += fmt::format("longest outage {}\n", rounded(record.longest_outage));
     if (record.missed_targets.steps > 0) {
         out += fmt::format("steps with a missing target: {}, the first at {}\n",
                            record.missed_targets.steps, record.missed_targets.first);

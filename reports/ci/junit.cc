@@ -131,9 +131,44 @@ pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suit
     set(suite, "time", decimal_seconds(runs.wall));
     add_properties(suite, session, runs);
     suite.append_child("runs");
-    suite.append_child("system-out");
+    pugi::xml_node notes = suite.append_child("system-out");
+    if (!runs.remarks.empty())
+        notes.text().set(printable(fmt::format("{}\n", fmt::join(remarks_of(runs), "\n"))).c_str());
     suite.append_child("system-err");
     return suite;
+}
+
+// A suite with one test that is no run.
+void add_result(pugi::xml_node root, const Session& session, const FileResult& result,
+                const char* type, JunitFlavor flavor) {
+    Suite runs{.scenario = result.scenario,
+               .file = result.file,
+               .runs = 1,
+               .known = result.verdict ? 0U : 1U};
+    add(runs.counts, result.verdict.value_or(Verdict::Pass));
+    pugi::xml_node testcase = add_suite(root, session, runs).child("runs");
+    testcase.set_name("testcase");
+    set(testcase, "name", result.name);
+    set(testcase, "classname", result.scenario);
+    set(testcase, "time", "0.000");
+    if (flavor == JunitFlavor::Gitlab && !result.file.empty()) set(testcase, "file", result.file);
+    if (!result.verdict) return set(testcase.append_child("skipped"), "message", result.message);
+    if (result.verdict == Verdict::Pass) return;
+    pugi::xml_node problem =
+        testcase.append_child(result.verdict == Verdict::Fail ? "failure" : "error");
+    set(problem, "message", result.message);
+    set(problem, "type", type);
+    if (!result.command.empty())
+        problem.text().set(
+            printable(result.explanation + "reproduce: " + result.command + "\n").c_str());
+}
+
+void add_file_results(pugi::xml_node root, const Session& session, JunitFlavor flavor) {
+    for (const FileResult& result : session.file_results) {
+        const bool is_limit =
+            result.kind == FileResult::Kind::Limit && result.verdict == Verdict::Fail;
+        add_result(root, session, result, is_limit ? "limit" : outcome_of(result), flavor);
+    }
 }
 
 // The verdict of the whole, if no run has it. So missing runs do not look like a success.
@@ -144,18 +179,9 @@ struct OwnTest {
     std::string message;
 };
 void add_own_test(pugi::xml_node root, const Session& session, const OwnTest& test) {
-    Suite runs{.scenario = "wavetank", .runs = 1};
-    add(runs.counts, test.verdict);
-    pugi::xml_node suite = add_suite(root, session, runs);
-    pugi::xml_node testcase = suite.child("runs");
-    testcase.set_name("testcase");
-    set(testcase, "name", test.name);
-    set(testcase, "classname", "wavetank");
-    set(testcase, "time", "0.000");
-    pugi::xml_node problem =
-        testcase.append_child(test.verdict == Verdict::Fail ? "failure" : "error");
-    set(problem, "message", test.message);
-    set(problem, "type", test.type);
+    add_result(root, session,
+               {FileResult::Kind::Runs, "wavetank", "", test.name, test.verdict, test.message},
+               test.type, JunitFlavor::Strict);
 }
 
 void add_if_gone(pugi::xml_node root, const Session& session) {
@@ -227,6 +253,7 @@ void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor) 
     const pugi::xml_node root = add_root(document);
     const std::vector<Suite> suites = suites_of(session);
     for (const Suite& suite : suites) add_suite(root, session, suite);
+    add_file_results(root, session, flavor);
     if (session.interrupted) {
         add_own_test(root, session,
                      {"all runs are made", Verdict::Unknown, "interrupted", missing_runs(session)});
@@ -262,6 +289,7 @@ void write_junit(std::ostream& out, const Session& session, const Overview& hunt
     const pugi::xml_node root = add_root(document);
     for (const Overview::ScenarioRow& row : hunt.scenarios)
         add_hunted(root, session, hunt, row, flavor);
+    add_file_results(root, session, flavor);
     if (hunt.verdict == Verdict::Unknown) {
         add_own_test(root, session, {"the hunt is judged", hunt.verdict, "unknown", hunt.headline});
     } else if (hunt.causes.empty()) {

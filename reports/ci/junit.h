@@ -6,7 +6,8 @@
 //
 // A failed run becomes <failure type="oracle">, and an unknown one <error type="unknown">. A run
 // that could not be checked is never <skipped>, because it must not look harmless. A run that
-// passed with a known failure is, as an expected failure is in pytest.
+// passed with a known failure is, as an expected failure is in pytest, and so is a file that was
+// left out.
 #pragma once
 
 #include <cstdint>

@@ -66,6 +66,7 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
         if (left == 0) {
             const Suite& suite = suites[rows.size()];
             rows.push_back({suite.scenario, suite.file, suite.counts, suite.known});
+            rows.back().remarks = remarks_of(suite);
             left = suite.runs;
             of_block = is_calm(suite) ? suite.runs : (suite.runs + blocks - 1) / blocks;
         }
@@ -136,6 +137,38 @@ std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines
     return out + fmt::format("and {} more such lines (--quiet prints all)\n", all.size() - shown);
 }
 
+std::string result_lines(const std::vector<FileResult>& results, bool brief) {
+    std::string out;
+    for (const FileResult& result : results) {
+        const bool is_harmless = result.verdict.value_or(Verdict::Pass) == Verdict::Pass;
+        if (is_harmless && (brief || result.kind == FileResult::Kind::LeftOut)) continue;
+        const char* word = !result.verdict                   ? "SKIPPED"
+                           : is_harmless                     ? "PASSED"
+                           : result.verdict == Verdict::Fail ? "FAILED"
+                                                             : "UNKNOWN";
+        out += fmt::format("{} {}: {}\n", word, label_of(result.file, result.scenario),
+                           first_line_of(result.message));
+        out += indented(brief || result.explanation.empty() ? result.command : result.explanation,
+                        "  ");
+    }
+    return out;
+}
+
+std::string remark_lines(const Session& session, std::size_t lines_max) {
+    std::string out;
+    std::size_t lines = 0;
+    for (const Suite& suite : suites_of(session)) {
+        for (const std::string& remark : remarks_of(suite)) {
+            if (++lines <= lines_max)
+                out += fmt::format("NOTE {}, {}\n", label_of(suite.file, suite.scenario),
+                                   first_line_of(remark));
+        }
+    }
+    if (lines <= lines_max) return out;
+    return out + fmt::format("and {} (run --details prints all)\n",
+                             counted(lines - lines_max, "more note", "more notes"));
+}
+
 void Overview::add(const std::vector<FailedSeeds>& all) {
     std::map<std::string, std::size_t> places;
     for (std::size_t i = 0; i < scenarios.size(); ++i) places.emplace(scenarios[i].scenario, i);
@@ -159,7 +192,8 @@ Overview overview_of(const Session& session) {
                       .headline = headline_of(session),
                       .notes = (missing.empty() ? "" : missing + "\n") + session.known.lines(),
                       .origin = origin_of(session),
-                      .scenarios = scenario_rows(session)};
+                      .scenarios = scenario_rows(session),
+                      .file_results = session.file_results};
     for (const Cause& cause : causes) overview.causes.push_back(row_of(session, cause));
     overview.add(failed_seeds_of(session));
     return overview;

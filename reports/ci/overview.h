@@ -33,6 +33,11 @@ std::vector<FailedSeeds> failed_seeds_of(const Session& session);
 std::string words_of(const FailedSeeds& failed);
 // A line for each of the first `lines_max`, which begins with FAILED or UNKNOWN and the file.
 std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines_max = SIZE_MAX);
+// A line for each, except for skipped files, and then its explanation. `brief`: only those that did
+// not pass, each with its command.
+std::string result_lines(const std::vector<FileResult>& results, bool brief = false);
+// A line "NOTE file, line 7: ..." for each remark of the runs.
+std::string remark_lines(const Session& session, std::size_t lines_max = SIZE_MAX);
 
 struct Overview {
     struct Link {
@@ -64,6 +69,7 @@ struct Overview {
         uint64_t known = 0;
         std::vector<Block> blocks = {};  // none for a hunt, whose seeds are random
         std::vector<FailedSeeds> failed = {};
+        std::vector<std::string> remarks = {};
     };
 
     Verdict verdict = Verdict::Pass;
@@ -72,6 +78,7 @@ struct Overview {
     std::string origin;  // build, host and time
     std::vector<CauseRow> causes = {};
     std::vector<ScenarioRow> scenarios = {};
+    std::vector<FileResult> file_results = {};
 
     // Adds each to the row of its scenario, which is added if it is missing.
     void add(const std::vector<FailedSeeds>& all);

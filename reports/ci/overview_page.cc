@@ -25,7 +25,7 @@ overflow-wrap:anywhere}
 h1{font-size:20px}h2{font-size:17px;margin:22px 0 8px}h3{font-size:15px;margin:0}p{margin:3px 0}
 b{color:#fff;padding:2px 8px;border-radius:4px;margin-right:8px}b.pass{background:#23803f}
 .pass{background:var(--pass)}.fail{background:var(--fail)}
-.unknown{background:var(--unknown)}.known{background:var(--known)}
+.unknown{background:var(--unknown)}.known,.skipped{background:var(--known)}
 section{border-left:4px solid #8886;padding-left:10px;margin:12px 0}
 section a{display:inline-block;margin-right:14px}
 code{font-size:13px;background:#8882;padding:1px 4px}.minor{opacity:.75;font-size:13px}
@@ -72,6 +72,8 @@ class OverviewPage {
         add(body, "p", overview_.origin, "minor");
         if (!overview_.causes.empty()) add(body, "h2", "Causes");
         for (const Overview::CauseRow& cause : overview_.causes) add_cause(body, cause);
+        add_results(body, FileResult::Kind::Limit, "Limits over all seeds");
+        add_results(body, FileResult::Kind::LeftOut, "Left out");
         add_scenarios(body);
         page.save(
             out, "",
@@ -116,6 +118,21 @@ class OverviewPage {
         for (const Overview::Link& page : cause.pages) link(add(pages, "a", page.words), page.path);
     }
 
+    void add_results(pugi::xml_node body, FileResult::Kind kind, const char* title) const {
+        if (std::ranges::count(overview_.file_results, kind, &FileResult::kind) > 0)
+            add(body, "h2", title);
+        for (const FileResult& result : overview_.file_results) {
+            if (result.kind != kind) continue;
+            const pugi::xml_node section = add(body, "section");
+            const pugi::xml_node line = add(section, "p");
+            add(line, "b", outcome_of(result), outcome_of(result));
+            add(line, "span", label_of(result.file, result.scenario) + ": " + result.message);
+            if (!result.command.empty()) add(add(section, "p"), "code", result.command);
+            if (!result.page.empty())
+                link(add(add(section, "p", "What happened: "), "a", "its worst run"), result.page);
+        }
+    }
+
     void add_scenarios(pugi::xml_node body) const {
         std::vector<const Overview::ScenarioRow*> rows;
         for (const Overview::ScenarioRow& row : overview_.scenarios) rows.push_back(&row);
@@ -158,6 +175,7 @@ class OverviewPage {
                                                  .c_str();
             if (!block.page.empty()) link(mark, block.page);
         }
+        for (const std::string& remark : row.remarks) add(cell, "p", "Note: " + remark, "minor");
         for (const FailedSeeds& failed : row.failed) {
             const pugi::xml_node words = add(cell, "p", {}, "minor");
             const auto number = numbers_.find({failed.verdict, failed.cause});

@@ -1,6 +1,6 @@
 // The interval of a quantile lies between two of the values, whose ranks follow from the binomial
 // distribution. So it assumes nothing about the shape of their distribution. That of the mean is
-// Student's.
+// Student's, and that of a share is Wilson's, which also has a width at 0 and 100 %.
 #include "reports/measure/estimate.h"
 
 #include <fmt/format.h>
@@ -43,15 +43,26 @@ std::optional<Estimate::Interval> interval_of_quantile(const FigureHistogram& va
                               in_units(values.at_rank(static_cast<uint64_t>(high)))};
 }
 
+Estimate::Interval interval_of_share(const FigureHistogram& values) {
+    const auto count = static_cast<double>(values.count());
+    const double share = in_units(values.mean()) / 100;
+    const double weight = kNormalQuantile * kNormalQuantile / count;
+    const double centre = (share + weight / 2) / (1 + weight);
+    const double half = std::sqrt(weight * (share * (1 - share) + weight / 4)) / (1 + weight);
+    return {100 * std::max(centre - half, 0.0), 100 * std::min(centre + half, 1.0)};
+}
+
 }  // namespace
 
 double in_units(uint64_t millionths) {
     return static_cast<double>(millionths) / static_cast<double>(kMillion);
 }
 
-Estimate estimate(const FigureHistogram& values, FigureKind kind, const Statistic& statistic) {
+Estimate estimate(const FigureHistogram& values, const FigureFacts& figure,
+                  const Statistic& statistic) {
     Estimate found{.value = in_units(statistic.of(values)), .interval = std::nullopt};
-    if (kind == FigureKind::OfOperation) return found;
+    if (figure.kind == FigureKind::OfOperation) return found;
+    if (figure.is_share() && !statistic.share) return {found.value, interval_of_share(values)};
     found.interval =
         statistic.share ? interval_of_quantile(values, *statistic.share) : interval_of_mean(values);
     return found;

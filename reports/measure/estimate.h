@@ -24,7 +24,8 @@ struct Estimate {
 double in_units(uint64_t millionths);
 
 // Requires values.count() > 0.
-Estimate estimate(const FigureHistogram& values, FigureKind kind, const Statistic& statistic);
+Estimate estimate(const FigureHistogram& values, const FigureFacts& figure,
+                  const Statistic& statistic);
 
 // With at least `digits` significant digits, and commas between thousands: "0.0853", "12,345".
 std::string number_text(double value, int digits = 3);

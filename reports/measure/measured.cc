@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include <fmt/ranges.h>
 #include "core/base/text.h"
 #include "reports/throughput/throughput_table.h"
 
@@ -14,7 +15,7 @@ namespace {
 
 // The number of runs that have a value for this figure. A step has one in every run that ends.
 uint64_t runs_with(const MeasuredCell& cell, const std::string& figure) {
-    const FigureKind kind = figure_facts(figure).kind;
+    const FigureKind kind = figure_facts(figure, cell.of_steps).kind;
     const std::string of_run =
         kind == FigureKind::OfOperation ? figure.substr(0, figure.find('_')) + "_max" : figure;
     const auto found = cell.values.find(of_run);
@@ -44,48 +45,75 @@ std::string problem_words(const MeasuredCell& cell, const MeasuredCell::Problem&
                        to_string(others), problem.seed, problem.words);
 }
 
+std::vector<std::string> remarks_on_scenario(const MeasuredCell& cell) {
+    std::vector<std::string> remarks = cell.warnings;
+    for (std::string& remark : remarks_of(Suite{.runs = cell.runs(), .remarks = cell.remarks}))
+        remarks.push_back(std::move(remark));
+    remarks.insert(remarks.end(), cell.gaps.begin(), cell.gaps.end());
+    if (cell.with_known_failure > 0)
+        remarks.push_back(counted(cell.with_known_failure, "run", "runs") + " had a known failure");
+    for (const JudgedLimit& limit : judged_limits(cell)) {
+        if (limit.verdict == Verdict::Unknown) remarks.push_back(limit.message);
+    }
+    return remarks;
+}
+
 }  // namespace
 
 std::optional<Estimate> MeasuredCell::estimate_of(const std::string& figure,
                                                   const Statistic& statistic) const {
     const auto found = values.find(figure);
     if (found == values.end()) return std::nullopt;
-    return estimate(found->second, figure_facts(figure).kind, statistic);
+    return estimate(found->second, figure_facts(figure, of_steps), statistic);
 }
 
 std::vector<JudgedLimit> judged_limits(const MeasuredCell& cell) {
     std::vector<JudgedLimit> judged;
     for (const std::string& text : cell.limits) {
-        const FigureLimit limit = parse_figure_limit(text).value();
-        JudgedLimit& result = judged.emplace_back();
-        result.text = text;
-        const auto found = cell.values.find(limit.figure);
-        if (found == cell.values.end()) continue;
-        const uint64_t value = limit.statistic.of(found->second);
-        result.value = in_units(value);
-        // Further values cannot mend a largest one that is too large, or a least one too small.
-        const bool is_final = limit.statistic.share == (limit.is_upper ? kMillion : 0);
-        const bool is_complete = runs_with(cell, limit.figure) == cell.planned;
-        if (!limit.allows(value) && (is_complete || is_final)) result.verdict = Verdict::Fail;
-        if (limit.allows(value) && is_complete) result.verdict = Verdict::Pass;
+        const FigureLimit limit = parse_figure_limit(text, cell.of_steps).value();
+        const bool has_gap = !cell.gaps.empty() && limit.facts.kind != FigureKind::OfStep;
+        JudgedLimit& result = judged.emplace_back(
+            judge_limit(limit, {cell.values, runs_with(cell, limit.figure) == cell.planned,
+                                has_gap ? *cell.gaps.begin() : ""}));
+        accept_if_known(cell.known, &result);
     }
     return judged;
 }
 
-Verdict verdict_of(const Measured& measured) {
-    VerdictCounts all;
+std::vector<FileResult> results_of(const Measured& measured) {
+    std::vector<FileResult> results;
     for (const MeasuredCell& cell : measured.cells) {
-        add(all, verdict_of(cell.verdicts));
-        if (runs_with(cell, "measured_time") < cell.planned) add(all, Verdict::Unknown);
-        if (cell.values.size() <= 1) add(all, Verdict::Unknown);  // its time was zero
-        for (const JudgedLimit& limit : judged_limits(cell)) add(all, limit.verdict);
+        const std::string own = name_of(measured, cell);
+        const std::string name = measured.title + (own.empty() ? "" : ", " + own);
+        FileResult runs{FileResult::Kind::Runs,
+                        name,
+                        cell.file,
+                        "runs",
+                        verdict_of(cell.verdicts),
+                        fmt::to_string(fmt::join(remarks_of(measured, cell), "; "))};
+        // With only one figure, the measured time was zero.
+        const bool lacks_figures =
+            runs_with(cell, "measured_time") < cell.planned || cell.values.size() <= 1;
+        if (runs.verdict == Verdict::Pass && lacks_figures) runs.verdict = Verdict::Unknown;
+        if (runs.verdict == Verdict::Pass && cell.with_known_failure > 0) runs.verdict.reset();
+        if (cell.problem)
+            runs.command = fmt::format("{} run {} --seed {}", shell_quoted(measured.program),
+                                       cell.selection, cell.problem->seed);
+        results.push_back(std::move(runs));
+        for (const JudgedLimit& limit : judged_limits(cell))
+            results.push_back(result_of(limit, name, cell.file));
     }
-    return verdict_of(all);
+    return results;
+}
+
+Verdict verdict_of(const Measured& measured) {
+    const Verdict verdict = verdict_with(Verdict::Pass, results_of(measured));
+    return verdict == Verdict::Pass && measured.known.fails() ? Verdict::Fail : verdict;
 }
 
 std::vector<std::string> remarks_of(const Measured& measured, const MeasuredCell& cell) {
     if (!cell.not_run_because.empty()) return {"not run: " + cell.not_run_because};
-    std::vector<std::string> remarks = cell.warnings;
+    std::vector<std::string> remarks = remarks_on_scenario(cell);
     if (cell.runs() < cell.planned) {
         remarks.push_back(
             fmt::format("interrupted after {} of {} runs", cell.runs(), cell.planned));
@@ -163,8 +191,8 @@ std::string name_of(const Measured& measured, const MeasuredCell& cell,
     return name;
 }
 
-std::string title_of_figure(const std::string& figure) {
-    const FigureFacts facts = figure_facts(figure);
+std::string title_of_figure(const std::string& figure, const StepFigures& of_steps) {
+    const FigureFacts facts = figure_facts(figure, of_steps);
     std::string words = facts.kind == FigureKind::OfStep ? figure : facts.words;
     std::replace(words.begin(), words.end(), '_', ' ');
     return *facts.unit == '\0' ? words : fmt::format("{} ({})", words, facts.unit);

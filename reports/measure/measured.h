@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/limits.h"
 #include "reports/measure/estimate.h"
 #include "reports/session.h"
 #include "sim/figures/figures.h"
@@ -16,9 +17,12 @@ namespace wavetank {
 
 struct MeasuredCell {
     std::vector<std::string> coordinates;  // one for each dimension; empty if it has no such one
-    std::vector<std::string> limits;       // parse_figure_limit accepts them
-    std::vector<std::string> warnings;     // about its settings
-    std::string not_run_because;           // empty: it was run
+    std::string file;
+    StepFigures of_steps;
+    std::vector<std::string> limits;  // parse_figure_limit accepts them
+    std::vector<KnownFailure> known;
+    std::vector<std::string> warnings;  // about its settings
+    std::string not_run_because;        // empty: it was run
 
     uint64_t first_seed = 1;
     uint64_t planned = 0;  // runs
@@ -26,6 +30,9 @@ struct MeasuredCell {
     uint64_t with_figures = 0;  // the others have ended before their faults did
     uint64_t made_again = 0;    // those of them whose figures are of a second run, without oracles
     FigureValues values;
+    uint64_t with_known_failure = 0;
+    std::map<std::string, uint64_t> remarks;  // on its steps, with the number of their runs
+    std::set<std::string> gaps;               // see RunRecord::figures_gap
 
     // Of the runs that did not pass, a failed one if there is any, with the lowest seed.
     struct Problem {
@@ -50,15 +57,17 @@ struct Measured {
     std::vector<FigureChoice> figures;    // those to show
     bool in_detail = false;               // every figure with all its statistics
     std::vector<MeasuredCell> cells;
+    StepFigures of_steps = {};  // of all cells
+    KnownFailures known = {};
+
+    FigureFacts facts_of(const std::string& figure) const { return figure_facts(figure, of_steps); }
 };
 
-struct JudgedLimit {
-    std::string text;
-    Verdict verdict = Verdict::Unknown;
-    std::optional<double> value;
-};
 // A limit is Unknown if it is not broken, but values of some runs are missing.
 std::vector<JudgedLimit> judged_limits(const MeasuredCell& cell);
+
+// For JUnit: the runs of each cell as one result, and each of its limits.
+std::vector<FileResult> results_of(const Measured& measured);
 
 // Of all runs and limits.
 Verdict verdict_of(const Measured& measured);
@@ -72,7 +81,7 @@ std::string short_dimension(const std::string& dimension);
 std::string name_of(const Measured& measured, const MeasuredCell& cell,
                     const std::vector<std::size_t>& left_out = {});
 // "median latency of writes (ms)".
-std::string title_of_figure(const std::string& figure);
+std::string title_of_figure(const std::string& figure, const StepFigures& of_steps);
 // "seeds 1..1000".
 std::string seeds_text(const Measured& measured);
 

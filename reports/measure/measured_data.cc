@@ -34,12 +34,12 @@ std::vector<Statistic> statistics_of(const Measured& measured, const std::string
 Json figures_json(const Measured& measured, const MeasuredCell& cell) {
     Json figures = Json::object();
     for (const auto& [name, values] : cell.values) {
-        const FigureFacts facts = figure_facts(name);
+        const FigureFacts facts = measured.facts_of(name);
         Json& figure = figures[name];
         figure["unit"] = facts.unit;
         figure["values"] = values.count();
         for (const Statistic& statistic : statistics_of(measured, name)) {
-            const auto [value, interval] = estimate(values, facts.kind, statistic);
+            const auto [value, interval] = estimate(values, facts, statistic);
             Json& entry = figure[to_string(statistic)];
             entry["value"] = with_six_decimals(value);
             if (!interval) continue;
@@ -70,7 +70,8 @@ Json cell_json(const Measured& measured, const MeasuredCell& cell) {
         Json& entry = out["limits"].emplace_back();
         entry["limit"] = printable(limit.text);
         entry["verdict"] = name_of(limit.verdict);
-        if (limit.value) entry["value"] = with_six_decimals(*limit.value);
+        if (limit.value) entry["value"] = with_six_decimals(in_units(*limit.value));
+        if (limit.is_known) entry["known_failure"] = true;
     }
     out["figures"] = figures_json(measured, cell);
     return out;
@@ -89,9 +90,9 @@ std::string measured_csv(const Measured& measured) {
             fmt::format("{},{},{}", cell.runs(), cell.verdicts.failed, cell.verdicts.unknown);
         if (cell.values.empty()) out += fmt::format("{},,,,,,0,{}\n", place, runs);
         for (const auto& [name, values] : cell.values) {
-            const FigureFacts facts = figure_facts(name);
+            const FigureFacts facts = measured.facts_of(name);
             for (const Statistic& statistic : statistics_of(measured, name)) {
-                const auto [value, interval] = estimate(values, facts.kind, statistic);
+                const auto [value, interval] = estimate(values, facts, statistic);
                 const std::string ends =
                     interval ? fmt::format("{},{}", with_six_decimals(interval->low),
                                            with_six_decimals(interval->high))

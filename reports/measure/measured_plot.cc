@@ -93,13 +93,13 @@ std::vector<Axis> axes_of(const Measured& measured) {
     return axes;
 }
 
-// 1, 2 or 5 times a power of ten, so that `span` has at most four such steps.
+// The largest round step that `span` has at least four times, so that an axis has five ticks.
 double step_for(double span) {
     const double power = std::pow(10, std::floor(std::log10(span / 4)));
-    for (const double factor : {1.0, 2.0, 5.0}) {
-        if (span <= 4.5 * factor * power) return factor * power;
+    for (const double factor : {5.0, 4.0, 2.5, 2.0, 1.5}) {
+        if (span >= 4 * factor * power) return factor * power;
     }
-    return 10 * power;
+    return power;
 }
 
 // Logarithmic if the values differ much; otherwise from zero.
@@ -107,12 +107,16 @@ std::string scale(char axis, double least, double most) {
     if (least <= 0 || most < least * kLogarithmicFrom) {
         const double end = most > 0 ? most * 1.05 : 1;
         return fmt::format("unset logscale {0}\nset {0}range [0:{1:.6g}]\nset {0}tics {2:g}\n",
-                           axis, end, step_for(axis == 'x' ? end : end / 1.5));
+                           axis, end, step_for(end));
     }
     std::vector<std::string> marks;
     for (int power = -4; power <= 9; ++power) {
         marks.push_back(fmt::format("{:g}", std::pow(10, power)));
-        if (most < least * 300) marks.push_back(fmt::format("{:g}", 3 * std::pow(10, power)));
+        const std::vector<double> between = most < least * 100    ? std::vector{2.0, 5.0}
+                                            : most < least * 3000 ? std::vector{3.0}
+                                                                  : std::vector<double>();
+        for (const double factor : between)
+            marks.push_back(fmt::format("{:g}", factor * std::pow(10, power)));
     }
     return fmt::format("set logscale {0}\nset {0}range [{1:.6g}:{2:.6g}]\nset {0}tics ({3})\n",
                        axis, least / 1.3, most * 1.3, fmt::join(marks, ","));
@@ -150,6 +154,7 @@ class Plot {
     std::string data_;
     int blocks_ = 0;
     bool has_curves_ = false;
+    bool has_intervals_ = false;
 };
 
 // Value and per cent. Steps of less than 0.2 % are joined, except for the last ones.
@@ -199,11 +204,11 @@ void Plot::add_distributions(const std::string& figure, const Axis* facet, Secti
                                                   block(cumulative_points(found->second)), look));
     }
     for (Panel& panel : panels) {
-        panel.axes =
-            scale('x', least, most) + fmt::format(
-                                          "unset logscale y\nset yrange [0:100]\nset ytics 0,20\n"
-                                          "set xlabel {}\nset ylabel 'Cumulative (%)'\n",
-                                          literal(capitalized(title_of_figure(figure))));
+        panel.axes = scale('x', least, most) +
+                     fmt::format(
+                         "unset logscale y\nset yrange [0:100]\nset ytics 0,20\n"
+                         "set xlabel {}\nset ylabel 'Cumulative (%)'\n",
+                         literal(capitalized(title_of_figure(figure, measured_.of_steps))));
         section->panels.push_back(std::move(panel));
     }
 }
@@ -222,8 +227,9 @@ void Plot::add_cumulative(const std::vector<std::string>& figures) {
 std::string marks_of(const Axis& axis, bool slanted) {
     std::vector<std::string> marks;
     for (std::size_t i = 0; i < axis.values.size(); ++i) {
-        marks.push_back(axis.numbers.empty() ? fmt::format("{} {}", literal(axis.values[i]), i)
-                                             : fmt::format("{:g}", axis.numbers[i]));
+        marks.push_back(axis.numbers.empty()
+                            ? fmt::format("{} {}", gnuplot::tick_label(axis.values[i]), i)
+                            : fmt::format("{:g}", axis.numbers[i]));
     }
     const std::string list = fmt::format("set xtics ({})", fmt::join(marks, ","));
     if (axis.numbers.empty()) {
@@ -253,6 +259,7 @@ Panel Plot::curve(const FigureChoice& choice, const std::vector<std::string>& na
     for (const MeasuredCell& cell : measured_.cells) {
         const auto found = cell.estimate_of(choice.figure, choice.statistic.value_or(Statistic()));
         if (!found) continue;
+        has_intervals_ |= found->interval.has_value();
         const auto [low, high] =
             found->interval.value_or(Estimate::Interval{found->value, found->value});
         const auto line =
@@ -282,7 +289,7 @@ Panel Plot::curve(const FigureChoice& choice, const std::vector<std::string>& na
         panel.plots.push_back(fmt::format(
             "{} using 1:2:3:4 with yerrorbars lc rgb '{}' pt 0 lw 0.6 notitle", data, colour));
     }
-    panel.title = capitalized(title_of_figure(choice.figure));
+    panel.title = capitalized(title_of_figure(choice.figure, measured_.of_steps));
     if (choice.statistic) panel.title += ", " + to_string(*choice.statistic);
     panel.axes = scale('y', axis.numbers.empty() ? 0 : least, most) + "unset ylabel\n";
     return panel;
@@ -330,8 +337,8 @@ void Plot::add_curves(const std::vector<FigureChoice>& choices) {
 std::vector<std::string> Plot::notes() const {
     std::string text =
         fmt::format("{}, simulated with {}.", measured_.title, seeds_text(measured_));
-    if (has_curves_)
-        text += " Medians, unless a title says otherwise, with 95 % confidence intervals.";
+    if (has_curves_) text += " Medians, unless a title says otherwise.";
+    if (has_intervals_) text += " Error bars, where drawn, are 95 % confidence intervals.";
     std::vector<std::string> doubtful;
     for (const MeasuredCell& cell : measured_.cells) {
         const bool is_whole =
@@ -444,7 +451,7 @@ Result<std::string> measured_plot(const Measured& measured, PlotKind kind,
     std::vector<FigureChoice> curves;
     for (const FigureChoice& choice : measured.figures) {
         const bool has_many =
-            figure_facts(choice.figure).kind != FigureKind::OfRun && !choice.statistic;
+            measured.facts_of(choice.figure).kind != FigureKind::OfRun && !choice.statistic;
         const bool fits = kind == PlotKind::Fitting;
         if (kind == PlotKind::Cumulative || (fits && (has_many || !plot.has_axis()))) {
             measure_plot::place_of(&distributions, choice.figure);

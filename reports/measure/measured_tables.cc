@@ -20,6 +20,9 @@ constexpr const char* kUncertainty = "+-";
 constexpr const char* kAboutUncertainty =
     "+- is the uncertainty from the choice of seeds (95 % confidence). It is missing where there "
     "are too few values.";
+constexpr const char* kAboutLatencies =
+    "The latencies of all operations have no interval, because those of a run depend on each "
+    "other. write_p99 and the like have one.";
 constexpr std::size_t kHeaderColumnsMax = 24;
 constexpr Statistic kShown[] = {{kMillion / 2}, {std::nullopt}, {990'000}, {kMillion}};
 
@@ -78,15 +81,18 @@ Columns key_columns(const Measured& measured) {
     return keys;
 }
 
-std::string with_unit(const std::string& name, const std::string& figure) {
-    const std::string unit = figure_facts(figure).unit;
+std::string with_unit(const Measured& measured, const std::string& name,
+                      const std::string& figure) {
+    const std::string unit = measured.facts_of(figure).unit;
     return unit.empty() ? name : fmt::format("{} ({})", name, unit);
 }
 
 // With only one cell, each figure is a line.
-Table table_of_one(const MeasuredCell& cell, const std::vector<std::string>& figures) {
+Table table_of_one(const Measured& measured, const std::vector<std::string>& figures) {
+    const MeasuredCell& cell = measured.cells.front();
     Table table{.title = "", .keys = {{"figure"}}, .groups = {}};
-    for (const std::string& figure : figures) table.keys[0].push_back(with_unit(figure, figure));
+    for (const std::string& figure : figures)
+        table.keys[0].push_back(with_unit(measured, figure, figure));
     for (const Statistic& statistic : kShown) {
         std::vector<std::optional<Estimate>> all;
         all.reserve(figures.size());
@@ -108,8 +114,9 @@ Table table_of_limits(const Measured& measured) {
                 table.keys[i].push_back(cell.coordinates[i]);
             }
             table.groups[0][0].push_back(limit.text);
-            table.groups[0][1].push_back(limit.value ? number_text(*limit.value, 4) : "");
-            table.groups[0][2].emplace_back(name_of(limit.verdict));
+            table.groups[0][1].push_back(limit.value ? number_text(in_units(*limit.value), 4) : "");
+            table.groups[0][2].emplace_back(limit.is_known ? "known failure"
+                                                           : name_of(limit.verdict));
         }
     }
     return table;
@@ -122,12 +129,13 @@ std::vector<Table> tables_of(const Measured& measured) {
     Table medians{.title = "", .keys = key_columns(measured), .groups = {}};
     for (const auto& [figure, statistic] : measured.figures) {
         if (statistic) {
-            const std::string name = with_unit(figure + "." + to_string(*statistic), figure);
+            const std::string name =
+                with_unit(measured, figure + "." + to_string(*statistic), figure);
             medians.groups.push_back(figure_columns(measured, name, figure, *statistic));
         } else if (is_one) {
             of_one.push_back(figure);
-        } else if (measured.in_detail || figure_facts(figure).kind != FigureKind::OfRun) {
-            tables.push_back({with_unit(figure, figure), medians.keys, {}});
+        } else if (measured.in_detail || measured.facts_of(figure).kind != FigureKind::OfRun) {
+            tables.push_back({with_unit(measured, figure, figure), medians.keys, {}});
             for (const Statistic& each : kShown) {
                 tables.back().groups.push_back(
                     figure_columns(measured, to_string(each), figure, each));
@@ -135,10 +143,10 @@ std::vector<Table> tables_of(const Measured& measured) {
         } else {
             medians.title = "Medians over the seeds";
             medians.groups.push_back(
-                figure_columns(measured, with_unit(figure, figure), figure, {}));
+                figure_columns(measured, with_unit(measured, figure, figure), figure, {}));
         }
     }
-    if (!of_one.empty()) tables.push_back(table_of_one(measured.cells.front(), of_one));
+    if (!of_one.empty()) tables.push_back(table_of_one(measured, of_one));
     if (!medians.groups.empty()) tables.push_back(std::move(medians));
     Table limits = table_of_limits(measured);
     if (limits.groups[0][0].size() > 1) tables.push_back(std::move(limits));
@@ -207,7 +215,11 @@ std::vector<std::string> explanations(const Measured& measured) {
         if (!has_long_name(measured.dimensions[i])) continue;
         lines.push_back(fmt::format("{} is {}.", header_of(measured, i), measured.dimensions[i]));
     }
-    lines.emplace_back(kAboutUncertainty);
+    const auto is_pooled = [&](const FigureChoice& choice) {
+        return measured.facts_of(choice.figure).kind == FigureKind::OfOperation;
+    };
+    if (!std::ranges::all_of(measured.figures, is_pooled)) lines.emplace_back(kAboutUncertainty);
+    if (std::ranges::any_of(measured.figures, is_pooled)) lines.emplace_back(kAboutLatencies);
     return lines;
 }
 
@@ -286,6 +298,7 @@ std::string measured_verdict(const Measured& measured, bool colour) {
         if (cell.problem && is_worse) worst = &cell;
     }
     std::string out =
+        measured.known.lines() +
         fmt::format("{}  runs: {}", verdict_word(verdict_of(measured), colour), to_string(runs));
     if (limits.passed + limits.failed + limits.unknown > 0) out += "; limits: " + to_string(limits);
     if (worst == nullptr || !worst->problem) return out + "\n";

@@ -207,7 +207,8 @@ json timeline_json(const FailedTimeline& timeline) {
 // The header of the page has the whole message.
 void shorten_to_step(const FailedTimeline& timeline, ShownStep* last) {
     const auto failed = std::ranges::find(timeline.steps, StepState::Failed, &StepRecord::state);
-    last->title = failed == timeline.steps.end() ? "a step" : fmt::format("line {}", failed->line);
+    last->title =
+        failed == timeline.steps.end() ? "the scenario" : fmt::format("line {}", failed->line);
     last->text = "fails: " + timeline.fact;
     last->why.clear();
 }

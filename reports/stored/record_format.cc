@@ -164,6 +164,14 @@ void fill(format::RunRecord& out, const RunRecord& record) {
     if (record.longest_unavailability > Duration{}) {
         out.set_longest_unavailability_nanos(record.longest_unavailability.nanos);
     }
+    out.set_longest_outage_nanos(record.longest_outage.nanos);
+    for (const std::string& remark : record.remarks) out.add_remarks(printable(remark));
+    for (const auto& [name, values] : record.figures) {
+        format::Figure& figure = *out.add_figures();
+        figure.set_name(name);
+        for (const uint64_t word : values.words()) figure.add_words(word);
+    }
+    if (!record.figures_gap.empty()) out.set_figures_gap(printable(record.figures_gap));
     out.set_missed_targets(json_number(record.missed_targets.steps));
     out.set_first_missed_target(printable(record.missed_targets.first));
     for (const std::string& mark : record.sometimes_reached)
@@ -222,6 +230,14 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
     if (in.has_lease_margin_nanos()) record.lease_margin = nanoseconds(in.lease_margin_nanos());
     if (in.has_lease_drift_ppm()) record.lease_drift_ppm = in.lease_drift_ppm();
     record.longest_unavailability = nanoseconds(in.longest_unavailability_nanos());
+    record.longest_outage = nanoseconds(in.longest_outage_nanos());
+    record.remarks = {in.remarks().begin(), in.remarks().end()};
+    for (const format::Figure& figure : in.figures()) {
+        const auto values =
+            FigureHistogram::from_words({figure.words().begin(), figure.words().end()});
+        if (values.count() > 0) record.figures[figure.name()] = values;
+    }
+    record.figures_gap = in.figures_gap();
     record.missed_targets = {in.missed_targets(), in.first_missed_target()};
     record.sometimes_reached = {in.sometimes_reached().begin(), in.sometimes_reached().end()};
     return record;
@@ -283,6 +299,16 @@ void fill(format::Session& out, const Session& session) {
         known.set_reason(printable(each.failure.reason));
         known.set_ends_run(each.failure.ends_run);
         known.set_runs(json_number(each.runs));
+    }
+    for (const FileResult& result : session.file_results) {
+        format::FileResult& added =
+            result.kind == FileResult::Kind::LeftOut ? *out.add_left_out() : *out.add_limits();
+        added.set_scenario(printable(result.scenario));
+        added.set_file(printable(result.file));
+        added.set_name(printable(result.name));
+        added.set_verdict(outcome_of(result));
+        added.set_message(printable(result.message));
+        added.set_reproduce(printable(result.command));
     }
     for (const auto& [probe, runs] : session.sometimes_reached) out.add_sometimes_reached(probe);
     for (const std::string& mark : session.sometimes_not_reached)

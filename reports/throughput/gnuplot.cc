@@ -24,13 +24,20 @@ std::string line_style(std::size_t line) {
     return fmt::format("linespoints lc rgb '{}' dt {} pt {} ps 0.6 lw 1.4", colour, dashes, point);
 }
 
+// gnuplot misreads doubled apostrophes at the beginning of a string, so each one is joined to it.
 std::string literal(const std::string& text) {
     std::string out = "'";
     for (const char c : printable(text)) {
-        if (c == '\'') out += '\'';
+        if (c == '\'') out += R"('."\047".)";
         out += c == '\n' || c == '\t' ? ' ' : c;
     }
     return out + "'";
+}
+
+std::string tick_label(const std::string& text) {
+    std::string format;
+    for (const char c : text) format.append(c == '%' ? 2 : 1, c);
+    return literal(format);
 }
 
 Result<std::string> terminal_for(const std::string& file, int height) {

@@ -29,6 +29,8 @@ std::string line_style(std::size_t line);
 
 // In single quotes, in which gnuplot replaces nothing.
 std::string literal(const std::string& text);
+// The same for the label of a tick, which gnuplot takes for a format.
+std::string tick_label(const std::string& text);
 
 // For `set terminal`. An error unless `file` ends in .svg, .pdf or .png.
 Result<std::string> terminal_for(const std::string& file, int height);

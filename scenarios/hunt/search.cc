@@ -67,6 +67,21 @@ std::string Hunt::file_of(const std::string& scenario) const {
     return found == scenarios_.end() ? "" : found->file;
 }
 
+std::vector<FileResult> Hunt::judge_limits() {
+    std::vector<FileResult> results;
+    for (std::size_t i = 0; i < scenarios_.size(); ++i) {
+        for (LimitTally::Judged& limit : limits_[i].judge(true, &known_failures_)) {
+            if (limit.result.verdict == Verdict::Fail) {
+                RunEntry worst{.selection = with_limit(scenarios_[i], limit.limit_of_run).words};
+                worst.record.seed = limit.worst_seed;
+                limit.result.command = reproduction_command(runner_.new_session(), worst);
+            }
+            results.push_back(std::move(limit.result));
+        }
+    }
+    return results;
+}
+
 std::vector<FailedSeeds> Hunt::failures() {
     std::vector<FailedSeeds> all;
     std::map<std::pair<std::string, std::string>, std::size_t> places;
@@ -164,9 +179,13 @@ void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     const Selected& scenario = scenarios_[outcome.task.file];
     record.scenario = scenario.name;
     accept_known_death(scenario.known, &record);
+    limits_[outcome.task.file].add(record);
     if (!scenario.known.empty()) known_failures_.count({.file = scenario.file, .record = record});
     Overview::ScenarioRow& row = rows_[outcome.task.file];
     add(row.counts, record.verdict);
+    for (const std::string& remark : record.remarks) {
+        if (std::ranges::count(row.remarks, remark) == 0) row.remarks.push_back(remark);
+    }
     if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++row.known;
     if (novelty_.add(record) && options_.guided) variations_.add(outcome.task.seed);
     add(counts_, record.verdict);

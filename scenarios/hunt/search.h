@@ -52,6 +52,8 @@ class Hunt {
     const std::set<std::string>& passing() const { return earlier_.passing; }
     const VerdictCounts& counts() const { return counts_; }
     const KnownFailures& known() const { return known_failures_; }
+    // The limits over all seeds of this search. To be called once, before known().
+    std::vector<FileResult> judge_limits();
     // The counts of this search, for each scenario.
     const std::vector<Overview::ScenarioRow>& rows() const { return rows_; }
     // All stored failures, except those that are known now, and those of passing().
@@ -75,6 +77,7 @@ class Hunt {
     HuntResults& results_;
     const std::vector<Selected> scenarios_;
     const HuntOptions options_;
+    std::vector<LimitTally> limits_ = limit_tallies(scenarios_);
     const uint64_t first_;  // other machines search elsewhere; guided: below kVariedSeeds
     EarlierCauses earlier_;
     const Clock::time_point started_ = Clock::now();

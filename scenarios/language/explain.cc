@@ -36,7 +36,13 @@ std::string words_of(const Target& target) {
     return fmt::format("{} (from now on {})", target_words(target), in_quotes(target.name));
 }
 
-std::string words_of(const Expect& expect) {
+std::string words_of(Expect expect) {
+    expect.may_be_nobody = false;
+    if (expect.metric == Metric::Outage) {
+        return fmt::format("no outage{} is longer than {}",
+                           expect.since_mark ? " since the mark" : "",
+                           to_string(nanoseconds(static_cast<int64_t>(expect.max))));
+    }
     std::string words = facts_of(expect.metric).words;
     if (expect.of) {
         const ServerQuestionWords parts = server_question_words(expect);
@@ -84,6 +90,16 @@ std::string words_of(const Action& action, const LinkQuality& network) {
     if (const auto* expect = std::get_if<Expect>(&action))
         return "expect that " + words_of(*expect);
     if (const auto* always = std::get_if<Always>(&action)) return words_of(*always);
+    if (const auto* measure = std::get_if<MeasureFigure>(&action);
+        measure != nullptr && measure->question) {
+        const Expect& question = *measure->question;
+        const std::string metric =
+            fmt::format("{}{}", question.since_mark ? "the growth since the mark of " : "",
+                        facts_of(question.metric).words);
+        return fmt::format("measure {} as {}",
+                           measure->is_share ? "whether " + words_of(question) : metric,
+                           in_quotes(measure->name));
+    }
     PrintedAction printed = print_action(action, network);
     std::string words = printed.words;
     std::visit(

@@ -12,5 +12,8 @@ namespace wavetank {
 
 // Each is a sentence without a full stop: what happens, and why.
 std::vector<std::string> setup_warnings(const Setup& setup);
+// The same for steps that cannot work, or that test less than they seem to. Each begins with its
+// line.
+std::vector<std::string> step_warnings(const Setup& setup);
 
 }  // namespace wavetank

@@ -83,15 +83,24 @@ std::string problem_of(const RunRecord& record) {
 
 // False if the run would end at the same place without oracles.
 bool was_ended_by_oracle(const RunRecord& record) {
-    const Finding* finding = main_finding(record);
-    if (record.verdict != Verdict::Fail || finding == nullptr || died(record)) return false;
+    const Finding* finding =
+        record.verdict == Verdict::Pass ? first_known(record) : main_finding(record);
+    if (record.verdict == Verdict::Unknown || finding == nullptr || died(record)) return false;
     return finding->oracle != kTimelineRule && finding->oracle != kProgressRule;
 }
 
 }  // namespace
 
-std::optional<Error> Measuring::add_cells(const MeasureRequest& request,
-                                          const LoadedScenario& scenario) {
+std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedScenario scenario) {
+    add_known(request.known, &scenario, &measured_.known);
+    for (const StepFigure& figure : figures_of_steps(scenario.setup)) {
+        if (std::ranges::count(measured_.of_steps, figure.name, &StepFigure::name) == 0)
+            measured_.of_steps.push_back(figure);
+        if (std::string_view(measured_.facts_of(figure.name).unit) != figure.unit)
+            return Error{
+                fmt::format("the scenarios measure different kinds of values as \"{}\"; rename one",
+                            figure.name)};
+    }
     for (const MeasuredSystem& system : request.systems) {
         const Engine& engine = system.runner->engine();
         Result<Setup> setup = engine.parse(scenario.text, scenario.file);
@@ -101,7 +110,9 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request,
             cell.coordinates.push_back(dimension == "system" ? system.name
                                                              : coordinate_of(scenario, dimension));
         }
-        cell.limits = setup.value().measure.limits;
+        cell.file = scenario.file;
+        cell.known = setup.value().known_failures;
+        cell.limits = std::exchange(setup.value().measure.limits, {});  // the cell judges them
         for (const std::string& limit : request.limits) add_once(&cell.limits, limit);
         cell.warnings = setup_warnings(setup.value());
         if (const std::string need = engine.need_of(setup.value()); !need.empty()) {
@@ -123,10 +134,11 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request,
 }
 
 std::optional<Error> Measuring::choose_figures(const MeasureRequest& request) {
-    std::vector<std::string> of_steps;
+    for (MeasuredCell& cell : measured_.cells) cell.of_steps = measured_.of_steps;
+    std::vector<std::string> of_steps(measured_.of_steps.size());
+    std::ranges::transform(measured_.of_steps, of_steps.begin(), &StepFigure::name);
     std::vector<std::string> names = request.figures;
     for (const Job& job : jobs_) {
-        for (const std::string& name : figures_of_steps(job.setup)) add_once(&of_steps, name);
         if (!request.figures.empty()) continue;
         for (const std::string& name : job.setup.measure.figures) add_once(&names, name);
     }
@@ -137,15 +149,17 @@ std::optional<Error> Measuring::choose_figures(const MeasureRequest& request) {
         names.insert(names.end(), std::begin(kUsualFigures), std::end(kUsualFigures));
     }
     for (const std::string& name : names) {
-        const Result<FigureChoice> choice = parse_figure_choice(name);
+        Result<FigureChoice> choice = parse_figure_choice(name);
         if (!choice.ok()) return choice.error();
-        if (auto error = check_figure(choice.value().figure, of_steps)) return error;
+        if (auto error = check_figure(choice.value().figure, measured_.of_steps)) return error;
+        if (!choice.value().statistic && measured_.facts_of(choice.value().figure).is_share())
+            choice.value().statistic = Statistic{std::nullopt};
         add_once(&measured_.figures, choice.value());
     }
     for (const std::string& text : request.limits) {
-        const Result<FigureLimit> limit = parse_figure_limit(text);
+        const Result<FigureLimit> limit = parse_figure_limit(text, measured_.of_steps);
         if (!limit.ok()) return limit.error();
-        if (auto error = check_figure(limit.value().figure, of_steps)) return error;
+        if (auto error = check_figure(limit.value().figure, measured_.of_steps)) return error;
     }
     return std::nullopt;
 }
@@ -155,6 +169,9 @@ Result<Measuring> Measuring::plan(const MeasureRequest& request) {
     if (!scenarios.ok()) return scenarios.error();
     Measuring measuring;
     Measured& measured = measuring.measured_;
+    for (const KnownFailure& failure : request.known.failures) measured.known.declare(failure, "");
+    measured.known.set(request.strict_known ? KnownFailures::WhenGone::Fail
+                                            : KnownFailures::WhenGone::Tell);
     const bool is_one = request.scenarios.size() == 1;
     measured.program = request.systems.front().runner->options().program;
     measured.title = is_one ? request.scenarios[0].setup.name
@@ -182,16 +199,22 @@ uint64_t Measuring::planned() const {
     return runs;
 }
 
-void Measuring::take(const RunOutcome& outcome) {
+void Measuring::take(RunOutcome outcome) {
     const auto cells = static_cast<uint32_t>(jobs_.size());
     MeasuredCell& cell = measured_.cells[outcome.task.file % cells];
     if (!outcome.figures.empty()) ++cell.with_figures;
     for (const auto& [name, values] : outcome.figures) cell.values[name].add(values);
+    if (!outcome.record.figures_gap.empty()) cell.gaps.insert(outcome.record.figures_gap);
     if (outcome.task.file >= cells) {
         if (!outcome.figures.empty()) ++cell.made_again;
         return;
     }
-    const RunRecord& record = outcome.record;
+    RunRecord& record = outcome.record;
+    record.scenario = jobs_[outcome.task.file].setup.name;
+    accept_known_death(cell.known, &record);
+    if (!cell.known.empty()) measured_.known.count({.file = cell.file, .record = record});
+    if (first_known(record) != nullptr) ++cell.with_known_failure;
+    for (const std::string& remark : record.remarks) ++cell.remarks[remark];
     add(cell.verdicts, record.verdict);
     add(verdicts_, record.verdict);
     if (outcome.figures.empty() && was_ended_by_oracle(record)) {
@@ -236,8 +259,8 @@ std::optional<Error> Measuring::run_on(Runner& runner, const std::function<void(
         return RunTask{.file = cell, .seed = measured_.cells[cell].first_seed + round};
     };
     const auto job = [this](const RunTask& task) { return job_of(task); };
-    const auto done = [&](const RunOutcome& outcome) {
-        take(outcome);
+    const auto done = [&](RunOutcome outcome) {
+        take(std::move(outcome));
         progress();
     };
     // The last runs may have to be made again after the workers were told that there are no more.
@@ -254,6 +277,11 @@ Result<Measured> Measuring::run(const std::function<void(const VerdictCounts&)>&
     for (Runner* runner : runners) {
         if (auto error = run_on(*runner, [&] { progress(verdicts_); })) return *error;
         if (runner->signal() != 0) break;
+    }
+    for (const MeasuredCell& cell : measured_.cells) {
+        for (const JudgedLimit& limit : judged_limits(cell)) {
+            if (limit.is_known) measured_.known.count_limit(cell.file, limit.message);
+        }
     }
     // A scenario without reads, for example, needs no empty columns for them.
     std::erase_if(measured_.figures, [&](const FigureChoice& choice) {

@@ -14,6 +14,7 @@
 
 #include "reports/measure/measured.h"
 #include "scenarios/run/runner.h"
+#include "scenarios/run/selection.h"
 #include "scenarios/run/varied_scenarios.h"
 
 namespace wavetank {
@@ -37,6 +38,8 @@ struct MeasureRequest {
     std::vector<std::string> figures = {};   // for parse_figure_choice, or "all"
     // In addition to those of the scenarios.
     std::vector<std::string> limits = {};
+    KnownOptions known = {};
+    bool strict_known = false;
 };
 
 class Measuring {
@@ -54,11 +57,11 @@ class Measuring {
         Setup setup;
     };
 
-    std::optional<Error> add_cells(const MeasureRequest& request, const LoadedScenario& scenario);
+    std::optional<Error> add_cells(const MeasureRequest& request, LoadedScenario scenario);
     std::optional<Error> choose_figures(const MeasureRequest& request);
     RunJob job_of(const RunTask& task) const;
     std::optional<Error> run_on(Runner& runner, const std::function<void()>& progress);
-    void take(const RunOutcome& outcome);
+    void take(RunOutcome outcome);
 
     Measured measured_;
     std::vector<Job> jobs_;  // one for each cell

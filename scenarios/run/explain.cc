@@ -160,7 +160,8 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
     std::set<uint64_t> story;
     for (const Fact& fact : entry.record.story) story.insert(fact.event);
     // A step may fail before the first event.
-    if (finding != nullptr && finding->oracle == kTimelineRule) story.insert(finding->event);
+    if (finding != nullptr && kind_of(finding->oracle) == RuleKind::Expectation)
+        story.insert(finding->event);
     Recorder recorder(end > kEventsKept ? end - kEventsKept : 1, std::move(story));
     Setup unjudged = run.setup;
     unjudged.oracles = false;

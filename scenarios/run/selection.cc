@@ -13,6 +13,7 @@
 #include "reports/session.h"
 #include "scenarios/language/fields/setup_fields.h"
 #include "scenarios/run/scenario_libraries.h"
+#include "sim/setup/limits.h"
 
 namespace wavetank {
 namespace {
@@ -61,16 +62,6 @@ std::vector<KnownFailure> added_by(const KnownOptions& options,
     return added;
 }
 
-// They are also added to the text, so that the folder of a failure needs no option.
-void add_known(const KnownOptions& options, LoadedScenario* file, KnownFailures* all) {
-    std::vector<KnownFailure>& own = file->setup.known_failures;
-    for (const KnownFailure& failure : own) all->declare(failure, file->file);
-    const std::vector<KnownFailure> added = added_by(options, own);
-    own.insert(own.end(), added.begin(), added.end());
-    if (!added.empty()) file->text += "\n" + text_of(added);
-    file->options += words_of(options);
-}
-
 // A file elsewhere has no name that could be found. To know this is much cheaper than to look for
 // it.
 bool is_in_library(const std::string& file) {
@@ -112,12 +103,18 @@ std::optional<Error> leave_out(const Engine& engine, const Selection& selection,
         if (need.empty()) return false;
         example = fmt::format("{} needs {}", file.setup.name, need);
         out->head += fmt::format("left out: {}\n", example);
+        out->skipped.push_back(
+            {.scenario = file.setup.name,
+             .file = file.file,
+             .name = "left out",
+             .verdict = selection.strict_skipped ? std::optional(Verdict::Unknown) : std::nullopt,
+             .message = "left out: it needs " + need});
         return true;
     });
     if (files->empty()) return Error{fmt::format("nothing can run here: {}", example)};
     if (files->size() == all) return std::nullopt;
     const std::string words =
-        fmt::format("{} of {} scenarios are left out (--details names them); for example, {}",
+        fmt::format("{} of {} scenarios are left out (run --details names them); for example, {}",
                     all - files->size(), all, example);
     for (const std::string& line : wrapped(words, kScreenColumns)) out->left_out += line + "\n";
     return std::nullopt;
@@ -135,6 +132,16 @@ void tell_other_files(const std::vector<std::string>& files, SelectedScenarios* 
 }
 
 }  // namespace
+
+// They are also added to the text, so that the folder of a failure needs no option.
+void add_known(const KnownOptions& options, LoadedScenario* file, KnownFailures* all) {
+    std::vector<KnownFailure>& own = file->setup.known_failures;
+    for (const KnownFailure& failure : own) all->declare(failure, file->file);
+    const std::vector<KnownFailure> added = added_by(options, own);
+    own.insert(own.end(), added.begin(), added.end());
+    if (!added.empty()) file->text += "\n" + text_of(added);
+    file->options += words_of(options);
+}
 
 std::string words_of(const KnownOptions& known) {
     std::string out;
@@ -211,6 +218,25 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
     for (const std::string& path : selection.paths) out.head += " " + path;
     out.head += "\n";
     return out;
+}
+
+std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios) {
+    std::vector<LimitTally> tallies;
+    tallies.reserve(scenarios.size());
+    for (const Selected& each : scenarios)
+        tallies.emplace_back(
+            each.name, each.file,
+            each.setup ? figure_limits_of(*each.setup) : std::vector<FigureLimit>(), each.known);
+    return tallies;
+}
+
+Selected with_limit(Selected scenario, const std::string& limit) {
+    const std::string setting = "measure.limit=" + limit;
+    scenario.setup.value().measure.limits = {limit};
+    scenario.name += "," + setting;
+    scenario.words += words_of(ScenarioChanges{.settings = {setting}});
+    scenario.text.reset();
+    return scenario;
 }
 
 std::vector<uint64_t> default_seeds(const Selected& selected) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "reports/limits.h"
 #include "reports/session.h"
 #include "scenarios/run/loaded_scenarios.h"
 #include "scenarios/run/runner.h"
@@ -23,6 +24,8 @@ struct KnownOptions {
 };
 // These options for a shell, each after a blank.
 std::string words_of(const KnownOptions& known);
+// Adds them to the file, and declares its own known failures in `all`.
+void add_known(const KnownOptions& options, LoadedScenario* file, KnownFailures* all);
 
 struct Selection {
     std::vector<std::string> paths;  // empty with `swarm`
@@ -32,6 +35,7 @@ struct Selection {
     ScenarioChanges changes = {};
     NameFilter filter = {};
     KnownOptions known = {};
+    bool strict_skipped = false;  // a scenario that is left out makes the verdict Unknown
 };
 // The options that select the same scenarios, quoted for a shell.
 std::string words_of(const Selection& selection);
@@ -55,9 +59,15 @@ struct SelectedScenarios {
     std::string head;                 // describes the selection
     std::string left_out;  // how many scenarios and other files were left out; usually empty
     KnownFailures known = {};
+    std::vector<FileResult> skipped = {};
 };
 // The error lists the mistakes of all files.
 Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& selection);
+
+// One for each scenario.
+std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios);
+// The same scenario with only this limit.
+Selected with_limit(Selected scenario, const std::string& limit);
 
 // The seeds to run if the user gives none; empty if the scenario has none.
 std::vector<uint64_t> default_seeds(const Selected& selected);

@@ -24,7 +24,7 @@ Teller::Teller(const Course& course, const Finding* finding)
       named_(subject_.servers.begin(), subject_.servers.end()),
       has_cause_(finding != nullptr && subject_.input != Subject::kLaterInput &&
                  finding->oracle != kCrashRule && finding->oracle != kHangRule &&
-                 finding->oracle != kTimelineRule) {
+                 kind_of(finding->oracle) != RuleKind::Expectation) {
     if (has_cause_) find_deciding();
 }
 

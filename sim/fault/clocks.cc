@@ -31,6 +31,18 @@ void Faults::carry_out(const ChangeClock& change) {
     }
 }
 
+void Faults::carry_out(const StartCampaign& campaign) {
+    std::vector<uint32_t> targets = resolve(campaign.target);
+    trace({FaultEvent::Campaign}, "the election timer fires on", targets);
+    std::erase_if(targets, [&](uint32_t position) {
+        const char* why_not = campaigns_.why_not(position);
+        if (why_not != nullptr)
+            report(campaign.target, server_words({position}) + " cannot campaign: " + why_not);
+        return why_not != nullptr;
+    });
+    if (!targets.empty()) campaigns_.begin(targets);
+}
+
 std::function<void()> Faults::strobe_clock(uint32_t position, Jumps jumps) {
     CHECK(jumps.every > Duration{});
     const std::size_t number = strobes_.size();

@@ -106,8 +106,9 @@ struct ChangeLinks {
     LinkQuality quality;
     // Cut, Clog, Quality; none: until another action or the healing ends it
     std::optional<Duration> lasts = std::nullopt;
+    bool both_ways = false;
 };
-WAVETANK_FIELDS(ChangeLinks, from, to, quality, lasts);
+WAVETANK_FIELDS(ChangeLinks, from, to, quality, lasts, both_ways);
 // Ends all partitions, cuts, clogs and changed qualities. Nodes that are down or paused stay so.
 struct HealNetwork {};
 
@@ -149,6 +150,11 @@ struct TransferLeadership {
     bool may_be_nobody = false;  // there may be no leader; see Target
 };
 WAVETANK_FIELDS(TransferLeadership, to, may_be_nobody);
+// The election timers of these servers fire now (campaigns.h).
+struct StartCampaign {
+    Target target;
+};
+WAVETANK_FIELDS(StartCampaign, target);
 // These servers take a snapshot now, however short their log is.
 struct TakeSnapshot {
     Target target;
@@ -236,15 +242,9 @@ struct RunNemesis {
 // Stores the values of the metrics that count something (HighestTerm, Messages, OperationsOk,
 // ChangesDone, ...). Questions with `since_mark` then refer to the increase since.
 struct Mark {
-    std::string name = {};  // for MeasureTime; may be empty
+    std::string name = {};  // for MeasureFigure; may be empty
 };
 WAVETANK_FIELDS(Mark, name);
-// The time since a mark becomes a value of the figure `name` (sim/timeline/meter.h).
-struct MeasureTime {
-    std::string name;
-    std::string since;  // the name of the mark; empty: the last mark
-};
-WAVETANK_FIELDS(MeasureTime, name, since);
 // Only gives a name to servers (Target::name).
 struct Choose {
     Target target;
@@ -272,6 +272,8 @@ struct ServerQuestion {
         Number,   // its own term or commit index is as the Expect says
         HasKey,   // its state machine has `key`, with `value` if that is set
         LacksKey,
+        HasEntry,  // its disk has an entry of the only one of `terms` at `index`
+        HasLog,    // the entries on its disk have these `terms`
     };
     Kind kind = Kind::Is;
     Target target;
@@ -279,7 +281,10 @@ struct ServerQuestion {
     Target leader = {};
     std::string key = {};
     std::optional<std::string> value = {};
+    LogIndex index = {};
+    std::vector<Term> terms = {};
 
+    bool is_about_log() const { return kind == Kind::HasEntry || kind == Kind::HasLog; }
     bool is_about_key() const { return kind == Kind::HasKey || kind == Kind::LacksKey; }
     friend bool operator==(const ServerQuestion&, const ServerQuestion&) = default;
 };
@@ -291,6 +296,8 @@ struct Expect {
     uint64_t max = UINT64_MAX;
     // If set, the question is not about the cluster, and only Kind::Number uses the other members.
     std::optional<ServerQuestion> of = {};
+    // It may hold only because servers are down, or there is no leader or client to ask.
+    bool may_be_nobody = false;
     friend bool operator==(const Expect&, const Expect&) = default;
 };
 // From this step on, the run fails after the first event after which `holds` is false. Later steps
@@ -302,12 +309,21 @@ struct Always {
     bool also_in_recovery = false;
 };
 WAVETANK_FIELDS(Always, holds, lasts, until, also_in_recovery);
+// Adds a value to the figure `name` (sim/timeline/meter.h): the time since a mark, the value of the
+// question's metric, or whether the question holds.
+struct MeasureFigure {
+    std::string name;
+    std::string since;  // the name of the mark; empty: the last mark
+    std::optional<Expect> question = {};
+    bool is_share = false;
+};
 
 using ActionKinds =
     std::variant<Crash, Restart, Pause, Resume, Partition, ChangeLinks, HealNetwork, ChangeClock,
                  ChangeMembership, TransferLeadership, TakeSnapshot, WipeDisk, StallDisk,
                  ReleaseDisk, ChangeDisk, SwapDisk, ReplaceServer, Invoke, RunClients, Mark, Expect,
-                 MakeBackup, RestoreBackup, Recover, MeasureTime, Choose, Always, RunNemesis>;
+                 MakeBackup, RestoreBackup, Recover, MeasureFigure, Choose, Always, RunNemesis,
+                 StartCampaign>;
 // Its copies are compiled once. Otherwise each file that copies a step or a setup needs seconds for
 // them.
 struct Action : ActionKinds {
@@ -319,6 +335,12 @@ struct Action : ActionKinds {
     Action& operator=(Action&& other) noexcept;
     ~Action();
 };
+
+// Requests of an operator are no faults.
+enum class FaultRole : uint8_t { None, Begins, Ends };
+FaultRole fault_role_of(const Action& action);
+// The time after which the fault ends by itself, if it has one.
+std::optional<Duration> planned_span_of(const Action& action);
 
 // A step as a scenario file has it. All its repetitions share this.
 struct WrittenStep {

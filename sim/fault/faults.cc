@@ -165,6 +165,7 @@ FaultKind Faults::kind_of(FaultEvent event) {
         case FaultEvent::Transfer:
         case FaultEvent::NobodyTransfers:
         case FaultEvent::TakeSnapshot:
+        case FaultEvent::Campaign:
             break;
     }
     return FaultKind::Request;
@@ -397,7 +398,9 @@ void Faults::carry_out(const ChangeLinks& change) {
     note({FaultEvent::ChangeLinks}, from);
     const auto kind = static_cast<std::size_t>(change.change);
     tell(FaultKind::Network,
-         fmt::format("links from{} to{} are {}", list_of(from), list_of(to), kNames[kind]), to);
+         fmt::format("links from{} to{}{} are {}", list_of(from), list_of(to),
+                     change.both_ways ? " and back" : "", kNames[kind]),
+         to);
     bool any_link = false;
     bool any_change = false;
     Ongoing begun;
@@ -406,6 +409,7 @@ void Faults::carry_out(const ChangeLinks& change) {
             if (a == b) continue;
             any_link = true;
             any_change |= change_link({a, b}, change, &begun);
+            if (change.both_ways) any_change |= change_link({b, a}, change, &begun);
         }
     }
     end_after(change.lasts, std::move(begun));

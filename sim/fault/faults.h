@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/env/administration.h"
+#include "sim/fault/campaigns.h"
 #include "sim/fault/disk_health.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/ongoing_faults.h"
@@ -42,6 +43,7 @@ class Faults {
     void carry_out(const ChangeClock& change);
     void carry_out(const ChangeMembership& change);
     void carry_out(const TransferLeadership& transfer);
+    void carry_out(const StartCampaign& campaign);
     void carry_out(const TakeSnapshot& snapshot);
     void carry_out(const WipeDisk& wipe);
     void carry_out(const StallDisk& stall);
@@ -83,6 +85,7 @@ class Faults {
     void log(Action action);
 
     const DiskHealth& health() const { return health_; }
+    Campaigns& campaigns() { return campaigns_; }
     OngoingFaults& ongoing() { return ongoing_; }
     std::optional<Error> change_disk(uint32_t position, const DiskChange& change);
     // The same for faults that a Mend ends (Fail, Fill, Slow). The result can be used to end this
@@ -209,6 +212,7 @@ class Faults {
         Transfer,
         NobodyTransfers,
         TakeSnapshot,
+        Campaign,
     };
     struct Noted {
         FaultEvent event;
@@ -233,6 +237,7 @@ class Faults {
     Replacements replacements_;
     uint64_t ordinal_ = 0;
     OngoingFaults ongoing_;
+    Campaigns campaigns_{world_, agenda_, ongoing_};
 
     struct Strobe {
         uint32_t position;

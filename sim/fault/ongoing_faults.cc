@@ -1,6 +1,7 @@
 // Starts and ends faults, and applies the remaining ones.
 #include "sim/fault/ongoing_faults.h"
 
+#include <algorithm>
 #include "sim/fault/fault_log.h"
 
 namespace wavetank {
@@ -11,6 +12,20 @@ OngoingFaults::Fault OngoingFaults::begin(Place place, Effect effect) {
     here.push_back({++last_number_, std::move(effect)});
     settle(place, here);
     return {place, last_number_};
+}
+
+std::vector<OngoingFaults::Fault> OngoingFaults::begun_after(uint64_t number) const {
+    std::vector<Fault> faults;
+    for (const auto& [place, here] : ongoing_) {
+        if (here.back().number > number) faults.push_back({place, here.back().number});
+    }
+    return faults;
+}
+
+bool OngoingFaults::is_ongoing(const Fault& fault) const {
+    const auto found = ongoing_.find(fault.place);
+    return found != ongoing_.end() &&
+           std::ranges::binary_search(found->second, fault.number, {}, &Ongoing::number);
 }
 
 bool OngoingFaults::end(const Fault& fault) {

@@ -52,6 +52,11 @@ class OngoingFaults {
     FaultLog* log() const { return log_; }
     FaultLog* log_to(FaultLog* log) { return std::exchange(log_, log); }
 
+    uint64_t last_number() const { return last_number_; }
+    // Those that have begun after the fault with this number, and have not ended.
+    std::vector<Fault> begun_after(uint64_t number) const;
+    bool is_ongoing(const Fault& fault) const;
+
     // The functions that end faults return whether there was one.
 
     // Ends this fault. Returns false if it had already ended.

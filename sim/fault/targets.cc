@@ -123,6 +123,8 @@ std::vector<const Target*> targets_of(const Action& action) {
 }
 
 const Expect* question_of(const Action& action) {
+    if (const auto* measure = std::get_if<MeasureFigure>(&action))
+        return measure->question ? &*measure->question : nullptr;
     const auto* always = std::get_if<Always>(&action);
     return always != nullptr ? &always->holds : std::get_if<Expect>(&action);
 }

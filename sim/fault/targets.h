@@ -50,7 +50,7 @@ std::string target_words(const Target& target);
 
 // The targets of an action, without those of its question.
 std::vector<const Target*> targets_of(const Action& action);
-// The question of an Expect or an Always; otherwise null.
+// The question of an Expect, an Always or a MeasureFigure; otherwise null.
 const Expect* question_of(const Action& action);
 // That one, and the condition of the step.
 std::vector<const Expect*> questions_of(const Step& step);

@@ -1,5 +1,5 @@
 // The figures that `wavetank measure` knows, the statistics of their values, and limits for them.
-// Steps of a scenario add figures with names of their own, which are times.
+// Steps of a scenario add figures with names of their own.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include <vector>
 #include "core/base/result.h"
 #include "sim/figures/figure_histogram.h"
 
@@ -25,6 +26,8 @@ struct FigureFacts {
     FigureKind kind = FigureKind::OfRun;
 
     bool is_time() const { return std::string_view(unit) == "ms"; }
+    // Each value is 0 or 100, so only their mean says something.
+    bool is_share() const { return std::string_view(unit) == "%"; }
 };
 
 inline constexpr FigureFacts kFigures[] = {
@@ -48,8 +51,14 @@ inline constexpr FigureFacts kFigures[] = {
     {"measured_time", "ms", "measured time"},
 };
 
+struct StepFigure {
+    std::string name;
+    const char* unit = "ms";  // "" for a metric, "%" for a condition
+};
+using StepFigures = std::vector<StepFigure>;
+
 // Any name that is not in kFigures is that of a step's figure; its `name` and `words` are empty.
-FigureFacts figure_facts(std::string_view name);
+FigureFacts figure_facts(std::string_view name, const StepFigures& of_steps);
 
 struct Statistic {
     std::optional<uint64_t> share = kMillion / 2;  // of a quantile; nothing: the mean
@@ -74,7 +83,9 @@ Result<FigureChoice> parse_figure_choice(std::string_view text);
 
 // "failover.p99 < 800ms".
 struct FigureLimit {
+    std::string text;
     std::string figure;
+    FigureFacts facts;
     Statistic statistic;
     uint64_t bound = 0;
     bool is_upper = true;
@@ -83,7 +94,17 @@ struct FigureLimit {
     bool allows(uint64_t value) const {
         return value == bound ? allows_equal : (value < bound) == is_upper;
     }
+    // True if it bounds each single value, so that one run can break it.
+    bool bounds_each_value() const { return statistic.share == (is_upper ? kMillion : 0); }
+    // The text of the limit that bounds each value in the same way.
+    std::string for_each_value() const;
+    // With fewer values it cannot be judged: the p99 of ten values is only their maximum.
+    uint64_t values_needed() const;
+    // True if these values only say that no client has waited.
+    bool lacks_clients(const FigureValues& values) const;
+    // "outage.max < 1s does not hold: it is 1202.5 ms".
+    std::string broken_by(uint64_t value) const;
 };
-Result<FigureLimit> parse_figure_limit(std::string_view text);
+Result<FigureLimit> parse_figure_limit(std::string_view text, const StepFigures& of_steps);
 
 }  // namespace wavetank

@@ -88,6 +88,11 @@ class Network {
     std::string why_not_yet(const MessageFault& fault) const;
     // The messages so far, also the lost ones.
     uint64_t sent(Direction direction) const { return link_of(direction).ordinal; }
+    // Those that a cut has lost, or that a clog has held back.
+    uint64_t hindered(Direction direction) const { return link_of(direction).hindered; }
+    void on_lost(Direction direction) {
+        if (is_cut(direction)) ++link_of(direction).hindered;
+    }
     // Adds each fault of a message to `faults`, which must outlive the network. A run in which
     // they replace the random faults is the same run. Only the first copy of a message is logged.
     void log_to(std::vector<MessageFault>* faults) { log_ = faults; }
@@ -113,6 +118,7 @@ class Network {
     uint64_t version() const { return version_; }
     // Stores an event that arrived at a clogged link.
     void hold(Direction direction, EventQueue::What what) {
+        ++link_of(direction).hindered;
         link_of(direction).held.push_back(what);
     }
     // Releases the link. Returns the stored events in their order.
@@ -143,6 +149,7 @@ class Network {
         uint32_t cuts = 0;
         bool clogged = false;
         std::vector<EventQueue::What> held;
+        uint64_t hindered = 0;
     };
 
     // Identifies a link in keyed random choices.

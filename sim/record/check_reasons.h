@@ -10,6 +10,9 @@ constexpr std::string_view kConformanceIsOff = "conformance is turned off";
 // A check that is shown even if only one run lacks it.
 constexpr const char* kCheckOfReuse = "memory that the library damages, or shares between runs";
 
+// Whoever judges these limits removes this check from the record.
+inline constexpr const char* kCheckOfLimits = "limits over many seeds";
+
 inline constexpr const char* kCheckOfHistory =
     "the order of operations that clients see (linearizability)";
 

@@ -80,6 +80,7 @@ enum class Metric : uint8_t {
     DisksRefused,
     ServersReplaced,
     NeedOperator,
+    Outage,  // in nanoseconds; files ask for it with `outage_max`
 };
 
 struct MetricFacts {
@@ -125,6 +126,7 @@ inline constexpr MetricFacts kMetrics[] = {
      &RunCounts::servers_replaced},
     {Metric::NeedOperator, "need_operator", "the number of servers that wait to be replaced",
      false},
+    {Metric::Outage, "outage", "the longest outage", true},
 };
 
 constexpr const MetricFacts& facts_of(Metric metric) {
@@ -137,7 +139,7 @@ static_assert([] {
     for (std::size_t i = 0; i < std::size(kMetrics); ++i) {
         if (facts_of(static_cast<Metric>(i)).metric != static_cast<Metric>(i)) return false;
     }
-    return std::size(kMetrics) == static_cast<std::size_t>(Metric::NeedOperator) + 1;
+    return std::size(kMetrics) == static_cast<std::size_t>(Metric::Outage) + 1;
 }());
 
 }  // namespace wavetank

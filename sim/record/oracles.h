@@ -69,6 +69,7 @@ constexpr std::string_view kDeterminismRule = "determinism";
 constexpr std::string_view kEqualityRule = "equality";
 constexpr std::string_view kHangRule = "hang";
 constexpr std::string_view kJudgementRule = "judgement";
+constexpr std::string_view kLimitRule = "limit";
 constexpr std::string_view kLinearizabilityRule = "linearizability";
 constexpr std::string_view kLivenessRule = "liveness";
 constexpr std::string_view kProgressRule = "progress";
@@ -179,6 +180,8 @@ inline constexpr OracleRule kOracleRules[] = {
      "A leader replicates and commits entries as soon as it can."},
     {kLeaseExclusivity, RuleKind::Safety, RuleTopic::Reads,
      "A leader reads under its lease only while no later leader can commit."},
+    {kLimitRule, RuleKind::Expectation, RuleTopic::Run,
+     "What is measured stays within the limits of the scenario."},
     {kLinearizabilityRule, RuleKind::Safety, RuleTopic::Reads,
      "Clients see one order of operations that agrees with real time."},
     {kReplies, RuleKind::Safety, RuleTopic::Reads,

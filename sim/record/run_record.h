@@ -9,6 +9,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/env/request_id.h"
+#include "sim/figures/figure_histogram.h"
 #include "sim/record/metrics.h"
 
 namespace wavetank {
@@ -133,9 +134,15 @@ struct RunRecord : RunCounts {
     // that much during one lease, the margin would be gone. Not set if this never happened.
     std::optional<Duration> lease_margin;
     std::optional<int64_t> lease_drift_ppm;
-    // The longest time in which clients waited and none of them got an ok, although a majority of
-    // the servers was running and connected.
+    // The figure `outage` (sim/timeline/meter.h).
+    Duration longest_outage;
+    // The longest wait of the clients while a majority of the servers was running and connected.
     Duration longest_unavailability;
+    // Those with a limit that only many runs together can judge.
+    FigureValues figures;
+    std::string figures_gap;  // see Meter::gap
+    // Steps that have tested less than they seem to. The words are the same for all seeds.
+    std::vector<std::string> remarks;
 
     MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted

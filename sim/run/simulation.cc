@@ -22,6 +22,7 @@
 #include "sim/run/judge.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/recovery_time.h"
+#include "sim/run/run_limits.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/start.h"
 #include "sim/setup/systems.h"
@@ -107,6 +108,8 @@ class Simulation::Impl {
     void judge_history(Checks& checks);
     bool decide_by_log();
     void judge_evidence();
+    void judge_figures(RunRecord* record);
+    std::vector<std::string> remarks();
     bool is_stuck() const {
         return findings_.has_known(kLivenessRule) || findings_.has_known(kProgressRule);
     }
@@ -138,11 +141,15 @@ class Simulation::Impl {
     Figures figures() const;
     std::optional<Figures> until_operator_;
     RecoveryCheck recovery_{{setup_, world_, agenda_, faults_, clients_, questions_, operator_,
-                             [this] { until_operator_ = figures(); },
+                             [this] {
+                                 until_operator_ = figures();
+                                 effects_.stop();
+                             },
                              [this](auto stall) { end_recovery(std::move(stall)); }}};
     Backups backups_{{setup_, world_, agenda_, faults_, clients_, options_.real}};
-    const std::unique_ptr<Meter> meter_ =
-        options_.figures != nullptr ? std::make_unique<Meter>(setup_, world_, clients_) : nullptr;
+    Meter meter_{setup_, world_, clients_,
+                 options_.figures != nullptr || !setup_.measure.limits.empty()};
+    StepEffects effects_{world_, faults_.ongoing()};
     std::optional<Nemesis> nemesis_;
     Timeline timeline_;
     StormWatch storm_watch_{world_.network(), storm_cluster_of(setup_)};
@@ -150,6 +157,7 @@ class Simulation::Impl {
     IdleFaults idle_faults_;  // known when the faults end
 
     Phase phase_ = Phase::Faults;
+    bool faults_are_over_ = false;
     bool cut_short_ = false;        // the run could not go on, but has not failed
     uint64_t answered_ = 0;         // operations with an answer from before the recovery
     bool recovery_judged_ = false;  // it has succeeded or failed
@@ -173,7 +181,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
       clients_(world_, setup.workload, extra_clients_for(setup.timeline),
                setup.oracles ? &judge_ : nullptr),
       timeline_({world_, agenda_, faults_, clients_, questions_, findings_, backups_, timing_,
-                 setup.beyond_limit, meter_.get(), &nemesis_},
+                 meter_, effects_, setup.beyond_limit, &nemesis_},
                 setup.timeline) {
     findings_.tell(options.on_finding);
     findings_.count_inputs_with(&world_.inputs());
@@ -184,7 +192,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     apply_link_setups();
     set_distances(setup_, &world_.network());
     clients_.warm_up_until(Instant{} + setup_.measure.warmup);
-    clients_.time_with(meter_.get());
+    clients_.time_with(&meter_);
     timing_.attach(world_, agenda_);
     world_.start_all();
     clients_.start();
@@ -243,7 +251,10 @@ bool Simulation::Impl::step() {
         agenda_.run(stepped.subject);
     }
     if (timeline_.waiting()) timeline_.advance();
-    if (meter_) meter_->look();
+    if (meter_.looks()) {
+        if (fault_log_.size() > 0) meter_.on_random_fault();
+        meter_.look();
+    }
     // Also without oracles: a request ends a turn, and the story of a failure needs the same run.
     if (can_.guards_admin_requests) operator_.look();
     if (timeline_.watching()) timeline_.look();
@@ -313,6 +324,7 @@ void Simulation::Impl::cut_short(const std::string& why) {
 
 void Simulation::Impl::update_health() {
     health_version_ = world_.condition_version();
+    effects_.look();
     availability_.on_health(questions_.majority_healthy(), world_.now());
     if (!setup_.oracles) return;
     judge_.on_conditions(phase_ == Phase::Faults && questions_.clients_can_be_served(),
@@ -337,7 +349,11 @@ void Simulation::Impl::end_of_duration() {
 
 void Simulation::Impl::heal() {
     timeline_.end_of_faults();
-    if (meter_) meter_->stop();
+    effects_.end_of_faults();
+    const Step* cut_short = effects_.cut_short();
+    const bool is_harmless = cut_short == nullptr || questions_.clients_can_be_served();
+    meter_.stop(is_harmless ? nullptr : cut_short);
+    faults_are_over_ = true;
     if (nemesis_) nemesis_->stop();
     if (setup_.oracles) judge_.on_conditions(false);
     answered_ = clients_.counts().ok;
@@ -448,9 +464,6 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
                        "the system does not support them");
     }
     for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
-    if (!setup_.measure.limits.empty()) {
-        checks.skipped("limits of figures", "only the command measure judges them");
-    }
     if (!can_.simulated && timeline_.has_watched()) {
         checks.skipped("`always` at every moment", "real servers are asked every few milliseconds");
     }
@@ -523,15 +536,44 @@ std::vector<Check> Simulation::Impl::judge() {
     return checks.take();
 }
 
+void Simulation::Impl::judge_figures(RunRecord* record) {
+    const FigureValues figures = meter_.take();
+    record->longest_outage = meter_.outage().length();
+    // After a known failure of a step, the later faults and figures may be missing.
+    if (options_.figures != nullptr && !timeline_.is_cut_short()) *options_.figures = figures;
+    record->figures_gap = meter_.gap();
+    if (setup_.measure.limits.empty() || !setup_.oracles) return;
+    Checks checks;
+    if (phase_ != Phase::Over || cut_short_ || findings_.ends_run() || timeline_.is_cut_short()) {
+        checks.skipped("limits of figures", "the run was ended early");
+    } else {
+        record->figures = judge_limits({setup_, meter_, figures, timing_}, findings_, checks);
+        const auto broken = std::ranges::find(findings_.kept(), kLimitRule, &Finding::oracle);
+        if (broken != findings_.kept().end())
+            record->timeline = timeline_.with_broken_limit(setup_.story, broken->message);
+    }
+    for (Check& check : checks.take()) record->checks.push_back(std::move(check));
+}
+
+// In a run that has ended early, a fault may not have had the time for its effect.
+std::vector<std::string> Simulation::Impl::remarks() {
+    std::vector<std::string> all = timeline_.remarks();
+    if (!faults_are_over_ || phase_ != Phase::Over) return all;
+    effects_.stop();
+    for (std::string& remark : effects_.remarks()) all.push_back(std::move(remark));
+    return all;
+}
+
 RunRecord Simulation::Impl::finish() {
     if (options_.events != nullptr) *options_.events = 0;
     RunRecord record;
     record.checks = judge();
+    record.timeline = timeline_.failure(setup_.story);
+    judge_figures(&record);
     record.scenario = setup_.name;
     record.seed = seed_;
     record.verdict = findings_.verdict();
     if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
-    if (meter_) *options_.figures = meter_->take();
     record.findings = findings_.kept();
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();
@@ -546,7 +588,7 @@ RunRecord Simulation::Impl::finish() {
     record.highest_term = of_scenario.term;
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
-    record.timeline = timeline_.failure(setup_.story);
+    record.remarks = remarks();
     record.missed_targets = timeline_.missed_targets();
     if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
     record.missed_targets.steps += idle_faults_.allowed.steps;

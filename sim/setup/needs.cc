@@ -86,6 +86,7 @@ Needs needs_of_disk(const DiskChange& change) {
 Needs needs_of_servers(const ServerQuestion& question) {
     using Kind = ServerQuestion::Kind;
     if (question.is_about_key()) return {{&Can::shows_core, "servers that show their keys"}};
+    if (question.is_about_log()) return {{&Can::shows_core, "servers that show their stored log"}};
     if (question.kind == Kind::Follows)
         return {{&Can::shows_leader, "servers that show whom they take for the leader"}};
     const auto is_about = [&](ServerState state) {
@@ -109,7 +110,7 @@ struct ActionNeeds {
     // Every system has processes, links and clients. The needs of questions are added for the step.
     Needs operator()(
         const OneOf<Crash, Pause, Resume, Partition, HealNetwork, Invoke, RunClients, RunNemesis,
-                    Mark, Expect, MeasureTime, Choose, Always> auto&) const {
+                    Mark, Expect, MeasureFigure, Choose, Always> auto&) const {
         return {};
     }
     Needs operator()(const Restart& restart) const {
@@ -121,6 +122,9 @@ struct ActionNeeds {
         return change.change == LinkChange::Quality ? needs_of_link(change.quality, "") : Needs{};
     }
     Needs operator()(const ChangeClock&) const { return {{&Can::simulated, "a simulated clock"}}; }
+    Needs operator()(const StartCampaign&) const {
+        return {{&Can::shows_core, "an election timer that a step can fire"}};
+    }
     Needs operator()(const ChangeMembership& change) const {
         Needs needs = {kMembershipChanges};
         if (change.as == MemberKind::Learner) needs.push_back(kLearners);
@@ -235,6 +239,7 @@ Needs needs_of(const Expect& question) {
         case OperationsOk:
         case OperationsOpen:
         case SessionsExpired:
+        case Outage:
             return {};
         case Leader:
         case Leaders:

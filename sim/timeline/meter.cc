@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "sim/timeline/step_effects.h"
 
 namespace wavetank {
 namespace {
@@ -29,10 +30,11 @@ bool have_found_leader(const Setup& setup, const Clients& clients) {
 
 }  // namespace
 
-Meter::Meter(const Setup& setup, const World& world, const Clients& clients)
+Meter::Meter(const Setup& setup, const World& world, Clients& clients, bool takes_all)
     : setup_(setup),
       world_(world),
       clients_(clients),
+      takes_all_(takes_all),
       open_(world.network().endpoints() - world.servers()) {}
 
 bool Meter::leads(uint32_t server) {
@@ -74,60 +76,104 @@ void Meter::look() {
     if (began_ && !had_leader_) leaderless_ = leaderless_ + (now - looked_at_);
     looked_at_ = now;
     had_leader_ = has_leader();
-    if (!began_ && had_leader_ && now >= Instant{} + setup_.measure.warmup) begin();
+    if (!began_ && (had_leader_ || is_disturbed_)) {
+        clients_.outages().count_from(now);
+        if (now >= Instant{} + setup_.measure.warmup) begin();
+    }
+    looks_ = takes_all_ || !is_warm_;
     if (!began_ || is_warm_ || !have_found_leader(setup_, clients_)) return;
     is_warm_ = true;
     // The time until now counts as warm-up, unless that would hide a failure. A client that looks
     // for the leader may have to try each server.
     const bool was_calm = leaderless_ == Duration{} && had_leader_ && unanswered_ == 0 &&
                           totals().elections == at_begin_.elections &&
-                          outage_ <= setup_.workload.request_timeout * world_.servers();
+                          outage().length() <= setup_.workload.request_timeout * world_.servers();
     if (was_calm) begin();
 }
 
+void Meter::on_step(const Step& step) {
+    const FaultRole role = fault_role_of(step.action.value());
+    is_disturbed_ |= role == FaultRole::Begins;
+    if (looks_) look();
+    if (role == FaultRole::None) return;
+    if (role == FaultRole::Begins) {
+        last_fault_ = &step;
+        last_fault_at_ = world_.now();
+    }
+    if (began_) {
+        is_warm_ = true;
+        return;
+    }
+    // A fault that is there from the start, and outlasts the warm-up, is a condition of the run.
+    const std::optional<Duration> span = planned_span_of(*step.action);
+    const bool is_condition = world_.now() == Instant() && (!span || *span > setup_.measure.warmup);
+    if (is_condition || !is_disturbed_ || !gap_.empty()) return;
+    gap_ =
+        place_in_file(step) + " acts in the warm-up, which is not measured; shorten measure.warmup";
+}
+
 void Meter::begin() {
-    began_ = waiting_since_ = world_.now();
+    began_ = world_.now();
     at_begin_ = totals();
-    outage_ = {};
+    at_begin_.elections = std::max<uint64_t>(at_begin_.elections, 1);  // the first one never counts
     reads_ = writes_ = {};
+    for (const char* kind : {"read_max", "write_max"}) peaks_.erase(kind);
+}
+
+void Meter::note_peak(const std::string& figure, uint64_t value) {
+    auto& peak = peaks_[figure];
+    if (value >= peak.first) peak = {value, moment()};
+}
+
+void Meter::record(const std::string& figure, uint64_t value) {
+    values_[figure].record(value);
+    note_peak(figure, value);
 }
 
 void Meter::record(const std::string& figure, Duration time) {
-    values_[figure].record(nanos_of(time));
+    record(figure, nanos_of(time));
+}
+
+Meter::Moment Meter::peak_of(const std::string& figure) const {
+    const Outages::Span longest = outage();
+    if (figure == "outage" && longest.last_event > 0) return {longest.last_event, longest.to};
+    const auto found = peaks_.find(figure == "read_latency"    ? "read_max"
+                                   : figure == "write_latency" ? "write_max"
+                                                               : figure);
+    return found == peaks_.end() ? Moment{last_event_, ended_.value()} : found->second.second;
 }
 
 bool Meter::is_measured(Instant due) const {
     return began_ && due >= *began_ && (!ended_ || due < *ended_);
 }
 
-void Meter::end_outage() {
-    const bool waits = waiting_ > 0 || gave_up_;
-    // An outage that has begun in the measured time counts until its end.
-    if ((measures() || std::exchange(outage_goes_on_, false)) && waits)
-        outage_ = std::max(outage_, world_.now() - waiting_since_);
-    waiting_since_ = world_.now();
+Outages::Span Meter::outage() const {
+    if (final_outage_) return *final_outage_;
+    return clients_.outages().longest(began_.value_or(Instant::never()), world_.now());
 }
 
 void Meter::on_begin(uint32_t client, bool is_read, Instant due) {
     open_[client] = {.is_read = is_read, .due = due};
-    // After an operation without an answer, the outage goes on until the next answer.
-    if (waiting_++ == 0 && !std::exchange(gave_up_, false)) waiting_since_ = world_.now();
 }
 
 void Meter::on_end(uint32_t client, bool answered) {
     const OpenOperation operation = std::exchange(open_[client], std::nullopt).value();
-    if (answered) end_outage();
-    --waiting_;
-    gave_up_ = !answered;
+    // An outage that has begun in the measured time counts until its end.
+    if (answered && ended_) final_outage_ = outage();
     if (!is_measured(operation.due)) return;
-    (operation.is_read ? reads_ : writes_).record(nanos_of(world_.now() - operation.due));
     if (!answered) ++unanswered_;
+    if (!takes_all_) return;
+    const uint64_t latency = nanos_of(world_.now() - operation.due);
+    (operation.is_read ? reads_ : writes_).record(latency);
+    note_peak(operation.is_read ? "read_max" : "write_max", latency);
 }
 
 void Meter::record_costs(const Totals& now) {
     record("leaderless", leaderless_);
-    values_["elections"].record((now.elections - at_begin_.elections) * kMillion);
-    if (now.commits <= at_begin_.commits) return;
+    values_["elections"].record((now.elections - std::min(now.elections, at_begin_.elections)) *
+                                kMillion);
+    // The messages and syncs of real servers are not counted here.
+    if (now.commits <= at_begin_.commits || !setup_.system.can().simulated) return;
     const uint64_t commits = now.commits - at_begin_.commits;
     values_["messages_per_commit"].record(millionths(now.messages - at_begin_.messages, commits));
     values_["bytes_per_commit"].record(millionths(now.bytes - at_begin_.bytes, commits));
@@ -149,11 +195,20 @@ void Meter::record_backlog(Duration backlog) {
     }
 }
 
-void Meter::stop() {
+void Meter::stop(const Step* cut_short) {
     look();
-    outage_goes_on_ = began_ && (waiting_ > 0 || gave_up_);
-    if (outage_goes_on_) outage_ = std::max(outage_, world_.now() - waiting_since_);
+    looks_ = false;
+    if (!clients_.outages().is_open()) final_outage_ = outage();
     ended_ = world_.now();
+    last_event_ = world_.counts().events;
+    // No server notices a fault that is shorter than a heartbeat interval.
+    if (last_fault_ != nullptr && *ended_ - last_fault_at_ < setup_.options.heartbeat_interval)
+        cut_short = last_fault_;
+    if (cut_short != nullptr && gap_.empty()) {
+        gap_ = "the measured time ends too early for the fault of " + place_in_file(*cut_short) +
+               "; set a longer duration";
+    }
+    if (!takes_all_) return;
     const Duration time = *ended_ - began_.value_or(*ended_);
     record("measured_time", time);
     if (time == Duration{}) return;
@@ -175,7 +230,7 @@ void Meter::record_latencies(const std::string& kind, const FigureHistogram& lat
 // A run without a recovery leaves operations open. Only a lower bound of their latency is known.
 // It says something if it is above all other latencies.
 FigureValues Meter::take() {
-    if (!ended_) return {};
+    if (!ended_ || !takes_all_) return {};
     const auto longest = [](const FigureHistogram& all) {
         return all.count() == 0 ? 0 : all.quantile(kMillion);
     };
@@ -188,7 +243,7 @@ FigureValues Meter::take() {
     record_latencies("write", writes_);
     if (values_.contains("throughput")) {
         values_["unanswered"].record(unanswered_ * kMillion);
-        record("outage", outage_);
+        record("outage", outage().length());
     }
     return std::move(values_);
 }

@@ -1,10 +1,10 @@
 // Takes the figures of one run (sim/figures/figures.h). It only looks, so a run is the same with
 // and without it.
 //
-// The measured time begins when the warm-up is over and there is a leader, and ends with the
-// faults. As in `wavetank bench`, the throughput counts the answers that arrive in this time. The
-// latencies are those of the operations that were due in it, also if they end later or get no
-// answer.
+// The measured time begins after the warm-up, with the first leader or the first fault, and ends
+// with the faults. As in `wavetank bench`, the throughput counts the answers that arrive in this
+// time. The latencies are those of the operations that were due in it, also if they end later or
+// get no answer.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include <map>
+#include <utility>
 #include "sim/figures/figure_histogram.h"
 #include "sim/setup/setup.h"
 #include "sim/workload/clients.h"
@@ -21,15 +23,31 @@ namespace wavetank {
 
 class Meter final : public OperationTimer {
  public:
-    // All must outlive the meter.
-    Meter(const Setup& setup, const World& world, const Clients& clients);
+    struct Moment {
+        uint64_t event = 0;
+        Instant at;
+    };
 
-    // To be called after each event.
+    // All must outlive the meter. Without `takes_all` it only finds the outage, which costs little.
+    Meter(const Setup& setup, const World& world, Clients& clients, bool takes_all);
+
+    // To be called after each event while looks() is true.
     void look();
-    // A step has measured this time.
+    bool looks() const { return looks_; }
+    // To be called before the action of each step.
+    void on_step(const Step& step);
+    void on_random_fault() { is_disturbed_ = true; }
+    // A step has measured this value, in millionths of its unit.
+    void record(const std::string& figure, uint64_t value);
     void record(const std::string& figure, Duration time);
-    // To be called when the faults end.
-    void stop();
+    // To be called when the faults end. `cut_short`: a step whose fault keeps the cluster from
+    // working, and was to last longer; or null.
+    void stop(const Step* cut_short);
+    Outages::Span outage() const;
+    // Which fault the figures do not cover, and what to do; empty if they cover all.
+    const std::string& gap() const { return gap_; }
+    // When the figure got its largest value, if that is known; otherwise the end of the faults.
+    Moment peak_of(const std::string& figure) const;
     // To be called once, at the end of the run. Empty if the run has ended before its faults did.
     FigureValues take();
 
@@ -52,25 +70,34 @@ class Meter final : public OperationTimer {
         Instant due;
     };
 
-    bool measures() const { return began_ && !ended_; }
+    Moment moment() const { return {world_.counts().events, world_.now()}; }
     bool is_measured(Instant due) const;
     bool leads(uint32_t server);
     bool has_leader();
     Totals totals() const;
     void begin();
-    void end_outage();
+    void note_peak(const std::string& figure, uint64_t value);
     void record_backlog(Duration backlog);
     void record_costs(const Totals& now);
     void record_latencies(const std::string& kind, const FigureHistogram& latencies);
 
     const Setup& setup_;
     const World& world_;
-    const Clients& clients_;
+    Clients& clients_;
+    const bool takes_all_;
+    bool looks_ = true;
     FigureValues values_;
+    std::map<std::string, std::pair<uint64_t, Moment>> peaks_;
+
+    bool is_disturbed_ = false;  // a fault has happened
+    const Step* last_fault_ = nullptr;
+    Instant last_fault_at_;
+    std::string gap_;
 
     std::optional<Instant> began_;
     std::optional<Instant> ended_;
-    bool is_warm_ = false;  // the clients have found the leader
+    uint64_t last_event_ = 0;  // of the measured time
+    bool is_warm_ = false;     // the clients have found the leader
     Totals at_begin_;
     uint32_t leader_ = 0;  // position of the last one
     uint64_t commit_ = 0;  // the highest of any leader
@@ -79,11 +106,7 @@ class Meter final : public OperationTimer {
     Duration leaderless_;
 
     std::vector<std::optional<OpenOperation>> open_;  // by the position of the client
-    uint64_t waiting_ = 0;                            // the number of these
-    Instant waiting_since_;                           // without any answer
-    bool gave_up_ = false;                            // the last operation has got no answer
-    bool outage_goes_on_ = false;                     // after the measured time
-    Duration outage_;
+    std::optional<Outages::Span> final_outage_;
     uint64_t unanswered_ = 0;
     FigureHistogram reads_;
     FigureHistogram writes_;

@@ -28,6 +28,8 @@ uint64_t Questions::now_of(Metric metric) const {
             return clients_.counts().open;
         case Metric::NeedOperator:
             return waiting_for_the_operator();
+        case Metric::Outage:
+            return outage_since(outages_from_);
         default:
             return of_the_leader(metric);
     }
@@ -78,7 +80,12 @@ std::vector<ServerId> Questions::behind() const {
     return behind;
 }
 
+uint64_t Questions::outage_since(Instant time) const {
+    return static_cast<uint64_t>(clients_.outages().longest(time, world_.now()).length().nanos);
+}
+
 uint64_t Questions::answer(Metric metric, bool since_mark) const {
+    if (metric == Metric::Outage && since_mark) return outage_since(marked_at_);
     const uint64_t now = now_of(metric);
     if (!since_mark) return now;
     const uint64_t before = marks_[static_cast<std::size_t>(metric)];
@@ -91,6 +98,7 @@ bool Questions::holds(const Expect& question) const {
 }
 
 void Questions::mark() {
+    marked_at_ = world_.now();
     for (std::size_t i = 0; i < std::size(marks_); ++i) marks_[i] = now_of(static_cast<Metric>(i));
 }
 

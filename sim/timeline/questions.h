@@ -21,6 +21,8 @@ class Questions {
     uint64_t answer(Metric metric, bool since_mark) const;
     bool holds(const Expect& question) const;
     void mark();
+    // Earlier outages no longer count, except for questions with `since_mark`.
+    void forget_outages() { outages_from_ = world_.now(); }
 
     // True if a majority of the voters work (in a joint configuration: of both sets), and every two
     // of them can exchange messages.
@@ -62,11 +64,14 @@ class Questions {
     uint64_t of_running_servers(Metric metric) const;
     uint64_t waiting_for_the_operator() const;
     std::vector<std::string> differences(uint32_t leader) const;
+    uint64_t outage_since(Instant time) const;
     bool connected(uint32_t a, uint32_t b) const;
 
     const World& world_;
     const Clients& clients_;
     uint64_t marks_[std::size(kMetrics)] = {};
+    Instant marked_at_;
+    Instant outages_from_;
 };
 
 }  // namespace wavetank

@@ -37,6 +37,45 @@ std::string each_of(const Target& target) {
     return (several ? "each of " : "") + target_words(target);
 }
 
+std::string log_words(const std::vector<Term>& terms) {
+    constexpr std::size_t kTermsShown = 20;
+    std::string words;
+    for (std::size_t i = 0; i < std::min(terms.size(), kTermsShown); ++i)
+        words += fmt::format("{}{}", i == 0 ? "" : ", ", terms[i].value());
+    if (terms.size() > kTermsShown)
+        words += fmt::format(" and {} more", terms.size() - kTermsShown);
+    return "the log [" + words + "]";
+}
+
+// Zero if the disk has no such entry, or only in its snapshot.
+Term stored_term(const MemoryStorage& disk, LogIndex index) {
+    return index > disk.base().index && index <= disk.last_index() ? disk.entry_at(index).term
+                                                                   : Term();
+}
+
+std::vector<Term> stored_terms(const MemoryStorage& disk) {
+    std::vector<Term> terms;
+    for (LogIndex i = disk.base().index.next(); i <= disk.last_index(); i = i.next())
+        terms.push_back(disk.entry_at(i).term);
+    return terms;
+}
+
+bool log_is_as_asked(const MemoryStorage& disk, const ServerQuestion& of) {
+    if (of.kind == QuestionKind::HasEntry) return stored_term(disk, of.index) == of.terms.at(0);
+    return disk.base().index.plus(of.terms.size()) == disk.last_index() &&
+           stored_terms(disk) == of.terms;
+}
+
+std::string seen_in_log(const MemoryStorage& disk, const ServerQuestion& of) {
+    if (of.kind == QuestionKind::HasLog) return "has " + log_words(stored_terms(disk));
+    const uint64_t index = of.index.value();
+    if (const Term term = stored_term(disk, of.index))
+        return fmt::format("has entry {} of term {}", index, term.value());
+    if (of.index <= disk.base().index)
+        return fmt::format("has replaced entry {} by a snapshot", index);
+    return fmt::format("has a log that ends at {}", disk.last_index().value());
+}
+
 }  // namespace
 
 ServerQuestionWords server_question_words(const Expect& question) {
@@ -56,6 +95,11 @@ ServerQuestionWords server_question_words(const Expect& question) {
                                 of.value ? " with the value " + value_words(*of.value) : "")};
         case QuestionKind::LacksKey:
             return {who, "has", "to have", "no key " + value_words(of.key)};
+        case QuestionKind::HasEntry:
+            return {who, "has", "to have",
+                    fmt::format("entry {} of term {}", of.index.value(), of.terms.at(0).value())};
+        case QuestionKind::HasLog:
+            return {who, "has", "to have", log_words(of.terms)};
         case QuestionKind::Number:
             break;
     }
@@ -150,6 +194,9 @@ bool ServerQuestions::holds_at(uint32_t position, const Expect& question) const 
     const ServerQuestion& of = question.of.value();
     if (of.kind == QuestionKind::Is) return is_in(position, of.state);
     if (of.kind == QuestionKind::IsNot) return !is_in(position, of.state);
+    if (of.is_about_log())
+        return log_is_as_asked(world_.node(position).storage(), of) &&
+               world_.node(position).disk_state() == DiskState::Sound;
     if (!world_.node(position).running()) return false;
     if (of.kind == QuestionKind::Number) {
         const std::optional<uint64_t> number = number_at(position, question);
@@ -190,6 +237,11 @@ std::string ServerQuestions::seen_at(uint32_t position, const Expect& question) 
     if (of.kind == QuestionKind::Is || of.kind == QuestionKind::IsNot) {
         return state_words(position, of.state);
     }
+    if (of.is_about_log()) {
+        const DiskState disk = world_.node(position).disk_state();
+        if (disk != DiskState::Sound) return fmt::format("has a disk that is {}", words_of(disk));
+        return seen_in_log(world_.node(position).storage(), of);
+    }
     if (!world_.node(position).running()) return "is down";
     if (of.kind == QuestionKind::Number) {
         const std::optional<uint64_t> number = number_at(position, question);
@@ -221,6 +273,8 @@ void ServerQuestions::add_seen_at(uint32_t position, const Expect& question,
         add(is_in(position, ServerState::Voter));
         return add(is_in(position, ServerState::Member));
     }
+    if (of.is_about_log())
+        return signature->add_choice(stored_term(node.storage(), of.index).value());
     add(node.running());
     if (!node.running()) return;
     if (asks_for({ServerState::Up, ServerState::Down, ServerState::Paused})) {

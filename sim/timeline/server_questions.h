@@ -1,7 +1,7 @@
 // Answers the questions of a timeline about single servers (ServerQuestion). It knows the names
 // that steps have given, and the numbers of each server at the last mark. A copy keeps both as they
 // are. A server that is down has no role, term, commit index or keys, so it fails every question
-// about them.
+// about them. It still has the log on its disk.
 #pragma once
 
 #include <cstdint>

@@ -128,7 +128,8 @@ bool lacks_progress(const FailedQuestion& failed) {
     const Expect& question = failed.question;
     if (is_about_members(question)) return true;
     if (!question.of) {
-        if (question.metric == Metric::OperationsOpen) return failed.too_high;
+        if (asks_for_metric(question, {Metric::OperationsOpen, Metric::Outage}))
+            return failed.too_high;
         return !failed.too_high &&
                asks_for_metric(
                    question, {Metric::Leader, Metric::Leaders, Metric::HighestTerm, Metric::Commit,
@@ -219,7 +220,7 @@ std::vector<Reason> reasons_for(const FailedQuestion& failed, const World& world
     };
     if (lacks_progress(failed)) add(trouble_of_cluster(failed, world));
     const bool lacks_answers =
-        asks_for_metric(question, {Metric::OperationsOk}) && !failed.too_high;
+        asks_for_metric(question, {failed.too_high ? Metric::Outage : Metric::OperationsOk});
     if (lacks_answers && reasons.empty()) add(trouble_of_clients(world, clients));
     if (asks_for_metric(question, {Metric::Leaders}) && failed.too_high)
         add(several_leaders(world));

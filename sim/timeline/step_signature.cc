@@ -17,6 +17,8 @@ StepSignature::StepSignature(Demand demand, const Expect& question)
     key_ += fmt::format(" of {} {} {} '{}' '{}'", static_cast<int>(of.target.kind),
                         static_cast<int>(of.kind), static_cast<int>(of.state), of.key,
                         of.value.value_or(""));
+    if (of.is_about_log()) add_choice(of.index.value());
+    for (const Term term : of.terms) add_choice(term.value());
     if (!is_exact_) return;
     for (const ServerId server : of.target.servers) add_choice(server.value());
 }

@@ -10,13 +10,19 @@
 #include "sim/record/oracles.h"
 #include "sim/timeline/step_reasons.h"
 #include "sim/timeline/timeline_advice.h"
+#include "sim/timeline/vacuous_conditions.h"
 
 namespace wavetank {
 namespace {
 
 constexpr std::size_t kServersToldMax = 5;
 
+Duration as_time(uint64_t nanos) {
+    return nanoseconds(static_cast<int64_t>(nanos));
+}
+
 std::string range_words(const Expect& expect) {
+    if (expect.metric == Metric::Outage) return "at most " + to_string(as_time(expect.max));
     if (expect.min == expect.max) return fmt::format("{}", expect.min);
     if (expect.max == UINT64_MAX) return fmt::format("at least {}", expect.min);
     if (expect.min == 0) return fmt::format("at most {}", expect.max);
@@ -65,6 +71,7 @@ std::string answer_words(const Expect& question, const Questions& cluster,
                          const ServerQuestions& servers) {
     if (!question.of) {
         const uint64_t value = cluster.answer(question.metric, question.since_mark);
+        if (question.metric == Metric::Outage) return "it has reached " + rounded(as_time(value));
         if (question.metric != Metric::Leader) return fmt::format("it is {}", value);
         return value == 0 ? "there is no leader" : fmt::format("server {} is the leader", value);
     }
@@ -101,6 +108,7 @@ bool is_fleeting(const Expect& question) {
 // For a count that a faster machine would have reached.
 const char* excuse_of_speed(const Expect& question, uint64_t value) {
     constexpr uint64_t kSlowerMax = 10;
+    if (question.metric == Metric::Outage) return kMachineMayBeSlow;
     const bool is_work =
         question.metric == Metric::OperationsOk || question.metric == Metric::Commit;
     const bool is_near = value > 0 && value < question.min && value >= question.min / kSlowerMax;
@@ -156,6 +164,7 @@ bool Timeline::due(const Step& step) {
     }
     if (condition_is_true(step)) {
         note_servers(step, *step.when);
+        note_if_vacuous(step, *step.when);
         return true;
     }
     repeat_transfer(*step.when);
@@ -247,10 +256,9 @@ void Timeline::advance() {
         if (log_.begun() == position_) log_.begin_next();
         if (!due(step)) return;
         // The action may undo what this event has broken, or break what the next step repairs.
-        watches_.remove_if([&](const Watch& watch) {
+        end_watches([&](const Watch& watch) {
             return !watch.always.until.empty() && watch.always.until == step.label;
         });
-        look();
         if (position_ == steps_.size()) return;
         condition_started_ = false;
         previous_done_ = parts_.world.now();
@@ -267,10 +275,27 @@ void Timeline::trace_step(const Step& step) {
     parts_.world.trace(std::move(line), labelled(step, step.written->text));
 }
 
+// An outage grows between two events, so its bound is checked once more.
+void Timeline::end_watches(const std::function<bool(const Watch&)>& ends) {
+    watches_.remove_if([&](const Watch& watch) {
+        return watch.always.holds.metric != Metric::Outage && ends(watch);
+    });
+    look();
+    watches_.remove_if(ends);
+}
+
 void Timeline::look() {
+    if (parts_.faults.campaigns().under_way()) parts_.faults.campaigns().look();
     watches_.remove_if([&](const Watch& watch) {
         const Expect& question = watch.always.holds;
-        if (is_true(question, watch.cluster, watch.servers)) return false;
+        if (is_true(question, watch.cluster, watch.servers)) {
+            if (always_vacuous_.contains(position_of(watch.step)) &&
+                why_vacuous(question, parts_.world, parts_.clients, watch.cluster, watch.servers) ==
+                    nullptr) {
+                always_vacuous_.erase(position_of(watch.step));
+            }
+            return parts_.clients.counts().ok > watch.answers_max;
+        }
         if (has_new_failure_ && is_cut_short_) return true;
         // The statuses of real servers are from different moments.
         if (parts_.timing.refresh() && is_true(question, watch.cluster, watch.servers)) {
@@ -302,7 +327,34 @@ bool Timeline::finished() const {
 }
 
 void Timeline::end_of_faults() {
-    watches_.remove_if([](const Watch& watch) { return !watch.always.also_in_recovery; });
+    for (Watch& watch : watches_) {
+        if (watch.always.holds.metric != Metric::Outage || watch.always.also_in_recovery) continue;
+        if (parts_.clients.outages().is_open()) watch.answers_max = parts_.clients.counts().ok;
+    }
+    watches_.remove_if([](const Watch& watch) {
+        return !watch.always.also_in_recovery && watch.answers_max == UINT64_MAX;
+    });
+}
+
+void Timeline::note_if_vacuous(const Step& step, const Expect& question) {
+    if (!step.written) return;
+    if (const char* why =
+            why_vacuous(question, parts_.world, parts_.clients, parts_.questions, servers_))
+        vacuous_.emplace(place_in_file(step) + ": " + why);
+}
+
+std::vector<std::string> Timeline::remarks() const {
+    std::set<std::string> all = vacuous_;
+    for (const auto& [position, why] : always_vacuous_)
+        all.insert(place_in_file(steps_[position]) + ": " + why);
+    return {all.begin(), all.end()};
+}
+
+FailedTimeline Timeline::with_broken_limit(const std::string& story,
+                                           const std::string& fact) const {
+    FailedTimeline failed{story, fact, "", fact};
+    log_.fill(&failed);
+    return failed;
 }
 
 std::optional<FailedTimeline> Timeline::failure(const std::string& story) const {
@@ -322,14 +374,12 @@ void Timeline::begin(const Step& step, const Action& any) {
             parts_.questions.mark();
             servers_.mark();
             marks_[action.name] = marks_[""] = parts_.world.now();
-        } else if constexpr (std::is_same_v<Kind, MeasureTime>) {
-            const Duration time = parts_.world.now() - marks_[action.since];
-            if (parts_.meter != nullptr) parts_.meter->record(action.name, time);
         } else if constexpr (std::is_same_v<Kind, Choose>) {
             parts_.faults.resolve(action.target);
         } else if constexpr (std::is_same_v<Kind, Invoke> || std::is_same_v<Kind, Expect> ||
                              std::is_same_v<Kind, ChangeDisk> || std::is_same_v<Kind, Always> ||
-                             std::is_same_v<Kind, RunNemesis>) {
+                             std::is_same_v<Kind, RunNemesis> ||
+                             std::is_same_v<Kind, MeasureFigure>) {
             carry_out(action, step);
         } else if constexpr (std::is_same_v<Kind, MakeBackup> ||
                              std::is_same_v<Kind, RestoreBackup> || std::is_same_v<Kind, Recover>) {
@@ -363,7 +413,11 @@ void Timeline::carry_out(const Step& step) {
     FaultLog* const log = parts_.faults.log_to(nullptr);  // for random faults only
     Faults::Actor actor{reference_to(step), servers_.names()};
     parts_.faults.act_for(&actor);
+    parts_.meter.on_step(step);
+    parts_.effects.before_action();
     begin(step, *step.action);
+    parts_.effects.after_action(
+        step, actor.selected.empty() ? std::vector<uint32_t>() : actor.selected[0].positions);
     parts_.faults.act_for(nullptr);
     parts_.faults.log_to(log);
     give_names(*step.action, actor);
@@ -415,6 +469,7 @@ void Timeline::carry_out(const Expect& expect, const Step& step) {
         return;
     }
     note_servers(step, expect);
+    note_if_vacuous(step, expect);
     if (!parts_.world.tracing()) return;
     parts_.world.trace({TraceKind::Check, {}, {}},
                        fmt::format("expects {}: {}", question_words(expect),
@@ -423,8 +478,10 @@ void Timeline::carry_out(const Expect& expect, const Step& step) {
 
 void Timeline::carry_out(const Always& always, const Step& step) {
     const Expect& question = always.holds;
-    if (!is_true(question, parts_.questions, servers_)) {
-        if (fail(step, failure_of(Demand::FromNowOn, step, question, parts_.questions, servers_)))
+    Questions cluster = parts_.questions;
+    cluster.forget_outages();
+    if (!is_true(question, cluster, servers_)) {
+        if (fail(step, failure_of(Demand::FromNowOn, step, question, cluster, servers_)))
             leave_out_the_rest();
         return;
     }
@@ -433,11 +490,31 @@ void Timeline::carry_out(const Always& always, const Step& step) {
                            fmt::format("expects {} from now on", question_words(question)));
     }
     has_watched_ = true;
-    watches_.push_back({step, always, parts_.questions, servers_});
+    watches_.push_back({step, always, cluster, servers_});
+    const char* why = why_vacuous(question, parts_.world, parts_.clients, cluster, servers_);
+    if (why != nullptr && step.written) always_vacuous_[position_of(step)] = why;
     if (!always.lasts) return;
     parts_.agenda.at(parts_.world.now() + *always.lasts, [this, &step] {
-        watches_.remove_if([&](const Watch& watch) { return &watch.step == &step; });
+        end_watches([&](const Watch& watch) { return &watch.step == &step; });
     });
+}
+
+void Timeline::carry_out(const MeasureFigure& measure, const Step& step) {
+    if (!measure.question)
+        return parts_.meter.record(measure.name, parts_.world.now() - marks_[measure.since]);
+    const Expect& question = *measure.question;
+    const bool holds = is_true(question, parts_.questions, servers_);
+    if (holds && measure.is_share) note_if_vacuous(step, question);
+    const uint64_t value = measure.is_share
+                               ? (holds ? 100 : 0)
+                               : parts_.questions.answer(question.metric, question.since_mark);
+    if (value > INT64_MAX / kMillion) {
+        return parts_.findings.unknown(
+            kJudgementRule,
+            labelled(step,
+                     fmt::format("{} is too large for a figure; add since_mark: true", value)));
+    }
+    parts_.meter.record(measure.name, value * kMillion);
 }
 
 // The faults end in an event of their own, because the log of random faults leaves out steps. A

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include <functional>
+#include <set>
 #include "sim/fault/faults.h"
 #include "sim/fault/nemesis.h"
 #include "sim/observe/findings.h"
@@ -18,6 +20,7 @@
 #include "sim/timeline/meter.h"
 #include "sim/timeline/questions.h"
 #include "sim/timeline/server_questions.h"
+#include "sim/timeline/step_effects.h"
 #include "sim/timeline/step_log.h"
 #include "sim/workload/clients.h"
 
@@ -34,8 +37,9 @@ class Timeline {
         Findings& findings;
         Backups& backups;
         Timing& timing;
+        Meter& meter;
+        StepEffects& effects;
         bool beyond_limit = false;  // see Setup
-        Meter* meter = nullptr;
         std::optional<Nemesis>* nemesis = nullptr;
     };
     Timeline(const Parts& parts, std::vector<Step> steps);
@@ -48,7 +52,7 @@ class Timeline {
     // Checks the questions of the Always steps. To be called last after each event while watching()
     // is true.
     void look();
-    bool watching() const { return !watches_.empty(); }
+    bool watching() const { return !watches_.empty() || parts_.faults.campaigns().under_way(); }
     bool has_watched() const { return has_watched_; }
     // True after the last step, and after the time of each Always that has one.
     bool finished() const;
@@ -58,6 +62,10 @@ class Timeline {
     void end_of_faults();
     // Nothing unless a step has failed. `story` is that of the scenario.
     std::optional<FailedTimeline> failure(const std::string& story) const;
+    // The same for a run whose steps have passed, but that has broken a limit.
+    FailedTimeline with_broken_limit(const std::string& story, const std::string& fact) const;
+    // About conditions that were vacuous (vacuous_conditions.h).
+    std::vector<std::string> remarks() const;
     const MissedTargets& missed_targets() const { return missed_targets_; }
 
  private:
@@ -67,6 +75,8 @@ class Timeline {
         const Always& always;
         Questions cluster;
         ServerQuestions servers;
+        // After the faults, a bound on an open outage stays until there are more answers than this.
+        uint64_t answers_max = UINT64_MAX;
     };
     // See FailedTimeline.
     struct Failure {
@@ -93,6 +103,9 @@ class Timeline {
     void carry_out(const ChangeDisk& change, const Step& step);
     void carry_out(const Expect& expect, const Step& step);
     void carry_out(const RunNemesis& order, const Step& step);
+    void carry_out(const MeasureFigure& measure, const Step& step);
+    void note_if_vacuous(const Step& step, const Expect& question);
+    void end_watches(const std::function<bool(const Watch&)>& ends);
     Backups::Done wait_for(const Step& step);
     bool fail(const Step& step, const Failure& failure);
     void leave_out_the_rest();
@@ -120,6 +133,8 @@ class Timeline {
     Instant condition_since_;
     bool condition_started_ = false;
     MissedTargets missed_targets_;
+    std::set<std::string> vacuous_;
+    std::map<std::size_t, const char*> always_vacuous_;  // by position: vacuous at each look so far
     std::map<std::string, Instant> marks_;  // by name; the last one also without a name
 };
 

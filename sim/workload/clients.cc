@@ -220,6 +220,7 @@ std::optional<std::string> Client::talk(bool read_only, const std::string& comma
 }
 
 void Client::carry_out(const Call& call, bool counted, Instant due) {
+    owner_.outages_.on_begin(now());
     if (owner_.timer_ != nullptr) owner_.timer_->on_begin(position_, call.read_only(), due);
     open_ = true;
     if (!counted) ++owner_.counts_.open;
@@ -239,6 +240,7 @@ void Client::carry_out(const Call& call, bool counted, Instant due) {
     const bool ok = reply.has_value();
     const bool refused = !session_.refused().empty();
     ++(ok ? owner_.counts_.ok : refused ? owner_.counts_.fail : owner_.counts_.info);
+    owner_.outages_.on_end(ok, now(), owner_.world_.counts().events);
     if (owner_.timer_ != nullptr) owner_.timer_->on_end(position_, ok);
     if (owner_.observer_ != nullptr) {
         const CommandName name = session_.name();

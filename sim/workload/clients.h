@@ -21,6 +21,7 @@
 #include "core/fiber/fiber.h"
 #include "sim/record/history.h"
 #include "sim/workload/generator.h"
+#include "sim/workload/outages.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -184,6 +185,8 @@ class Clients final : public ClientPort {
 
     const History& history() const { return history_; }
     const Counts& counts() const { return counts_; }
+    Outages& outages() { return outages_; }
+    const Outages& outages() const { return outages_; }
     // How many times a client learned that its session had expired.
     uint64_t sessions_expired() const;
 
@@ -220,6 +223,7 @@ class Clients final : public ClientPort {
     uint64_t scheduled_ = 0;  // with a rate: the operations that were taken or left out
     History history_;
     Counts counts_;
+    Outages outages_;
     bool running_ = true;
     bool probe_answered_ = false;
     std::set<std::string> unread_;  // the queries of read_back

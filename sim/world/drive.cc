@@ -53,6 +53,7 @@ bool Drive::holds(EventKind kind) {
         held_reminder_ = stalled_;
     } else if (stalled_) {
         ++held_writes_;
+        ++stalled_writes_;
     }
     return stalled_;
 }

@@ -43,6 +43,11 @@ class Drive {
     // To be called for each DiskDone and DiskIdle event. True if it is kept until the release.
     bool holds(EventKind kind);
 
+    // How often a stall has kept a write waiting, and how often the server has met an error.
+    uint64_t stalled_writes() const { return stalled_writes_; }
+    uint64_t errors() const { return errors_; }
+    void on_error() { ++errors_; }
+
     void slow_down(const DiskChange& change);
     // False if it was not slow.
     bool mend();
@@ -64,6 +69,8 @@ class Drive {
     uint64_t writes_ = 0;  // ordinals of draws
     uint64_t seals_ = 0;
     uint64_t syncs_ = 0;
+    uint64_t stalled_writes_ = 0;
+    uint64_t errors_ = 0;
 };
 
 }  // namespace wavetank

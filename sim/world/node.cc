@@ -59,6 +59,7 @@ bool Node::start() {
     const std::optional<Recovered> recovered = server_->recover();
     if (!recovered) return false;
     ++starts_;
+    started_at_ = world_.now();
     if (world_.observer() != nullptr) world_.observer()->on_start(options_, *recovered);
     deadline_ = armed_at_ = Instant::never();
     running_ = true;
@@ -67,8 +68,13 @@ bool Node::start() {
     return running_;
 }
 
+Duration Node::uptime() const {
+    return running_ ? earlier_uptime_ + (world_.now() - started_at_) : earlier_uptime_;
+}
+
 void Node::crash() {
     CHECK(running());
+    earlier_uptime_ = uptime();
     running_ = paused_ = marked_for_crash_ = dies_now_ = false;
     before_crash_ = BeforeCrash{};
     stops_after_turn_ = nullptr;

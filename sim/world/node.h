@@ -79,6 +79,8 @@ class Node {
     [[nodiscard]] bool start();
     // How often the server has started.
     uint32_t starts() const { return starts_; }
+    // For how long it has run, after all its starts together.
+    Duration uptime() const;
     // Requires running().
     void crash();
     // The node crashes at its next event, at a point that is drawn from the seed.
@@ -139,6 +141,7 @@ class Node {
     ClockReading now() const;
     // One deadline on the node's clock; a later call replaces it.
     void set_deadline(Instant deadline);
+    Instant deadline() const { return deadline_; }
     // False if the node crashes before this leaves it. Each call of `message_leaves` counts.
     bool write_leaves() const { return before_crash_.write; }
     bool message_leaves();
@@ -178,6 +181,8 @@ class Node {
     BeforeCrash before_crash_;
     uint32_t incarnation_ = 0;  // the number of its crashes
     uint32_t starts_ = 0;
+    Instant started_at_;
+    Duration earlier_uptime_;
 
     Instant deadline_ = Instant::never();  // on the node's clock
     Instant armed_at_ = Instant::never();  // true time of the queued event that checks it

@@ -129,6 +129,7 @@ const char* OwnServer::finish_write() {
     written_ = disk_->sync(groups_writes_ ? committing_ : 1);
     if (!written_) {
         write_failed_ = true;
+        drive_.on_error();
         drive_.finish_at(world_.now() + drive_.time_of(0));
         return nullptr;
     }

@@ -246,7 +246,7 @@ void World::deliver_reply(const QueuedEvent& event) {
     const Network::Direction direction{flight.from, endpoint_of_client(flight.client)};
     if (held_by_link(direction, event)) return;
     if (network_.is_cut(direction) || event.token != cluster_) {
-        trace_lost(direction, "a reply to a client");
+        note_lost(direction, "a reply to a client");
     } else {
         ++counts_.deliveries;
         if (tracing()) {
@@ -272,7 +272,7 @@ void World::send(uint32_t from, Send& send) {
     const auto arrivals =
         network_.transit({from, to}, now_, [&] { return wire_bytes(send.message); });
     if (arrivals.count == 0) {
-        trace_lost({from, to}, name_of(send.message));
+        note_lost({from, to}, name_of(send.message));
         return;
     }
     for (uint32_t copy = arrivals.count; copy-- > 0;) {
@@ -304,7 +304,7 @@ void World::request(uint32_t client, ServerId to, const ClientRequest& request) 
     if (makes_round_trip(request.request)) round_trip(arriving);
     const auto arrivals =
         network_.transit(direction, now_, [&] { return kMessageHeadBytes + request.body.size(); });
-    if (arrivals.count == 0) trace_lost(direction, "a client's request");
+    if (arrivals.count == 0) note_lost(direction, "a client's request");
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
         const uint32_t number = request_flights_.take();
         RequestFlight& flight = request_flights_[number];
@@ -328,7 +328,7 @@ void World::reply(uint32_t from, ClientReply reply) {
     if (reply.status == ReplyStatus::SessionExpired) ++counts_.sessions_expired;
     const auto arrivals =
         network_.transit(direction, now_, [&] { return kMessageHeadBytes + reply.body.size(); });
-    if (arrivals.count == 0) trace_lost(direction, "a reply to a client");
+    if (arrivals.count == 0) note_lost(direction, "a reply to a client");
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
         const uint32_t number = reply_flights_.take();
         ReplyFlight& flight = reply_flights_[number];
@@ -396,6 +396,7 @@ void World::start(uint32_t position) {
     ++condition_version_;
     if (started) return;
     ++counts_.disks_refused;
+    node.drive().on_error();
     const char* why =
         node.disk_state() == DiskState::Sound ? "failing" : words_of(node.disk_state());
     if (tracing()) {
@@ -434,16 +435,16 @@ void World::on_crash(uint32_t position) {
 void World::lose(const EventQueue::What& what) {
     if (what.kind == EventKind::PeerMessage) {
         const PeerFlight& flight = peer_flights_[what.subject];
-        trace_lost({flight.from, flight.to}, name_of(std::get<Recv>(flight.input).message));
+        note_lost({flight.from, flight.to}, name_of(std::get<Recv>(flight.input).message));
         peer_flights_.give_back(what.subject);
     } else if (what.kind == EventKind::PeerBytes) {
         const BytesFlight& flight = bytes_flights_[what.subject];
-        trace_lost({flight.from, flight.to}, "a message");
+        note_lost({flight.from, flight.to}, "a message");
         library_traffic_ -= {1, flight.message.size()};
         bytes_flights_.give_back(what.subject);
     } else if (what.kind == EventKind::ClientRequest) {
         const RequestFlight& flight = request_flights_[what.subject];
-        trace_lost({endpoint_of_client(flight.client), flight.to}, "a client's request");
+        note_lost({endpoint_of_client(flight.client), flight.to}, "a client's request");
         request_flights_.give_back(what.subject);
     }
 }
@@ -525,7 +526,8 @@ void World::trace_fault(const Node& node, FaultKind kind, const char* what) {
     trace({TraceKind::Fault, node.id(), {}, kind}, what);
 }
 
-void World::trace_lost(Network::Direction direction, const char* what) {
+void World::note_lost(Network::Direction direction, const char* what) {
+    network_.on_lost(direction);
     if (trace_ == nullptr) return;
     const auto server_at = [&](uint32_t endpoint) {
         return endpoint < servers() ? nodes_[endpoint]->id() : ServerId();

@@ -242,7 +242,7 @@ class World {
     void lose(const EventQueue::What& what);
     void begin_turn(Node& node);
     void take_turn(Node& node, const std::vector<EventQueue::What>& inputs);
-    void trace_lost(Network::Direction direction, const char* what);
+    void note_lost(Network::Direction direction, const char* what);
     void trace_fault(const Node& node, FaultKind kind, const char* what);
     void count_election(ServerId server, Term term);
     void count_news(const News& news);

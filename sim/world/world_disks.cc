@@ -5,6 +5,7 @@ namespace wavetank {
 
 void World::on_disk_stop(uint32_t position, const char* why) {
     ++counts_.disk_stops;
+    nodes_[position]->drive().on_error();
     if (tracing()) trace_fault(*nodes_[position], FaultKind::Disk, why);
 }
 

@@ -20,7 +20,7 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message) {
     const uint64_t bytes = std::min<uint64_t>(kMessageHeadBytes + message.size(),
                                               network_.standing(direction).queue_bytes_max);
     const auto arrivals = network_.transit(direction, now_, [bytes] { return bytes; });
-    if (arrivals.count == 0) trace_lost(direction, "a message");
+    if (arrivals.count == 0) note_lost(direction, "a message");
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
         if (arrivals.corrupt_bits[copy] != 0) {
             ++counts_.corrupted;
@@ -89,6 +89,7 @@ void World::on_library_load(ServerId server, LogIndex index, bool starts) {
 }
 
 void World::on_library_disk_error(ServerId server, DiskError error, bool first) {
+    nodes_[server.value() - 1]->drive().on_error();
     if (tracing()) trace({TraceKind::Fault, server, {}}, std::string(words_of(error)));
     if (first && observer_ != nullptr) observer_->on_library_disk_error(server, error);
 }

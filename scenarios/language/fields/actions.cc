@@ -5,14 +5,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <vector>
 
 #include "core/config/deployment.h"
 #include "core/config/fields.h"
+#include "scenarios/language/fields/measure_fields.h"
 #include "scenarios/language/fields/names.h"
 #include "scenarios/language/fields/values.h"
-#include "sim/figures/figures.h"
 #include "timeline.pb.h"
 
 namespace wavetank {
@@ -38,6 +37,7 @@ const std::vector<NamedAction>& all_actions() {
         {"restart", "restart {target}", Restart{}},
         {"pause", "pause {target}", Pause{}},
         {"resume", "resume {target}", Resume{}},
+        {"campaign", "let {target} campaign", StartCampaign{}},
         {"partition", "partition the network", Partition{}},
         {"cut", "cut the links from {from} to {to}", links(LinkChange::Cut)},
         {"restore", "restore the links from {from} to {to}", links(LinkChange::Restore)},
@@ -63,7 +63,7 @@ const std::vector<NamedAction>& all_actions() {
         {"stop_nemesis", "end the random faults", RunNemesis{false}},
         {"start_nemesis", "let the random faults go on", RunNemesis{true}},
         {"mark", "set the mark", Mark{}},
-        {"measure", "measure the time since the mark", MeasureTime{}},
+        {"measure", "measure the time since the mark", MeasureFigure{}},
         {"expect", "expect", Expect{}},
         {"always", "expect from now on", Always{}},
         {"choose", "choose {target}", Choose{}},
@@ -212,20 +212,6 @@ inline void check_fields(const Block& block, Recover* recover) {
     if (!one) block.error("target", "recover needs one server, such as target { servers: 1 }");
 }
 
-inline void check_fields(const Block& block, MeasureTime* measure) {
-    const std::string& name = measure->name;
-    const auto is_plain = [](char c) {
-        return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0;
-    };
-    if (name.empty() || !std::all_of(name.begin(), name.end(), is_plain)) {
-        block.error("name",
-                    "the name of a figure has only letters, digits and \"_\", as in "
-                    "\"first_write\"");
-    } else if (figure_facts(name).kind != FigureKind::OfStep || name == "all") {
-        block.error("name", fmt::format("every run has a figure \"{}\"; take another name", name));
-    }
-}
-
 inline void check_fields(const Block& block, Choose* choose) {
     if (!choose->target.name.empty()) return;
     block.error("target", "choose only gives a name; add name: \"...\" to its target");
@@ -263,6 +249,11 @@ void check_storage(const Block& block, const char* field, const Target& target,
 
 // Rules that depend on the rest of the scenario.
 void check_setup(const Block& block, const Action& action, const Setup& setup) {
+    if (std::holds_alternative<StartCampaign>(action) &&
+        setup.options.lease_duration > Duration()) {
+        block.error(
+            "campaign moves clocks, on which leases rely; remove lease_duration, or use transfer");
+    }
     if (const auto* wipe = std::get_if<WipeDisk>(&action)) {
         if (!wipe->members_too || setup.beyond_limit) return;
         block.error("members_too",

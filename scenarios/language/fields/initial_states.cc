@@ -4,8 +4,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <functional>
 #include <map>
-#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -57,7 +59,7 @@ void check_log_matching(const Block& file, const Setup& setup) {
                                                "be the same on all servers, because a term has "
                                                "only one leader",
                                                term.value(), known.words(), here.words()));
-            return;
+            break;
         }
     }
 }
@@ -74,8 +76,9 @@ std::map<ServerId, HardState> initial_votes(const Setup& setup) {
     return votes;
 }
 
-// A voter that a majority could elect in this term.
-std::optional<ServerId> possible_leader(const std::map<ServerId, HardState>& votes, Term term) {
+// The voters that a majority could elect in this term.
+std::vector<ServerId> possible_leaders_of(const std::map<ServerId, HardState>& votes, Term term) {
+    std::vector<ServerId> leaders;
     for (const auto& [candidate, own] : votes) {
         if (own.current_term >= term) continue;
         std::size_t granted = 0;
@@ -83,28 +86,33 @@ std::optional<ServerId> possible_leader(const std::map<ServerId, HardState>& vot
             const bool free = !state.voted_for || state.voted_for == candidate;
             if (state.current_term < term || (state.current_term == term && free)) ++granted;
         }
-        if (granted * 2 > votes.size()) return candidate;
+        if (granted * 2 > votes.size()) leaders.push_back(candidate);
     }
-    return std::nullopt;
+    return leaders;
 }
 
 // An entry of a term means that a majority has elected the leader of this term. It must not be able
-// to elect another one.
+// to elect another one. Each server is named once, with the highest such term.
 void check_terms(const Block& file, const Setup& setup) {
     const std::map<ServerId, HardState> votes = initial_votes(setup);
-    for (const InitialState& state : setup.initial) {
-        Term checked;
-        for (const Term term : state.log) {
-            if (term == checked) continue;
-            checked = term;
-            const std::optional<ServerId> other = possible_leader(votes, term);
-            if (!other) continue;
-            file.error("initial",
-                       fmt::format("server {} has an entry of term {}, but server {} could still "
-                                   "be elected in that term; say initial {{ server: {} term: {} }}",
-                                   state.server.value(), term.value(), other->value(),
-                                   other->value(), term.value()));
-            return;
+    const std::vector<Block> blocks = file.children("initial");
+    std::map<Term, std::size_t, std::greater<>>
+        holders;  // the first block with an entry of the term
+    for (std::size_t i = 0; i < setup.initial.size(); ++i) {
+        for (const Term term : setup.initial[i].log) holders.emplace(term, i);
+    }
+    std::set<ServerId> named;
+    for (const auto& [term, holder] : holders) {
+        for (const ServerId other : possible_leaders_of(votes, term)) {
+            if (!named.insert(other).second) continue;
+            const auto own = static_cast<std::size_t>(
+                std::ranges::find(setup.initial, other, &InitialState::server) -
+                setup.initial.begin());
+            blocks[own < blocks.size() ? own : holder].error(
+                fmt::format("server {} has an entry of term {}, but server {} could still "
+                            "be elected in that term; say initial {{ server: {} term: {} }}",
+                            setup.initial[holder].server.value(), term.value(), other.value(),
+                            other.value(), term.value()));
         }
     }
 }

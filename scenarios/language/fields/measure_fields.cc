@@ -4,29 +4,42 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <variant>
 
+#include <cctype>
 #include "core/config/suggest.h"
+#include "scenarios/language/fields/values.h"
 #include "sim/figures/figures.h"
 
 namespace wavetank {
 namespace {
 
-template <class Parsed>
-void check_figures(const Block& block, const char* field, const Setup& setup,
-                   Result<Parsed> (*parse)(std::string_view)) {
+template <class Parse>
+void check_figures(const Block& block, const char* field, const Setup& setup, const Parse& parse) {
     std::vector<std::string> texts;
     block.read(field, &texts);
     // A step with a mistake may be the one that measures the figure.
     const bool knows_all = block.notes().mistakes.empty();
     for (const std::string& text : texts) {
-        const Result<Parsed> parsed = parse(text);
+        const auto parsed = parse(text);
         if (!parsed.ok()) {
             block.error(field, parsed.error().message);
         } else if (const auto error = check_figure(parsed.value().figure, figures_of_steps(setup));
                    error && knows_all) {
             block.error(field, error->message);
         }
+    }
+}
+
+void check_figure_name(const Block& block, const std::string& name) {
+    const auto is_plain = [](char c) {
+        return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0;
+    };
+    if (name.empty() || !std::all_of(name.begin(), name.end(), is_plain)) {
+        block.error("name",
+                    "the name of a figure has only letters, digits and \"_\", as in "
+                    "\"first_write\"");
+    } else if (figure_facts(name, {}).kind != FigureKind::OfStep || name == "all") {
+        block.error("name", fmt::format("every run has a figure \"{}\"; take another name", name));
     }
 }
 
@@ -43,19 +56,38 @@ void read_variant(const Block& block, std::vector<MeasureSetup::Variant>* varian
 
 }  // namespace
 
-std::vector<std::string> figures_of_steps(const Setup& setup) {
-    std::vector<std::string> names;
-    for (const Step& step : setup.timeline) {
-        const auto* measure = step.action ? std::get_if<MeasureTime>(&*step.action) : nullptr;
-        if (measure == nullptr || std::count(names.begin(), names.end(), measure->name) > 0)
-            continue;
-        names.push_back(measure->name);
+void read_fields(const Block& block, MeasureFigure* measure) {
+    if (block.given("name") && block.read("name", &measure->name))
+        check_figure_name(block, measure->name);
+    block.read("since", &measure->since);
+    measure->is_share = block.has("holds");
+    if (block.has("holds")) read_fields(block.child("holds"), &measure->question.emplace());
+    if (block.has("metric")) {
+        measure->question = Expect{.metric = read_metric(block)};
+        read_since_mark(block, &*measure->question);
+    } else if (block.has("since_mark")) {
+        block.error("since_mark",
+                    "since_mark goes only with metric here; remove it, or put it into holds");
     }
-    return names;
 }
 
-std::optional<Error> check_figure(const std::string& figure, std::vector<std::string> of_steps) {
-    std::vector<std::string> names = std::move(of_steps);
+TextTree print_fields(const MeasureFigure& measure, const MeasureFigure&, const Schema& schema) {
+    TextTree tree;
+    tree.add("name", measure.name);
+    if (!measure.since.empty()) tree.add("since", measure.since);
+    if (!measure.question) return tree;
+    if (measure.is_share) {
+        tree.add("holds", print_fields(*measure.question, Expect(), schema));
+        return tree;
+    }
+    print_metric(measure.question->metric, &tree);
+    if (measure.question->since_mark) tree.add("since_mark", true);
+    return tree;
+}
+
+std::optional<Error> check_figure(const std::string& figure, const StepFigures& of_steps) {
+    std::vector<std::string> names(of_steps.size());
+    std::ranges::transform(of_steps, names.begin(), &StepFigure::name);
     for (const FigureFacts& known : kFigures) names.emplace_back(known.name);
     if (std::find(names.begin(), names.end(), figure) != names.end()) return std::nullopt;
     const std::string meant = nearest(figure, names);
@@ -67,7 +99,9 @@ std::optional<Error> check_figure(const std::string& figure, std::vector<std::st
 void read_measure(const Block& block, Setup* setup) {
     MeasureSetup& measure = setup->measure;
     check_figures(block, "figure", *setup, parse_figure_choice);
-    check_figures(block, "limit", *setup, parse_figure_limit);
+    check_figures(block, "limit", *setup, [&](std::string_view text) {
+        return parse_figure_limit(text, figures_of_steps(*setup));
+    });
     block.read("figure", &measure.figures);
     block.read("limit", &measure.limits);
     block.read("seeds", &measure.seeds);

@@ -1,4 +1,4 @@
-// Reads and prints the block `measure`, and knows which figures a scenario has.
+// Reads and prints the block `measure`, and the step of that name.
 #pragma once
 
 #include <optional>
@@ -6,15 +6,17 @@
 #include <vector>
 
 #include "core/base/result.h"
-#include "core/config/block.h"
-#include "sim/setup/setup.h"
+#include "core/config/fields.h"
+#include "sim/setup/limits.h"
 
 namespace wavetank {
 
-// The figures that steps measure, each once, in the order of the timeline.
-std::vector<std::string> figures_of_steps(const Setup& setup);
-// An error unless `figure` is one of those, or one of kFigures.
-std::optional<Error> check_figure(const std::string& figure, std::vector<std::string> of_steps);
+// An error unless `figure` is one of these, or one of kFigures.
+std::optional<Error> check_figure(const std::string& figure, const StepFigures& of_steps);
+
+void read_fields(const Block& block, MeasureFigure* measure);
+TextTree print_fields(const MeasureFigure& measure, const MeasureFigure& usual,
+                      const Schema& schema);
 
 // Requires that the timeline of `setup` is read.
 void read_measure(const Block& block, Setup* setup);

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include <algorithm>
 #include "scenarios/language/fields/names.h"
 #include "scenarios/language/fields/values.h"
 
@@ -62,8 +63,20 @@ void read_server_condition(const Block& block, Expect* expect) {
     ServerQuestion& question = expect->of.emplace();
     if (block.given("target")) read_asked_servers(block, "target", &question.target);
     const std::string fact = block.chosen("fact");
-    if (fact.empty()) {
-        block.missing("server asks nothing; add is, is_not, follows, term or commit");
+    if (block.has("log")) {
+        question.kind = QuestionKind::HasLog;
+        block.read("log", &question.terms);
+        if (!fact.empty())
+            block.error("log", fmt::format("log and {} are two questions; use two steps", fact));
+        if (!std::ranges::is_sorted(question.terms))
+            block.error("log", "the terms of a log may only stay or rise");
+    } else if (fact.empty()) {
+        block.missing("server asks nothing; add is, is_not, follows, term, commit, entry or log");
+    } else if (fact == "entry") {
+        question.kind = QuestionKind::HasEntry;
+        const Block entry = block.child("entry");
+        if (entry.given("index")) entry.read("index", &question.index);
+        if (entry.given("term")) entry.read("term", &question.terms.emplace_back());
     } else if (fact == "is" || fact == "is_not") {
         question.kind = fact == "is" ? QuestionKind::Is : QuestionKind::IsNot;
         block.read(fact.c_str(), &question.state);
@@ -99,6 +112,13 @@ void print_server_question(const Expect& expect, TextTree* condition) {
     print_value(&block, "target", question.target);
     if (question.kind == QuestionKind::Follows) {
         print_value(&block, "follows", question.leader);
+    } else if (question.kind == QuestionKind::HasLog) {
+        block.add("log", question.terms);
+    } else if (question.kind == QuestionKind::HasEntry) {
+        TextTree entry;
+        entry.add("index", question.index);
+        entry.add("term", question.terms.at(0));
+        block.add("entry", std::move(entry));
     } else if (question.kind == QuestionKind::Number) {
         TextTree limits;
         print_limits(expect, &limits);

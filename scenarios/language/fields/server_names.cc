@@ -25,8 +25,8 @@ void find_targets(const Block& block, std::vector<Block>* targets) {
     for (const char* field : {"target", "from", "to", "add", "remove", "follows"}) {
         if (block.knows(field) && block.has(field)) targets->push_back(block.child(field));
     }
-    if (block.name() == "always" && block.has("holds")) find_targets(block.child("holds"), targets);
-    if (!block.knows("since_mark")) return;
+    if (block.knows("holds") && block.has("holds")) find_targets(block.child("holds"), targets);
+    if (!block.knows("caught_up")) return;
     for (const char* field : {"server", "key"}) {
         if (block.has(field)) find_targets(block.child(field), targets);
     }

@@ -384,7 +384,7 @@ std::optional<Error> mistake_in(const KnownFailure& failure) {
         return Error{"message and reason of a known failure have one line each"};
     }
     const bool is_blank = failure.message.find_first_not_of(" \t") == std::string::npos;
-    if (is_blank && (rule == kCrashRule || rule == kTimelineRule)) {
+    if (is_blank && (rule == kCrashRule || kind_of(rule) == RuleKind::Expectation)) {
         return Error{fmt::format(
             "\"{}\" alone would hide every other failure of this rule; add a part of its message",
             rule)};

@@ -15,6 +15,7 @@
 #include "scenarios/language/fields/server_conditions.h"
 #include "scenarios/language/fields/server_names.h"
 #include "scenarios/language/fields/values.h"
+#include "sim/setup/limits.h"
 
 namespace wavetank {
 namespace {
@@ -36,7 +37,7 @@ std::string what_counts_up() {
     std::vector<std::string> names;
     for (const MetricFacts& metric : kMetrics) {
         if (!metric.counts_up) continue;
-        std::string name = capitals(metric.name);
+        std::string name = metric.metric == Metric::Outage ? "outage_max" : capitals(metric.name);
         for (const NumberQuestion& question : kNumberQuestions) {
             if (question.metric == metric.metric) name = question.name;
         }
@@ -70,10 +71,7 @@ void read_number_question(const Block& block, const NumberQuestion& known, Expec
 }
 
 void read_general_question(const Block& block, Expect* expect) {
-    const std::string name = block.enumerator("metric");
-    for (const MetricFacts& metric : kMetrics) {
-        if (name == capitals(metric.name)) expect->metric = metric.metric;
-    }
+    expect->metric = read_metric(block);
     read_limits(block, "metric", expect);
 }
 
@@ -140,7 +138,8 @@ class Timeline {
         }
         if (!action.empty()) step.action = read_action(block, setup_);
         if (action == "mark") marks_.insert({"", std::get<Mark>(step.action.value()).name});
-        if (action == "measure") check_since(block.child("measure"));
+        if (action == "measure")
+            check_measure(block.child("measure"), std::get<MeasureFigure>(step.action.value()));
         if (action == "expect") check_mark(block.child("expect"));
         if (action == "always") {
             const Block always = block.child("always");
@@ -209,6 +208,11 @@ class Timeline {
         if (block.has("when")) {
             read_fields(block.child("when"), &step->when.emplace());
             check_mark(block.child("when"));
+            if (step->when->metric == Metric::Outage) {
+                block.error("when",
+                            "waiting cannot shorten an outage; write always { holds { outage_max: "
+                            "... } }, or expect");
+            }
         }
         if (block.has("within") && !block.has("when")) {
             if (!block.damaged()) {
@@ -226,6 +230,17 @@ class Timeline {
                             "since_mark, but no step before has a mark; add a step "
                             "{ mark {} }");
         }
+    }
+
+    void check_measure(const Block& block, const MeasureFigure& measure) {
+        const std::string unit = figure_of(measure).unit;
+        if (units_.try_emplace(measure.name, unit).first->second != unit) {
+            block.error("name",
+                        "an earlier step measures another kind of value under this name; take "
+                        "another name");
+        }
+        if (!measure.question) return check_since(block);
+        check_mark(measure.is_share ? block.child("holds") : block);
     }
 
     void check_since(const Block& measure) {
@@ -266,8 +281,9 @@ class Timeline {
     int last_at_line_ = 0;
     std::set<std::string> marks_;  // their names, and "" for any
     NamesInFile names_;
-    uint32_t written_ = 0;                     // the number of steps read so far
-    std::map<uint32_t, Block> always_blocks_;  // by WrittenStep::number
+    std::map<std::string, std::string> units_;  // of the figures
+    uint32_t written_ = 0;                      // the number of steps read so far
+    std::map<uint32_t, Block> always_blocks_;   // by WrittenStep::number
 };
 
 }  // namespace
@@ -286,6 +302,8 @@ void read_fields(const Block& block, Expect* expect) {
         if (question == known.name) read_number_question(block, known, expect);
     }
     if (question == "metric") read_general_question(block, expect);
+    if (Duration outage; block.read("outage_max", &outage))
+        *expect = {.metric = Metric::Outage, .max = static_cast<uint64_t>(outage.nanos)};
     if (question == "server") read_server_condition(block.child("server"), expect);
     if (question == "key") read_key_condition(block.child("key"), expect);
     for (const char* field : {"min", "max"}) {
@@ -293,6 +311,23 @@ void read_fields(const Block& block, Expect* expect) {
         block.error(field,
                     fmt::format("{} goes only with metric; remove it, or ask by metric", field));
     }
+    block.read("may_be_nobody", &expect->may_be_nobody);
+    read_since_mark(block, expect);
+}
+
+Metric read_metric(const Block& block) {
+    const std::string name = block.enumerator("metric");
+    for (const MetricFacts& metric : kMetrics) {
+        if (name == capitals(metric.name)) return metric.metric;
+    }
+    return {};
+}
+
+void print_metric(Metric metric, TextTree* tree) {
+    tree->add_word("metric", capitals(name_of(metric)));
+}
+
+void read_since_mark(const Block& block, Expect* expect) {
     block.read("since_mark", &expect->since_mark);
     if (expect->since_mark && !facts_of(expect->metric).counts_up) {
         block.error("since_mark",
@@ -302,8 +337,15 @@ void read_fields(const Block& block, Expect* expect) {
     }
 }
 
-TextTree print_fields(const Expect& expect, const Expect&, const Schema&) {
+TextTree print_fields(const Expect& expect, const Expect& usual, const Schema& schema) {
     TextTree tree;
+    if (expect.may_be_nobody) {
+        Expect plain = expect;
+        plain.may_be_nobody = false;
+        tree = print_fields(plain, usual, schema);
+        tree.add("may_be_nobody", true);
+        return tree;
+    }
     for (const FlagQuestion& known : kFlagQuestions) {
         if (expect != known.expect()) continue;
         tree.add(known.name, known.value);
@@ -311,10 +353,12 @@ TextTree print_fields(const Expect& expect, const Expect&, const Schema&) {
     }
     if (expect.of) {
         print_server_question(expect, &tree);
+    } else if (expect.metric == Metric::Outage) {
+        tree.add("outage_max", nanoseconds(static_cast<int64_t>(expect.max)));
     } else if (const NumberQuestion* known = number_question_of(expect)) {
         tree.add(known->name, known->bound == Bound::Most ? expect.max : expect.min);
     } else {
-        tree.add_word("metric", capitals(name_of(expect.metric)));
+        print_metric(expect.metric, &tree);
         print_limits(expect, &tree);
     }
     if (expect.since_mark) tree.add("since_mark", true);

@@ -30,6 +30,10 @@ void print_witnesses(TextTree* parent, const char* field, const Configuration::M
 
 void read_fields(const Block& block, Expect* question);
 TextTree print_fields(const Expect& question, const Expect& usual, const Schema& schema);
+// The fields of a condition that a step `measure` has, too. The first requires its field.
+Metric read_metric(const Block& block);
+void print_metric(Metric metric, TextTree* tree);
+void read_since_mark(const Block& block, Expect* question);
 
 // Reports an error if a flag that only makes sense as true is false.
 void require_true(const Block& block, const char* field);

@@ -88,7 +88,7 @@ class FileChecks {
         has_mistakes_ = true;
     }
     void explain(const std::string& file, const std::string& page) {
-        if (arguments_.has("quiet")) return;
+        if (option::kQuiet.in(arguments_)) return;
         program_.out << (is_first_ ? "" : "\n") << printable(file) << "\n"
                      << wrapped_page(page) << std::flush;
         is_first_ = false;
@@ -115,7 +115,7 @@ class FileChecks {
         if (is_scenario && !is_pipe) return false;
         if (is_scenario) {
             check_piped_scenario(file, text.value());
-        } else if (arguments_.has("set")) {
+        } else if (option::kSet.in(arguments_)) {
             refuse(file + ": --set is for scenarios, and this is none");
         } else if (kind == FileKind::Cluster) {
             check_cluster(file,
@@ -168,8 +168,10 @@ class FileChecks {
         }
         for (const LoadedScenario& scenario : scenarios.value()) {
             explain(scenario.file, program_.engine->explain(scenario.setup));
-            for (const std::string& warning : setup_warnings(scenario.setup)) {
-                program_.err << printable(scenario.file + ": warning: " + warning) << "\n";
+            for (const auto warnings_of : {setup_warnings, step_warnings}) {
+                for (const std::string& warning : warnings_of(scenario.setup)) {
+                    program_.err << printable(scenario.file + ": warning: " + warning) << "\n";
+                }
             }
         }
     }

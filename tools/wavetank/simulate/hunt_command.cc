@@ -192,6 +192,8 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
         return std::ranges::count(failures, known.cause, &FailedSeeds::cause) == 0;
     });
     Overview overview = overview_of(program, hunt, causes, failures, runs, doubt);
+    overview.file_results = session.file_results;
+    overview.verdict = verdict_with(overview.verdict, session.file_results);
     overview.origin = origin_of(session);
     session.known = hunt.known();
     const CiReports& reports = request.reports;
@@ -208,7 +210,8 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
     }
     print_unknown(program, hunt);
     print_novelty(program, hunt.novelty());
-    const std::string lines = overview.notes + failure_lines(failures);
+    const std::string lines =
+        overview.notes + failure_lines(failures) + result_lines(session.file_results);
     if (!lines.empty()) program.out << "\n" << lines;
     if (problem) program.err << *problem << "\n";
     return problem && overview.verdict == Verdict::Pass ? kExitNotWritten
@@ -252,6 +255,8 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         return kExitNotWritten;
     }
     session.interrupted = runner.signal() != 0;
+    session.file_results = selected.value().skipped;
+    if (searches) std::ranges::move(hunt.judge_limits(), std::back_inserter(session.file_results));
     const int code =
         report_hunt(program, request.value(), hunt, results.value(), std::move(session));
     program.out << selected.value().left_out;
@@ -296,6 +301,7 @@ examples:
     row::as_for_run(option::kKnownFailure),
     row::as_for_run(option::kEndAtKnown),
     row::as_for_run(option::kStrictKnown),
+    row::as_for_run(option::kStrictSkipped),
     row::as_for_run(option::kJunitFlavor),
     row::text(R"(
 A known failure is counted, but it is no cause.

@@ -25,7 +25,7 @@ namespace {
 std::string help_of_figures() {
     std::string figures;
     for (const FigureFacts& figure : kFigures) {
-        figures += fmt::format("  {:<20}  {}\n", figure.name, title_of_figure(figure.name));
+        figures += fmt::format("  {:<20}  {}\n", figure.name, title_of_figure(figure.name, {}));
     }
     return figures;
 }
@@ -43,6 +43,7 @@ struct Output {
     const Format* format = kFormats;
     std::string plot;  // empty: none
     PlotKind kind = PlotKind::Fitting;
+    CiReports reports = {};
 };
 
 Result<Output> read_output(const Arguments& given) {
@@ -62,6 +63,7 @@ Result<Output> read_output(const Arguments& given) {
     if (option::kKind.in(given) && (output.kind == PlotKind::Fitting || !option::kPlot.in(given))) {
         return Error{"--kind is cumulative or curve, and needs --plot"};
     }
+    if (auto error = read_ci_reports(given, &output.reports)) return *error;
     if (!option::kPlot.in(given)) return output;
     if (auto error = check_plot_file(output.plot)) return *error;
     return output;
@@ -88,6 +90,10 @@ Result<MeasureRequest> read_request(const Arguments& given) {
                            .variants = option::kVariant.all(given),
                            .figures = listed(given, option::kFigure),
                            .limits = option::kLimit.all(given)};
+    const Result<KnownOptions> known = read_known(given);
+    if (!known.ok()) return known.error();
+    request.known = known.value();
+    request.strict_known = option::kStrictKnown.in(given);
     SeedRange seeds;
     option::kSeed.read(given, &seeds.first);
     seeds.last = seeds.first;
@@ -142,12 +148,21 @@ Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const A
 }
 
 // Returns the exit code.
-int report(const Program& program, const Measured& measured, const Output& output) {
+int report(const Program& program, const Measured& measured, const Output& output,
+           Session session) {
     program.out << output.format->render(measured);
     const bool is_text = output.format == kFormats;
     (is_text ? program.out : program.err)
         << measured_verdict(measured, is_text && program.out_has_colour) << std::flush;
-    const int code = exit_code(verdict_of(measured));
+    session.file_results = results_of(measured);
+    session.known = measured.known;
+    std::optional<std::string> problem;
+    write_report(output.reports.junit_file, &problem, [&](std::ostream& out) {
+        write_junit(out, session, output.reports.junit_flavor);
+    });
+    if (problem) program.err << *problem << "\n";
+    const Verdict verdict = verdict_of(measured);
+    const int code = problem && verdict == Verdict::Pass ? kExitNotWritten : exit_code(verdict);
     if (output.plot.empty()) return code;
     const PlotSource source{
         .script =
@@ -169,26 +184,20 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
     request.value().systems = systems.value();
     Result<LoadedScenarios> loaded = load_scenarios(runner.engine(), arguments.words);
     if (loaded.ok()) request.value().scenarios = std::move(loaded.value().scenarios);
-    const bool keeps_known = std::ranges::count(option::kSet.all(arguments), "known_failure=") == 0;
-    for (const LoadedScenario& scenario : request.value().scenarios) {
-        if (scenario.setup.known_failures.empty() || !keeps_known) continue;
-        return Error{
-            fmt::format("{} has a known failure, which would spoil its figures; --set "
-                        "known_failure= removes it",
-                        scenario.file)};
-    }
     Result<Measuring> measuring = loaded.ok() ? Measuring::plan(request.value()) : loaded.error();
     if (!measuring.ok()) {
         program.err << measuring.error().message << "\n";
         return kExitUsage;
     }
+    if (const auto problem = try_report(output.value().reports.junit_file)) return Error{*problem};
+    const Session session = session_from_now(runner);
     ProgressLine progress(program.err, program.err_is_terminal, measuring.value().planned(), {});
     Result<Measured> measured =
         measuring.value().run([&](const VerdictCounts& counts) { progress.show(counts); });
     progress.clear();
     if (!measured.ok()) return measured.error();
     measured.value().in_detail = option::kDetails.in(arguments);
-    const int code = report(program, measured.value(), output.value());
+    const int code = report(program, measured.value(), output.value(), session);
     for (const MeasuredSystem& system : systems.value()) {
         if (system.runner->signal() != 0) return kExitSignal + system.runner->signal();
     }
@@ -239,6 +248,12 @@ examples:
                 "with --plot: only cumulative distributions (cumulative), or only figures over the "
                 "first varied setting (curve)"),
     row::option(option::kNoCore, "", "with --system: leave our core out"),
+    row::option(option::kJunit, "FILE",
+                "write JUnit XML: a test for the runs of each line, and one for each limit"),
+    row::as_for_run(option::kJunitFlavor),
+    row::as_for_run(option::kKnownFailure),
+    row::as_for_run(option::kEndAtKnown),
+    row::as_for_run(option::kStrictKnown),
     row::as_for_run(option::kJobs),
     row::as_for_run(option::kTimeout),
     row::as_for_run(option::kNoConformance),
@@ -258,14 +273,14 @@ settings:
 figures, from the end of the warm-up until the faults end:
 )"),
     row::text(measure_command::help_of_figures),
-    row::text(R"(  NAME                  the time that a step of the scenario measures (ms)
+    row::text(R"(  NAME                  what a step measures: a time, a metric, or a share
 
 A figure has a value for each seed. read_latency and write_latency have one for
 each operation of all seeds. FIGURE.median, .mean, .min, .max, .p99, .p99.9 and
 so on are statistics of these values.
 
 exit code: 0 all runs passed and all limits hold, 1 a run or a limit failed, 2
-unknown, 64 wrong usage or file, 74 the plot could not be drawn, 130 Ctrl-C
+unknown, 64 wrong usage or file, 74 a file could not be written, 130 Ctrl-C
 )"),
     row::conflict(option::kSeed, option::kSeeds),
 };

@@ -133,6 +133,9 @@ examples:
     row::option(option::kEndAtKnown, "",
                 "a known failure ends its run, so nothing follows from it"),
     row::option(option::kStrictKnown, "", "fail if a known failure does not occur in any run"),
+    row::option(option::kStrictSkipped, "",
+                "a scenario that is left out, because the system lacks what it needs, is an error: "
+                "the verdict is unknown"),
     row::option(option::kSet, "PATH=VALUE",
                 "change a setting of the scenarios, such as servers=5; 'wavetank measure "
                 "--help=all' shows all forms"),

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <set>
 
+#include <sstream>
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
@@ -19,6 +20,7 @@
 #include "scenarios/run/explain.h"
 #include "scenarios/run/merge_results.h"
 #include "scenarios/run/one_run.h"
+#include "sim/record/check_reasons.h"
 #include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/kept_failures.h"
 #include "tools/wavetank/simulate/progress_line.h"
@@ -60,6 +62,7 @@ RunSession::RunSession(const Program& program, Runner& runner, RunRequest reques
     session_.selection = words_of(request_.selection);
     if (!session_.system.empty()) session_.selection += " " + session_.system;
     notes_ = selected.left_out;
+    session_.file_results = std::move(selected.skipped);
     if (request_.one_of_seeds) session_.only_seed = request_.seeds[0];
     if (request_.one_of_seeds && request_.details) {
         notes_ += fmt::format("--seeds {0} is one seed; for {0} seeds write --seeds 1..{0}\n",
@@ -134,6 +137,10 @@ const std::string& RunSession::command_words(uint32_t file) {
 void RunSession::take(RunOutcome result) {
     const Selected& scenario = scenarios_[result.task.file];
     accept_known_death(scenario.known, &result.record);
+    limits_[result.task.file].add(result.record);
+    if (request_.json_file.empty()) result.record.figures.clear();
+    std::erase_if(result.record.checks,
+                  [](const Check& check) { return check.what == kCheckOfLimits; });
     RunEntry entry{.file = scenario.file,
                    .selection = result.record.verdict == Verdict::Pass && !is_single()
                                     ? scenario.words
@@ -189,6 +196,43 @@ void RunSession::print_next_drawn() {
     program_.out << first->second;
     next_drawn_ = first->first + 1;
     drawn_.erase(first);
+}
+
+void RunSession::judge_limits() {
+    const bool is_whole = missing_runs(session_).empty() && !request_.is_shard;
+    for (std::size_t i = 0; i < scenarios_.size(); ++i) {
+        for (LimitTally::Judged& limit : limits_[i].judge(is_whole, &session_.known)) {
+            FileResult& result = limit.result;
+            if (request_.is_shard) {
+                result.verdict.reset();
+                result.message = "limit: " + result.name + " is judged by --merge";
+            } else if (result.verdict == Verdict::Fail && !repeats()) {
+                result.verdict = Verdict::Unknown;
+                result.message += "; real times depend on the machine";
+            } else if (result.verdict == Verdict::Fail && runner_.signal() == 0) {
+                explain_limit(scenarios_[i], &limit);
+            }
+            session_.file_results.push_back(std::move(result));
+        }
+    }
+}
+
+// The worst run fails if the bound is for each value. So it is explained like any other failure.
+void RunSession::explain_limit(const Selected& scenario, LimitTally::Judged* limit) {
+    std::ostringstream text;
+    const Program program{
+        .name = program_.name, .engine = program_.engine, .out = text, .err = program_.err};
+    RunSession worst(program, runner_,
+                     {.seeds = {limit->worst_seed, limit->worst_seed},
+                      .has_seeds = true,
+                      .only_one = true,
+                      .out_directory = request_.out_directory},
+                     {.scenarios = {with_limit(scenario, limit->limit_of_run)}});
+    if (worst.run() != kExitFailed) return;
+    const RunEntry& run = worst.session_.runs.at(0);
+    limit->result.explanation = "its worst run, with the same bound for each value:\n" + text.str();
+    limit->result.command = reproduction_command(worst.session_, run);
+    limit->result.page = page_of_failure(worst.session_, run.record);
 }
 
 // Chooses the runs that get a folder, and makes them again for their digests and pages.
@@ -315,8 +359,10 @@ void RunSession::print_result() {
                      << notes_ << coverage << std::flush;
         return;
     }
-    const bool whole = is_single() && session_.runs.size() == 1 && !session_.known.fails();
-    program_.out << session_.known.lines() << notes_ << coverage
+    const bool whole = is_single() && session_.runs.size() == 1 &&
+                       verdict_of(session_) == session_.runs[0].record.verdict;
+    program_.out << result_lines(session_.file_results) << remark_lines(session_)
+                 << session_.known.lines() << notes_ << coverage
                  << (whole ? run_summary(session_, session_.runs[0]) : session_summary(session_))
                  << std::flush;
 }
@@ -382,6 +428,7 @@ int RunSession::run() {
     complete(session_, all_marks());
     prepare_folders();
     if (runner_.signal() == 0 && repeats()) explain_the_rest();
+    judge_limits();
     session_.stopped_by_signal = runner_.signal() != 0;
     const std::optional<std::string> problem = write_reports();
     print_result();

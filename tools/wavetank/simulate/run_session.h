@@ -47,6 +47,8 @@ class RunSession {
     void tell_problem(const RunEntry& entry);
     void tell_drawn(const RunRecord& record);
     void print_next_drawn();
+    void judge_limits();
+    void explain_limit(const Selected& scenario, LimitTally::Judged* limit);
     void prepare_folders();
     void explain_the_rest();
     std::optional<std::string> write_reports();
@@ -59,6 +61,7 @@ class RunSession {
     const std::vector<Selected> scenarios_;
     std::map<std::string, uint32_t> numbers_;  // of the scenarios, by their printable names
     RunPlan plan_;
+    std::vector<LimitTally> limits_ = limit_tallies(scenarios_);
     Session session_;
     ProgressLine progress_;
     const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();

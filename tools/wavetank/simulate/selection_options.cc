@@ -18,6 +18,13 @@ std::string without_outer_blanks(const std::string& text) {
     return text.substr(first, text.find_last_not_of(" \t") + 1 - first);
 }
 
+bool is_a_seed(const std::string& word) {
+    std::error_code none;
+    return read_number("", word).ok() && !std::filesystem::exists(word, none);
+}
+
+}  // namespace
+
 // Sorted, so that the order of the options makes no other scenario of a file.
 Result<KnownOptions> read_known(const Arguments& given) {
     KnownOptions known{.end_runs = option::kEndAtKnown.in(given)};
@@ -37,13 +44,6 @@ Result<KnownOptions> read_known(const Arguments& given) {
     return known;
 }
 
-bool is_a_seed(const std::string& word) {
-    std::error_code none;
-    return read_number("", word).ok() && !std::filesystem::exists(word, none);
-}
-
-}  // namespace
-
 ScenarioChanges read_changes(const Arguments& given) {
     return {.settings = option::kSet.all(given), .variations = option::kVary.all(given)};
 }
@@ -61,6 +61,7 @@ Result<Selection> read_selection(const Arguments& given, std::vector<std::string
     selection.paths = std::move(paths);
     selection.swarm = option::kSwarm.in(given);
     selection.matrix = option::kMatrix.in(given);
+    selection.strict_skipped = option::kStrictSkipped.in(given);
     selection.changes = read_changes(given);
     const Result<NameFilter> filter = read_filter(given);
     if (!filter.ok()) return filter.error();

@@ -13,6 +13,8 @@ namespace wavetank {
 
 // --set and --vary.
 ScenarioChanges read_changes(const Arguments& given);
+// --known-failure and --end-at-known.
+Result<KnownOptions> read_known(const Arguments& given);
 
 // --filter and --exclude.
 Result<NameFilter> read_filter(const Arguments& given);

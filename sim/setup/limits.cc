@@ -1,0 +1,31 @@
+// A Setup keeps its limits as they are written.
+#include "sim/setup/limits.h"
+
+#include <algorithm>
+
+namespace wavetank {
+
+StepFigure figure_of(const MeasureFigure& measure) {
+    return {measure.name, !measure.question ? "ms" : measure.is_share ? "%" : ""};
+}
+
+StepFigures figures_of_steps(const Setup& setup) {
+    StepFigures figures;
+    for (const Step& step : setup.timeline) {
+        const auto* measure = step.action ? std::get_if<MeasureFigure>(&*step.action) : nullptr;
+        if (measure == nullptr) continue;
+        if (std::ranges::count(figures, measure->name, &StepFigure::name) == 0)
+            figures.push_back(figure_of(*measure));
+    }
+    return figures;
+}
+
+std::vector<FigureLimit> figure_limits_of(const Setup& setup) {
+    std::vector<FigureLimit> limits;
+    limits.reserve(setup.measure.limits.size());
+    for (const std::string& text : setup.measure.limits)
+        limits.push_back(parse_figure_limit(text, figures_of_steps(setup)).value());
+    return limits;
+}
+
+}  // namespace wavetank
