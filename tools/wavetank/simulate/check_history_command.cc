@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <set>
 
+#include <map>
+#include <span>
 #include "core/base/text.h"
 #include "reports/export/judged_histories.h"
 #include "reports/result.h"
@@ -70,10 +72,12 @@ Result<HistoryJudging> read_options(const Arguments& given) {
 // Writes the result like that of a run, and with the lines and names of the recorded history.
 class HistoryResult {
  public:
-    HistoryResult(const RecordedHistory& history, const LinearizabilityReport& report)
+    HistoryResult(const RecordedHistory& history, const LinearizabilityReport& report,
+                  bool has_initial)
         : history_(history),
           report_(report),
-          is_register_(history.model == HistoryModel::Register) {}
+          is_register_(history.model == HistoryModel::Register),
+          has_initial_(has_initial) {}
 
     std::string counts() const;
     std::string contradiction() const;
@@ -83,12 +87,16 @@ class HistoryResult {
     std::string process(const KvOperation& operation) const;
     std::string words(const KvOperation& operation) const;
     std::string result(const KvOperation& operation) const;
+    const std::string* seen_value() const;
+    bool writes_seen_value(const KvOperation& operation) const;
+    std::set<std::size_t> shown_operations() const;
     std::string table() const;
     std::string hint() const;
 
     const RecordedHistory& history_;
     const LinearizabilityReport& report_;
     bool is_register_;
+    bool has_initial_;  // the user has given the initial value
 };
 
 std::string paragraph(const std::string& text) {
@@ -140,6 +148,7 @@ std::string HistoryResult::words(const KvOperation& operation) const {
 }
 
 std::string HistoryResult::result(const KvOperation& operation) const {
+    if (operation.outcome == OperationOutcome::Fail) return "failed";
     if (operation.outcome != OperationOutcome::Ok) return "unknown";
     if (!operation.result.ok) {
         return operation.command.function == KvFunction::CompareAndSet ? "did not match"
@@ -149,9 +158,45 @@ std::string HistoryResult::result(const KvOperation& operation) const {
     return "returned " + quoted(operation.result.value);
 }
 
+// The value that the illegal result claims for its key; null if it claims none.
+const std::string* HistoryResult::seen_value() const {
+    if (!blamed().result.ok) return nullptr;
+    if (blamed().command.function == KvFunction::Get) return &blamed().result.value;
+    return blamed().command.function == KvFunction::CompareAndSet ? &blamed().command.expected
+                                                                  : nullptr;
+}
+
+// True if it tried that before the illegal result, whatever came of it.
+bool HistoryResult::writes_seen_value(const KvOperation& operation) const {
+    const KvCommand& command = operation.command;
+    const std::string* seen = seen_value();
+    if (seen == nullptr || &operation == &blamed() || command.key != blamed().command.key ||
+        operation.invoked > blamed().completed)
+        return false;
+    if (command.function == KvFunction::Append)
+        return seen->find(command.value) != std::string::npos;
+    return command.function != KvFunction::Get && command.function != KvFunction::Delete &&
+           command.value == *seen;
+}
+
+// The counterexample, and the last failed and the last unknown write of the value: a system that
+// reports a wrong outcome of these is a usual cause.
+std::set<std::size_t> HistoryResult::shown_operations() const {
+    std::map<OperationOutcome, std::size_t> last;
+    for (std::size_t i = 0; i < history_.operations.size(); ++i) {
+        const KvOperation& operation = history_.operations[i];
+        const bool succeeded = operation.outcome == OperationOutcome::Ok && operation.result.ok;
+        if (!succeeded && writes_seen_value(operation)) last[operation.outcome] = i;
+    }
+    std::set<std::size_t> shown(report_.counterexample.operations.begin(),
+                                report_.counterexample.operations.end());
+    for (const auto& [outcome, place] : last) shown.insert(place);
+    return shown;
+}
+
 std::string HistoryResult::table() const {
     std::vector<std::vector<std::string>> rows = {{"from line", "to line", "process", "operation"}};
-    for (const std::size_t each : report_.counterexample.operations) {
+    for (const std::size_t each : shown_operations()) {
         if (each < history_.initial) continue;
         const KvOperation& operation = history_.operations[each];
         const bool open = operation.completed == UINT64_MAX;
@@ -165,20 +210,25 @@ std::string HistoryResult::table() const {
     return out;
 }
 
-// If the illegal result is a value that nobody wrote, it may have been there at the beginning.
+// If no write of the value can have come before, it may have been there at the beginning.
 std::string HistoryResult::hint() const {
-    const KvFunction function = blamed().command.function;
-    if (history_.initial > 0 || !blamed().result.ok || function == KvFunction::Delete) return "";
-    const std::string& seen =
-        function == KvFunction::Get ? blamed().result.value : blamed().command.expected;
-    for (const KvOperation& operation : history_.operations) {
-        const KvCommand& command = operation.command;
-        if (command.function == KvFunction::Append) return "";
-        if (command.function != KvFunction::Get && command.value == seen) return "";
+    const std::string* seen = seen_value();
+    if (seen == nullptr || has_initial_ ||
+        (history_.initial > 0 && *seen == history_.operations[0].command.value))
+        return "";
+    for (const KvOperation& operation : std::span(history_.operations).subspan(history_.initial)) {
+        const KvFunction function = operation.command.function;
+        const bool had_no_effect =
+            operation.outcome == OperationOutcome::Fail ||
+            (operation.outcome == OperationOutcome::Ok && !operation.result.ok);
+        // A cas needs an earlier value, so it cannot be the origin of the first one.
+        if (!had_no_effect && writes_seen_value(operation) &&
+            (function != KvFunction::CompareAndSet || operation.completed < blamed().invoked))
+            return "";
     }
-    return paragraph(
-        fmt::format("Nothing writes {0}. If it was there at the beginning, add --initial {0}.",
-                    shell_quoted(seen)));
+    return paragraph(fmt::format(
+        "Nothing writes {0} before this. If it was there at the beginning, add --initial {0}.",
+        shell_quoted(*seen)));
 }
 
 std::string HistoryResult::contradiction() const {
@@ -210,7 +260,8 @@ JudgedHistory judge_file(const std::string& path, const HistoryJudging& judging)
         return judged;
     }
     const HistoryJudgement& judgement = read.value();
-    const HistoryResult result(judgement.history, judgement.report);
+    const HistoryResult result(judgement.history, judgement.report,
+                               judging.reading.initial.has_value());
     judged.verdict = Verdict::Unknown;
     judged.message = judgement.reason;
     judged.operations = judgement.history.operations.size() - judgement.history.initial;

@@ -81,5 +81,30 @@ TEST(CheckHistoryCommand, SeveralFilesAreJudgedAloneAndReported) {
     std::filesystem::remove_all(folder);
 }
 
+TEST(CheckHistoryCommand, HintsAtTheInitialValueIfNoWriteOfItCameBefore) {
+    const std::string read = "0 :invoke :read nil\n0 :ok :read 0\n";
+    const std::string write = "1 :invoke :write 0\n1 :ok :write 0\n";
+    const std::string failed = "1 :invoke :write 0\n1 :fail :write 0\n";
+    const std::string open_cas = "1 :invoke :cas [3 0]\n";
+    for (const std::string& history :
+         {read + write, read + failed, failed + read, open_cas + read}) {
+        EXPECT_THAT(check_history_with(history, {}), history_result("1 FAIL", "--initial"));
+        EXPECT_THAT(check_history_with(history, {"--initial", "0"}), testing::StartsWith("0 PASS"));
+    }
+    const std::string stale =
+        check_history_with(write + "1 :invoke :write 1\n1 :ok :write 1\n" + read, {});
+    EXPECT_THAT(stale, testing::AllOf(testing::StartsWith("1 FAIL"),
+                                      testing::Not(testing::HasSubstr("--initial"))));
+}
+
+TEST(CheckHistoryCommand, ShowsFailedAndUnknownWritesOfTheValue) {
+    const std::string rest =
+        "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read 2\n";
+    EXPECT_THAT(check_history_with("1 :invoke :write 2\n1 :fail :write 2\n" + rest, {}),
+                history_result("1 FAIL", "write \"2\": failed"));
+    EXPECT_THAT(check_history_with("1 :invoke :cas [7 2]\n1 :info :cas [7 2]\n" + rest, {}),
+                history_result("1 FAIL", "-> \"2\": unknown"));
+}
+
 }  // namespace
 }  // namespace wavetank
