@@ -7,7 +7,6 @@
 #include <sstream>
 #include <tuple>
 
-#include <cstring>
 #include "core/base/hash.h"
 #include "core/base/text.h"
 
@@ -74,25 +73,13 @@ std::vector<Suite> suites_of(const Session& session) {
         suite.wall = suite.wall + entry.wall;
         suite.events += record.events;
         if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
-        for (const std::string& remark : record.remarks) ++suite.remarks[remark];
+        suite.remarks.add(record);
         suite.missed_targets += record.missed_targets.steps;
         if (record.longest_outage <= suite.longest_outage) return;
         suite.longest_outage = record.longest_outage;
         suite.seed_of_outage = record.seed;
     });
     return suites;
-}
-
-std::vector<std::string> remarks_of(const Suite& suite) {
-    std::vector<std::string> lines;
-    for (const auto& [remark, runs] : suite.remarks)
-        lines.push_back(runs == suite.runs
-                            ? remark
-                            : fmt::format("{} ({} of {} runs)", remark, runs, suite.runs));
-    std::ranges::sort(lines, [](const std::string& a, const std::string& b) {
-        return ::strverscmp(a.c_str(), b.c_str()) < 0;
-    });
-    return lines;
 }
 
 void add(VerdictCounts& counts, Verdict verdict) {

@@ -18,6 +18,7 @@
 #include "reports/file_result.h"
 #include "reports/known_failures.h"
 #include "reports/packed_runs.h"
+#include "reports/remarks.h"
 #include "reports/run_entry.h"
 #include "sim/record/run_record.h"
 
@@ -95,11 +96,9 @@ struct Suite {
     uint64_t missed_targets = 0;
     Duration longest_outage = {};
     uint64_t seed_of_outage = 0;
-    uint64_t known = 0;                            // runs that passed with a known failure
-    std::map<std::string, uint64_t> remarks = {};  // with the number of their runs
+    uint64_t known = 0;  // runs that passed with a known failure
+    Remarks remarks = {};
 };
-// "line 7: ... (3 of 20 runs)", in the order of the lines.
-std::vector<std::string> remarks_of(const Suite& suite);
 // In the order of the runs. Requires complete().
 std::vector<Suite> suites_of(const Session& session);
 

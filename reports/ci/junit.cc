@@ -132,8 +132,8 @@ pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suit
     add_properties(suite, session, runs);
     suite.append_child("runs");
     pugi::xml_node notes = suite.append_child("system-out");
-    if (!runs.remarks.empty())
-        notes.text().set(printable(fmt::format("{}\n", fmt::join(remarks_of(runs), "\n"))).c_str());
+    if (const auto remarks = runs.remarks.lines(); !remarks.empty())
+        notes.text().set(printable(fmt::format("{}\n", fmt::join(remarks, "\n"))).c_str());
     suite.append_child("system-err");
     return suite;
 }
@@ -207,7 +207,8 @@ void add_hunted(pugi::xml_node root, const Session& session, const Overview& hun
                                       .file = row.file,
                                       .runs = std::max<uint64_t>(1, row.failed.size()),
                                       .counts = {.failed = row.failed.size()},
-                                      .known = skipped});
+                                      .known = skipped,
+                                      .remarks = row.remarks});
     const auto add_test = [&](const std::string& name) {
         pugi::xml_node test = suite.insert_child_before("testcase", suite.child("runs"));
         set(test, "name", name);

@@ -66,7 +66,7 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
         if (left == 0) {
             const Suite& suite = suites[rows.size()];
             rows.push_back({suite.scenario, suite.file, suite.counts, suite.known});
-            rows.back().remarks = remarks_of(suite);
+            rows.back().remarks = suite.remarks;
             left = suite.runs;
             of_block = is_calm(suite) ? suite.runs : (suite.runs + blocks - 1) / blocks;
         }
@@ -158,7 +158,7 @@ std::string remark_lines(const Session& session, std::size_t lines_max) {
     std::string out;
     std::size_t lines = 0;
     for (const Suite& suite : suites_of(session)) {
-        for (const std::string& remark : remarks_of(suite)) {
+        for (const std::string& remark : suite.remarks.lines()) {
             if (++lines <= lines_max)
                 out += fmt::format("NOTE {}, {}\n", label_of(suite.file, suite.scenario),
                                    first_line_of(remark));

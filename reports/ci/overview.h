@@ -69,7 +69,7 @@ struct Overview {
         uint64_t known = 0;
         std::vector<Block> blocks = {};  // none for a hunt, whose seeds are random
         std::vector<FailedSeeds> failed = {};
-        std::vector<std::string> remarks = {};
+        Remarks remarks = {};
     };
 
     Verdict verdict = Verdict::Pass;

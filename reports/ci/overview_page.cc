@@ -175,7 +175,8 @@ class OverviewPage {
                                                  .c_str();
             if (!block.page.empty()) link(mark, block.page);
         }
-        for (const std::string& remark : row.remarks) add(cell, "p", "Note: " + remark, "minor");
+        for (const std::string& remark : row.remarks.lines())
+            add(cell, "p", "Note: " + remark, "minor");
         for (const FailedSeeds& failed : row.failed) {
             const pugi::xml_node words = add(cell, "p", {}, "minor");
             const auto number = numbers_.find({failed.verdict, failed.cause});

@@ -47,8 +47,7 @@ std::string problem_words(const MeasuredCell& cell, const MeasuredCell::Problem&
 
 std::vector<std::string> remarks_on_scenario(const MeasuredCell& cell) {
     std::vector<std::string> remarks = cell.warnings;
-    for (std::string& remark : remarks_of(Suite{.runs = cell.runs(), .remarks = cell.remarks}))
-        remarks.push_back(std::move(remark));
+    for (std::string& remark : cell.remarks.lines()) remarks.push_back(std::move(remark));
     remarks.insert(remarks.end(), cell.gaps.begin(), cell.gaps.end());
     if (cell.with_known_failure > 0)
         remarks.push_back(counted(cell.with_known_failure, "run", "runs") + " had a known failure");

@@ -31,8 +31,8 @@ struct MeasuredCell {
     uint64_t made_again = 0;    // those of them whose figures are of a second run, without oracles
     FigureValues values;
     uint64_t with_known_failure = 0;
-    std::map<std::string, uint64_t> remarks;  // on its steps, with the number of their runs
-    std::set<std::string> gaps;               // see RunRecord::figures_gap
+    Remarks remarks;
+    std::set<std::string> gaps;  // see RunRecord::figures_gap
 
     // Of the runs that did not pass, a failed one if there is any, with the lowest seed.
     struct Problem {

@@ -166,6 +166,7 @@ void fill(format::RunRecord& out, const RunRecord& record) {
     }
     out.set_longest_outage_nanos(record.longest_outage.nanos);
     for (const std::string& remark : record.remarks) out.add_remarks(printable(remark));
+    for (const std::string& kind : record.idle_random_faults) out.add_idle_random_faults(kind);
     for (const auto& [name, values] : record.figures) {
         format::Figure& figure = *out.add_figures();
         figure.set_name(name);
@@ -237,6 +238,7 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
             FigureHistogram::from_words({figure.words().begin(), figure.words().end()});
         if (values.count() > 0) record.figures[figure.name()] = values;
     }
+    record.idle_random_faults = {in.idle_random_faults().begin(), in.idle_random_faults().end()};
     record.figures_gap = in.figures_gap();
     record.missed_targets = {in.missed_targets(), in.first_missed_target()};
     record.sometimes_reached = {in.sometimes_reached().begin(), in.sometimes_reached().end()};

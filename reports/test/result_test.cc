@@ -156,7 +156,7 @@ TEST(Result, WhatPassedIsAFewFacts) {
     RunEntry entry = run_entry("storm", 1, Verdict::Pass);
     entry.record.operations_ok = 308;
     entry.record.crashes = 1;
-    entry.record.longest_unavailability = microseconds(300'793);
+    entry.record.longest_outage = microseconds(300'793);
     entry.record.ended = Instant{2'710'000'000};
     add_run(session, std::move(entry));
     complete(session, {});

@@ -12,7 +12,7 @@ namespace {
 
 TEST(Summary, SessionTellsAllThatMatters) {
     Session session = example_session();
-    session.runs[3].record.longest_unavailability = microseconds(481'700);
+    session.runs[3].record.longest_outage = microseconds(481'700);
     const std::string expected =
         "election   1 passed, 1 unknown, 1200 events\n"
         "partition  2 failed, 1600 events, longest outage 482 ms (seed 9)\n"
@@ -137,7 +137,7 @@ TEST(Summary, RarerFiguresAreToldWhereThereAreAny) {
 TEST(Summary, WhatWasNotMeasuredIsNotTold) {
     Session session = example_session();
     EXPECT_EQ(run_summary(session, session.runs[1]).find("unavailability"), std::string::npos);
-    session.runs[1].record.longest_unavailability = milliseconds(3);
+    session.runs[1].record.longest_outage = milliseconds(3);
     EXPECT_NE(run_summary(session, session.runs[1]).find("longest outage 3 ms\n"),
               std::string::npos);
 }
@@ -183,7 +183,7 @@ TEST(Summary, PackedRunsGiveTheSameReports) {
                                    seed % 100 == 1 ? Verdict::Fail : Verdict::Pass);
         entry.record.checks = {{"logs", ""}, {"states", seed % 5 == 0 ? "it ended" : ""}};
         entry.record.operations_ok = entry.record.crashes = seed * seed;
-        entry.record.longest_unavailability = milliseconds(static_cast<int64_t>(seed));
+        entry.record.longest_outage = milliseconds(static_cast<int64_t>(seed));
         whole.runs.push_back(entry);
         add_run(packed, std::move(entry));
     }

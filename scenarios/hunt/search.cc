@@ -183,9 +183,7 @@ void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     if (!scenario.known.empty()) known_failures_.count({.file = scenario.file, .record = record});
     Overview::ScenarioRow& row = rows_[outcome.task.file];
     add(row.counts, record.verdict);
-    for (const std::string& remark : record.remarks) {
-        if (std::ranges::count(row.remarks, remark) == 0) row.remarks.push_back(remark);
-    }
+    row.remarks.add(record);
     if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++row.known;
     if (novelty_.add(record) && options_.guided) variations_.add(outcome.task.seed);
     add(counts_, record.verdict);

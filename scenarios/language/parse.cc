@@ -89,6 +89,7 @@ void check_clients_of_messages(const Block& file, const Setup& setup) {
 
 Setup read_setup(const Block& file, std::string_view file_name) {
     Setup setup;
+    setup.is_from_file = true;
     read_servers(file, &setup);
     read_name(file, file_name, &setup);
     read_story(file, &setup);

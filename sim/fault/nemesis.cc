@@ -80,6 +80,11 @@ void Nemesis::strike() {
     needed_.reset();
     std::function<void()> end =
         fault->disk_change ? begin_disk_fault(*fault->disk_change) : begin(fault->kind);
+    // These strike only when their time is over.
+    const bool is_later =
+        fault->kind == NemesisKind::SwapDisk || fault->kind == NemesisKind::RollBackDisk;
+    if (end && !is_later) begun_kinds_.insert(fault->kind);
+    if (lags_) begun_kinds_.insert(NemesisKind::LagDisk);
     if (!end) return;
     if (fault->of == NemesisClass::Request && !setup_.follow_up.never()) follow_up();
     end_after(duration_.sample(world_.chance().draw(ChanceKind::NemesisDuration, 0, ordinal)),
@@ -93,6 +98,16 @@ void Nemesis::end_after(Duration lasts, std::function<void()> end) {
         const auto fault = active_.extract(number);
         if (fault && !stopped_) fault.mapped()();
     });
+}
+
+std::vector<std::string> Nemesis::idle_kinds() const {
+    std::vector<std::string> names;
+    for (const NemesisFault& fault : kNemesisFaults) {
+        if (setup_.*fault.weight > 0 && !begun_kinds_.contains(fault.kind))
+            names.emplace_back(fault.name);
+    }
+    if (setup_.crash_at_writes > 0 && !has_struck_a_write_) names.emplace_back("crash_at_writes");
+    return names;
 }
 
 void Nemesis::rest() {
@@ -232,6 +247,7 @@ bool Nemesis::dies_at(uint32_t position, const Write& write) {
     const uint64_t bits =
         world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(kind), before);
     if (below(bits, setup_.crash_at_writes + before) != 0 || !may_stop({position})) return false;
+    has_struck_a_write_ = true;
     const Duration down = duration_.sample(detail());
     // Only a crash can leave some parts of a write, and few writes have several.
     const bool has_parts = std::popcount(kind) > 2 || (write.hard_state && !write.append.empty());

@@ -143,6 +143,8 @@ struct RunRecord : RunCounts {
     std::string figures_gap;  // see Meter::gap
     // Steps that have tested less than they seem to. The words are the same for all seeds.
     std::vector<std::string> remarks;
+    std::vector<std::string>
+        idle_random_faults;  // kinds that a file names, and that did not happen
 
     MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted

@@ -589,6 +589,8 @@ RunRecord Simulation::Impl::finish() {
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
     record.remarks = remarks();
+    if (nemesis_ && faults_are_over_ && setup_.is_from_file)
+        record.idle_random_faults = nemesis_->idle_kinds();
     record.missed_targets = timeline_.missed_targets();
     if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
     record.missed_targets.steps += idle_faults_.allowed.steps;

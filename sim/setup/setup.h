@@ -153,6 +153,8 @@ struct Setup {
     // For the author, a line each: what the file says, but is not done literally. Without effect on
     // a run.
     std::vector<std::string> notices;
+    // A person may have written it, so its runs list the random faults that did not happen.
+    bool is_from_file = false;
     // The seeds that are always run, for example because they once failed. Without effect on a run.
     std::vector<uint64_t> seeds;
     // Their findings do not make a run fail.

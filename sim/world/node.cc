@@ -122,6 +122,11 @@ std::optional<Error> Node::change_disk(const DiskChange& change, Node* other) {
     return Error{fmt::format("disk of server {}: {}", id().value(), error->message)};
 }
 
+void Node::crash_in_event() {
+    if (world_.tracing()) world_.trace({TraceKind::Fault, id(), {}}, "crashes");
+    crash();
+}
+
 // Handles one event. A node marked for crash crashes in it: before the event, at the write, after
 // some messages, or at the end.
 template <class Handle>
@@ -129,7 +134,7 @@ void Node::handle_or_die(Handle handle) {
     if (in_turn_ || !marked_for_crash_) {
         handle();
         if (dies_now_) {
-            crash();
+            crash_in_event();
         } else if (!stop_if(stops_after_turn_)) {
             stop_if(server_->must_stop());
         }
@@ -143,7 +148,7 @@ void Node::handle_or_die(Handle handle) {
         before_crash_.sends = point <= 2 ? 0 : (point < 7 ? point - 2 : UINT64_MAX);
         handle();
     }
-    crash();
+    crash_in_event();
 }
 
 void Node::on_message(const PeerMessage& message) {

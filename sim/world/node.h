@@ -157,6 +157,7 @@ class Node {
     };
     template <class Handle>
     void handle_or_die(Handle handle);
+    void crash_in_event();
     // Returns false if `why` is null, and does nothing then.
     bool stop_if(const char* why);
 

@@ -75,7 +75,8 @@ TEST(Measured, IntervalsContainTheTruthNineteenTimesInTwenty) {
             FigureHistogram values;
             for (uint64_t i = 0; i < 100; ++i)
                 values.record(below(mix(mix(trial, i), i), 1000 * kMillion));
-            const auto interval = estimate(values, FigureKind::OfRun, statistic).interval.value();
+            const auto interval =
+                estimate(values, figure_facts("outage", {}), statistic).interval.value();
             inside += interval.low <= truth && truth <= interval.high ? 1 : 0;
         }
         EXPECT_GE(inside, 930) << to_string(statistic);
@@ -85,9 +86,9 @@ TEST(Measured, IntervalsContainTheTruthNineteenTimesInTwenty) {
 
 TEST(Measured, NoIntervalWithoutGrounds) {
     const FigureHistogram values = thousand_runs().values["failover"];
-    EXPECT_FALSE(estimate(values, FigureKind::OfStep, {kMillion}).interval);
-    EXPECT_FALSE(estimate(values, FigureKind::OfStep, {999'000}).interval);
-    EXPECT_FALSE(estimate(values, FigureKind::OfOperation, {}).interval);
+    EXPECT_FALSE(estimate(values, figure_facts("failover", {}), {kMillion}).interval);
+    EXPECT_FALSE(estimate(values, figure_facts("failover", {}), {999'000}).interval);
+    EXPECT_FALSE(estimate(values, figure_facts("read_latency", {}), {}).interval);
 }
 
 TEST(Measured, NumbersHaveThreeDigits) {
@@ -109,6 +110,22 @@ TEST(Measured, NamesStayText) {
     EXPECT_TRUE(measured_markdown(measured).starts_with("&lt;b>"));
     EXPECT_NE(measured_markdown(measured).find("\\*s\\*"), std::string::npos);
     EXPECT_NE(measured_text(measured).find("=a \ufffd[0m"), std::string::npos);
+}
+
+TEST(Measured, APercentileNeedsEnoughValues) {
+    EXPECT_EQ(verdict_with(thousand_runs(), "failover.p99.9 < 1h"), Verdict::Pass);
+    for (const char* limit :
+         {"failover.p99.91 < 1h", "failover.p99.91 < 1ms", "failover.p0.09 > 0s"})
+        EXPECT_EQ(verdict_with(thousand_runs(), limit), Verdict::Unknown) << limit;
+}
+
+TEST(Measured, AShareOfZeroStillHasAnInterval) {
+    FigureHistogram values;
+    for (int i = 0; i < 100; ++i) values.record(0);
+    const auto interval =
+        estimate(values, figure_facts("split", {{"split", "%"}}), {std::nullopt}).interval.value();
+    EXPECT_NEAR(interval.low, 0, 1e-9);
+    EXPECT_NEAR(interval.high, 3.70, 0.01);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #!/bin/bash
-# measure_test.sh simulated|real WAVETANK LIBRARY BUGGY: `measure`, --set and --vary, or `calibrate` and
-# `bench cluster --predict`, as a user calls them. LIBRARY is another Raft, and BUGGY a wrong one.
+# measure_test.sh PART WAVETANK LIBRARY BUGGY: `measure`, --set and --vary, limits, files that are left out,
+# or `calibrate` and `bench cluster --predict`, as a user calls them. LIBRARY is another Raft, and BUGGY a wrong one.
 set -euo pipefail
 part=$1 program=$2 library=$3 buggy=$4
 folder=$(mktemp -d)
@@ -89,6 +89,102 @@ simulated() {
     says 'did you mean "servers"'
     ends 64 measure failover --figure failovr
     ends 64 run --swarm --set servers=3
+}
+
+has() {
+    grep -qE -- "$2" "$1" || fail "nothing in $1 matches: $2"
+}
+reports=(--junit r.xml --html r.html)
+
+limits_of_one_run() {
+    echo "story: 'rolling' servers: 5 measure { limit: 'outage.max < 500ms' } step { when { operations_ok: 20 } }" >rolling.textproto
+    for server in 1 2 3 4 5; do
+        echo "step { when { caught_up: true } crash { target { servers: $server } restart_after: '1s' } }"
+    done >>rolling.textproto
+    ends 1 run rolling.textproto --seeds 1..2 --out failures "${reports[@]}"
+    says 'how it came about'
+    says '^NOTE rolling.textproto, line 3: caught_up ignores'
+    has r.xml '<failure message="limit: outage.max &lt; 500ms does not hold: it is 1[0-9]{3}'
+    has r.xml 'line 3: caught_up ignores'
+    has r.html 'line 3: caught_up ignores'
+    has failures/rolling-seed-1/failure.html 'does not hold'
+    ends 1 replay failures/rolling-seed-1
+    ends 0 run rolling.textproto --known-failure 'limit: outage.max' --strict-known
+    ends 0 check rolling.textproto
+    says 'warning: line 3: caught_up ignores'
+    sed -i 's/caught_up: true/server { target { all: true } is: CAUGHT_UP }/' rolling.textproto
+    ends 0 run rolling.textproto
+
+    local dark='crash { target { all: true } restart_after: "5s" }' command time
+    for command in run measure; do
+        for time in 'when { leader_exists: true }' 'at: "10ms"' ''; do
+            echo "story: 'dark' measure { limit: 'outage.max < 1s' } step { $time $dark }" >dark.textproto
+            ends 1 "$command" dark.textproto --seeds 1..3
+            ends 2 "$command" dark.textproto --seed 1 --set measure.warmup=8s
+            says 'warm-up'
+        done
+        ends 2 "$command" dark.textproto --seed 1 --set 'step[1].at=9.9s'
+        ends 2 "$command" dark.textproto --seed 1 --set clients.count=0
+    done
+}
+
+limits() {
+    limits_of_one_run
+    local good=(failover --set 'measure.limit=failover.p90 < 1s') bad=(failover --set 'measure.limit=failover.p90 < 100ms')
+    ends 0 run "${good[@]}" --seeds 1..10
+    ends 2 run "${good[@]}" --seeds 1..9 --details "${reports[@]}"
+    says '^verdict unknown'
+    has r.xml '<error message=.*needs 10 values'
+    ends 1 run "${bad[@]}" --seeds 1..10 --out worst --json r.json "${reports[@]}"
+    says 'how it came about'
+    has r.xml '<failure message="limit: failover.p90'
+    has r.html 'href="worst/.*/failure.html"'
+    eval "ends 1 $(sed -n 's/.*"reproduce": "[^ ]* \(run .*\)"/\1/p' r.json | sed 's/\\u003c/</g')"
+    ends 1 run worst/*
+    for shard in 1 2; do ends 0 run "${bad[@]}" --seeds 1..10 --shard $shard/2 --json parts/$shard.json; done
+    ends 1 run "${bad[@]}" --seeds 1..10 --merge parts
+    ends 1 hunt failover --set 'measure.limit=failover.mean < 100ms' --set seed=1 --for 100ms "${reports[@]}"
+    has r.xml '<failure message="limit: failover.mean'
+    ends 1 measure "${bad[@]}" --seeds 1..10 --junit r.xml
+    has r.xml '<failure message="limit: failover.p90'
+    for command in run measure; do
+        ends 0 "$command" "${bad[@]}" --seeds 1..10 --known-failure 'limit: failover.p90' --strict-known --junit r.xml
+        has r.xml '<skipped message="known failure'
+        ends 1 "$command" "${good[@]}" --seeds 1..10 --known-failure 'limit: failover.p90' --strict-known
+    done
+
+    # Timeouts that hardly differ split the votes.
+    ends 1 measure split_votes --seeds 1..50 --vary options.election_timeout_max=160ms,2s --limit 'split < 20%'
+    says '^ +160ms .* fail$'
+    says '^ +2s .* pass$'
+    ends 0 measure split_votes --seeds 1..5 --format csv --limit 'terms.min >= 1'
+    says '^split,%,mean,'
+    says '^terms,,min,1,'
+    for kind in curve cumulative; do
+        ends 0 measure failover --seeds 1..3 --kind $kind --plot labels.svg \
+            --set 'measure.variant[+]={ name: "5% dropped" }' --set "measure.variant[+]={ name: \"'tis 1% loss\" }"
+        has labels.svg '>5% dropped<'
+        has labels.svg ">'tis 1% loss<"
+    done
+}
+
+left_out() {
+    mkdir files
+    echo "story: 'runs' duration: '1s' seed: 1" >files/plain.textproto
+    echo "story: 'needs a log' initial { server: 1 term: 2 }" >files/figure.textproto
+    for command in "run --json r.json" "hunt --for 100ms"; do
+        # shellcheck disable=SC2206
+        local call=($command files --system "$library" "${reports[@]}")
+        ends 2 "${call[@]}" --strict-skipped
+        has r.xml '<error message="left out: it needs a log'
+        ends 0 "${call[@]}"
+        has r.xml '<skipped message="left out: it needs a log'
+        has r.html 'figure.textproto: left out: it needs a log'
+    done
+    has r.json '"verdict": "skipped"'
+    ends 2 run files --real --strict-skipped "${reports[@]}"
+    has r.xml '<error message="left out: it needs a log'
+    ends 0 run files --strict-skipped
 }
 
 # Only lower bounds are demanded of real times, because the machine may be busy.
