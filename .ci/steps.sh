@@ -9,10 +9,10 @@ logs=out/ci
 
 # What .ci/run does for each change, and what .ci/full does after that.
 # shellcheck disable=SC2034
-each_change=(packages lint release budget readme page)
+each_change=(packages lint release budget readme page sanitizers mutants-quick)
 # shellcheck disable=SC2034
-before_a_release=(sanitizers mutants-quick headers tsan slow real torture real-bugs rolling-upgrade asan-ubsan clang
-    newest compile-all go mutants fuzz determinism)
+before_a_release=(headers tsan slow real torture real-bugs rolling-upgrade asan-ubsan clang newest compile-all go
+    mutants fuzz determinism)
 
 # Also what is optional for tools/test, so that CMake leaves out no test.
 step_packages() {

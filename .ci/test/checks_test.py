@@ -45,7 +45,7 @@ class Steps(InFolder):
             build() { :; }
             """)
         for name in ("need lint test budget mutants readme page fuzz determinism toolchain "
-                     "real-runs ../bench/real-bugs "
+                     "real-runs ../bench/real-bugs ../build/clang-asan/wavetank "
                      "tests_not_run releases/rolling-upgrade ../bin/cmake ../bin/ctest").split():
             self.write(f"tools/{name}", '#!/bin/sh\necho "${0##*/} $*" >>calls\n'
                        '[ "$WAVETANK_WERROR" = 1 ] && [ "${0##*/}" != "$FAILING" ] || exit 1\n'
@@ -61,6 +61,8 @@ class Steps(InFolder):
         calls = self.ci(0, ".ci/run")
         self.assertIn("lint --new --jobs 1", calls)
         self.assertIn("test release", calls)
+        self.assertIn("mutants --quick", calls)
+        self.assertTrue(any(call.startswith("test clang-asan ") for call in calls))
         self.assertTrue(self.output.endswith("NOT RUN  a: why\n" + SUMMARY), self.output)
 
     def test_each_tool_that_fails_ends_the_run(self):
