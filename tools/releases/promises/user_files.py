@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from promises.build import Build, Release, attempt, need, run
+from promises.build import Build, Release, attempt, need, releases, run
 from promises.open_data import Check
 from promises.servers import Servers, cluster_text
 
@@ -42,6 +42,21 @@ def collect_files(build: Build, top: Path) -> None:
     (top / "tls/ca.key").unlink()
 
 
+def own_files(release: Release, work: Path, pattern: str) -> Path:
+    """Unpacks its files, without those matches that the newest release has, too, and checks."""
+    top, newest = release.unpack("files", work / "own"), releases()[-1]
+    if release == newest:
+        return top
+    other = newest.unpack("files", work / "newest")
+    twins = {path: other / path.relative_to(top) for path in top.glob(pattern)}
+    same = [path for path, twin in twins.items()
+            if twin.exists() and twin.read_bytes() == path.read_bytes()]
+    for path in same:
+        path.unlink()
+    print(f"{release.name}: {len(same)} files are the same in {newest.name}, and checked there")
+    return top
+
+
 def run_scenarios(program: Path, top: Path, folder: str, refuted: dict[str, list[str]]) -> None:
     """Each file passes with seed 1, or is listed with the text that tells its author what to do."""
     result = top / "result.json"
@@ -61,10 +76,11 @@ def run_scenarios(program: Path, top: Path, folder: str, refuted: dict[str, list
 
 
 def scenario_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top = release.unpack("files", work)
+    top = own_files(release, work, "scenarios/library/**/*.textproto")
     refuted = release.exceptions("scenarios_that_fail.txt")
     for folder in ("scenarios/library", "swarm"):
-        yield folder, partial(run_scenarios, build.wavetank, top, folder, refuted)
+        if any((top / folder).rglob("*.textproto")):
+            yield folder, partial(run_scenarios, build.wavetank, top, folder, refuted)
     for path in sorted(top.glob("*/applications/*/scenarios")):
         folder = str(path.relative_to(top))
         yield folder, partial(run_scenarios, build.application(path.parent.name), top, folder, {})
@@ -104,7 +120,7 @@ def use_certificates(build: Build, top: Path) -> None:
 
 
 def plan_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top = release.unpack("files", work)
+    top = own_files(release, work, "bench/plans/*.textproto")
     for plan in sorted(top.glob("bench/plans/*.textproto")):
         yield f"plan {plan.name}", partial(begin_plan, build, plan)
     yield "certificates", partial(use_certificates, build, top)
