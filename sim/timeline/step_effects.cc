@@ -58,7 +58,7 @@ const char* StepEffects::words_without(Sign sign) {
         case Sign::DiskErrors:
             return "no server got an error from its disk, or found damage";
         case Sign::Changes:
-            return "no membership change was completed";
+            return "no other configuration was committed";
         case Sign::Transfers:
             return "no leadership transfer was completed";
         case Sign::Snapshots:
@@ -85,7 +85,7 @@ uint64_t StepEffects::count(Sign sign, const OngoingFaults::Place& place,
         case Sign::DiskErrors:
             return world_.node(place.from).drive().errors();
         case Sign::Changes:
-            return counts.changes_done;
+            return counts.changes_done + world_.committed_configuration().index.value();
         case Sign::Transfers:
             return counts.transfers_done;
         case Sign::Snapshots:
@@ -163,6 +163,9 @@ std::vector<std::string> StepEffects::remarks() const {
                                       place_in_file(*watched.step), words_without(watched.sign)));
     }
     for (const auto& [number, timed] : timed_) {
+        // Earlier rounds of a repeat have had their time.
+        if (std::ranges::any_of(timed.step->rounds, [](uint32_t round) { return round > 1; }))
+            continue;
         remarks.push_back(fmt::format(
             "{}: the recovery ended this fault before its {} were over; set a longer duration",
             place_in_file(*timed.step),

@@ -318,8 +318,14 @@ TEST(Mistakes, ServersAndLogs) {
          "f:2:21: error: a vote needs a term above 0; give term or leave voted_for out"},
         {"initial { server: 1 log: [1, 2] } initial { server: 2 term: 2 } initial { server: 3 "
          "term: 2 voted_for: 4 } initial { server: 4 term: 1 } initial { server: 5 term: 2 }",
-         "f:2:1: error: server 1 has an entry of term 2, but server 4 could still be elected in "
+         "f:2:108: error: server 1 has an entry of term 2, but server 4 could still be elected in "
          "that term; say initial { server: 4 term: 2 }"},
+        {"members { voters: [1, 2, 3] }\ninitial { server: 1 log: 2 }\ninitial { server: 2 "
+         "}\ninitial { server: 3 }",
+         "f:4:1: error: server 1 has an entry of term 2, but server 2 could still be elected in "
+         "that term; say initial { server: 2 term: 2 }\n"
+         "f:5:1: error: server 1 has an entry of term 2, but server 3 could still be elected in "
+         "that term; say initial { server: 3 term: 2 }"},
         {"initial { server: 1 } initial { server: 1 }",
          "f:2:33: error: server 1 has two initial blocks; put both into one"},
     });
@@ -411,7 +417,7 @@ TEST(Mistakes, Conditions) {
          "f:3:37: error: since_mark makes no sense for this question; it is for what counts up: "
          "TERM, committed, MESSAGES, BYTES, operations_ok, changes_done, transfers_done, "
          "snapshots_taken, snapshots_installed, lease_reads, sessions_expired, disk_stops, "
-         "disks_refused and servers_replaced"},
+         "disks_refused, servers_replaced and outage_max"},
         {"step { expect { no_leader: false } }",
          "f:2:17: error: no_leader is false; write no_leader: true or leave it out"},
         {"step { expect { voters: 0 } }", "f:2:17: error: voters is 0; it must be at least 1"},

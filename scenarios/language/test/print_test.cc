@@ -173,6 +173,13 @@ round_trip { between: ["east", "west"] time: "80ms" }
 step { at: "1s" after: "2s" when { leader_exists: true } within: "1s" label: "first" mark {} }
 step { jitter: "5ms" mark { name: "begin" } }
 step { measure { name: "waited" since: "begin" } }
+step { measure { name: "terms" metric: TERM since_mark: true } }
+step { measure { name: "short" holds { outage_max: "1s" may_be_nobody: true } } }
+step { expect { server { target { all: true } entry { index: 2 term: 3 } } } }
+step { expect { server { target { all: true } log: [1, 3] } } }
+step { cut { from { leader: true } to { all: true } both_ways: true } }
+step { restore { from { leader: true } to { all: true } both_ways: true } }
+step { set_quality { from { all: true } to { all: true } quality { loss: "5%" } both_ways: true } }
 step { crash { target { servers: [1, 2] may_be_nobody: true } moment: AT_EVENT } }
 step { crash { target { leader: true may_be_nobody: true } restart_after: "1s" } }
 step { restart { target { followers: true } } }
@@ -384,6 +391,8 @@ TEST(Print, EverythingIsEveryFieldOfTheSchema) {
         "wavetank.scenario.Step.repeat",
         "wavetank.scenario.Repeat.times",
         "wavetank.scenario.Repeat.step",
+        // It does not go with leases. AllConditions prints and reads it.
+        "wavetank.scenario.Step.campaign",
     };
     collect_set(message, &given);
     std::set<std::string> all;

@@ -154,10 +154,10 @@ limits() {
     done
 
     # Timeouts that hardly differ split the votes.
-    ends 1 measure split_votes --seeds 1..50 --vary options.election_timeout_max=160ms,2s --limit 'split < 20%'
+    ends 1 measure split_vote_rate --seeds 1..50 --vary options.election_timeout_max=160ms,2s --limit 'split < 20%'
     says '^ +160ms .* fail$'
     says '^ +2s .* pass$'
-    ends 0 measure split_votes --seeds 1..5 --format csv --limit 'terms.min >= 1'
+    ends 0 measure split_vote_rate --seeds 1..5 --format csv --limit 'terms.min >= 1'
     says '^split,%,mean,'
     says '^terms,,min,1,'
     for kind in curve cumulative; do
