@@ -12,7 +12,9 @@ std::optional<Error> refuse_foreign_data(Store& store, const Recovered& data, Ma
     if (!stored.ok()) return stored.error();
     const std::string own = machine.application_name();
     if (own.empty() || stored.value() == own) return std::nullopt;
-    if (machine.excludes_name(stored.value())) {
+    // A store does not say whether its name was chosen, or is that of a class in release 0.2.0.
+    const bool may_be_chosen = !stored.value().empty() && machine.chosen_name().empty();
+    if (may_be_chosen || machine.excludes_name(stored.value())) {
         return Error{
             fmt::format("its data belongs to the application {0}, and this program is {1}. Start "
                         "the program of "

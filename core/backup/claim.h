@@ -9,8 +9,8 @@
 
 namespace wavetank {
 
-// An error if the store holds the data of another application. If both have chosen a name, the
-// names decide. Otherwise the data is foreign if it has only commands that `machine` does not know.
+// An error if the store holds the data of another application. If the store has a name, that
+// decides. Otherwise the data is foreign if it has only commands that `machine` does not know.
 // Changes nothing. `machine` is in its first state.
 std::optional<Error> refuse_foreign_data(Store& store, const Recovered& data, Machine& machine);
 

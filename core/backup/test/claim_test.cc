@@ -34,7 +34,7 @@ class ClaimTest : public testing::Test {
  protected:
     void open() {
         store_.reset();
-        store_ = std::move(SqliteStorage::open(setup_in(folder_.path())).value());
+        store_ = SqliteStorage::open(setup_in(folder_.path())).value();
         data_ = store_->recover().value();
     }
     void SetUp() override { open(); }
@@ -60,6 +60,7 @@ TEST_F(ClaimTest, AChosenNameIsStored) {
     open();
     EXPECT_EQ(refusal(*named), "");
     EXPECT_THAT(refusal(key_value_), testing::HasSubstr("belongs to the application tally"));
+    EXPECT_THAT(refusal(*tally_), testing::HasSubstr("belongs to the application tally"));
 }
 
 TEST_F(ClaimTest, TheNameOfAClassIsNotStored) {
@@ -69,13 +70,15 @@ TEST_F(ClaimTest, TheNameOfAClassIsNotStored) {
 }
 
 // Release 0.2.0 has stored the name of the class.
-TEST_F(ClaimTest, ARenamedClassOpensTheDataOfItsFormerName) {
+TEST_F(ClaimTest, AStoredNameMustBeAdoptedOnce) {
     ASSERT_FALSE(store_->name_application("Tally"));
     logged("count");
     const std::unique_ptr<Machine> renamed = make_machine<RenamedTally>();
-    EXPECT_EQ(refusal(*renamed), "");
+    EXPECT_EQ(refusal(*tally_), "");
+    EXPECT_THAT(refusal(*renamed), testing::HasSubstr("--adopt"));
     ASSERT_FALSE(claim(*store_, *renamed));
     open();
+    EXPECT_EQ(refusal(*renamed), "");
     EXPECT_EQ(store_->application().value(), "");
 }
 
@@ -85,7 +88,6 @@ TEST_F(ClaimTest, AClassThatGetsANameOpensItsData) {
 }
 
 TEST_F(ClaimTest, AClassWithoutANameRefusesForeignCommands) {
-    ASSERT_FALSE(claim(*store_, key_value_));
     logged("a command of another application");
     EXPECT_THAT(refusal(*tally_), testing::HasSubstr("knows none of the commands"));
 }
