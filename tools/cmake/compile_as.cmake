@@ -26,7 +26,8 @@ function(wavetank_precompiled name optimization)
 endfunction()
 
 set(WAVETANK_OPTIMIZE_normal "")
-set(WAVETANK_OPTIMIZE_hot "")
+# Sanitized code is slow to optimize, so the preset clang-asan optimizes only the hot layers.
+set(WAVETANK_OPTIMIZE_hot "${WAVETANK_OPTIMIZE_HOT_SANITIZED}")
 set(WAVETANK_OPTIMIZE_cold "$<$<CONFIG:Release>:${WAVETANK_OPTIMIZE_COLD}>")
 set(WAVETANK_OPTIMIZE_test -O0)
 if(NOT WAVETANK_SANITIZE)
