@@ -1,4 +1,4 @@
 wavetank_layer(NAME reports/measure
     SOURCES estimate.cc measured.cc measured_data.cc measured_plot.cc measured_tables.cc
-    DEPS core/base core/text reports reports/throughput sim/figures
+    DEPS sim/setup core/base core/text reports reports/throughput sim/figures
     LIBS fmt::fmt nlohmann_json::nlohmann_json)

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 #include "core/base/text.h"
 #include "reports/throughput/throughput_table.h"
+#include "sim/setup/limits.h"
 
 namespace wavetank {
 namespace {
@@ -71,9 +72,10 @@ std::vector<JudgedLimit> judged_limits(const MeasuredCell& cell) {
     for (const std::string& text : cell.limits) {
         const FigureLimit limit = parse_figure_limit(text, cell.of_steps).value();
         const bool has_gap = !cell.gaps.empty() && limit.facts.kind != FigureKind::OfStep;
-        JudgedLimit& result = judged.emplace_back(
-            judge_limit(limit, {cell.values, runs_with(cell, limit.figure) == cell.planned,
-                                has_gap ? *cell.gaps.begin() : ""}));
+        JudgedLimit& result = judged.emplace_back(judge_limit(
+            limit, {cell.values, runs_with(cell, limit.figure) == cell.planned,
+                    has_gap ? *cell.gaps.begin()
+                            : doubt_about_latency(limit, cell.values, cell.operation_timeout)}));
         accept_if_known(cell.known, &result);
     }
     return judged;

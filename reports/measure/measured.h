@@ -21,6 +21,7 @@ struct MeasuredCell {
     StepFigures of_steps;
     std::vector<std::string> limits;  // parse_figure_limit accepts them
     std::vector<KnownFailure> known;
+    Duration operation_timeout;
     std::vector<std::string> warnings;  // about its settings
     std::string not_run_because;        // empty: it was run
 

@@ -112,6 +112,7 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedS
         }
         cell.file = scenario.file;
         cell.known = setup.value().known_failures;
+        cell.operation_timeout = setup.value().workload.operation_timeout;
         cell.limits = std::exchange(setup.value().measure.limits, {});  // the cell judges them
         for (const std::string& limit : request.limits) add_once(&cell.limits, limit);
         cell.warnings = setup_warnings(setup.value());

@@ -103,7 +103,7 @@ std::string FigureLimit::for_each_value() const {
 }
 
 uint64_t FigureLimit::values_needed() const {
-    const uint64_t share = statistic.share.value_or(facts.is_share() ? bound / 100 : 0);
+    const uint64_t share = statistic.share.value_or(facts.is_share() ? (bound + 99) / 100 : 0);
     const uint64_t tail = std::min(share, kMillion - share);
     return tail == 0 ? 1 : (kMillion + tail - 1) / tail;
 }

@@ -43,10 +43,14 @@ FigureValues judge_limits(const MeasuredRun& run, Findings& findings, Checks& ch
         }
         if (!limit.bounds_each_value()) for_others.insert(*found);
         const uint64_t value = limit.statistic.of(found->second);
+        const std::string given_up =
+            doubt_about_latency(limit, run.figures, run.setup.workload.operation_timeout);
         if (limit.bounds_each_value() && !limit.allows(value)) {
             report_broken(run, limit, value, findings);
         } else if (!gap.empty()) {
             doubt(gap);
+        } else if (!given_up.empty()) {
+            doubt(given_up);
         } else if (limit.lacks_clients(run.figures)) {
             doubt("no client waited for an answer in the measured time");
         } else if (limit.bounds_each_value()) {

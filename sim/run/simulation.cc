@@ -546,6 +546,11 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     Checks checks;
     if (phase_ != Phase::Over || cut_short_ || findings_.ends_run() || timeline_.is_cut_short()) {
         checks.skipped("limits of figures", "the run was ended early");
+        const auto is_accepted = [](const Finding& each) { return each.verdict == Verdict::Pass; };
+        if (!findings_.kept().empty() && std::ranges::all_of(findings_.kept(), is_accepted))
+            findings_.unknown(
+                kJudgementRule,
+                "the limits cannot be judged: a known failure has ended the run early");
     } else {
         record->figures = judge_limits({setup_, meter_, figures, timing_}, findings_, checks);
         const auto broken = std::ranges::find(findings_.kept(), kLimitRule, &Finding::oracle);

@@ -28,4 +28,17 @@ std::vector<FigureLimit> figure_limits_of(const Setup& setup) {
     return limits;
 }
 
+std::string doubt_about_latency(const FigureLimit& limit, const FigureValues& values,
+                                Duration operation_timeout) {
+    const bool is_latency =
+        limit.facts.kind != FigureKind::OfStep &&
+        (limit.figure.starts_with("read_") || limit.figure.starts_with("write_"));
+    const auto unanswered = values.find("unanswered");
+    if (!is_latency || !limit.is_upper || unanswered == values.end() ||
+        unanswered->second.quantile(kMillion) == 0 ||
+        !limit.allows(static_cast<uint64_t>(operation_timeout.nanos)))
+        return "";
+    return "clients gave up before they had waited that long; raise clients.operation_timeout";
+}
+
 }  // namespace wavetank

@@ -1,6 +1,7 @@
 // The figures that the steps of a scenario add, and its limits as values.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "sim/figures/figures.h"
@@ -13,5 +14,10 @@ StepFigure figure_of(const MeasureFigure& measure);
 StepFigures figures_of_steps(const Setup& setup);
 // Requires that they are valid, as those of a file that was read are.
 std::vector<FigureLimit> figure_limits_of(const Setup& setup);
+
+// Why the latencies cannot show that this limit holds: operations were given up before they could
+// break it. Otherwise empty.
+std::string doubt_about_latency(const FigureLimit& limit, const FigureValues& values,
+                                Duration operation_timeout);
 
 }  // namespace wavetank

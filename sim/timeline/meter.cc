@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "sim/timeline/step_effects.h"
 
 namespace wavetank {
@@ -95,10 +96,13 @@ void Meter::on_step(const Step& step) {
     const FaultRole role = fault_role_of(step.action.value());
     is_disturbed_ |= role == FaultRole::Begins;
     if (looks_) look();
-    if (role == FaultRole::None) return;
+    const auto* nemesis = std::get_if<RunNemesis>(&*step.action);
+    const bool ends_random_faults = nemesis != nullptr && !nemesis->run;
+    if (role == FaultRole::None && !ends_random_faults) return;
     if (role == FaultRole::Begins) {
         last_fault_ = &step;
         last_fault_at_ = world_.now();
+        elections_at_fault_ = world_.counts().elections_won;
     }
     if (began_) {
         is_warm_ = true;
@@ -118,6 +122,11 @@ void Meter::begin() {
     at_begin_.elections = std::max<uint64_t>(at_begin_.elections, 1);  // the first one never counts
     reads_ = writes_ = {};
     for (const char* kind : {"read_max", "write_max"}) peaks_.erase(kind);
+    if (!is_disturbed_ || setup_.measure.warmup == Duration{}) return;
+    // A fault may hold these up far into the measured time.
+    for (std::optional<OpenOperation>& operation : open_) {
+        if (operation) operation->due = *began_;
+    }
 }
 
 void Meter::note_peak(const std::string& figure, uint64_t value) {
@@ -195,15 +204,24 @@ void Meter::record_backlog(Duration backlog) {
     }
 }
 
+// No server notices a fault that is shorter than a heartbeat interval. One that has cost the
+// cluster its leader needs the time for an election.
+bool Meter::is_last_fault_fresh() const {
+    const Duration age = world_.now() - last_fault_at_;
+    if (age < setup_.options.heartbeat_interval) return true;
+    if (age >= setup_.options.election_timeout_max * 2) return false;
+    if (world_.counts().elections_won > elections_at_fault_) return false;
+    const Outages::Span since = clients_.outages().longest(last_fault_at_, world_.now());
+    return !had_leader_ || (since.last_event == 0 && since.length() * 2 > age);
+}
+
 void Meter::stop(const Step* cut_short) {
     look();
     looks_ = false;
     if (!clients_.outages().is_open()) final_outage_ = outage();
     ended_ = world_.now();
     last_event_ = world_.counts().events;
-    // No server notices a fault that is shorter than a heartbeat interval.
-    if (last_fault_ != nullptr && *ended_ - last_fault_at_ < setup_.options.heartbeat_interval)
-        cut_short = last_fault_;
+    if (last_fault_ != nullptr && is_last_fault_fresh()) cut_short = last_fault_;
     if (cut_short != nullptr && gap_.empty()) {
         gap_ = "the measured time ends too early for the fault of " + place_in_file(*cut_short) +
                "; set a longer duration";

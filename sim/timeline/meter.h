@@ -8,12 +8,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include <map>
-#include <utility>
 #include "sim/figures/figure_histogram.h"
 #include "sim/setup/setup.h"
 #include "sim/workload/clients.h"
@@ -74,6 +74,7 @@ class Meter final : public OperationTimer {
     bool is_measured(Instant due) const;
     bool leads(uint32_t server);
     bool has_leader();
+    bool is_last_fault_fresh() const;
     Totals totals() const;
     void begin();
     void note_peak(const std::string& figure, uint64_t value);
@@ -92,6 +93,7 @@ class Meter final : public OperationTimer {
     bool is_disturbed_ = false;  // a fault has happened
     const Step* last_fault_ = nullptr;
     Instant last_fault_at_;
+    uint64_t elections_at_fault_ = 0;
     std::string gap_;
 
     std::optional<Instant> began_;

@@ -15,6 +15,12 @@
 namespace wavetank {
 namespace {
 
+// For a failure that has only words: shrinking changes the numbers in them.
+std::string without_digits(std::string text) {
+    std::erase_if(text, [](char each) { return each >= '0' && each <= '9'; });
+    return text;
+}
+
 constexpr std::size_t kServersToldMax = 5;
 
 Duration as_time(uint64_t nanos) {
@@ -360,7 +366,8 @@ FailedTimeline Timeline::with_broken_limit(const std::string& story,
 std::optional<FailedTimeline> Timeline::failure(const std::string& story) const {
     if (!first_failure_) return std::nullopt;
     const auto& [fact, reason, signature, excuse, is_timeless] = *first_failure_;
-    FailedTimeline failed{story, fact, reason, signature.empty() ? fact : signature};
+    FailedTimeline failed{story, fact, reason,
+                          signature.empty() ? without_digits(fact) : signature};
     log_.fill(&failed);
     return failed;
 }
@@ -370,6 +377,8 @@ void Timeline::begin(const Step& step, const Action& any) {
         using Kind = std::decay_t<decltype(action)>;
         if constexpr (std::is_same_v<Kind, RunClients>) {
             parts_.clients.run(action.run);
+            parts_.clients.outages().set_stopped(!action.run, parts_.world.now(),
+                                                 parts_.world.counts().events);
         } else if constexpr (std::is_same_v<Kind, Mark>) {
             parts_.questions.mark();
             servers_.mark();

@@ -1,6 +1,6 @@
 // An outage is a time in which clients wait and none of them gets an answer, whatever the reason.
-// After an operation that was given up, it goes on until the next answer. Results, figures and
-// conditions all take their outages from here.
+// After an operation that was given up, it goes on until the next answer, or until the clients are
+// stopped. Results, figures and conditions all take their outages from here.
 #pragma once
 
 #include <algorithm>
@@ -29,10 +29,12 @@ class Outages {
     void on_end(bool answered, Instant now, uint64_t event) {
         --waiting_;
         gave_up_ = !answered;
-        if (!answered) return;
-        while (!ended_.empty() && ended_.back().length() <= now - since_) ended_.pop_back();
-        ended_.push_back({since_, now, event});
-        since_ = now;
+        if (answered || is_abandoned()) close(now, event);
+    }
+    // A step of the scenario stops or starts the clients.
+    void set_stopped(bool stopped, Instant now, uint64_t event) {
+        stopped_ = stopped;
+        if (is_abandoned()) close(now, event);
     }
 
     bool is_open() const { return waiting_ > 0 || gave_up_; }
@@ -50,9 +52,18 @@ class Outages {
     }
 
  private:
+    bool is_abandoned() const { return stopped_ && gave_up_ && waiting_ == 0; }
+    void close(Instant now, uint64_t event) {
+        gave_up_ = false;
+        while (!ended_.empty() && ended_.back().length() <= now - since_) ended_.pop_back();
+        ended_.push_back({since_, now, event});
+        since_ = now;
+    }
+
     Instant start_ = Instant::never();
     uint64_t waiting_ = 0;
     bool gave_up_ = false;
+    bool stopped_ = false;
     Instant since_;
     std::vector<Span> ended_;  // only those that are longer than all later ones
 };

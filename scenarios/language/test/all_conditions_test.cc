@@ -113,6 +113,7 @@ const Case kCases[] = {
     {"server.term", "server { @1 term { min: 2 } }", kTransferred, kTwoLeaders},
     {"server.commit", "server { @3 commit { min: 3 } }", kWritten, kThirdBehind},
     {"server.entry", "server { @3 entry { index: 2 term: 2 } }", kTransferred, kWritten},
+    {"server.entry", "server { @3 entry { index: 2 term: 1 } }", kWritten, kTransferred},
     {"server.entry", "server { @3 entry { index: 1 term: 1 } }", kThirdDown, kDiskLost},
     {"server.log", "server { @1 log: [1, 2] }", kTransferred, kTwoLeaders},
     {"server.log", "server { @* log: 1 }", kAllDown, kTransferred},

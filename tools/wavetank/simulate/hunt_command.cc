@@ -194,6 +194,11 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
     Overview overview = overview_of(program, hunt, causes, failures, runs, doubt);
     overview.file_results = session.file_results;
     overview.verdict = verdict_with(overview.verdict, session.file_results);
+    const auto broken = std::ranges::count_if(
+        session.file_results, [](const FileResult& each) { return each.verdict == Verdict::Fail; });
+    if (broken > 0)
+        overview.headline +=
+            "; " + counted(static_cast<uint64_t>(broken), "limit is broken", "limits are broken");
     overview.origin = origin_of(session);
     session.known = hunt.known();
     const CiReports& reports = request.reports;

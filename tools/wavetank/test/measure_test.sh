@@ -96,6 +96,12 @@ has() {
 }
 reports=(--junit r.xml --html r.html)
 
+# judged CODE COMMAND TEXT LIMIT [OPTION...]
+judged() {
+    echo "story: 'judged' $3 measure { limit: '$4' }" >judged.textproto
+    ends "$1" "$2" judged.textproto --seed 1 "${@:5}"
+}
+
 limits_of_one_run() {
     echo "story: 'rolling' servers: 5 measure { limit: 'outage.max < 500ms' } step { when { operations_ok: 20 } }" >rolling.textproto
     for server in 1 2 3 4 5; do
@@ -107,7 +113,7 @@ limits_of_one_run() {
     has r.xml '<failure message="limit: outage.max &lt; 500ms does not hold: it is 1[0-9]{3}'
     has r.xml 'line 3: caught_up ignores'
     has r.html 'line 3: caught_up ignores'
-    has failures/rolling-seed-1/failure.html 'does not hold'
+    has r.html 'href="failures/rolling-seed-1/failure.html"'
     ends 1 replay failures/rolling-seed-1
     ends 0 run rolling.textproto --known-failure 'limit: outage.max' --strict-known
     ends 0 check rolling.textproto
@@ -125,6 +131,16 @@ limits_of_one_run() {
         done
         ends 2 "$command" dark.textproto --seed 1 --set 'step[1].at=9.9s'
         ends 2 "$command" dark.textproto --seed 1 --set clients.count=0
+        ends 2 "$command" dark.textproto --seed 1 --set measure.warmup=5s
+        ends 2 "$command" dark.textproto --seed 1 --set clients.operation_timeout=1s --set 'measure.limit=write_latency.max < 2s'
+        says 'operation_timeout'
+        ends 1 "$command" dark.textproto --seed 1 --set measure.warmup=4s --set clients.operation_timeout=9s \
+            --set 'measure.limit=write_latency.max < 500ms'
+        judged 2 "$command" "duration: '2100ms' step { at: '2s' crash { target { leader: true } } }" 'elections.max <= 0'
+        judged 2 "$command" "duration: '8s' nemesis { crash: 1 } step { at: '4s' stop_nemesis {} }" 'outage.max < 100ms' --set measure.warmup=5s
+        judged 2 "$command" "step { when { metric: TERM min: 50 } within: '1s' }" 'throughput.min > 1000000' --known-failure timeline
+        judged 0 "$command" "clients { operation_timeout: '1s' } step { at: '1s' $dark } step { stop_clients {} }" 'outage.max < 2s'
+        judged 2 "$command" "step { measure { name: 'led' holds { leader_exists: true } } }" 'led < 0.00001%'
     done
 }
 
@@ -145,6 +161,7 @@ limits() {
     ends 1 run "${bad[@]}" --seeds 1..10 --merge parts
     ends 1 hunt failover --set 'measure.limit=failover.mean < 100ms' --set seed=1 --for 100ms "${reports[@]}"
     has r.xml '<failure message="limit: failover.mean'
+    says '^FAIL .*1 limit is broken'
     ends 1 measure "${bad[@]}" --seeds 1..10 --junit r.xml
     has r.xml '<failure message="limit: failover.p90'
     for command in run measure; do
