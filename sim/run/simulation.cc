@@ -546,8 +546,7 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     Checks checks;
     if (phase_ != Phase::Over || cut_short_ || findings_.ends_run() || timeline_.is_cut_short()) {
         checks.skipped("limits of figures", "the run was ended early");
-        const auto is_accepted = [](const Finding& each) { return each.verdict == Verdict::Pass; };
-        if (!findings_.kept().empty() && std::ranges::all_of(findings_.kept(), is_accepted))
+        if (findings_.kept().empty() && !findings_.known().empty())
             findings_.unknown(
                 kJudgementRule,
                 "the limits cannot be judged: a known failure has ended the run early");

@@ -99,9 +99,9 @@ TEST(ThroughputPlot, LoadsThatAreTooMuchAreBesideTheLine) {
 // gnuplot runs commands between backquotes, but not in single quotes.
 TEST(ThroughputPlot, TextsAreQuoted) {
     const std::string plot = plot_of({sample_of("wavetank", 4, 1, 9)}, "it's.png");
-    EXPECT_THAT(plot, HasSubstr("disk: it''s `slow`"));
-    EXPECT_THAT(plot, HasSubstr("set output 'it''s.png'"));
-    EXPECT_THAT(plot, Not(HasSubstr("\"")));
+    EXPECT_THAT(plot, HasSubstr(R"(disk: it'."\047".'s `slow`)"));
+    EXPECT_THAT(plot, HasSubstr(R"(set output 'it'."\047".'s.png')"));
+    EXPECT_THAT(plot, testing::MatchesRegex(R"(([^"]|"\\047")*)"));
 }
 
 TEST(ThroughputPlot, SaysWhyThereIsNone) {

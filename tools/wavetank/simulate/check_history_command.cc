@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
-#include <set>
-
 #include <map>
+#include <set>
 #include <span>
+
 #include "core/base/text.h"
 #include "reports/export/judged_histories.h"
 #include "reports/result.h"
@@ -226,9 +226,9 @@ std::string HistoryResult::hint() const {
             (function != KvFunction::CompareAndSet || operation.completed < blamed().invoked))
             return "";
     }
-    return paragraph(fmt::format(
-        "Nothing writes {0} before this. If it was there at the beginning, add --initial {0}.",
-        shell_quoted(*seen)));
+    return paragraph(
+        fmt::format("Nothing has written {0}. If it was there at the start, add --initial {0}.",
+                    shell_quoted(*seen)));
 }
 
 std::string HistoryResult::contradiction() const {

@@ -314,7 +314,7 @@ TEST_F(CiTest, AKnownFailureOfAFileHoldsOnlyThere) {
                 AllOf(HasSubstr("FAILED ./plain"), Not(HasSubstr("FAILED ./known"))));
     EXPECT_EQ(real("run known.textproto --set known_failure=").code, 1);
     EXPECT_EQ(real("run known.textproto --matrix --row 1").code, 0);
-    EXPECT_THAT(real("measure known.textproto").err, HasSubstr("has a known failure"));
+    EXPECT_THAT(real("measure known.textproto").out, HasSubstr("KNOWN 'liveness' (bug 7)"));
     write("plain.textproto", late + R"( known_failure { rule: "livenes" })");
     EXPECT_THAT(real("run plain.textproto").err, HasSubstr("did you mean \"liveness\"?"));
 }
