@@ -174,8 +174,8 @@ TEST(AllConditions, TheResultRemarksIfNobodyWasAsked) {
         SCOPED_TRACE(condition);
         EXPECT_THAT(run_shorthand(before + asking(condition)).remarks,
                     ElementsAre(HasSubstr("(asked): ")));
-        EXPECT_THAT(run_shorthand(before + asking(condition + " may_be_nobody: true")).remarks,
-                    IsEmpty());
+        const std::string allowed = condition + " may_be_nobody: true";
+        EXPECT_THAT(run_shorthand(before + asking(allowed)).remarks, IsEmpty());
     }
     EXPECT_THAT(run_shorthand(kWritten + asking("caught_up: true")).remarks, IsEmpty());
     EXPECT_THAT(run_shorthand(kThirdDown + "when { caught_up: true }").remarks,

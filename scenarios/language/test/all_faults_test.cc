@@ -176,14 +176,16 @@ TEST(Campaign, TheChosenServerWinsWithAnySeed) {
 }
 
 TEST(StepWarnings, NameStepsThatFailInEveryRun) {
+    const char* other_way =
+        "cut { from { servers: 1 } to { servers: 2 } }; "
+        "restore { from { servers: 2 } to { servers: 1 } }";
+    const char* healed =
+        "clog { from { all: true } to { all: true } }; heal_network {}; "
+        "release { from { all: true } to { all: true } }";
     for (const char* steps :
          {"restart { @2 }", "crash { @1 }; restart { @2 }",
           "crash { @2 }; restart { @* }; restart { @2 }", "resume { @* }", "release_disk { @1 }",
-          "mend_disk { @1 }", "wipe_disk { @1 }", "restore_backup {}",
-          "cut { from { servers: 1 } to { servers: 2 } }; restore { from { servers: 2 } to { "
-          "servers: 1 } }",
-          "clog { from { all: true } to { all: true } }; heal_network {}; release { from { all: "
-          "true } to { all: true } }",
+          "mend_disk { @1 }", "wipe_disk { @1 }", "restore_backup {}", other_way, healed,
           "crash { target { leader: true } }", "transfer {}", "when { operations_ok: 1 }",
           "when { changes_done: 1 }", "when { transfers_done: 1 }", "when { lease_reads: 1 }",
           "when { voters: 4 }", "when { leader_is: 3 }"}) {
