@@ -29,14 +29,31 @@ step_lint() {
     tools/lint --new --jobs "$(jobs_number)"
 }
 
-step_release() { tools/test release; }
+sanitized_tests=(core_storage_test core_backup_test core_server_test core_wire_test core_tls_test
+    core_tcp_test core_tcp_client_test core_http_test tools_relay_test sim_replay_test core_config_test
+    sim_histories_test)
+
+# Many tests wait for real servers. Meanwhile the idle processors build for the step sanitizers,
+# which reports the errors of that build.
+step_release() {
+    local code=0
+    install_packages
+    (
+        renice -n 19 -p "$BASHPID"
+        build clang-asan "${sanitized_tests[@]}" scenarios_language_test wavetank
+    ) >"$logs/sanitizers-build.log" 2>&1 &
+    tools/test release || code=$?
+    wait
+    return "$code"
+}
 
 # The code that meets disks, networks and people's files, and some hundred runs of the simulator.
 # This build is made with clang++, so it also shows that the whole program compiles with it.
 step_sanitizers() {
-    tools/test clang-asan core_storage_test core_backup_test core_server_test core_wire_test core_tls_test \
-        core_tcp_test core_tcp_client_test core_http_test tools_relay_test sim_replay_test core_config_test \
-        scenarios_language_test sim_histories_test
+    tools/test clang-asan "${sanitized_tests[@]}"
+    # The reader of scenario files. The other suites of this program make long simulated runs.
+    GTEST_FILTER='DamagedFiles.*:SavedFiles.*:Files.*:Mistakes.*:Parse.*:Settings.*:Sizes.*' \
+        tools/test clang-asan scenarios_language_test
     build clang-asan wavetank
     build/clang-asan/wavetank check scenarios/library >/dev/null
     build/clang-asan/wavetank run --swarm --seeds 1..300 --jobs "$(jobs_number)" --out "$logs/sanitizers"

@@ -82,14 +82,13 @@ jobs_number() { printf '%s\n' "${WAVETANK_JOBS:-$(nproc)}"; }
 
 # build PRESET [TARGET...]: configures and builds; without targets, builds all.
 build() {
-    local preset=$1
+    local preset=$1 output
     shift
     say "configure $preset"
-    cmake --preset "$preset" >build.log 2>&1 || {
-        cat build.log >&2
+    output=$(cmake --preset "$preset" 2>&1) || {
+        echo "$output" >&2
         die "cmake --preset $preset failed; its output is above"
     }
-    rm -f build.log
     say "build $preset ${*:-(all targets)}"
     cmake --build "build/$preset" -j "$(jobs_number)" ${1:+--target "$@"}
 }
