@@ -174,6 +174,7 @@ Options Deployment::options_of(ServerId id) const {
     Options own = options;
     own.id = id;
     own.priority = server->priority;
+    for (const DeployedServer& each : servers) own.known_servers.push_back(each.id);
     return own;
 }
 

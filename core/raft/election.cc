@@ -68,8 +68,9 @@ void Raft::start_pre_vote() {
     votes_.assign(configuration().all().size(), quorum::Vote::None);
     reset_election_deadline();
     news_.add(BecamePreCandidate{current_term()});
-    broadcast_to_voters(
-        PreVote{current_term().next(), log_.last_index(), log_.last_term(), two_voters()});
+    const PreVote request{current_term().next(), log_.last_index(), log_.last_term(), two_voters()};
+    broadcast_to_voters(request);
+    if (hard_state_.unproven) ask_known_servers(request);
     count_own_vote();
 }
 
@@ -143,9 +144,7 @@ void Raft::count_vote(ServerId from, quorum::Vote vote) {
         vote;  // stored by slot, so a repeated reply has no effect (known bug E08, scenarios/bugs)
     if (quorum::vote_result(configuration(), votes_) != quorum::VoteResult::Won) return;
     if (role_ == Role::PreCandidate) {
-        const auto answered = [](quorum::Vote each) { return each != quorum::Vote::None; };
-        const auto answers = static_cast<std::size_t>(std::ranges::count_if(votes_, answered));
-        if (hard_state_.unproven && answers < configuration().voters().size()) return;
+        if (hard_state_.unproven && !all_have_answered()) return;
         start_campaign(false);
     } else {
         become_leader();
@@ -184,7 +183,7 @@ void Raft::on_message(ServerId from, const PreVote& request) {
 }
 
 void Raft::on_message(ServerId from, const PreVoteReply& reply) {
-    if (reply.longer_log) meet_history(from);
+    if (hard_state_.unproven) hear_known_server(from, reply);
     // If a refusal has a larger term, adopt it. Otherwise a server with the longest log but a low
     // term, and one with the highest term but a short log, would refuse each other for ever (known
     // bug P02, scenarios/bugs).

@@ -31,7 +31,9 @@
 // (HardState::unproven) gives up its vote when it meets a leader or a longer log, unless it has
 // taken part in an election among logs like its own before. So a founder that misses the first
 // election has no vote until a leader reaches it. Before it campaigns, it waits a whole timeout for
-// the pre-votes of all voters, because several members may have lost their disks.
+// the answers of all servers that it knows: several members may have lost their disks, and the
+// cluster may have grown since it was founded.
+#include <algorithm>
 #include <utility>
 
 #include "core/base/sometimes.h"
@@ -65,7 +67,33 @@ void Raft::give_up_vote(const EntriesLost& lost) {
     news_.add(lost);
 }
 
-// `peer` leads, or has a longer log than ours. So the cluster is not new.
+void Raft::ask_known_servers(const PreVote& request) {
+    unheard_.clear();
+    for (const ServerId server : options_.known_servers) {
+        if (server == options_.id || configuration().is_voter(server)) continue;
+        unheard_.push_back(server);
+        send(server, request);
+    }
+}
+
+// In a new cluster, a server that is no member has heard of no term. If it has one, it was added
+// by an earlier leader, or was made the founder of this cluster by another recovery.
+void Raft::hear_known_server(ServerId from, const PreVoteReply& reply) {
+    if (reply.longer_log || (reply.term && !configuration().contains(from))) {
+        return meet_history(from);
+    }
+    const bool this_round = role_ == Role::PreCandidate && reply.term <= current_term() &&
+                            reply.campaign_term == current_term().next();
+    if (this_round && std::erase(unheard_, from) > 0) count_own_vote();
+}
+
+bool Raft::all_have_answered() const {
+    const auto answered = [](quorum::Vote each) { return each != quorum::Vote::None; };
+    const auto answers = static_cast<std::size_t>(std::ranges::count_if(votes_, answered));
+    return unheard_.empty() && answers >= configuration().voters().size();
+}
+
+// `peer` has shown that the cluster is not new.
 void Raft::meet_history(ServerId peer) {
     if (!hard_state_.unproven) return;
     if (role_ == Role::PreCandidate) become_follower(current_term(), ServerId());

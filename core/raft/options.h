@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "core/base/fields.h"
 #include "core/base/ids.h"
@@ -93,6 +94,10 @@ struct Options {
     // start. The voter has caught up if one of this many rounds took less than the minimum election
     // timeout (thesis 4.2.1).
     uint32_t catch_up_rounds_max = 10;
+
+    // The servers that the host can reach, members or not. A server whose disk was made for a new
+    // cluster asks them all before its first campaign (no_vote.cc). Like `id`, it is no setting.
+    std::vector<ServerId> known_servers = {};
 
     // True if the options are valid together; otherwise `why` gives the reason.
     bool valid(const char** why) const;

@@ -296,6 +296,9 @@ class Raft {
     // no_vote.cc
     void look_for_lost_entries(ServerId leader, const AppendEntries& request);
     void give_up_vote(const EntriesLost& lost);
+    void ask_known_servers(const PreVote& request);
+    void hear_known_server(ServerId from, const PreVoteReply& reply);
+    bool all_have_answered() const;
     void meet_history(ServerId peer);
     void take_cluster_for_new();
     void take_vote_back(const AppendEntries& request);
@@ -426,6 +429,8 @@ class Raft {
 
     // Candidates: the votes of this round by slot, including our own.
     std::vector<quorum::Vote> votes_;
+    // While HardState::unproven: the servers besides the voters that this round still waits for.
+    std::vector<ServerId> unheard_;
 
     // --- Snapshots ---
     std::optional<SnapshotMeta> snapshot_;     // the newest one, which may not be durable yet

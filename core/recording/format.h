@@ -62,11 +62,13 @@ enum class RecordingTag : uint8_t {
     NoEntries = 19,
     Piece = 20,  // payload
     NoPiece = 21,
-    Syncs = 22,  // number
+    Syncs = 22,  // number; also the answer to Environment::free_bytes
 
     Digest = 32,  // u64; see turn_digest.h
 };
 inline constexpr uint8_t kEntryAsBefore = 0x80;
+// The name of an option that is repeated for each of Options::known_servers.
+inline constexpr std::string_view kKnownServerOption = "known_server";
 
 enum class RecordingEnd : uint8_t {
     Open,     // its server runs, or was killed

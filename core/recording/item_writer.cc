@@ -94,6 +94,9 @@ void ItemWriter::put(const Options& options) {
         }
     };
     list_fields(add, options);
+    for (const ServerId server : options.known_servers) {
+        values.emplace_back(kKnownServerOption, server.value());
+    }
     file_.number(options.id.value());
     file_.number(values.size());
     for (const auto& [name, value] : values) {

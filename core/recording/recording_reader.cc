@@ -182,6 +182,9 @@ Options RecordingReader::options() {
             }
         };
         list_fields(set, options);
+        if (name == kKnownServerOption) {
+            options.known_servers.emplace_back(static_cast<uint32_t>(value));
+        }
     }
     const char* why = "";
     if (!options.valid(&why)) refuse();

@@ -23,7 +23,9 @@ std::string words_of(const EntriesLost& lost) {
     if (!lost.acknowledged) {
         return fmt::format(
             "server {} shows that the cluster is not new. So this server has no vote until it has "
-            "caught up: it has missed the first election, or was created again on an empty disk",
+            "caught up: it has missed the first election, was created again on an empty disk, was "
+            "restored from an older backup than that server, or is the second one that was "
+            "recovered",
             lost.leader.value());
     }
     return fmt::format(

@@ -63,6 +63,9 @@ bool OwnServer::start(const Recovered& recovered) {
         world_.chance().draw(ChanceKind::ServerSeed, node_.position(), node_.incarnation());
     drive_.occupy_until(world_.now());
     Replica::Setup setup{node_.options(), recovered, seed, node_.session_limits()};
+    for (uint32_t i = 1; i <= world_.servers() && recovered.hard_state.unproven; ++i) {
+        setup.options.known_servers.emplace_back(i);
+    }
     PayloadBudget budget(setup.options.log_memory_bytes);  // as the store of a real server
     for (Entry& entry : setup.recovered.entries) budget.charge(entry);
     replica_ = std::make_unique<Replica>(*this, std::move(setup), make_machine_());
