@@ -41,6 +41,9 @@ class Environment {
     virtual std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) = 0;
     // The number of file syncs since the server was started. Zero: unknown.
     virtual uint64_t syncs() { return 0; }
+    // By how much the server's files can grow.
+    static constexpr uint64_t kNoKnownLimit = UINT64_MAX;
+    virtual uint64_t free_bytes() { return kNoKnownLimit; }
 
     // Tracer: receives the output of each step before it is carried out, each applied entry, and
     // each snapshot that replaced the state machine's state.

@@ -59,6 +59,7 @@ class RecordedReplica final : private Environment {
         return noted(host_.read_snapshot(index, part));
     }
     uint64_t syncs() override { return noted(host_.syncs()); }
+    uint64_t free_bytes() override { return noted(host_.free_bytes()); }
     void stepped(const Raft& raft, const Input& input, const Output& output) override {
         host_.stepped(raft, input, output);
     }

@@ -63,10 +63,11 @@ void Replica::settle(const Input& input) {
     }
     if (due_ != Instant::never()) advance_time();
     if (slice_due_) write_slice();
+    if (sizing_) size_slice();
     Instant deadline = output_.deadline;
     if (due_ != Instant::never()) deadline = std::min(deadline, time_due());
     // The slice is not complete yet. Continue soon, but handle other inputs in between.
-    if (slice_due_) deadline = std::min(deadline, environment_.now().local);
+    if (slice_due_ || sizing_) deadline = std::min(deadline, environment_.now().local);
     environment_.set_deadline(deadline);
     CHECK(proposing_ == 0);
 }
@@ -136,6 +137,7 @@ bool Replica::fetch_piece(Send& send) {
 void Replica::restore(const SnapshotMeta& meta) {
     CHECK(!snapshot_);
     CHECK(meta.index() > applied_);
+    give_up_sizing();
     const std::optional<std::string> data = read_snapshot(meta);
     if (!data) {
         SOMETIMES("a snapshot cannot be read back");

@@ -105,6 +105,12 @@ class Replica {
         bool all_saved = false;
     };
 
+    // A request that needs a new snapshot, and waits until the size of the state is known.
+    struct Sizing {
+        ClientRequest request;
+        uint64_t bytes = 0;  // so far
+    };
+
     void step(const Input& input);
     void settle(const Input& input);
     void drain(const Input& input);
@@ -150,6 +156,10 @@ class Replica {
     void write_slice();
     void give_up_snapshot();
     void read_for_backup(const ClientRequest& request);
+    void ask_for_snapshot(const ClientRequest& request);
+    void size_slice();
+    void give_up_sizing();
+    void begin_asked_snapshot(const ClientRequest& request);
 
     Environment& environment_;
     Raft raft_;
@@ -167,6 +177,7 @@ class Replica {
     LogIndex applied_;                      // the last entry contained in the state
     std::optional<SliceWanted> slice_due_;  // the core waits for this slice
     std::unique_ptr<Snapshot> snapshot_;    // null if none is being taken
+    std::unique_ptr<Sizing> sizing_;  // never together with `snapshot_`: both freeze the state
 
     uint64_t commits_ = 0;
     uint64_t next_ticket_ = 1;

@@ -50,12 +50,7 @@ void Replica::request(const ClientRequest& request) {
             transfer(request);
             return;
         case RequestKind::TakeSnapshot:
-            if (take_snapshot()) {
-                reply(request, ReplyStatus::Ok);
-            } else {
-                reply(request, ReplyStatus::Refused,
-                      "there is nothing new to save, or another snapshot is under way");
-            }
+            ask_for_snapshot(request);
             return;
         case RequestKind::Status:
             return;  // answered above

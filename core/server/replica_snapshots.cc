@@ -1,12 +1,36 @@
 // Takes snapshots while the server continues to work. The core requests each slice when the
 // previous one is durable, so saving the state and writing it delay other work by one slice at
 // most.
+#include <algorithm>
+#include <utility>
+
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
 #include "core/env/backup_messages.h"
 #include "core/server/replica.h"
 
 namespace wavetank {
+namespace {
+
+constexpr std::size_t kSizedAtOnce = 1 << 20;
+
+// The database adds to the bytes, they pass through its write-ahead log, and the Raft log must
+// still be able to grow.
+uint64_t room_for(uint64_t snapshot_bytes) {
+    return snapshot_bytes + snapshot_bytes / 8 + std::min<uint64_t>(snapshot_bytes, 32 << 20) +
+           (4 << 20);
+}
+
+std::string no_room(ServerId server, uint64_t free, uint64_t snapshot_bytes) {
+    SOMETIMES("a snapshot is refused because the disk is too full");
+    return "the disk of server " + std::to_string(server.value()) +
+           " is too full for a snapshot: " + std::to_string(free >> 10) +
+           " KiB are free, and it needs at least " +
+           std::to_string(room_for(snapshot_bytes) >> 10) +
+           " KiB. The server goes on; make room on its disk";
+}
+
+}  // namespace
 
 bool Replica::take_snapshot() {
     if (stuck_ || snapshot_ || !raft_.may_take_snapshot()) return false;
@@ -14,7 +38,58 @@ bool Replica::take_snapshot() {
     return true;
 }
 
+// A write that fails ends the server, and a database does not shrink afterwards. So a snapshot that
+// the server does not need itself begins only if it fits. To know its size, the state is saved once
+// without the disk, also in slices.
+void Replica::ask_for_snapshot(const ClientRequest& request) {
+    if (sizing_) {
+        const ClientRequest before = std::exchange(sizing_->request, request);
+        if (before.client != request.client) reply(before, ReplyStatus::Busy);
+        return;
+    }
+    const bool possible = !snapshot_ && raft_.may_take_snapshot();
+    const uint64_t free = possible ? environment_.free_bytes() : Environment::kNoKnownLimit;
+    if (free == Environment::kNoKnownLimit) return begin_asked_snapshot(request);
+    if (free < room_for(0))
+        return reply(request, ReplyStatus::Refused, no_room(raft_.id(), free, 0));
+    state_.freeze();
+    sizing_ = std::make_unique<Sizing>(Sizing{request});
+    size_slice();
+    if (sizing_) step(Wake{});  // sets the deadline for the next slice
+}
+
+void Replica::size_slice() {
+    std::string slice;
+    const bool done = state_.save_some(slice, kSizedAtOnce);
+    sizing_->bytes += slice.size();
+    if (!done) return;
+    const std::unique_ptr<Sizing> sized = std::move(sizing_);
+    const uint64_t free = environment_.free_bytes();
+    if (free >= room_for(sized->bytes)) return begin_asked_snapshot(sized->request);
+    reply(sized->request, ReplyStatus::Refused, no_room(raft_.id(), free, sized->bytes));
+}
+
+void Replica::give_up_sizing() {
+    if (!sizing_) return;
+    reply(sizing_->request, ReplyStatus::Busy);
+    sizing_.reset();
+    state_.thaw();
+}
+
+void Replica::begin_asked_snapshot(const ClientRequest& request) {
+    if (request.kind == RequestKind::ReadSnapshot) {
+        reply(request, ReplyStatus::Busy);
+        take_snapshot();
+    } else if (take_snapshot()) {
+        reply(request, ReplyStatus::Ok);
+    } else {
+        reply(request, ReplyStatus::Refused,
+              "there is nothing new to save, or another snapshot is under way");
+    }
+}
+
 void Replica::write_slice() {
+    give_up_sizing();
     if (snapshot_ &&
         (snapshot_->index != slice_due_->index || snapshot_->bytes != slice_due_->offset)) {
         give_up_snapshot();  // the core has started another one
@@ -59,9 +134,8 @@ void Replica::read_for_backup(const ClientRequest& request) {
     if (!wanted) return reply(request, ReplyStatus::Refused, "the request names no piece");
     const std::optional<SnapshotMeta> meta = raft_.snapshot();
     if (!meta || meta->index() < wanted->at_least) {
-        reply(request, ReplyStatus::Busy);
-        if (applied_ >= wanted->at_least) take_snapshot();
-        return;
+        if (applied_ < wanted->at_least) return reply(request, ReplyStatus::Busy);
+        return ask_for_snapshot(request);
     }
     const uint64_t offset = std::min(wanted->offset, meta->bytes);
     const uint64_t size = std::min(

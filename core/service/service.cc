@@ -188,7 +188,8 @@ std::optional<Error> Service::load(MembersGuard guard) {
                                .members_guard = std::move(guard),
                                .roster = keeper_->roster(),
                                .adopt = request_.adopt,
-                               .recording = recording_ ? recording_->file() : nullptr});
+                               .recording = recording_ ? recording_->file() : nullptr,
+                               .directory = request_.data});
     server_->set_addresses(addresses_of(deployment_));
     if (leadership_) {
         command_ = std::make_unique<LeaderCommand>(*leadership_, request_.id,

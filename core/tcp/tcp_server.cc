@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <filesystem>
 #include <random>
 
 #include "core/backup/claim.h"
@@ -86,6 +87,11 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         return data;
     }
     uint64_t syncs() override { return store_->syncs(); }
+    uint64_t free_bytes() override {
+        std::error_code unknown;
+        const std::filesystem::space_info space = std::filesystem::space(directory_, unknown);
+        return unknown || space.capacity == 0 ? kNoKnownLimit : space.available;
+    }
     void stepped(const Raft& raft, const Input&, const Output& output) override;
     void applied(const Applied&) override { look_at_session_limits(); }
     void restored(const SnapshotMeta& snapshot, uint64_t) override;
@@ -128,6 +134,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         std::make_unique<asio::io_context>(1);
     const ServerId id_;
     const ClusterId cluster_;
+    const std::string directory_;
     const SessionLimits sessions_;   // from the options
     SessionLimits sessions_before_;  // the replicated limits when they were last looked at
     const OperatorLog log_;
@@ -179,6 +186,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
 RealServer::RealServer(Setup setup)
     : id_(setup.options.id),
       cluster_(setup.cluster),
+      directory_(setup.directory),
       sessions_(setup.sessions),
       log_(setup.log),
       companion_(setup.companion),

@@ -74,6 +74,9 @@ class TcpServer {
         bool adopt = false;
         // Receives all that the replica gets. If not null, it must outlive the server.
         RecordingFile* recording = nullptr;
+        // The folder of `store`. If it is given, a snapshot that is only asked for needs room
+        // there.
+        std::string directory = {};
     };
     // The server answers nobody before `run`.
     static std::unique_ptr<TcpServer> make(Setup setup);

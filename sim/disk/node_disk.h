@@ -40,6 +40,8 @@ class NodeDisk {
     void mark_forked() { state_ = DiskState::Forked; }
     // True if it has files, whose bits and calls faults can change.
     virtual bool has_files() const = 0;
+    // True from a Fill until the Mend.
+    virtual bool is_full() const { return false; }
 
     // The state from which the server starts, or nothing if it does not start.
     std::optional<Recovered> recover();

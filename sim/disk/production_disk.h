@@ -12,6 +12,7 @@ class ProductionDisk final : public NodeDisk {
     explicit ProductionDisk(const Setup& setup);
 
     bool has_files() const override { return true; }
+    bool is_full() const override { return host_.is_full(); }
     void submit(Write& write) override;
     WriteId sync(std::size_t count) override;
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override;

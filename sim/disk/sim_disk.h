@@ -88,6 +88,7 @@ class SimDisk {
     void fail(const Errors& errors) { errors_ = errors; }
     // The maximum size of all files together. Nothing: no limit.
     void limit(std::optional<uint64_t> bytes_max) { bytes_max_ = bytes_max; }
+    bool is_limited() const { return bytes_max_.has_value(); }
     // The size of all files together, as the host sees them.
     uint64_t bytes_used() const;
     // True while some calls fail because of a simulated fault.

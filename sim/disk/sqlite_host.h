@@ -92,6 +92,7 @@ class SqliteHost {
     // Replaces the disk by a new one; by default that of a server that waits to be added.
     void wipe(const Recovered& initial = {}, const Payload& snapshot = Payload());
 
+    bool is_full() const { return disk_.is_limited(); }
     // Fail, Fill, Mend, Rot, Misplace and Save are possible at any time. The other changes replace
     // the whole disk and require that the server is down; Clone copies the disk of `other`. For
     // Restore, `shadow` must be as it was when the disk was saved. Returns the new state, as far as

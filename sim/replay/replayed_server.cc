@@ -144,6 +144,13 @@ uint64_t ReplayedServer::syncs() {
     return count != nullptr ? *count : 0;
 }
 
+// Release 0.2.0 did not ask for this.
+uint64_t ReplayedServer::free_bytes() {
+    const bool recorded = answers_taken_ < call_->answers.size() &&
+                          std::holds_alternative<uint64_t>(call_->answers[answers_taken_]);
+    return recorded ? *next_answer<uint64_t>() : kNoKnownLimit;
+}
+
 // --- What the observer sees ---
 
 void ReplayedServer::show(const Raft& raft, const Input& input, const Output& output,

@@ -57,6 +57,7 @@ class ReplayedServer final : private Environment {
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override;
     std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) override;
     uint64_t syncs() override;
+    uint64_t free_bytes() override;
     void stepped(const Raft& raft, const Input& input, const Output& output) override;
     void held(const Raft& raft, const Input& input) override;
     void applied(const Applied& what) override;

@@ -86,6 +86,21 @@ void OwnServer::crash() {
     world_.on_forked();
 }
 
+void OwnServer::request(const ClientRequest& request) {
+    const bool is_optional =
+        request.kind == RequestKind::TakeSnapshot || request.kind == RequestKind::ReadSnapshot;
+    must_not_snapshot_ = is_optional && disk_->is_full();
+    replica_->request(request);
+    must_not_snapshot_ = false;
+}
+
+void OwnServer::judge_room(const Input& input) {
+    if (!must_not_snapshot_ || !std::holds_alternative<BeginSnapshot>(input)) return;
+    tell_observer(world_, node_.id())(
+        {.kind = StorageDefect::Kind::Space,
+         .what = "is full, but the server begins a snapshot that an operator has only asked for"});
+}
+
 const char* OwnServer::must_stop() {
     if (disk_->unreadable()) return "finds that its disk cannot be read";
     if (!replica_->stuck()) return nullptr;
@@ -190,6 +205,7 @@ void OwnServer::send(Send& send) {
 }
 
 void OwnServer::held(const Raft& raft, const Input& input) {
+    judge_room(input);
     const Output& part = turn_.of_input(raft);
     world_.stepped(raft, input, part, StepPart::Held);
     if (world_.observer() == nullptr) return;
@@ -197,6 +213,7 @@ void OwnServer::held(const Raft& raft, const Input& input) {
 }
 
 void OwnServer::stepped(const Raft& raft, const Input& input, const Output& output) {
+    judge_room(input);
     told_sends_ = 0;
     if (!turn_.open()) return world_.stepped(raft, input, output, StepPart::Whole);
     const Output& part = turn_.of_drain(output);

@@ -25,7 +25,7 @@ class OwnServer final : public HostedServer, public Environment {
     bool start(const Recovered& recovered) override;
     void crash() override;
     void receive(const PeerMessage& message) override { replica_->handle(*message.input); }
-    void request(const ClientRequest& request) override { replica_->request(request); }
+    void request(const ClientRequest& request) override;
     void wake() override { replica_->handle(Wake{}); }
     void take_snapshot() override { replica_->take_snapshot(); }
     void begin_turn() override { replica_->hold(); }
@@ -61,6 +61,7 @@ class OwnServer final : public HostedServer, public Environment {
     std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) override {
         return disk_->read_snapshot(index, part);
     }
+    uint64_t free_bytes() override { return disk_->is_full() ? 0 : kNoKnownLimit; }
     void stepped(const Raft& raft, const Input& input, const Output& output) override;
     void held(const Raft& raft, const Input& input) override;
     void applied(const Applied& what) override;
@@ -69,6 +70,7 @@ class OwnServer final : public HostedServer, public Environment {
  private:
     void begin_commit();
     void arm_seal();
+    void judge_room(const Input& input);
 
     World& world_;
     Node& node_;
@@ -80,6 +82,7 @@ class OwnServer final : public HostedServer, public Environment {
 
     // As a real server's disk thread does, it commits all writes that wait at once.
     const bool groups_writes_;
+    bool must_not_snapshot_ = false;  // it handles a request for one, and its disk is full
 
     // Until its next crash:
     WriteProbes probes_;

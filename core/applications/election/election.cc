@@ -127,7 +127,8 @@ Result<std::unique_ptr<Election>> Election::start(const Setup& setup) {
                                       .recovered = std::move(recovered.value()),
                                       .machine = std::move(note),
                                       .log = log,
-                                      .companion = &member->leadership});
+                                      .companion = &member->leadership,
+                                      .directory = setup.directory});
     member->server->set_addresses(members.value());
     member->thread = std::thread([running = member.get(), log] {
         const Result<bool> ended = running->server->run();
