@@ -42,7 +42,11 @@ void Replica::release() {
 void Replica::step(const Input& input) {
     const auto* propose = std::get_if<Propose>(&input);
     if (propose != nullptr && propose->ticket < kTicketsOfOthers) ++proposing_;
-    raft_.step(environment_.now(), input);
+    const ClockReading now = environment_.now();
+    stepped_at_ = now.local;
+    raft_.step(now, input);
+    const auto* recv = is_timed_ ? std::get_if<Recv>(&input) : nullptr;
+    if (recv != nullptr && std::holds_alternative<ReadIndex>(recv->message)) refresh_time();
     if (held_) {
         undrained_ = true;
         environment_.held(raft_, input);
@@ -151,6 +155,7 @@ void Replica::restore(const SnapshotMeta& meta) {
     environment_.restored(meta, state_.digest());
     due_ = state_.entry_due(raft_.options().election_timeout_min);
     applied_ = meta.index();
+    applied_at_ = stepped_at_;
     // Later entries may have changed the results of these writes.
     answer_due_writes(false);
     answer_due_reads();
@@ -196,6 +201,7 @@ void Replica::apply_committed() {
         SOMETIMES("entries are applied from the disk");
         for (uint32_t i = 0; i < entries.size(); ++i) apply(entries[i]);
     }
+    applied_at_ = stepped_at_;
     due_ = state_.entry_due(raft_.options().election_timeout_min);
     answer_due_reads();
 }
@@ -227,6 +233,18 @@ Instant Replica::time_due() const {
     // An attempt of an earlier term may have had a later time than the log has now.
     const Instant due = time_tried_in_ == raft_.current_term() ? std::max(due_, time_tried_) : due_;
     return saturated(due, Duration{} - raft_.log_clock_ahead());
+}
+
+// True if a query would see a time that is too old.
+bool Replica::time_is_old() const {
+    return is_timed_ && (stepped_at_ < applied_at_ ||
+                         stepped_at_ - applied_at_ > raft_.options().election_timeout_min / 2);
+}
+
+// Makes the next entry for the time due now.
+void Replica::refresh_time() {
+    if (raft_.role() != Role::Leader || !time_is_old()) return;
+    due_ = std::min(due_, state_.sessions().entry_time());
 }
 
 void Replica::advance_time() {

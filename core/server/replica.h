@@ -124,6 +124,8 @@ class Replica {
     void set_session_limits();
     Instant time_due() const;
     void advance_time();
+    bool time_is_old() const;
+    void refresh_time();
 
     // replica_clients.cc
     void read(const ClientRequest& request);
@@ -132,6 +134,7 @@ class Replica {
     void take_proposed();
     void take_outcomes();
     void take_reads();
+    LogIndex index_to_read(const WaitingRead& read, LogIndex confirmed);
     void answer_due_writes(bool just_applied);
     void answer_due_reads();
     void give_up_reads();
@@ -165,6 +168,7 @@ class Replica {
     Raft raft_;
     Output output_;
     ReplicatedState state_;
+    const bool is_timed_ = state_.machine().depends_on_time();
     const SessionLimits session_limits_;  // from the options of this server
     // The proposal that sets these limits, and its term; see set_session_limits.
     struct {
@@ -174,6 +178,8 @@ class Replica {
     Instant due_ = Instant::never();  // state_.entry_due()
     Instant time_tried_{INT64_MIN};   // log time at which advance_time may propose again
     Term time_tried_in_;
+    Instant stepped_at_;                    // on the local clock, like the next one
+    Instant applied_at_;                    // of the last entry
     LogIndex applied_;                      // the last entry contained in the state
     std::optional<SliceWanted> slice_due_;  // the core waits for this slice
     std::unique_ptr<Snapshot> snapshot_;    // null if none is being taken

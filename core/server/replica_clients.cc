@@ -211,9 +211,20 @@ void Replica::take_reads() {
             continue;
         }
         if (done.index > applied_) SOMETIMES("a confirmed read waits for its index to be applied");
-        reads_.wait_for(done.index, *std::move(read));
+        const LogIndex index = index_to_read(*read, done.index);
+        reads_.wait_for(index, *std::move(read));
     }
     answer_due_reads();
+}
+
+// A state machine knows the time only from entries. So on a quiet cluster, a query waits for one
+// more. A follower has got it from its leader together with the read index. A watch does not wait:
+// an answer that shows the time would change with each one.
+LogIndex Replica::index_to_read(const WaitingRead& read, LogIndex confirmed) {
+    if (!time_is_old() || read.of_index || read.known_answer != 0) return confirmed;
+    refresh_time();
+    const bool entry_comes = raft_.role() == Role::Leader || raft_.log().last_index() > applied_;
+    return entry_comes ? std::max(confirmed, applied_.next()) : confirmed;
 }
 
 void Replica::answer_due_reads() {

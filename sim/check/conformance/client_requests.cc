@@ -86,7 +86,7 @@ void RequestOracle::judge_handled(const ServerShadow& server, Requests& requests
 void RequestOracle::judge_overdue(const ServerShadow& server, Requests& requests) {
     if (requests.due == 0) return;
     std::erase_if(requests.waiting, [&](const Request& request) {
-        if (!request.due || request.index > server.memory.applied) return false;
+        if (!request.due || request.latest > server.memory.applied) return false;
         if (request.watches) return false;
         unanswered(server, request);
         --requests.due;
@@ -188,7 +188,7 @@ void RequestOracle::become_due(Requests& requests, uint64_t ticket, ReplyStatus 
                      [&](const Request& request) { return request.ticket == ticket; });
     if (found == requests.waiting.end() || found->due) return;
     found->due = status;
-    found->index = index;
+    found->index = found->latest = index;
     ++requests.due;
 }
 
@@ -218,6 +218,10 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
     }
     for (const ReadDone& read : output.reads) {
         due(read.ticket, read.ok ? ReplyStatus::Ok : ReplyStatus::NotLeader, read.index);
+        if (!read.ok || !shadow_.depends_on_time()) continue;
+        const auto query = std::ranges::find(requests.waiting, read.ticket, &Request::ticket);
+        if (query == requests.waiting.end() || query->kind != RequestKind::Query) continue;
+        query->latest = std::max(read.index, server.memory.applied.next());
     }
     for (const ChangeDone& done : output.changes) due(done.ticket, reply_to_operator(done.status));
     for (const TransferDone& done : output.transfers) {
@@ -245,7 +249,7 @@ void RequestOracle::finish() {
 bool RequestOracle::is_given_up(const ServerShadow& server, const Request& request,
                                 const ClientReply& reply) {
     return is_read(request.kind) && reply.status == ReplyStatus::NotLeader && !reply.leader &&
-           request.index > server.memory.commit;
+           request.latest > server.memory.commit;
 }
 
 void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {

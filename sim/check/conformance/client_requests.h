@@ -66,6 +66,8 @@ class RequestOracle {
         // `index` is applied.
         std::optional<ReplyStatus> due;
         LogIndex index;
+        // A query may wait for this entry, which tells the state machine the time.
+        LogIndex latest = {};
     };
     struct Requests {
         std::optional<Request> handled;  // received, but neither answered nor passed to the core
