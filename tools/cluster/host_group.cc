@@ -113,6 +113,7 @@ Result<std::vector<std::shared_ptr<SshHost>>> make_ssh_hosts(const HostGroup::Se
     if (!copy.ok()) return copy.error();
     const auto program = std::make_shared<const ProgramCopy>(std::move(copy.value()));
     std::vector<std::shared_ptr<SshHost>> hosts;
+    const auto logins = SshHost::Setup().logins;
     for (const std::string& text : setup.hosts) {
         const std::string name = split_host(text).name;
         const std::string own = folder + "-" + digest_text(hash_bytes(name)).substr(0, 8);
@@ -120,7 +121,8 @@ Result<std::vector<std::shared_ptr<SshHost>>> make_ssh_hosts(const HostGroup::Se
             SshHost::Setup{.name = name,
                            .agent = {.folder = own, .temporary = setup.temporary},
                            .program = program,
-                           .patience = setup.patience}));
+                           .patience = setup.patience,
+                           .logins = logins}));
     }
     return hosts;
 }

@@ -2,10 +2,13 @@
 #include "tools/cluster/program_copy.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <link.h>
+#include <openssl/sha.h>
 #include <sys/utsname.h>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -19,11 +22,19 @@ namespace {
 
 // One compound command: the shell has read all of it before it runs, and leaves the rest of its
 // input to `head` and the agent.
+//
+// Relative paths begin in the home folder, unless release 0.2.0 has made the cluster where a login
+// script had led it. Hosts may share the folder, so a whole copy is never replaced: it may run.
 constexpr const char* kInstallScript = R"sh({{
 printf '\n%s\n' {shell_line}
 umask 077
 fail() {{ printf '%s\n' "$1" >&2; exit 1; }}
-has_size() {{ test -f "$1" && test $(wc -c <"$1") -eq {bytes}; }}
+is_whole() {{
+    test -f "$1" && test -x "$1" && test $(wc -c <"$1") -eq {bytes} || return 1
+    command -v sha256sum >/dev/null || return 0
+    test "$(sha256sum <"$1")" = "{sha256}  -"
+}}
+test -d {cluster} || cd 2>/dev/null
 test "$(uname -sm)" = {system} || fail "it is $(uname -sm), and the program is for "{system}
 programs={data}/wavetank-programs-$(id -u)
 folder=$programs/{hash}
@@ -31,12 +42,14 @@ program=$folder/{name}
 mkdir -p "$programs" || exit 1
 test -O "$programs" || fail "$programs belongs to another user"
 mkdir -p "$folder" && touch "$folder" || exit 1
-if ! has_size "$program"; then
+if ! is_whole "$program"; then
     find "$programs" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {{}} +
     part=$(mktemp "$program.XXXXXX") || exit 1
     echo {wants_line}
-    head -c {bytes} >"$part" && has_size "$part" && chmod 700 "$part" && mv -f "$part" "$program" ||
+    head -c {bytes} >"$part" && chmod 700 "$part" && is_whole "$part" &&
+        {{ ln "$part" "$program" 2>/dev/null || is_whole "$program" || mv -f "$part" "$program"; }} ||
         {{ rm -f "$part"; fail "it could not be copied to $programs"; }}
+    rm -f "$part"
 fi
 if ! said=$("$program" --version 2>&1 </dev/null); then
     lacking=$(ldd "$program" 2>/dev/null | sed -n 's/^[[:space:]]*\(.*\) => not found$/\1/p')
@@ -69,10 +82,14 @@ Result<ProgramCopy> ProgramCopy::of_this_process() {
     header.e_shnum = header.e_shstrndx = 0;
     std::memcpy(copy.bytes.data(), &header, sizeof header);
     copy.hash = digest_text(hash_bytes(copy.bytes));
+    std::array<unsigned char, SHA256_DIGEST_LENGTH> sum{};
+    ::SHA256(reinterpret_cast<const unsigned char*>(copy.bytes.data()), size, sum.data());
+    copy.sha256 = fmt::format("{:02x}", fmt::join(sum, ""));
     return copy;
 }
 
-std::string ProgramCopy::script(const std::string& data) const {
+std::string ProgramCopy::script(const std::string& cluster) const {
+    const std::string data = std::filesystem::path(cluster).parent_path();
     utsname here{};
     ::uname(&here);
     return fmt::format(
@@ -80,7 +97,8 @@ std::string ProgramCopy::script(const std::string& data) const {
         fmt::arg("wants_line", shell_quoted(kWantsProgramLine)), fmt::arg("bytes", bytes.size()),
         fmt::arg("system", shell_quoted(fmt::format("{} {}", here.sysname, here.machine))),
         fmt::arg("data", shell_quoted(data.starts_with('/') ? data : "./" + data)),
-        fmt::arg("hash", hash), fmt::arg("name", shell_quoted(name)),
+        fmt::arg("hash", hash), fmt::arg("sha256", sha256),
+        fmt::arg("cluster", shell_quoted(cluster)), fmt::arg("name", shell_quoted(name)),
         fmt::arg("agent", kAgentVerb));
 }
 

@@ -20,10 +20,11 @@ struct ProgramCopy {
     std::string name;
     std::string bytes;  // without symbols and debug information, which are most of the file
     std::string hash;
+    std::string sha256 = {};  // as `sha256sum` prints it
 
     static Result<ProgramCopy> of_this_process();
-    // `data` is a folder on the host; it may be relative to the home folder.
-    std::string script(const std::string& data) const;
+    // `cluster` is the cluster's folder on the host; it may be relative to the home folder.
+    std::string script(const std::string& cluster) const;
 };
 
 }  // namespace wavetank

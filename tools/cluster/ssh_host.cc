@@ -6,11 +6,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <condition_variable>
 #include <csignal>
 #include <cstring>
-#include <filesystem>
 #include <thread>
 
 #include "core/base/text.h"
@@ -26,15 +26,34 @@ constexpr Duration kHostReplyPatience = seconds(60);
 
 // Options that no configuration may change. The connection carries our bytes and nothing else; no
 // other ssh depends on it; it asks no questions, because several hosts connect at the same time.
-std::vector<std::string> ssh_session_words(const std::string& host) {
+// Older versions of ssh do not know all of them, so some are given only if `settings` need them.
+std::vector<std::string> ssh_session_words(const std::string& host,
+                                           const std::vector<std::string>& settings) {
     std::vector<std::string> words = {"ssh", "-T", "-x"};
     for (const char* option :
          {"BatchMode=yes", "RemoteCommand=none", "ClearAllForwardings=yes", "ControlMaster=no",
           "ServerAliveInterval=3", "ServerAliveCountMax=3"}) {
         words.insert(words.end(), {"-o", option});
     }
+    for (const auto& [setting, option] :
+         {std::pair{"stdinnull yes", "StdinNull=no"},
+          {"sessiontype none", "SessionType=default"},
+          {"forkafterauthentication yes", "ForkAfterAuthentication=no"}}) {
+        if (std::ranges::count(settings, setting) > 0) words.insert(words.end(), {"-o", option});
+    }
     words.insert(words.end(), {"--", host, "exec sh"});
     return words;
+}
+
+// A busy sshd closes new connections before their login (MaxStartups). Others may keep it busy,
+// too. A jump host that cannot reach the next host ends the connection in the same way, but says
+// so.
+constexpr int kLoginsMax = 6;
+bool was_dropped(const Error& error) {
+    return error.message.find("exchange_identification") != std::string::npos &&
+           error.message.find("forwarding failed") == std::string::npos &&
+           error.message.find("ssh: ") == std::string::npos &&
+           error.message.find("Permission denied") == std::string::npos;
 }
 
 std::optional<Error> error_in(const Result<bool>& result) {
@@ -107,27 +126,35 @@ SshHost::~SshHost() {
     if (ssh_) ssh_->end_input();
 }
 
+std::vector<std::string> SshHost::settings() const {
+    std::vector<std::string> lines;
+    const auto ssh = Connection::start({"ssh", "-G", "--", setup_.name});
+    if (!ssh.ok()) return lines;
+    ssh.value()->end_input();
+    while (auto line = ssh.value()->channel.receive_line(setup_.patience)) {
+        lines.push_back(*std::move(line));
+    }
+    return lines;
+}
+
 std::string SshHost::dialled_address() const {
     constexpr std::string_view kKey = "hostname ";
-    const auto ssh = Connection::start({"ssh", "-G", "--", setup_.name});
-    if (!ssh.ok()) return "";
     std::string address;
-    while (const auto line = ssh.value()->channel.receive_line(setup_.patience)) {
-        if (line->starts_with(kKey)) address = line->substr(kKey.size());
+    for (const std::string& line : settings()) {
+        if (line.starts_with(kKey)) address = line.substr(kKey.size());
     }
     return address;
 }
 
-std::optional<Error> SshHost::start_agent() {
+std::optional<Error> SshHost::log_in() {
     const auto unreached = [&](const std::string& why) {
         return Error{fmt::format("host {} cannot be reached: {}", setup_.name, why)};
     };
-    auto started = Connection::start(ssh_session_words(setup_.name));
+    auto started = Connection::start(ssh_session_words(setup_.name, settings()));
     if (!started.ok()) return unreached(started.error().message);
     ssh_ = std::move(started.value());
     HostChannel& channel = ssh_->channel;
-    const std::string data = std::filesystem::path(setup_.agent.folder).parent_path();
-    channel.send(setup_.program->script(data), setup_.patience);
+    channel.send(setup_.program->script(setup_.agent.folder), setup_.patience);
     // The login shell may print other lines: a greeting, or why it refuses us.
     const Deadline login(setup_.patience);
     std::optional<std::string> line;
@@ -140,7 +167,20 @@ std::optional<Error> SshHost::start_agent() {
         return unreached(fmt::format("{} ('ssh {} true' must work without a question)",
                                      ssh_->reason(setup_.patience, last_output), setup_.name));
     }
-    line = channel.receive_line(kHostReplyPatience);
+    return std::nullopt;
+}
+
+std::optional<Error> SshHost::start_agent() {
+    for (int attempt = 1;; ++attempt) {
+        setup_.logins->acquire();
+        std::optional<Error> error = log_in();
+        setup_.logins->release();
+        if (!error) break;
+        if (attempt == kLoginsMax || !was_dropped(*error)) return error;
+        std::this_thread::sleep_for(std::chrono::milliseconds(250) * attempt);
+    }
+    HostChannel& channel = ssh_->channel;
+    std::optional<std::string> line = channel.receive_line(kHostReplyPatience);
     if (line == kWantsProgramLine) {
         channel.send(setup_.program->bytes, kHostReplyPatience);
         line = channel.receive_line(kHostReplyPatience);

@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <mutex>
+#include <semaphore>
 #include <thread>
 
 #include "tools/cluster/host_calls.h"
@@ -21,6 +22,10 @@ class SshHost final : public ServerHost {
         AgentSetup agent;
         std::shared_ptr<const ProgramCopy> program;
         Duration patience;  // for the login
+        // Hosts share this limit of logins at a time, because they may share a jump host. By
+        // default, its sshd drops some beyond ten.
+        std::shared_ptr<std::counting_semaphore<>> logins =
+            std::make_shared<std::counting_semaphore<>>(8);
     };
     explicit SshHost(Setup setup);
     // Ends the connection, and waits a short time until the agent has cleaned up.
@@ -54,6 +59,8 @@ class SshHost final : public ServerHost {
     template <class T, class... Values>
     Result<T> exchange(HostCall function, const Values&... arguments);
     void connect_once();
+    std::vector<std::string> settings() const;  // the lines of `ssh -G`
+    std::optional<Error> log_in();
     std::optional<Error> start_agent();
 
     const Setup setup_;
