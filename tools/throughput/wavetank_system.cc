@@ -147,6 +147,7 @@ std::optional<Error> LocalWavetank::start(uint32_t servers) {
     if (auto error = start_servers()) return on_one_line(*error);
     const Deployed& deployed = cluster_->deployment();
     target_ = target_of(deployed, deployed.credentials, setup_.examples);
+    target_.key_prefix = "key";
     return await_answer(target_);
 }
 

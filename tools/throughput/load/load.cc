@@ -29,6 +29,7 @@ class Lanes {
         : workload_{.commands = target.examples,
                     .value_bytes = static_cast<uint32_t>(load.payload_bytes)},
           reads_percent_(load.reads_percent),
+          puts_(load.payload_bytes, target.key_prefix),
           measurement_(load, edge),
           loop_(ClientLoop::make({.cluster = target.cluster,
                                   .servers = target.servers,
@@ -77,7 +78,7 @@ class Lanes {
 
     Call put(uint64_t number) {
         if (below(chance_.draw(ChanceKind::ClientChoice, 0, number), 100) < reads_percent_) {
-            const KvCommand get{.function = KvFunction::Get, .key = Puts::key_of(number)};
+            const KvCommand get{.function = KvFunction::Get, .key = puts_.key_of(number)};
             return {.kind = Call::Kind::Query, .body = encode(get)};
         }
         return {.body = std::string(puts_.command_of(number).bytes())};
@@ -97,7 +98,7 @@ class Lanes {
     const WorkloadSetup workload_;
     const Chance chance_{1};
     const uint32_t reads_percent_;
-    Puts puts_{workload_.value_bytes};
+    Puts puts_;
     LoadMeasurement measurement_;
     std::unique_ptr<ClientLoop> loop_;
     std::vector<SharedSession> sessions_;

@@ -28,6 +28,9 @@ struct LoadTarget {
     // payload. Empty for the key-value store, which gets puts.
     std::vector<std::string> examples;
     uint32_t lanes_per_session = 1;  // at least 1
+    // Keys that no user has, unless the cluster was made for the load. They are the same each time,
+    // so that repeated loads do not make the state grow.
+    std::string key_prefix = "~wavetank-bench-7c1e/";
 };
 
 // Puts the load on the cluster. `edge` is called at the start and at the end of the measured time.

@@ -16,10 +16,14 @@ class Puts {
  public:
     static constexpr uint64_t kKeys = 1'000;
 
-    explicit Puts(uint64_t value_bytes)
-        : value_bytes_(value_bytes), kept_(value_bytes <= kKeptBytesMax ? kKeys : 0) {}
+    explicit Puts(uint64_t value_bytes, std::string key_prefix = "key")
+        : value_bytes_(value_bytes),
+          key_prefix_(std::move(key_prefix)),
+          kept_(value_bytes <= kKeptBytesMax ? kKeys : 0) {}
 
-    static std::string key_of(uint64_t message) { return fmt::format("key{}", message % kKeys); }
+    std::string key_of(uint64_t message) const {
+        return fmt::format("{}{}", key_prefix_, message % kKeys);
+    }
     Payload command_of(uint64_t message) {
         if (kept_.empty()) return make(message);
         Payload& kept = kept_[message % kKeys];
@@ -38,6 +42,7 @@ class Puts {
     }
 
     uint64_t value_bytes_;
+    std::string key_prefix_;
     std::vector<Payload> kept_;
 };
 

@@ -27,6 +27,7 @@
 #include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/commands.h"
+#include "tools/wavetank/load/user_data.h"
 
 namespace wavetank {
 namespace {
@@ -336,6 +337,9 @@ Result<std::unique_ptr<bench::SystemUnderLoad>> make_system(const Program& progr
     const Result<Deployed> deployed =
         load_deployed(option::kCluster.text(arguments), {.folder = option::kTls.text(arguments)});
     if (!deployed.ok()) return deployed.error();
+    if (!option::kYes.in(arguments)) {
+        if (auto error = refuse_examples(program, deployed.value())) return *error;
+    }
     return std::unique_ptr<bench::SystemUnderLoad>(new bench::DeployedWavetank(
         deployed.value(), deployed.value().credentials, program.examples));
 }
@@ -518,6 +522,9 @@ examples:
 )"),
     row::more(),
     row::text("\nmore options:\n"),
+    row::option(option::kYes, "",
+                "with --cluster: send the examples of your application although the cluster has "
+                "data, which they may change"),
     row::option(option::kServerCounts, "LIST",
                 "sizes of the cluster; default 3, or the number of hosts"),
     row::option(option::kHosts, "LIST",

@@ -10,6 +10,7 @@
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/torture_replay.h"
+#include "tools/wavetank/load/user_data.h"
 
 namespace wavetank {
 namespace {
@@ -133,6 +134,9 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
     if (!is_new && (option::kServers.in(arguments) || option::kPort.in(arguments))) {
         program.err << "the cluster exists, so --servers and --port have no effect\n";
     }
+    if (!is_new && !option::kYes.in(arguments)) {
+        if (auto error = refuse_examples(program, call.value().directory)) return *error;
+    }
     call.value().size.whole_log = !program.examples.empty();  // an application is judged by it
     return torture(program, call.value());
 }
@@ -184,6 +188,9 @@ more options:
         "after a third of the time, make a backup under load, lose all disks, and restore it. "
         "After two thirds, lose all disks but one, recover that server, and add the others. Needs "
         "a new DIR, with voters only and without TLS; only for the key-value store"),
+    row::option(option::kYes, "",
+                "send the examples of your application although the cluster has data, which they "
+                "may change"),
     row::option(option::kSkewClocks, "",
                 "give each start of a server a clock that is wrong by up to a day, and check that "
                 "the state does not count that as time; needs libfaketime"),

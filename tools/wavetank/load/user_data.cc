@@ -1,0 +1,57 @@
+// Compares the state with a new one, or looks for a command in the logs.
+#include "tools/wavetank/load/user_data.h"
+
+#include <filesystem>
+
+#include "core/server/session_command.h"
+#include "core/service/backups/cluster_backup.h"
+#include "core/storage/inspection.h"
+#include "tools/cluster/local_cluster.h"
+
+namespace wavetank {
+namespace {
+
+Error would_change(const std::string& finding) {
+    return Error{finding +
+                 ", and the application's examples may change or remove it. Use a new "
+                 "cluster, or add --yes if its data does not matter"};
+}
+
+}  // namespace
+
+std::optional<Error> refuse_examples(const Program& program, const Deployed& cluster) {
+    if (program.examples.empty()) return std::nullopt;
+    const Result<SavedState> saved = download_state(cluster, seconds(10));
+    if (!saved.ok()) {
+        return Error{would_change("the cluster may have data").message +
+                     ". Its state could not be read: " + saved.error().message};
+    }
+    ReplicatedState state(program.machine());
+    if (auto error = load_saved(saved.value(), state)) return error;
+    const std::unique_ptr<Machine> first = program.machine();
+    first->pass(state.sessions().time());
+    if (first->digest() == state.machine().digest()) return std::nullopt;
+    return would_change("the cluster has data");
+}
+
+std::optional<Error> refuse_examples(const Program& program, const std::string& directory) {
+    if (program.examples.empty() || std::filesystem::exists(directory + "/torture.textproto")) {
+        return std::nullopt;
+    }
+    const Result<LocalCluster> cluster = LocalCluster::open(directory);
+    if (!cluster.ok()) return cluster.error();
+    bool has_data = false;
+    const auto look = [&](LogIndex, const Entry& entry) {
+        if (entry.kind != EntryKind::Command) return;
+        const auto command = decode_session_command(entry.payload.bytes());
+        has_data |= command && command->kind == SessionCommandKind::Command;
+    };
+    for (const ServerId id : cluster.value().servers()) {
+        const Result<Inspection> disk = inspect_storage(
+            {.path = cluster.value().data_of(id) + "/raft.db", .vfs = "", .each_entry = look});
+        has_data |= disk.ok() && disk.value().state && disk.value().state->base.index;
+    }
+    return has_data ? std::optional(would_change("the cluster has data")) : std::nullopt;
+}
+
+}  // namespace wavetank

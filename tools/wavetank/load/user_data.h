@@ -1,0 +1,18 @@
+// Keeps a load out of the user's data. The key-value store gets keys of its own. But the examples
+// of an application can do anything, such as reserve and delete the jobs of a queue.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/service/deployed.h"
+#include "tools/wavetank/base/subcommand.h"
+
+namespace wavetank {
+
+// An error if the program has examples, and the running cluster may have data.
+std::optional<Error> refuse_examples(const Program& program, const Deployed& cluster);
+// The same for the folder of `wavetank cluster`, unless `torture` has been there before.
+std::optional<Error> refuse_examples(const Program& program, const std::string& directory);
+
+}  // namespace wavetank
