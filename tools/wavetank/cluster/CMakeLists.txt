@@ -1,10 +1,10 @@
 # The commands for real clusters. They must not depend on the simulator; tools/tidy checks that.
 wavetank_layer(NAME tools/wavetank/cluster
     SOURCES backup_command.cc client_command.cc client_operators.cc client_text.cc cluster_command.cc
-            cluster_files.cc cluster_links.cc inspect_command.cc network_clusters.cc recover_command.cc
-            restore_command.cc serve_command.cc server_program.cc
+            cluster_files.cc cluster_jobs.cc cluster_links.cc inspect_command.cc network_clusters.cc
+            recover_command.cc restore_command.cc serve_command.cc server_program.cc
     DEPS core/application core/applications/key_value core/base core/client core/config core/discovery
-         core/env core/service core/storage core/tcp tools/cluster tools/relay tools/wavetank/base
+         core/env core/process core/service core/storage core/tcp tools/cluster tools/relay tools/wavetank/base
     LIBS fmt::fmt)
 
 # The tests with real servers run the smallest program that has them.

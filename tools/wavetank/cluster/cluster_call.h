@@ -2,6 +2,7 @@
 // links and files.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,7 @@ struct ClusterCall {
     bool cuttable = false;
     bool join = false;
     bool one_way = false;
-    std::string while_leading = {};
+    std::optional<std::string> while_leading = {};  // nothing: as at the last start
     Cut how = Cut::Drop;
     std::string restore = {};  // a backup
     std::string data = {};     // the folder on the hosts
@@ -38,6 +39,11 @@ int heal(const Program& program, const ClusterCall& call, const LocalCluster& cl
 // Runs the relay until a signal arrives.
 int run_relay(const Program& program, const ClusterCall& call, const LocalCluster& cluster);
 void show_cuts(const Program& program, const LocalCluster& cluster);
+
+// The command of --while-leading is kept in the cluster's folder: for all servers, or for one.
+std::optional<Error> remember_job(const ClusterCall& call);
+// Empty if the server has none.
+Result<std::string> job_of(const ClusterCall& call, ServerId server);
 
 int print_logs(const Program& program, const ClusterCall& call, const LocalCluster& cluster);
 // Removes the files of a stopped cluster from its hosts.

@@ -72,8 +72,16 @@ int start(const Program& program, const ClusterCall& call, const LocalCluster& c
         if (const auto problem = cluster.start_relay()) return not_done(program, *problem);
     }
     for (const ServerId id : call.servers) {
-        if (cluster.process(id).find()) continue;
-        if (const auto problem = cluster.start(id, call.join, call.while_leading)) {
+        if (cluster.process(id).find()) {
+            if (!call.while_leading) continue;
+            program.err << fmt::format(
+                "server {} runs already, so --while-leading applies from its next start on\n",
+                id.value());
+            continue;
+        }
+        const Result<std::string> job = job_of(call, id);
+        if (!job.ok()) return not_done(program, job.error());
+        if (const auto problem = cluster.start(id, call.join, job.value())) {
             return not_done(program, Error{problem->message + others_of(call, cluster)});
         }
     }
@@ -168,6 +176,13 @@ int status(const Program& program, const ClusterCall& call, const LocalCluster& 
             "  wavetank cluster stop --dir {} {}\n",
             id.value(), process_of(cluster.process(id)), call.directory, id.value());
     }
+    for (const ServerId id : cluster.servers()) {
+        const Result<std::string> job = job_of(call, id);
+        if (!job.ok()) program.err << job.error().message << "\n";
+        if (!job.ok() || job.value().empty()) continue;
+        program.out << fmt::format("server {} starts with --while-leading {}\n", id.value(),
+                                   shell_quoted(job.value()));
+    }
     if (cluster.cuttable()) show_cuts(program, cluster);
     program.out << "\n";
     return show_status(program, with_joined_servers(cluster.deployment()));
@@ -247,7 +262,7 @@ Result<ClusterCall> read_cluster_call(const Arguments& given) {
     call.restore = option::kRestore.text(given);
     call.join = option::kJoin.in(given);
     call.one_way = option::kOneWay.in(given);
-    call.while_leading = option::kWhileLeading.text(given);
+    if (option::kWhileLeading.in(given)) call.while_leading = option::kWhileLeading.text(given);
     if (option::kHow.in(given)) {
         const Result<Cut> how = parse_cut(option::kHow.text(given));
         if (!how.ok()) return how.error();
@@ -326,6 +341,11 @@ Result<LocalCluster> find_cluster(const Program& program, const Verb& verb, cons
     const auto& credentials = cluster.value().deployment().credentials;
     const std::string flaw = credentials ? credentials->flaw() : "";
     if (!flaw.empty()) program.err << "warning: " << flaw << "\n";
+    const Options& options = cluster.value().deployment().options;
+    if (call.size.spread && !(options.follower_reads && options.forward_proposals)) {
+        program.err << "warning: --spread is for a new cluster, and has no effect; set "
+                       "follower_reads and forward_proposals in the cluster's file\n";
+    }
     if (auto wrong = check_size(given, call, cluster.value())) return *wrong;
     return cluster;
 }
@@ -334,6 +354,9 @@ Result<LocalCluster> find_cluster(const Program& program, const Verb& verb, cons
 int run_where_reached(const Program& program, const Verb& verb, ClusterCall call,
                       const LocalCluster& cluster) {
     call.for_all = means_all(call, cluster);
+    if (verb.run == start) {
+        if (const auto problem = remember_job(call)) return not_done(program, *problem);
+    }
     // These name the hosts of their relays themselves.
     if (verb.run == partition || verb.run == heal) return verb.run(program, call, cluster);
     const std::optional<Error> unreached = cluster.check_hosts(call.servers);
@@ -473,9 +496,9 @@ examples:
         "a server that has lost its data waits to be added (see 'wavetank serve --help=all')"),
     row::option(option::kRestore, "BACKUP",
                 "for a new cluster: begin with the state in this backup"),
-    row::option(
-        option::kWhileLeading, "COMMAND",
-        "these servers run a shell command while they lead (see 'wavetank serve --help=all')"),
+    row::option(option::kWhileLeading, "COMMAND",
+                "these servers run a shell command while they lead (see 'wavetank serve "
+                "--help=all'). Later starts keep it; '' removes it"),
     row::option(option::kTimeout, "T",
                 "how long to wait for servers, and for each login; default 20s"),
     row::text("\noptions of partition:\n"),
