@@ -2,7 +2,6 @@
 #include "core/http/gateway.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <chrono>
@@ -13,6 +12,7 @@
 #include "core/http/event_stream.h"
 #include "core/http/places.h"
 #include "core/http/routes.h"
+#include "core/tcp/sockets/descriptor_budget.h"
 
 namespace wavetank {
 namespace {
@@ -30,18 +30,21 @@ std::chrono::nanoseconds time_span(Duration duration) {
     return std::chrono::nanoseconds(duration.nanos);
 }
 
+std::size_t surplus_max() {
+    return std::min(kSurplusMax, descriptor_budget().http / 4);
+}
+
 // The server needs files for its disk and its own connections, and stops if it gets none.
 void fit_into_file_limit(HttpLimits& limits, const OperatorLog& log) {
-    rlimit files{};
-    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
-    const std::size_t room = files.rlim_cur - files.rlim_cur / 4;
+    const DescriptorBudget budget = descriptor_budget();
+    const std::size_t room = budget.http - surplus_max();
     if (limits.connections_max <= room) return;
     limits.streams_max =
         std::max<std::size_t>(1, limits.streams_max * room / limits.connections_max);
     log(fmt::format(
         "the HTTP gateway takes only {} of {} connections, and {} streams, because the process may "
         "open only {} files; raise that limit (ulimit -n, LimitNOFILE)",
-        room, limits.connections_max, limits.streams_max, files.rlim_cur));
+        room, limits.connections_max, limits.streams_max, budget.files));
     limits.connections_max = room;
 }
 
@@ -237,7 +240,7 @@ void RealGateway::enter(tcp::socket socket) {
     const asio::ip::address from = socket.remote_endpoint(gone).address();
     if (gone) return;
     const bool surplus = !make_room(open_, from);
-    if (surplus && surplus_.size() >= kSurplusMax && !end_oldest_surplus()) return;
+    if (surplus && surplus_.size() >= surplus_max() && !end_oldest_surplus()) return;
     HttpLimits limits = setup_.limits;
     if (surplus) {
         limits.idle_timeout = limits.patience;

@@ -118,11 +118,9 @@ std::optional<ServerStatus> status_of(const Deployed& deployed, ServerId server,
     return status;
 }
 
-std::string complaints_about(const Deployed& deployed, bool with_cause) {
-    std::string lines;
+std::vector<ServerStatus> statuses_of(const Deployed& deployed, const OperatorLog& log) {
     std::vector<ServerStatus> answers;
-    const auto loop = ClientLoop::make(
-        client_setup(deployed, [&](const std::string& line) { lines += line + "\n"; }));
+    const auto loop = ClientLoop::make(client_setup(deployed, log));
     SharedSession shared;
     for (const ServerId server : loop->servers_from(0)) {
         loop->add([&, server](ClientLoop::Lane& lane) {
@@ -135,6 +133,13 @@ std::string complaints_about(const Deployed& deployed, bool with_cause) {
         });
     }
     loop->run();
+    return answers;
+}
+
+std::string complaints_about(const Deployed& deployed, bool with_cause) {
+    std::string lines;
+    const std::vector<ServerStatus> answers =
+        statuses_of(deployed, [&](const std::string& line) { lines += line + "\n"; });
     return with_cause ? lines + why_no_leader(answers) : lines;
 }
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/client/session.h"
 #include "core/config/deployment.h"
@@ -61,6 +62,9 @@ void talk_to(const Deployed& deployed, Patience patience,
 
 // The status that this server reports; nothing if it does not answer within `patience`.
 std::optional<ServerStatus> status_of(const Deployed& deployed, ServerId server, Duration patience);
+// The same of all servers that answer within a second. `log` gets the reasons of the others.
+std::vector<ServerStatus> statuses_of(
+    const Deployed& deployed, const OperatorLog& log = [](const std::string&) {});
 // The reasons why servers cannot be reached, one line for each server, and why there is no leader.
 // Takes at most a second.
 std::string complaints_about(const Deployed& deployed, bool with_cause = true);

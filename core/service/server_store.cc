@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/process/durable_file.h"
+#include "core/process/ownership.h"
 #include "core/server/version_1_state.h"
 #include "core/storage/log_file_storage.h"
 #include "core/tcp/filling_directory.h"
@@ -20,12 +21,10 @@ Result<OpenedStore> recover(Result<std::unique_ptr<Storage>> storage, const Stor
     return OpenedStore{std::move(storage.value()), std::move(recovered.value())};
 }
 
-}  // namespace
-
 // A server that has lost its disk has also lost its votes and entries. So an empty directory is not
 // accepted for a new server unless an option says so.
-Result<OpenedStore> open_store(const StoreRequest& request, const Deployment& deployment,
-                               const OperatorLog& log) {
+Result<OpenedStore> open_storage(const StoreRequest& request, const Deployment& deployment,
+                                 const OperatorLog& log) {
     SqliteStorage::Setup setup{.directory = request.data,
                                .cluster = deployment.cluster,
                                .server = request.server,
@@ -66,6 +65,16 @@ Result<OpenedStore> open_store(const StoreRequest& request, const Deployment& de
                                                   opened.value().recovered, setup.conversion);
     if (error) return *error;
     return opened;
+}
+
+}  // namespace
+
+// The storage takes every error of a file for one of the disk.
+Result<OpenedStore> open_store(const StoreRequest& request, const Deployment& deployment,
+                               const OperatorLog& log) {
+    Result<OpenedStore> opened = open_storage(request, deployment, log);
+    if (opened.ok()) return opened;
+    return refuse_without_permission(request.data).value_or(opened.error());
 }
 
 }  // namespace wavetank

@@ -22,6 +22,20 @@ Message Greetings::ours() const {
     return ForwardProposalReply{Term(), digest_, true, LogIndex(1)};
 }
 
+// The index has the term, and the voters in its lowest byte.
+Message Greetings::with(const LeaderClaim& claim) const {
+    return ForwardProposalReply{Term(), digest_, true,
+                                LogIndex(claim.term.value() << 8 | claim.voters)};
+}
+
+std::optional<LeaderClaim> claim_in(ServerId from, const Message& message) {
+    if (!is_greeting(message)) return std::nullopt;
+    const uint64_t bits = std::get<ForwardProposalReply>(message).index.value();
+    if (bits >> 8 == 0) return std::nullopt;
+    return LeaderClaim{
+        .server = from, .term = Term(bits >> 8), .voters = static_cast<uint8_t>(bits)};
+}
+
 bool Greetings::admit(ServerId from, const Message& message) {
     if (!is_greeting(message)) return !foreign_.contains(from);
     const uint64_t theirs = std::get<ForwardProposalReply>(message).context;

@@ -9,15 +9,18 @@
 // For that release, a greeting is the reply to a request that it has not made, which it ignores.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
 #include "core/raft/messages.h"
 #include "core/tcp/operator_log.h"
+#include "core/tcp/rivals.h"
 
 namespace wavetank {
 
 bool is_greeting(const Message& message);
+std::optional<LeaderClaim> claim_in(ServerId from, const Message& message);
 
 class Greetings {
  public:
@@ -25,6 +28,8 @@ class Greetings {
     Greetings(std::string application, OperatorLog log);
 
     Message ours() const;
+    // A greeting that also says that we lead. Release 0.2.0 takes it for a usual one.
+    Message with(const LeaderClaim& claim) const;
     // False for a greeting, and for all messages of a server of another application.
     bool admit(ServerId from, const Message& message);
 

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 #include <malloc.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <atomic>
@@ -19,6 +18,7 @@
 #include "core/tcp/peer.h"
 #include "core/tcp/role_log.h"
 #include "core/tcp/roster/roster_service.h"
+#include "core/tcp/sockets/descriptor_budget.h"
 #include "core/tcp/storage_worker.h"
 #include "core/tcp/turn_gatherer.h"
 #include "core/tcp/wall_clock.h"
@@ -32,15 +32,6 @@ constexpr uint64_t kRequestBytes = 256;
 uint64_t random_seed() {
     std::random_device device;
     return uint64_t{device()} << 32 | device();
-}
-
-// Half of the files that this process may open, but at most 4096. The disk, other servers and the
-// HTTP gateway need the rest, however many clients connect.
-std::size_t connections_max() {
-    constexpr rlim_t kMax = 4096;
-    rlimit files{};
-    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return kMax;
-    return std::min(files.rlim_cur / 2, kMax);
 }
 
 class RealServer final : public TcpServer, public Environment, public Acceptor::User {
@@ -99,7 +90,10 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     // Acceptor::User
     bool knows(ServerId server) override { return peers_.contains(server); }
     void on_message(ServerId from, Message&& message) override {
-        if (greetings_.admit(from, message) && !isolated_) handle(Recv{from, std::move(message)});
+        const bool is_for_core = greetings_.admit(from, message);
+        if (isolated_) return;
+        if (is_for_core) return handle(Recv{from, std::move(message)});
+        if (const auto theirs = claim_in(from, message)) look_for_split(*theirs);
     }
     void on_request(const ClientRequest& request) override;
     void on_roster_request(const ClientRequest& request, const CertificateName* caller) override {
@@ -124,6 +118,9 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     void stop_if(const std::optional<Error>& problem);
     void look_for_damage();
     void look_for_fork();
+    LeaderClaim our_claim() const;
+    void claim_leadership(Instant now);
+    void look_for_split(const LeaderClaim& theirs);
     void look_for_refused_snapshot();
     void look_for_unreadable_data();
     void look_at_session_limits();
@@ -141,6 +138,9 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Companion* const companion_;  // may be null
     RoleLog role_log_;
     Greetings greetings_;
+    Rivals rivals_;
+    const Configuration founders_;
+    Instant next_claim_;
     WallClock clock_;
     std::unique_ptr<Store> store_;
     std::shared_ptr<Credentials> credentials_;
@@ -192,6 +192,8 @@ RealServer::RealServer(Setup setup)
       companion_(setup.companion),
       role_log_(setup.log),
       greetings_(setup.machine->chosen_name(), setup.log),
+      rivals_(setup.options.election_timeout_max),
+      founders_(setup.recovered.configuration),
       clock_(setup.clock_error),
       store_(std::move(setup.store)),
       credentials_(std::move(setup.credentials)),
@@ -199,7 +201,7 @@ RealServer::RealServer(Setup setup)
                 {.ours = {setup.cluster, setup.options.id},
                  .credentials = credentials_,
                  .traffic = &counts_.traffic,
-                 .connections_max = connections_max(),
+                 .connections_max = descriptor_budget().native,
                  .greeting = greetings_.ours()},
                 *this, setup.log),
       timer_(*io_) {
@@ -332,6 +334,7 @@ void RealServer::take_turn(std::optional<WriteId> written) {
     gate_->turn(turn_time);
     if (roster_service_) roster_service_->turn(turn_time);
     recorded_->release();
+    if (turn_time >= next_claim_) claim_leadership(turn_time);
     look_for_fork();
     look_for_refused_snapshot();
     look_for_unreadable_data();
@@ -410,6 +413,41 @@ void RealServer::look_for_fork() {
     const std::optional<HistoryForked>& fork = replica_->raft().forked();
     if (!fork || failure_) return;
     failure_ = Error{fmt::format("server {} stops: {}", id_.value(), words_of(*fork))};
+}
+
+LeaderClaim RealServer::our_claim() const {
+    const Raft& raft = replica_->raft();
+    const std::size_t voters = raft.configuration().voters().size();
+    return {.server = id_,
+            .term = raft.current_term(),
+            .voters = static_cast<uint8_t>(std::min<std::size_t>(voters, UINT8_MAX))};
+}
+
+void RealServer::claim_leadership(Instant now) {
+    const Raft& raft = replica_->raft();
+    if (raft.role() != Role::Leader || isolated_) return;
+    next_claim_ = now + raft.options().heartbeat_interval / 2;
+    for (const auto& [server, peer] : peers_) {
+        const bool is_connected = peer->reached() || acceptor_.connection_of(server) != nullptr;
+        if (is_connected && !raft.configuration().contains(server)) {
+            peer->send(greetings_.with(our_claim()));
+        }
+    }
+}
+
+// An only voter is about to lead, so it need not do so yet. Then it answers no client before it
+// stops.
+void RealServer::look_for_split(const LeaderClaim& theirs) {
+    const Raft& raft = replica_->raft();
+    const bool always_alone = founders_.all() == std::vector{id_} &&
+                              raft.configuration() == founders_ && raft.log().last_index();
+    if (raft.role() != Role::Leader && !always_alone) return;
+    LeaderClaim ours = our_claim();
+    if (raft.role() != Role::Leader) ours.voters = 0;  // one that leads already goes first
+    const auto split = rivals_.hear(theirs, ours, always_alone, clock_.now().local);
+    if (!split) return;
+    if (split->we_stop) return stop_if(Error{split->words});
+    log_("ERROR: " + split->words);
 }
 
 void RealServer::look_for_refused_snapshot() {

@@ -3,9 +3,13 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
+#include <filesystem>
+#include <thread>
+
 #include "core/backup/claim.h"
 #include "core/backup/download.h"
-#include "core/backup/founding.h"
+#include "core/process/ownership.h"
 #include "core/service/deployed.h"
 #include "core/service/server_store.h"
 
@@ -36,7 +40,7 @@ Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
     if (!silent) return std::move(download.state());
     return Error{fmt::format(
         "no answer within {}. A backup needs a leader, and servers of a release that has this "
-        "command; if the majority is gone for good, see the command `recover`\n{}",
+        "command\n{}",
         to_string(patience), complaints_about(cluster))};
 }
 
@@ -60,21 +64,36 @@ Result<GatheredState> gather_state(MakeMachine machine, const Deployed& cluster,
     return Error{"clients remove data faster than it can be saved; try again when they are calmer"};
 }
 
+Instant time_of_founding() {
+    return {std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count()};
+}
+
+std::optional<Error> found_and_wait(Store& store, ServerId server, const NewCluster& cluster,
+                                    const SavedState& state) {
+    if (auto error = found(store, server, cluster, state)) return error;
+    std::this_thread::sleep_for(
+        std::chrono::nanoseconds(wait_after_founding(cluster, time_of_founding()).nanos));
+    return std::nullopt;
+}
+
 // Until the last step, the directory is that of a server that waits to be added.
 std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call,
                                     const Backup& backup, const DataBeside& beside) {
     ReplicatedState state(machine());
     if (auto error = load_saved(backup.state, state)) return error;
+    const OwnerKeeper owner(call.data);
+    std::error_code unknown;
+    const bool had_data = std::filesystem::exists(call.data + "/raft.db", unknown);
     const Result<OpenedStore> opened = open_store(
         {call.data, call.server, StoreRequest::Start::Join}, call.deployment, [](const auto&) {});
     if (!opened.ok()) {
+        if (!had_data || refuse_without_permission(call.data)) return opened.error();
         return Error{opened.error().message + "\na backup is restored into a new folder"};
     }
     Store& store = *opened.value().store;
     const Recovered& disk = opened.value().recovered;
-    const NewCluster cluster{.number = call.deployment.cluster,
-                             .members = call.deployment.configuration(),
-                             .after_term = Term(backup.state.last.term.value() + kTermsLeftOut)};
+    const NewCluster cluster = restored_cluster(
+        call.deployment.cluster, call.deployment.configuration(), backup.state, time_of_founding());
     if (disk.entries.empty() && disk.snapshot == founder_of(cluster, backup.state).snapshot) {
         return std::nullopt;
     }
@@ -92,7 +111,7 @@ std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call
             return Error{call.backup + " was replaced meanwhile"};
         }
     }
-    return found(store, call.server, cluster, backup.state);
+    return found_and_wait(store, call.server, cluster, backup.state);
 }
 
 }  // namespace wavetank

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/backup/backup_file.h"
+#include "core/backup/founding.h"
 #include "core/config/deployment.h"
 
 namespace wavetank {
@@ -50,8 +51,10 @@ struct RestoreCall {
 std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call,
                                     const Backup& backup, const DataBeside& beside);
 
-// The old cluster may have reached higher terms than its saved state shows, and applications use
-// terms as fencing tokens. So a new cluster leaves out this many.
-inline constexpr uint64_t kTermsLeftOut = 1'000'000;
+// The system's clock, for the terms of a new cluster.
+Instant time_of_founding();
+// `found`, and then the wait that keeps later clusters above this one.
+std::optional<Error> found_and_wait(Store& store, ServerId server, const NewCluster& cluster,
+                                    const SavedState& state);
 
 }  // namespace wavetank

@@ -5,6 +5,7 @@
 
 #include "core/backup/claim.h"
 #include "core/backup/founding.h"
+#include "core/process/ownership.h"
 #include "core/service/backups/data_copy.h"
 #include "core/service/server_store.h"
 
@@ -67,7 +68,7 @@ Result<Survivor> look_at_survivor(const std::string& data) {
                          .each_entry = [&](LogIndex index, const Entry& entry) {
                              end = {entry.term, index};
                          }});
-    if (!disk.ok()) return disk.error();
+    if (!disk.ok()) return refuse_without_permission(data).value_or(disk.error());
     const Inspection& found = disk.value();
     if (found.in_use) return Error{data + " is in use by a server; stop it first"};
     if (!found.damage.empty() || !found.identity || !found.state) {
@@ -94,8 +95,9 @@ Result<DataBeside::Names> lacking_parts(MakeMachine machine, const std::string& 
 
 Result<std::string> recover_server(MakeMachine machine, const std::string& data,
                                    const Survivor& survivor, const Deployment& next) {
+    const OwnerKeeper owner(data);
     const DataCopy copy(data, name_of_copy(survivor));
-    if (auto error = copy.make()) return *error;
+    if (auto error = copy.make()) return refuse_without_permission(data).value_or(*error);
     const Result<Survivor> copied = look_at_survivor(copy.draft());
     if (!copied.ok()) return copied.error();
     if (auto error = copy.keep()) return *error;
@@ -103,11 +105,10 @@ Result<std::string> recover_server(MakeMachine machine, const std::string& data,
     if (!server.ok()) return server.error();
     const auto& [opened, state, saved] = server.value();
     const Term term = opened.recovered.hard_state.current_term;
-    const NewCluster cluster{.number = next.cluster,
-                             .members = Configuration::of_voters({survivor.id()}),
-                             .after_term = Term(term.value() + kTermsLeftOut)};
+    const NewCluster cluster =
+        recovered_cluster(next.cluster, survivor.id(), term, time_of_founding());
     if (auto error = claim(*opened.store, state->machine())) return *error;
-    if (auto error = found(*opened.store, survivor.id(), cluster, saved)) return *error;
+    if (auto error = found_and_wait(*opened.store, survivor.id(), cluster, saved)) return *error;
     return copy.path();
 }
 

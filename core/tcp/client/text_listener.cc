@@ -42,6 +42,15 @@ void TextListener::accept() {
 
 void TextListener::await_bytes(tcp::socket accepted) {
     if (unheard_.size() >= setup_.unheard_max) unheard_.erase(unheard_.begin());
+    if (unheard_.size() + ready_.size() + served_.size() >= setup_.connections_max) {
+        if (!unheard_.empty()) {
+            unheard_.erase(unheard_.begin());
+        } else if (!ready_.empty()) {
+            ready_.pop_front();
+        } else {
+            return;
+        }
+    }
     const uint64_t number = ++accepted_;
     tcp::socket& socket = unheard_.emplace(number, std::move(accepted)).first->second;
     socket.async_wait(tcp::socket::wait_read, [this, number](const auto& /*error*/) {

@@ -31,6 +31,8 @@ class TextListener {
         std::size_t unheard_max = 1000;
         // A client that is silent for a shorter time keeps its lane; others wait that long.
         std::chrono::nanoseconds patience = std::chrono::seconds(1);
+        // Of all connections. Another one replaces one that waits, or is closed if none waits.
+        std::size_t connections_max = SIZE_MAX;
     };
     // Accepts connections from now on. `io` is the event loop of the lanes.
     TextListener(asio::io_context& io, const Listener& listener, Setup setup);

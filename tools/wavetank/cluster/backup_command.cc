@@ -24,6 +24,24 @@ std::string words_of(const Backup& backup) {
                        backup.state.last.index.value(), backup.state.last.term.value());
 }
 
+// A cluster that was made anew by mistake has no data, and its backup would replace the good one.
+std::optional<Error> refuse_replacement(const Arguments& given, const std::string& target,
+                                        const Backup& next) {
+    if (option::kYes.in(given) || !is_backup_file(target)) return std::nullopt;
+    const Result<Backup> before = read_backup(target);
+    if (!before.ok()) return std::nullopt;
+    const LogBase& old = before.value().state.last;
+    const bool continues =
+        before.value().cluster == next.cluster && old.index <= next.state.last.index &&
+        old.term <= next.state.last.term &&
+        (old.index != next.state.last.index || old.chain == next.state.last.chain);
+    if (continues) return std::nullopt;
+    return Error{fmt::format(
+        "{} is a backup of {}. The new one would be of {}, and so of another cluster or history. "
+        "Name another file, or add --yes to replace it",
+        target, words_of(before.value()), words_of(next))};
+}
+
 }  // namespace
 
 Result<int> backup_with(const Program& program, const Arguments& given, const DataBeside& beside) {
@@ -53,6 +71,8 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
                                                lost.size(), target)});
     }
     const Backup backup{std::move(gathered.value().state), cluster.value().cluster, now};
+    if (auto error = refuse_replacement(given, target, backup))
+        return backup_failed(program, *error);
     const Result<uint64_t> bytes = writer.value()->finish(backup);
     if (!bytes.ok()) return backup_failed(program, bytes.error());
     program.out << fmt::format("{}: {}, {} bytes, verified\n", target, words_of(backup),
@@ -96,6 +116,7 @@ earlier backup of that name stays until then.
 )"),
     row::option(option::kCluster, "FILE", "the cluster's file"),
     row::option(option::kTimeout, "T", "how long to wait for each answer; default 60s"),
+    row::option(option::kYes, "", "replace TARGET also if it is a backup of another cluster"),
     row::option(option::kTls, "DIR", "the certificates, if FILE does not name them"),
     row::option(option::kAs, "NAME",
                 "takes another one than `client`. It needs the rights read and admin"),

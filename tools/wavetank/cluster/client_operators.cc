@@ -161,7 +161,7 @@ int show_status(const Program& program, const Deployed& deployment) {
     for (const std::string& line : table_lines(rows)) program.out << line << "\n";
     program.out << remarks << why_no_leader(answered);
     if (silent) program.err << complaints_about(deployment, false);
-    return leader != nullptr ? kExitPassed : kExitFailed;
+    return leader != nullptr && why_split(answered).empty() ? kExitPassed : kExitFailed;
 }
 
 Result<int> change_members(const Program& program, const ClientCall& call) {

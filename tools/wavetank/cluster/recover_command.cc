@@ -1,7 +1,10 @@
 // `wavetank recover`: makes one intact server the only member of a new cluster.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "core/service/backups/survivor.h"
+#include "core/service/cluster_numbers.h"
 #include "core/service/deployed.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
@@ -9,12 +12,13 @@
 namespace wavetank {
 namespace {
 
-// Prints what the other members say. An error if the cluster needs no recovery.
-std::optional<Error> ask_the_others(const Program& program, const Survivor& survivor,
-                                    const std::optional<Deployed>& old) {
+// Prints what the other members of the old cluster say.
+std::vector<ServerStatus> ask_old_cluster(const Program& program, const Survivor& survivor,
+                                          const std::optional<Deployed>& old) {
+    std::vector<ServerStatus> answers;
     if (!old) {
         program.out << "The other servers were not asked; with TLS that needs --old FILE.\n";
-        return std::nullopt;
+        return answers;
     }
     const Configuration members = survivor.members();
     for (const ServerId id : members.all()) {
@@ -22,17 +26,13 @@ std::optional<Error> ask_the_others(const Program& program, const Survivor& surv
         program.out << fmt::format(
             "Server {} was NOT ASKED whether it leads; that needs --old FILE.\n", id.value());
     }
+    answers = statuses_of(*old);
     for (const DeployedServer& server : old->servers) {
         if (server.id == survivor.id()) continue;
-        const std::optional<ServerStatus> status = status_of(*old, server.id, seconds(1));
-        if (status && status->role == Role::Leader) {
-            return Error{fmt::format(
-                "server {} leads cluster {}, so a majority is there, and a recovery would only "
-                "lose data. Start this server again, or replace it",
-                server.id.value(), old->cluster)};
-        }
-        if (!status) {
-            program.out << fmt::format("Server {} does not answer.\n", server.id.value());
+        const auto status = std::ranges::find(answers, server.id, &ServerStatus::server);
+        if (status == answers.end()) {
+            program.out << fmt::format("Server {} does not answer for cluster {}.\n",
+                                       server.id.value(), old->cluster);
             continue;
         }
         program.out << fmt::format(
@@ -42,7 +42,36 @@ std::optional<Error> ask_the_others(const Program& program, const Survivor& surv
                 ? ": IT HAS COMMITTED ENTRIES THAT WOULD BE LOST. Recover that server instead"
                 : "");
     }
+    return answers;
+}
+
+// An error if a server of the new file runs in a third cluster: a recovery with another number.
+std::optional<Error> refuse_third_cluster(const Survivor& survivor, const Deployment& next) {
+    for (const auto& [server, number] : cluster_numbers_at(next)) {
+        if (number == next.cluster || number == survivor.cluster()) continue;
+        return Error{
+            fmt::format("server {0} runs in cluster {1}. If it was recovered, a second recovery "
+                        "would split the "
+                        "cluster: join cluster {1} instead. Otherwise stop server {0} first",
+                        server.value(), number)};
+    }
     return std::nullopt;
+}
+
+std::optional<Error> ask_the_others(const Program& program, const Survivor& survivor,
+                                    const std::optional<Deployed>& old, const Deployment& next) {
+    OtherServers others{.old_number = survivor.cluster(),
+                        .of_old = ask_old_cluster(program, survivor, old),
+                        .new_number = next.cluster};
+    const auto credentials = load_client_credentials(next, OurCertificate().name);
+    if (credentials.ok()) {
+        others.of_new = statuses_of({next, credentials.value()});
+    } else {
+        program.out << "Nobody was asked whether the recovery has been done already: "
+                    << credentials.error().message << "\n";
+    }
+    if (auto error = refuse_recovery(others)) return error;
+    return refuse_third_cluster(survivor, next);
 }
 
 void announce_loss(const Program& program, const Survivor& survivor, uint64_t number,
@@ -130,7 +159,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
         "{}.\n",
         id, survivor.cluster(), survivor.end.index.value(), survivor.end.term.value(),
         survivor.members().to_string());
-    if (auto error = ask_the_others(program, survivor, old.value())) {
+    if (auto error = ask_the_others(program, survivor, old.value(), next.value())) {
         return recovery_failed(program, *error);
     }
     const auto lacking = lacking_parts(program.machine, data, survivor, next.value(), beside);
@@ -158,7 +187,8 @@ constexpr CommandRow kRecoverRows[] = {
 For a cluster whose majority is gone for good: makes one stopped server the only
 member of a new cluster, with all that it has. Without --yes, it only says what
 may be lost. It keeps a copy of the old data in DIR. If it is interrupted, DIR
-is the old server or the new one; give the same command again.
+is the old server or the new one; give the same command again. Recover only one
+server; the others join it.
 
 )"),
     row::option(option::kData, "DIR", "the data of the server that has the newest entries"),

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/tcp/client/text_listener.h"
+#include "core/tcp/sockets/descriptor_budget.h"
 #include "tools/applications/files/chunks/chunk.h"
 #include "tools/applications/files/chunks/chunk_guard.h"
 #include "tools/applications/files/chunks/chunk_list.h"
@@ -37,7 +38,8 @@ class ChunkService {
         : loop_(loop),
           setup_(setup),
           store_(setup.folder),
-          listener_(loop.io(), setup.listener, {.log = setup.log}) {}
+          listener_(loop.io(), setup.listener,
+                    {.log = setup.log, .connections_max = descriptor_budget().application}) {}
 
     // Answers one connection after the other. Suspends.
     void serve(ClientLoop::Lane& lane);
