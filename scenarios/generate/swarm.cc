@@ -34,6 +34,7 @@ Setup draw_swarm(uint64_t seed) {
     draw_past(draws, &setup);
     draw_interrupted_snapshots(draws, &setup);
     draw_slow_elections(draws, &setup);
+    draw_operator(draws, &setup);
     // A server without the log may receive a long one at one entry per round. The run itself adds a
     // few hundred entries.
     std::size_t log = setup.options.window_messages_max == 1 ? 1000 : 0;

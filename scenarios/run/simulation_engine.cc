@@ -118,6 +118,7 @@ std::string SimulationEngine::print(const Setup& setup) const {
 Setup SimulationEngine::draw(uint64_t seed) const {
     Setup setup = draw_swarm(seed);
     setup.system = system_;
+    if (!system_.empty()) setup.timeline.clear();  // the operator uses the commands of our own core
     if (!system_.empty()) leave_out_impossible_parts(&setup);
     return with_application(std::move(setup));
 }

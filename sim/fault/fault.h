@@ -206,15 +206,22 @@ WAVETANK_FIELDS(ReplaceServer, target);
 // These three take time, and the next step waits for them (sim/timeline/backups.h).
 struct MakeBackup {
     Duration within = seconds(60);
+    bool may_fail = false;  // of all three: the run goes on if the command refuses or gives up
 };
-WAVETANK_FIELDS(MakeBackup, within);
+WAVETANK_FIELDS(MakeBackup, within, may_fail);
 // A new cluster of the first members begins with the last backup.
-struct RestoreBackup {};
+struct RestoreBackup {
+    bool older = false;  // the backup before the last one
+    bool may_fail = false;
+};
+WAVETANK_FIELDS(RestoreBackup, older, may_fail);
 // A new cluster of one server begins with what is on its disk.
 struct Recover {
-    Target target;  // the first one
+    Target target;       // the first one
+    bool again = false;  // by mistake, the last recovery is repeated for this server
+    bool may_fail = false;
 };
-WAVETANK_FIELDS(Recover, target);
+WAVETANK_FIELDS(Recover, target, again, may_fail);
 
 // Extra put operations, first sent to `target`.
 struct Invoke {

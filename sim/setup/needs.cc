@@ -144,7 +144,12 @@ struct ActionNeeds {
     }
     Needs operator()(const ChangeDisk& disk) const { return needs_of_disk(disk.change); }
     Needs operator()(const ReplaceServer&) const { return {kSimulatedDisk, kMembershipChanges}; }
-    Needs operator()(const OneOf<MakeBackup, RestoreBackup, Recover> auto&) const {
+    Needs operator()(const Recover& recover) const {
+        Needs needs = (*this)(MakeBackup{});
+        if (recover.again) needs.push_back({&Can::simulated, "a repeated recovery"});
+        return needs;
+    }
+    Needs operator()(const OneOf<MakeBackup, RestoreBackup> auto&) const {
         return needs_among(
             {{true, "", {&Can::backups, "backups and recovery"}},
              {setup.judged_by_log,

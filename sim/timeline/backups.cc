@@ -3,8 +3,11 @@
 
 #include <fmt/format.h>
 
-#include "core/backup/founding.h"
+#include <algorithm>
+#include <span>
+
 #include "core/base/check.h"
+#include "core/env/request_id.h"
 #include "sim/setup/start.h"
 
 namespace wavetank {
@@ -15,12 +18,46 @@ constexpr Duration kBackupPoll = milliseconds(1);
 }  // namespace
 
 void Backups::begin(const MakeBackup& backup, const Done& done) {
-    making_ = Making{.began = parts_.world.now(), .within = backup.within};
+    making_ = Making{.began = parts_.world.now(), .step = backup};
+    if (!may_have_lost_answers()) making_->committed = parts_.world.highest_applied();
     for (uint32_t i = 0; i < parts_.world.servers() && !parts_.setup.beyond_limit; ++i) {
         const Node& node = parts_.world.node(i);
         if (node.running()) making_->committed = std::max(making_->committed, node.facts().commit);
     }
     parts_.agenda.at(parts_.world.now(), [this, done] { download(done); });
+}
+
+bool Backups::may_have_lost_answers() const {
+    const auto puts_back = [](const Step& step) {
+        const auto* disk = step.action ? std::get_if<ChangeDisk>(&*step.action) : nullptr;
+        return disk != nullptr && disk->change.kind == DiskChangeKind::Restore;
+    };
+    return parts_.setup.beyond_limit || std::ranges::any_of(parts_.setup.timeline, puts_back);
+}
+
+// The sessions in a backup tell which commands it has. They forget request ids and closed sessions,
+// so its last index is compared, too.
+std::string Backups::judge(const Making& making, const SavedState& backup) const {
+    ReplicatedState state(parts_.setup.machine());
+    if (const auto error = load_saved(backup, state)) return error->message;
+    const std::vector<Operation>& history = parts_.clients.history().operations();
+    const std::size_t first = may_have_lost_answers() ? history.size() : earlier_operations_;
+    for (const Operation& operation : std::span(history).subspan(first)) {
+        const bool is_owed = operation.outcome == OperationOutcome::Ok && operation.session &&
+                             operation.completed_at < making.began;
+        if (!is_owed || has_request_id(operation.session)) continue;
+        const auto known = state.sessions().find(operation.session, operation.sequence).verdict;
+        if (known != SessionTable::Lookup::Verdict::New &&
+            operation.session.value() <= backup.last.index.value()) {
+            continue;
+        }
+        return fmt::format(
+            "the backup lacks \"{}\" of client {}, which was answered before it began",
+            words_of_command(operation.command.body), operation.client.value());
+    }
+    if (backup.last.index >= making.committed) return "";
+    return fmt::format("the backup ends with entry {}, but {} was committed before",
+                       backup.last.index.value(), making.committed.value());
 }
 
 // Asks whoever leads, and asks again if there is no answer within an election timeout.
@@ -34,15 +71,17 @@ void Backups::download(const Done& done) {
         }
     }
     if (making.download.done()) {
-        if (const LogIndex last = making.download.state().last.index; last < making.committed) {
-            return done(fmt::format("the backup ends with entry {}, but {} was committed before",
-                                    last.value(), making.committed.value()));
-        }
-        backup_ = Made{std::move(making.download.state()), making.began};
-        return done("");
+        const std::string problem = judge(making, making.download.state());
+        backups_.push_back({std::move(making.download.state()), making.began});
+        return done(problem);
     }
-    if (world.now() - making.began >= making.within) {
-        return done(fmt::format("the backup is not complete after {}", to_string(making.within)));
+    const bool refused = reply != nullptr && reply->status == ReplyStatus::Refused;
+    if (refused) making.refusal = ": " + reply->body;
+    const bool is_late = world.now() - making.began >= making.step.within;
+    if (making.step.may_fail && (refused || is_late)) return done("");
+    if (is_late) {
+        return done(fmt::format("the backup is not complete after {}{}",
+                                to_string(making.step.within), making.refusal));
     }
     const bool waits = making.request != 0 && reply == nullptr &&
                        world.now() - making.asked_at < parts_.setup.options.election_timeout_max;
@@ -55,25 +94,55 @@ void Backups::download(const Done& done) {
     parts_.agenda.at(world.now() + kBackupPoll, [this, done] { download(done); });
 }
 
-void Backups::begin(const RestoreBackup& /*restore*/, const Done& done) {
-    const auto restore = [this]() -> std::string {
-        if (!backup_) return "there is no backup; make one before, and after the last recover";
-        for (uint32_t i = 0; i < parts_.world.servers(); ++i) parts_.world.crash(i);
-        if (parts_.real != nullptr) {
-            return begin_real_cluster(parts_.real->restore(backup_->state, backup_->began),
-                                      initial_members(parts_.setup));
-        }
-        begin_cluster(backup_->state, initial_members(parts_.setup), Term(),
-                      {.complete_until = backup_->began});
-        return "";
-    };
-    without_clients(restore, done);
+void Backups::begin(const RestoreBackup& restore, const Done& done) {
+    without_clients([this, restore] { return this->restore(restore); }, done);
+}
+
+std::string Backups::restore(const RestoreBackup& step) {
+    if (backups_.size() < (step.older ? 2U : 1U)) {
+        if (step.may_fail) return "";
+        return fmt::format("there is no {}backup; make one before, and after the last recover",
+                           step.older ? "older " : "");
+    }
+    if (step.older) backups_.pop_back();
+    const Made& backup = backups_.back();
+    recovered_ = false;
+    for (uint32_t i = 0; i < parts_.world.servers(); ++i) parts_.world.crash(i);
+    const Configuration members = initial_members(parts_.setup);
+    if (parts_.real != nullptr) {
+        return begin_real_cluster(parts_.real->restore(backup.state, backup.began), members);
+    }
+    return begin_cluster(backup.state,
+                         restored_cluster(++clusters_, members, backup.state, operator_clock()),
+                         {.complete_until = backup.began});
 }
 
 void Backups::begin(const Recover& recover, const Done& done) {
     const std::vector<uint32_t> targets = parts_.faults.resolve(recover.target);
-    without_clients(
-        [this, targets] { return targets.empty() ? "" : recover_from(targets.front()); }, done);
+    const auto carry_out = [this, targets, recover]() -> std::string {
+        if (targets.empty()) return "";
+        if (recover.again) return recover_again(targets.front(), recover);
+        return recover_from(targets.front(), recover);
+    };
+    without_clients(carry_out, done);
+}
+
+// The oracles follow one cluster. So a second one is not started, but is the failure of this step.
+std::string Backups::recover_again(uint32_t position, const Recover& step) const {
+    OtherServers others{.old_number = clusters_ - 1, .new_number = clusters_};
+    ServerId member;
+    for (uint32_t i = 0; i < parts_.world.servers() && recovered_; ++i) {
+        const Node& node = parts_.world.node(i);
+        if (i == position || !node.running() || node.paused()) continue;
+        others.of_new.push_back(node.replica().status());
+        if (node.facts().last) member = node.id();
+    }
+    if (!member) return step.may_fail ? "" : "no other server of a recovered cluster runs";
+    if (refuse_recovery(others)) return "";
+    return fmt::format(
+        "server {} is recovered, too, although server {} runs in the recovered "
+        "cluster; now there are two clusters with one number",
+        position + 1, member.value());
 }
 
 void Backups::without_clients(const std::function<std::string()>& then, const Done& done) {
@@ -91,17 +160,33 @@ void Backups::await_quiet(const std::function<void()>& then) {
                      [this, then] { parts_.clients.quiet() ? then() : await_quiet(then); });
 }
 
-std::string Backups::recover_from(uint32_t position) {
-    World& world = parts_.world;
-    for (uint32_t i = 0; i < world.servers(); ++i) world.crash(i);
-    const Node& node = world.node(position);
+// Requires that the server is down.
+std::string Backups::why_unfit(uint32_t position) const {
+    const Node& node = parts_.world.node(position);
     const std::string server = fmt::format("server {}", node.id().value());
     if (node.disk_state() != DiskState::Sound) {
         return fmt::format("the disk of {} is {}", server, words_of(node.disk_state()));
     }
     if (!node.may_lead()) return server + " has priority 0, so it cannot be the only voter";
+    if (parts_.real != nullptr || node.storage().last_index()) return "";
+    return fmt::format("cannot recover from {}: it has no entries", server);
+}
+
+std::string Backups::recover_from(uint32_t position, const Recover& step) {
+    World& world = parts_.world;
+    const Node& node = world.node(position);
+    const bool ran = node.running();
+    if (step.may_fail) world.crash(position);
+    if (step.may_fail && !why_unfit(position).empty()) {
+        if (ran) parts_.faults.try_disk(position);
+        return "";
+    }
+    for (uint32_t i = 0; i < world.servers(); ++i) world.crash(i);
+    if (std::string why = why_unfit(position); !why.empty()) return why;
+    const std::string server = fmt::format("server {}", node.id().value());
+    recovered_ = true;
+    backups_.clear();  // the oracles follow one line of clusters only
     if (parts_.real != nullptr) {
-        backup_.reset();
         return begin_real_cluster(parts_.real->recover_from(position),
                                   Configuration::of_voters({node.id()}));
     }
@@ -129,15 +214,31 @@ std::string Backups::recover_from(uint32_t position) {
         return fmt::format("the recovery ends with entry {}, but {} has entries up to {}",
                            saved.value().last.index.value(), server, last);
     }
-    backup_.reset();  // the oracles follow one line of clusters only
-    begin_cluster(saved.value(), Configuration::of_voters({node.id()}),
-                  disk.hard_state.current_term, std::move(successor));
-    return "";
+    return begin_cluster(
+        saved.value(),
+        recovered_cluster(++clusters_, node.id(), disk.hard_state.current_term, operator_clock()),
+        std::move(successor));
 }
 
-void Backups::begin_cluster(const SavedState& state, const Configuration& members, Term after_term,
-                            Successor successor) {
-    const Recovered founder = founder_of({++clusters_, members, after_term}, state);
+Instant Backups::operator_clock() const {
+    constexpr Duration kFrom1970 = seconds(1'000'000'000);
+    return parts_.world.now() + kFrom1970 + waited_;
+}
+
+std::string Backups::begin_cluster(const SavedState& state, const NewCluster& cluster,
+                                   Successor successor) {
+    const Recovered founder = founder_of(cluster, state);
+    waited_ = waited_ + wait_after_founding(cluster, operator_clock());
+    for (uint32_t i = 0; i < parts_.world.servers(); ++i) {
+        const Term term = parts_.world.node(i).storage().hard_state().current_term;
+        highest_term_ = std::max(highest_term_, term);
+    }
+    if (founder.hard_state.current_term < highest_term_) {
+        return fmt::format(
+            "the new cluster begins with term {}, but an earlier one has reached "
+            "term {}; so terms are no fencing tokens",
+            founder.hard_state.current_term.value(), highest_term_.value());
+    }
     ReplicatedState loaded(parts_.setup.machine());
     const bool state_can_be_loaded = !load_saved(state, loaded);
     CHECK(state_can_be_loaded);
@@ -146,8 +247,10 @@ void Backups::begin_cluster(const SavedState& state, const Configuration& member
     World& world = parts_.world;
     if (world.observer() != nullptr) world.observer()->on_new_cluster(successor);
     world.begin_cluster(founder, Payload::copy_of(state.data));
+    earlier_operations_ = parts_.clients.history().operations().size();
     parts_.clients.forget_sessions();
     parts_.faults.start_new_cluster();
+    return "";
 }
 
 // Clients would notice a loss only in what they happen to read, so the states are compared.
@@ -172,6 +275,7 @@ std::string Backups::begin_real_cluster(const std::optional<RealServers::Foundin
         world.observer()->on_new_cluster({.complete_until = complete_until, .lacks = lacks});
     }
     world.begin_cluster(members, state.last.index);
+    earlier_operations_ = parts_.clients.history().operations().size();
     parts_.clients.forget_sessions();
     parts_.faults.start_new_cluster();
     return "";

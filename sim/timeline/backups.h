@@ -9,8 +9,10 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/backup/download.h"
+#include "core/backup/founding.h"
 #include "sim/fault/faults.h"
 #include "sim/setup/real_servers.h"
 #include "sim/setup/setup.h"
@@ -41,7 +43,8 @@ class Backups {
     struct Making {
         Download download;
         Instant began;
-        Duration within;
+        MakeBackup step;
+        std::string refusal;   // the last one
         uint64_t request = 0;  // that is not answered yet; zero: none
         Instant asked_at;
         LogIndex committed;  // when it began
@@ -55,16 +58,26 @@ class Backups {
     // Stops the clients, and calls `then` when they are quiet. It returns the problem.
     void without_clients(const std::function<std::string()>& then, const Done& done);
     void await_quiet(const std::function<void()>& then);
-    std::string recover_from(uint32_t position);
-    void begin_cluster(const SavedState& state, const Configuration& members, Term after_term,
-                       Successor successor);
+    bool may_have_lost_answers() const;
+    std::string judge(const Making& making, const SavedState& backup) const;
+    std::string restore(const RestoreBackup& step);
+    std::string recover_again(uint32_t position, const Recover& step) const;
+    std::string why_unfit(uint32_t position) const;
+    std::string recover_from(uint32_t position, const Recover& step);
+    Instant operator_clock() const;
+    std::string begin_cluster(const SavedState& state, const NewCluster& cluster,
+                              Successor successor);
     std::string begin_real_cluster(const std::optional<RealServers::Founding>& founding,
                                    const Configuration& members);
 
     const Parts parts_;
     std::optional<Making> making_;
-    std::optional<Made> backup_;
+    std::vector<Made> backups_;  // those of which the present state is a continuation
     uint64_t clusters_ = 1;
+    bool recovered_ = false;              // the present cluster
+    std::size_t earlier_operations_ = 0;  // in the history: those of earlier clusters
+    Term highest_term_;                   // of earlier clusters
+    Duration waited_;                     // by the commands, which take no simulated time
 };
 
 }  // namespace wavetank

@@ -70,6 +70,7 @@ class World {
     void push(Instant at, EventQueue::What what) { queue_.push(at, what); }
     const Chance& chance() const { return chance_; }
     Observer* observer() { return observer_; }
+    LogIndex highest_applied() const { return applied_; }
     // True if no server has applied this entry before.
     bool applies_first(LogIndex index) {
         if (index <= applied_) return false;

@@ -1,0 +1,91 @@
+// Seeds in which an operator makes backups, restores them and recovers servers, and makes mistakes.
+// Each step may be refused. If it is not, the oracles allow only the loss that it announces.
+#include <algorithm>
+#include <string>
+
+#include "scenarios/generate/swarm_parts.h"
+
+namespace wavetank {
+namespace {
+
+class Operator {
+ public:
+    Operator(Draws& draws, Setup* setup)
+        : draws_(draws), setup_(*setup), timeout_(setup->options.election_timeout_max) {}
+
+    void restores() {
+        backup();
+        const bool two_backups = draws_.happens("operator.two_backups", 40);
+        if (two_backups) backup();
+        later(RestoreBackup{.may_fail = true});
+        if (!draws_.happens("operator.restores_again", 60)) return;
+        later(RestoreBackup{.older = two_backups, .may_fail = true});
+    }
+
+    void recovers() {
+        later(Recover{.target = any_server(), .may_fail = true});
+        later(Recover{.target = any_server(),
+                      .again = draws_.happens("operator.recovers_again", 70),
+                      .may_fail = true});
+        later(ChangeMembership{.add = all_servers(), .may_be_nobody = true});
+    }
+
+    void fills_disks() {
+        if (setup_.disk.storage == StorageKind::Memory) setup_.disk.storage = StorageKind::LogFiles;
+        setup_.disks.clear();
+        setup_.workload.value_bytes = std::min(setup_.workload.value_bytes, 100U);
+        setup_.duration = std::min(setup_.duration, seconds(1));
+        later(ChangeDisk{.change = {.kind = DiskChangeKind::Fill},
+                         .target = all_servers(),
+                         .mend_after = timeout_});
+        add({}, MakeBackup{.within = timeout_, .may_fail = true});
+        add({}, TakeSnapshot{all_servers()});
+        backup();
+    }
+
+    // A created server can only learn from those that answer it, so nothing else goes wrong.
+    void creates_founder_again() {
+        setup_.servers = std::max(setup_.servers, 3U);
+        setup_.members = Configuration::of_voters({ServerId(1)}).members();
+        setup_.initial.clear();
+        setup_.priorities.clear();
+        setup_.nemesis.reset();
+        setup_.links.clear();
+        setup_.network = {.latency = setup_.network.latency};
+        setup_.workload.may_be_unanswered = true;
+        add(timeout_ * 2, ChangeMembership{.add = all_servers(), .may_be_nobody = true});
+        later(
+            SwapDisk{.target = {.servers = {ServerId(1)}, .may_be_nobody = true}, .create = true});
+    }
+
+ private:
+    static Target all_servers() { return {.kind = TargetKind::All, .may_be_nobody = true}; }
+    static Target any_server() { return {.kind = TargetKind::Random}; }
+    void backup() { later(MakeBackup{.within = timeout_ * 4, .may_fail = true}); }
+    void later(Action action) {
+        const uint64_t tenths = draws_.between("operator.pause", {10, 50}, setup_.timeline.size());
+        add(timeout_ * static_cast<int64_t>(tenths) / 10, std::move(action));
+    }
+    void add(std::optional<Duration> after, Action action) {
+        setup_.timeline.push_back({.after = after,
+                                   .action = std::move(action),
+                                   .label = "step " + std::to_string(setup_.timeline.size() + 1)});
+    }
+
+    Draws& draws_;
+    Setup& setup_;
+    const Duration timeout_;
+};
+
+}  // namespace
+
+void draw_operator(Draws& draws, Setup* setup) {
+    if (!draws.happens("operator", 6)) return;
+    constexpr void (Operator::*kPlans[])() = {
+        &Operator::restores, &Operator::restores,    &Operator::recovers,
+        &Operator::recovers, &Operator::fills_disks, &Operator::creates_founder_again};
+    Operator person(draws, setup);
+    (person.*draws.one_of("operator.plan", kPlans))();
+}
+
+}  // namespace wavetank
