@@ -46,11 +46,11 @@ bool Raft::may_campaign() const {
 }
 
 void Raft::election_timeout() {
-    ++fruitless_timeouts_;
     if (hard_state_.unproven && role_ == Role::PreCandidate &&
         quorum::vote_result(configuration(), votes_) == quorum::VoteResult::Won) {
         return start_campaign(false);  // no other voter has objected in time
     }
+    ++fruitless_timeouts_;
     start_pre_vote();
 }
 
