@@ -19,6 +19,16 @@ std::optional<Error> copying_to(const std::string& path, const Work& work) {
     }
 }
 
+// libstdc++ reports a full disk as an input/output error.
+void copy_whole(const std::filesystem::directory_entry& file, const std::filesystem::path& copy) {
+    std::error_code error;
+    if (std::filesystem::copy_file(file, copy, error)) return;
+    if (error == std::errc::io_error && std::filesystem::space(copy).available < file.file_size()) {
+        error = std::make_error_code(std::errc::no_space_on_device);
+    }
+    throw std::filesystem::filesystem_error("copy", error);
+}
+
 }  // namespace
 
 DataCopy::~DataCopy() {
@@ -33,7 +43,7 @@ std::optional<Error> DataCopy::make() const {
         for (const auto& file : std::filesystem::directory_iterator(data_)) {
             if (!file.is_regular_file()) continue;
             const std::filesystem::path copy = draft_ / file.path().filename();
-            std::filesystem::copy_file(file.path(), copy);
+            copy_whole(file, copy);
             if (auto error = sync_path(copy)) return error;
         }
         return std::nullopt;

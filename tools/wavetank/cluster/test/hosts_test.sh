@@ -3,30 +3,11 @@
 # the program of hosted_cluster_user.cc.
 set -euo pipefail
 part=$1 program=$2 user=$3
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../test/expect.sh"
 # shellcheck source=tools/wavetank/cluster/test/ssh_hosts.sh
 source "$(dirname "${BASH_SOURCE[0]}")/ssh_hosts.sh"
 
-fail() {
-    echo "FAILED: $*"
-    cat out err
-    exit 1
-}
-# ends CODE ARGUMENTS...: runs the program, which must end with this code.
-ends() {
-    local code=0
-    "$program" "${@:2}" >out 2>err || code=$?
-    [[ $code == "$1" ]] || fail "exit code $code of: ${*:2}"
-}
-says() {
-    grep -qE -- "$1" out err || fail "nothing matches: $1"
-}
-eventually() {
-    local until=$((SECONDS + 60))
-    until "$@"; do
-        ((SECONDS < until)) || fail "never true: $*"
-        sleep 0.05
-    done
-}
 # running COUNT [HOST]: this number of servers and relays are alive.
 running() {
     [[ $(pgrep -c -u "user-${2:-a,user-b,user-c}" -f ' (serve|host-relay) ') == "$1" ]]
