@@ -33,6 +33,7 @@ const Finding* main_finding(const RunRecord& record) {
 std::string cause_key(const RunRecord& record) {
     const Finding* finding = main_finding(record);
     if (finding == nullptr) return "";
+    if (finding->site == kDeadlockSite) return finding->site;
     const std::string key = finding->oracle + "@" + finding->site;
     return kind_of(finding->oracle) == RuleKind::Expectation ? key + "@" + record.scenario : key;
 }

@@ -122,14 +122,18 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
                              command_line("shrink", session, entry) + longer_timeout(session)};
     const Finding* finding = first_with_event(entry.record);
     const bool recorded = is_recorded(entry);
-    if (died(entry.record) && finding == nullptr && !recorded) {
-        return {{"its last events", again + " --trace trace.ndjson; tail trace.ndjson"},
-                stack_command(session, entry),
-                shrink,
-                {"run it again", again}};
-    }
+    // A process that has exited has no stack any more.
+    const Finding* death = death_in(entry.record);
+    const bool has_stack =
+        died(entry.record) && (death == nullptr || !death->site.starts_with("exit "));
     std::vector<NextCommand> out;
-    if (died(entry.record)) out.push_back(stack_command(session, entry));
+    if (has_stack) out.push_back(stack_command(session, entry));
+    if (died(entry.record) && finding == nullptr && !recorded) {
+        out.insert(out.begin(),
+                   {"its last events", again + " --trace trace.ndjson; tail trace.ndjson"});
+        out.insert(out.end(), {shrink, {"run it again", again}});
+        return out;
+    }
     const bool failed = entry.record.verdict == Verdict::Fail;
     if (failed && recorded) {
         out.push_back({"a page with all logs", again + " --page failure.html"});

@@ -54,13 +54,18 @@ std::string evidence(const Finding& finding) {
         wrapped(where + ": " + std::string(said.empty() ? "no message" : said[0]), kTextWidth);
     // Further lines are a table or a log, so they are not wrapped.
     for (std::size_t i = 1; i < said.size(); ++i) lines.emplace_back(said[i]);
+    // The place of a deadlock says more than its story, and the story more than the servers'
+    // states.
+    const bool has_states = finding.oracle == kLivenessRule && finding.site != kDeadlockSite;
+    if (has_states && !said.empty()) lines.resize(lines.size() - (said.size() - 1));
+    const std::size_t most = kEvidenceLinesMax * (finding.site == kDeadlockSite ? 2 : 1);
     std::string out;
-    for (std::size_t i = 0; i < std::min(lines.size(), kEvidenceLinesMax); ++i) {
+    for (std::size_t i = 0; i < std::min(lines.size(), most); ++i) {
         out += fmt::format("{}{}\n", kIndent, lines[i]);
     }
-    if (lines.size() > kEvidenceLinesMax) {
+    if (lines.size() > most) {
         out += fmt::format("{}... {} (--details shows all)\n", kIndent,
-                           counted(lines.size() - kEvidenceLinesMax, "more line", "more lines"));
+                           counted(lines.size() - most, "more line", "more lines"));
     }
     for (const std::string& line : facts_table(finding.facts, kTextWidth - 2)) {
         out += fmt::format("{}  {}\n", kIndent, line);
@@ -164,6 +169,10 @@ std::string facts_of_run(const RunRecord& record) {
     if (record.longest_outage > Duration()) {
         out += "; longest outage " + rounded(record.longest_outage);
     }
+    // A store that shows no terms shows neither elections nor a log.
+    if (record.highest_term == 0 && record.elections_won == 0) {
+        return paragraph(out) + paragraph(counted(record.crashes, "crash", "crashes"));
+    }
     return paragraph(out) +
            paragraph(fmt::format("{}, {}, log committed up to index {}",
                                  counted(record.elections_won, "election", "elections"),
@@ -234,7 +243,9 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
                                  : words_of_rule(cause.oracle, cause.verdict);
     std::string out = paragraph(own.empty() ? rule : own);
     if (cause.verdict == Verdict::Fail && kind_of(cause.oracle) == RuleKind::Conformance) {
-        out += paragraph("Another correct Raft may differ here; try it with --no-conformance.");
+        out += paragraph(
+            "Another correct Raft may differ here. --no-conformance turns this rule off, but a "
+            "pass then does not prove that the defect is harmless.");
     }
     if (session.runs.size() > 1) out += paragraph(runs_of(cause));
     if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding);

@@ -169,6 +169,9 @@ typedef struct wt_operation {
 void wavetank_operation(void* server, uint64_t request, const wt_operation* operation);
 
 enum { WT_FOLLOWER = 0, WT_CANDIDATE = 1, WT_LEADER = 2 };
+/* As a role: since its start, the server could not be asked for its state. All fields are ignored.
+ */
+enum { WT_NOT_KNOWN_YET = 3 };
 typedef struct wt_state {
     uint64_t term;
     uint32_t role;    /* during a pre-vote: WT_FOLLOWER */
@@ -251,6 +254,27 @@ int wavetank_disk_faults(void);
 
 /* Called instead of wavetank_synced if that sync has failed. */
 void wavetank_sync_failed(void* server, uint64_t token);
+
+/* Says in one line what a message is that this server has just sent, such as
+ * "AppendEntries{Term:4 PrevLogIndex:115}". Begin with its kind, and leave out numbers of calls, so
+ * that a message which repeats has the same text. `text` has `size` bytes, all zero at first.
+ * It is only called for runs that people look at, so it must change nothing, and call no function
+ * of the host. */
+void wavetank_describe(void* server, wt_bytes message, char* text, size_t size);
+
+/* Called when a run has failed because nothing goes on. If this server is in a deadlock, say why in
+ * the first line, and where in the next ones. Otherwise leave `text` empty. The rules are those of
+ * wavetank_describe. */
+void wavetank_deadlock(void* server, char* text, size_t size);
+
+/* Returns a sum:
+ *
+ * WT_SHOWS_ONLY_APPLIED: `commit` and `last` of wt_state are copies of `applied`, because the
+ * library does not tell them. Results then do not speak of them.
+ * WT_NO_MACHINE_CALLS: the library or its dependencies have code for sockets, files or threads, but
+ * it never runs. So there is no warning about it. */
+enum { WT_SHOWS_ONLY_APPLIED = 1, WT_NO_MACHINE_CALLS = 2 };
+int wavetank_traits(void);
 
 /* The server has crashed. Free its memory, and call no function of its host. */
 void wavetank_destroy(void* server);

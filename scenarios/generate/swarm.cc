@@ -34,6 +34,7 @@ Setup draw_swarm(uint64_t seed) {
     draw_past(draws, &setup);
     draw_interrupted_snapshots(draws, &setup);
     draw_slow_elections(draws, &setup);
+    draw_late_single_messages(draws, &setup);
     draw_operator(draws, &setup);
     // A server without the log may receive a long one at one entry per round. The run itself adds a
     // few hundred entries.

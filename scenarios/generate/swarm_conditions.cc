@@ -257,4 +257,20 @@ void draw_clocks(Draws& draws, Setup* setup) {
     }
 }
 
+// Random reordering makes many messages late or none, and rarely one of the first election.
+void draw_late_single_messages(Draws& draws, Setup* setup) {
+    const bool fits = setup->servers >= 2 && setup->network.reorder.never();
+    if (!fits || !draws.happens("late_single", 12)) return;
+    setup->network.reorder_delay = uniform(milliseconds(500), seconds(3));
+    for (uint32_t from = 1; from <= setup->servers; ++from) {
+        const auto step = draws.between("late_single.to", {0, setup->servers - 2}, from);
+        setup->message_faults.push_back(
+            {.from = ServerId(from),
+             .to = ServerId(static_cast<uint32_t>((from + step) % setup->servers + 1)),
+             .number = draws.scaled("late_single.number", {1, 30}, from),
+             .fate = MessageFate::Reordered,
+             .may_be_nobody = true});
+    }
+}
+
 }  // namespace wavetank

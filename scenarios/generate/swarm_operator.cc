@@ -40,6 +40,7 @@ class Operator {
                          .mend_after = timeout_});
         add({}, MakeBackup{.within = timeout_, .may_fail = true});
         add({}, TakeSnapshot{all_servers()});
+        add(timeout_ * 2, Restart{.target = {.kind = TargetKind::Down, .may_be_nobody = true}});
         backup();
     }
 
@@ -51,6 +52,7 @@ class Operator {
         setup_.priorities.clear();
         setup_.nemesis.reset();
         setup_.links.clear();
+        setup_.message_faults.clear();
         setup_.network = {.latency = setup_.network.latency};
         setup_.workload.may_be_unanswered = true;
         add(timeout_ * 2, ChangeMembership{.add = all_servers(), .may_be_nobody = true});

@@ -34,6 +34,8 @@ void draw_large_backlog(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);
 // In some seeds, disks that are slower than elections. Requires the nemesis.
 void draw_slow_elections(Draws& draws, Setup* setup);
+// In some seeds, one early message of each server is seconds late. Requires the final servers.
+void draw_late_single_messages(Draws& draws, Setup* setup);
 // In some seeds, backups, restores, recoveries, and mistakes with them. Requires the nemesis.
 void draw_operator(Draws& draws, Setup* setup);
 // Options that differ on single servers. Requires all other options and the clients.

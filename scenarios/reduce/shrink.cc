@@ -198,6 +198,24 @@ std::optional<FailingScenario> with_message_faults(Trials& trials,
 
 }  // namespace
 
+// A library sees only four options, so all others go in one step.
+FailingScenario without_unseen_options(Trials& trials, Setup setup, uint64_t seed) {
+    FailingScenario whole{trials.engine().print(setup), seed};
+    if (setup.system.empty()) return whole;
+    const auto strip = [](Options& options) {
+        options = {.id = options.id,
+                   .election_timeout_min = options.election_timeout_min,
+                   .election_timeout_max = options.election_timeout_max,
+                   .heartbeat_interval = options.heartbeat_interval,
+                   .snapshot_entries = options.snapshot_entries};
+    };
+    strip(setup.options);
+    for (OptionsSetup& own : setup.server_options) strip(own.options);
+    setup.priorities.clear();
+    const Attempt attempt{trials.engine().print(setup), {seed}};
+    return trials.try_all({attempt})[0] ? FailingScenario{attempt.text, seed} : whole;
+}
+
 std::optional<FailingScenario> with_steps(Trials& trials, const FailingScenario& scenario) {
     const Setup random = trials.engine().parse(scenario.text, "shrink").value();
     if (!random.nemesis || !random.timeline.empty()) return std::nullopt;
@@ -226,7 +244,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     const auto time_is_over = [&] {
         return trials.time_is_over() || trials.time_left() <= limits.budget / 4;
     };
-    FailingScenario smallest{trials.engine().print(setup), seed};
+    FailingScenario smallest = without_unseen_options(trials, setup, seed);
     if (setup.nemesis) {
         smallest = with_few_servers(smallest, trial, [&] {
             return time_is_over() || trials.time_left() <= limits.budget * 3 / 4;

@@ -35,14 +35,15 @@ Result<SystemSetup> load_in_worker(const std::string& path) {
     }
     const auto& loaded = std::get<worker::LoadedLibrary>(result);
     if (!loaded.error().empty()) return Error{loaded.error()};
-    for (const std::string& sentence : SystemLibrary::unsimulated_calls(path)) {
-        std::fputs(fmt::format("warning: {}\n", printable(sentence)).c_str(), stderr);
-    }
     SystemSetup system{.library = path};
     int place = 0;
     for (const auto field : LibraryExports::kFields) {
         system.exports.*field = place < loaded.exports_size() && loaded.exports(place);
         ++place;
+    }
+    if (system.exports.no_machine_calls) return system;
+    for (const std::string& sentence : SystemLibrary::unsimulated_calls(path)) {
+        std::fputs(fmt::format("warning: {}\n", printable(sentence)).c_str(), stderr);
     }
     return system;
 }

@@ -71,11 +71,18 @@ StoppedRun run_watched(const OneRun& run, RunOptions options, const StopAt& stop
 // `partial`: the record of the run that was stopped. Another machine stops it elsewhere, so there
 // is no digest.
 void add_time_out(const Setup& setup, const RunRecord& partial, std::string_view which,
-                  RunRecord* record) {
+                  const std::string& traffic, RunRecord* record) {
     std::string message = fmt::format(
         "the real time was over while events still advanced: {} reached {} (event {}), and its "
         "duration is {}; give a larger --timeout",
         which, rounded(partial.ended - Instant()), partial.events, to_string(setup.duration));
+    // Heartbeats and a few messages for each operation explain a usual run.
+    const auto beats =
+        static_cast<uint64_t>(partial.ended.nanos / setup.options.heartbeat_interval.nanos);
+    const uint64_t causes = beats + partial.operations_ok + partial.operations_info + 1;
+    if (partial.messages_sent / causes > uint64_t{10} * setup.servers) {
+        message += ". But first look for a message that is repeated without a pause: " + traffic;
+    }
     record->findings.insert(record->findings.begin(),
                             limit_finding(RunEnd::Timeout, std::move(message)));
     record->verdict = Verdict::Unknown;
@@ -97,8 +104,8 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
                                   first.events, second.events);
     if (!run.setup.system.empty()) {
         finding.message +=
-            "; does the library use addresses, memory that it has not set, real threads, files "
-            "or globals, or the time or random numbers in the constructor of a global?";
+            "; does the library use addresses, memory that it has not set, real threads, files, "
+            "or globals that outlive a run, as those of Go do?";
     } else if (runs_application(run.setup)) {
         finding.message += "; the application is not deterministic";
     }
@@ -121,7 +128,8 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     const StoppedRun second = run_watched(run, {.event_digests = &again}, stop);
     if (second.out_of_time) {
         if (record.verdict == Verdict::Fail) return;
-        return add_time_out(run.setup, second.record, "the repetition of the run", &record);
+        return add_time_out(run.setup, second.record, "the repetition of the run",
+                            second.busiest_link, &record);
     }
     const std::optional<uint64_t> event = first_different_event(digests, again);
     if (!event && encode_record(record) == encode_record(second.record)) return;
@@ -193,7 +201,7 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
             fmt::format("cannot write '{}': the trace is not complete", options.trace_file));
     }
     if (first.out_of_time) {
-        add_time_out(run.setup, made.record, "the run", &made.record);
+        add_time_out(run.setup, made.record, "the run", first.busiest_link, &made.record);
     } else if (options.judges_history_so_far) {
         return made;
     } else if (twice || (repeats_failure && made.record.verdict == Verdict::Fail)) {

@@ -13,6 +13,7 @@ namespace {
 std::string words_of(const ShownState& state) {
     std::string words = phrase("is {} in term {}", name_of(state.role), state.term);
     if (state.vote && state.role == Role::Follower) words += phrase(", voted for {}", state.vote);
+    if (state.only_applied) return words + phrase("; has applied up to {}", state.commit);
     words += phrase("; last index {}", state.last);
     if (state.last_term) words += phrase(" (t{})", state.last_term);
     return words + phrase(", commit {}, members {}", state.commit, state.members.to_string());
@@ -26,6 +27,10 @@ std::vector<std::string> changes_between(const ShownState& before, const ShownSt
     if (now.role != before.role) changes.push_back(phrase("becomes {}", name_of(now.role)));
     if (now.vote && (now.vote != before.vote || now.term != before.term)) {
         changes.push_back(phrase("votes for server {}", now.vote));
+    }
+    if (now.only_applied) {
+        if (now.commit != before.commit) changes.push_back(phrase("applies up to {}", now.commit));
+        return changes;
     }
     if (now.last != before.last || now.last_term != before.last_term) {
         changes.push_back(phrase("ends its log at entry {}", now.last));
@@ -117,7 +122,8 @@ void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
                            now.last_index,
                            shows_last ? now.entry(now.last_index).term : Term(),
                            now.commit_index,
-                           Configuration::of_voters(now.voters)};
+                           Configuration::of_voters(now.voters),
+                           now.only_applied};
     present(event, now.server);
     // A store that shows no term shows nothing at all.
     if (!now.current_term && !states_.contains(now.server)) return;
@@ -136,6 +142,15 @@ void Inputs::on_library_send(uint64_t event, const Messages::Bytes& message) {
     Handled* handled = present(event, message.from);
     if (handled == nullptr) return;
     std::vector<std::string>& results = handled->results;
+    if (!message.text.empty()) {
+        // An answer may repeat the request that is just being handled.
+        const std::size_t arrow = message.text.find(" -> ");
+        const bool answers = arrow != std::string::npos &&
+                             handled->input.words.ends_with(message.text.substr(0, arrow));
+        results.push_back(answers ? "answers " + message.text.substr(arrow + 4)
+                                  : phrase("sends to {}: {}", message.to, message.text));
+        return;
+    }
     if (handled->sends_at == results.size() && !results.empty()) {
         results.back() += phrase(", {}", message.to);
     } else {

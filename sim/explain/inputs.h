@@ -22,6 +22,7 @@ struct ShownState {
     Term last_term;  // zero: it does not show it
     LogIndex commit;
     Configuration members;
+    bool only_applied = false;  // `last` and `commit` are the applied index
 };
 
 struct Handled {

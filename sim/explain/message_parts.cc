@@ -125,6 +125,7 @@ bool tell_old_messages(Teller& teller) {
     const auto is_it = [&](const Handled* each) { return each->input.number == last.last_came; };
     if (std::ranges::any_of(teller.deciding(), is_it)) return true;
     std::string what = phrase("receives from {}: {}", words_of(last.from), last.words);
+    if (!last.text.empty()) what += ": " + last.text;
     if (others > 0) what += phrase(", after {} more of that term", static_cast<uint64_t>(others));
     teller
         .choose(Teller::Main, {words_of(last.to), std::move(what), last.last_came},

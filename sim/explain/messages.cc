@@ -188,8 +188,10 @@ void Messages::on_reply(uint64_t event, ServerId from, const ClientReply& reply)
 }
 
 void Messages::on_send(uint64_t event, Instant now, const Bytes& message) {
-    sent(event, {{message.from, {}}, {message.to, {}}, message.name},
-         [&] { return Said{.kind = SaidKind::Other, .words = "a message", .sent_at = now}; });
+    sent(event, {{message.from, {}}, {message.to, {}}, message.name}, [&] {
+        return Said{
+            .kind = SaidKind::Other, .words = "a message", .sent_at = now, .text = message.text};
+    });
 }
 
 void Messages::on_term(uint64_t event, ServerId server, Term term) {
@@ -201,6 +203,7 @@ void Messages::on_term(uint64_t event, ServerId server, Term term) {
 const Said* Messages::on_arrival(uint64_t event, Instant now, const Bytes& message) {
     Said* said = arrived(event, {{message.from, {}}, {message.to, {}}, message.name});
     if (said == nullptr) return nullptr;
+    said->age = now - *said->sent_at;
     said->words = phrase("a message of {} ago", in_short(now - *said->sent_at));
     if (said->term) said->words += phrase(", sent in term {}", said->term);
     return said;

@@ -58,6 +58,8 @@ struct Said {
     // was then. Zero: the library does not show it.
     std::optional<Instant> sent_at = {};
     Term term;
+    std::string text = {};  // as its library describes it; may be empty
+    Duration age = {};      // when it came last
     bool is_of_library() const { return sent_at.has_value(); }
 };
 
@@ -81,6 +83,7 @@ class Messages {
         ServerId from;
         ServerId to;
         uint64_t name = 0;
+        std::string text = {};
     };
     void on_send(uint64_t event, Instant now, const Bytes& message);
     // The server is in this term after the event.

@@ -68,6 +68,8 @@ void Moments::on_start(const Options& options, const Recovered&) {
     old_writes_.insert(options.id);
     committed_[options.id] = LogIndex();
     seen_[options.id].restarts = true;
+    seen_[options.id].commit = seen_[options.id].applied = LogIndex();
+    course_.election_timeout = options.election_timeout_min;
     seen_[options.id].damaged = false;
     if (!started_.insert(options.id).second) {
         add({.kind = Moment::Kind::Up, .server = options.id});
@@ -186,6 +188,8 @@ void Moments::on_library_step(const LibraryStep& now) {
     course_.messages.on_term(event_, now.server, term);
     if (now.entry) follow_log(now, seen);
     seen.restarts = false;
+    note_step_back(now.server, "applied", seen.applied, now.last_applied);
+    if (!now.only_applied) note_step_back(now.server, "commit", seen.commit, now.commit_index);
     seen.of_library = true;
     if (seen.role == Role::Leader && (now.role != Role::Leader || now.wins)) {
         add({.kind = Moment::Kind::Deposed, .server = now.server, .term = seen.term});
@@ -215,7 +219,16 @@ void Moments::on_restored(ServerId server, const SnapshotMeta& snapshot, uint64_
     add({.kind = Moment::Kind::Loads, .server = server, .to = snapshot.index()});
 }
 
+void Moments::note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now) {
+    if (now < known) {
+        course_.steps_back.push_back(
+            since(event_, fact(server, "takes its {} index back from {} to {}", what, known, now)));
+    }
+    known = now;
+}
+
 void Moments::on_library_load(ServerId server, LogIndex index) {
+    note_step_back(server, "applied", seen_[server].applied, index);
     add({.kind = Moment::Kind::Loads, .server = server, .to = index});
     course_.inputs.add_result(event_, server, phrase("loads a snapshot up to entry {}", index));
 }
@@ -226,13 +239,14 @@ void Moments::on_library_disk_error(ServerId server, DiskError error) {
 }
 
 void Moments::on_library_send(ServerId from, ServerId to, uint64_t message) {
-    course_.messages.on_send(event_, at_, {from, to, message});
-    course_.inputs.on_library_send(event_, {from, to, message});
+    const Messages::Bytes sent{from, to, message, std::exchange(next_message_, {})};
+    course_.messages.on_send(event_, at_, sent);
+    course_.inputs.on_library_send(event_, sent);
 }
 
 void Moments::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
     const Said* said = course_.messages.on_arrival(event_, at_, {from, at, message});
-    last_message_ = said == nullptr ? "a message" : said->words;
+    last_message_ = said == nullptr ? "a message" : said->text.empty() ? said->words : said->text;
 }
 
 // Entries only change at the end of a log.
@@ -357,6 +371,7 @@ void Moments::on_event(const TraceEvent& event) {
     if (event.kind == TraceKind::Lost && event.server && event.peer) {
         course_.losses[{event.peer, event.server}].push_back(event_);
     }
+    if (event.topic == TraceTopic::Sends) next_message_ = event.gist;
     if (event.topic == TraceTopic::Log) {
         const std::string logs = phrase("logs \"{}\"", shortened(event.words));
         course_.last_logged[event.server] = {phrase("server {}", event.server), logs, event_};

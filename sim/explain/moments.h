@@ -83,6 +83,8 @@ struct Course {
     Inputs inputs;
     // By sender and receiver: the events in which a message between servers was lost.
     std::map<std::pair<ServerId, ServerId>, std::vector<uint64_t>> losses;
+    Duration election_timeout;     // the shortest one
+    std::vector<Fact> steps_back;  // of the applied or commit index of a library, without a restart
     std::map<ServerId, Fact> last_logged;  // by servers of a library
     // By server, since it started: those that last, and the last ones in which others have run.
     std::map<ServerId, std::vector<Interruption>> interruptions;
@@ -127,6 +129,8 @@ class Moments : public Observer, public TraceSink {
     const std::vector<Term>& terms_in_log(ServerId server) { return seen_[server].log; }
     // The message of a library that has arrived last.
     const std::string& words_of_last_message() const { return last_message_; }
+    // What its library says of the one that is sent next; may be empty.
+    const std::string& text_of_next_message() const { return next_message_; }
 
  private:
     // A server of a library after its last step.
@@ -138,8 +142,11 @@ class Moments : public Observer, public TraceSink {
         bool restarts = false;  // no step since its last start
         bool damaged = false;   // it has read a changed byte then
         std::vector<Term> log;
+        LogIndex commit;
+        LogIndex applied;
     };
     void follow_log(const LibraryStep& now, Seen& seen);
+    void note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now);
     void note_thread(const TraceEvent& line);
     void note_append(ServerId server, LogIndex index, const Entry& entry);
     void note_new_entries(const Observation& now);
@@ -155,6 +162,7 @@ class Moments : public Observer, public TraceSink {
     uint64_t event_ = 0;
     Instant at_;
     std::string last_message_;
+    std::string next_message_;
     std::set<ServerId> started_;
     std::optional<Configuration> first_members_;
     // The last entry that a leader has made before it began to write it.

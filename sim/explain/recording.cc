@@ -256,8 +256,12 @@ void Recorder::on_send(ServerId from, const Send& send) {
 }
 
 void Recorder::on_library_send(ServerId from, ServerId to, uint64_t message) {
+    const std::string& text = text_of_next_message();
+    std::string type = text.substr(0, text.find_first_of("{( "));
+    if (type.empty()) type = "message";
+    if (text.find(" -> ") != std::string::npos) type += "Reply";
     Moments::on_library_send(from, to, message);
-    depart({.came = {}, .from = from, .to = to, .type = "message", .digest = message});
+    depart({.came = {}, .from = from, .to = to, .type = std::move(type), .digest = message});
 }
 
 void Recorder::on_library_arrival(ServerId at, ServerId from, uint64_t message) {

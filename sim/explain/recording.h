@@ -37,8 +37,8 @@ struct Recording {
         bool lost = false;
         ServerId from;
         ServerId to;
-        std::string_view type;  // "AppendEntries"
-        LogIndex first;         // the entries in it; zero: none
+        std::string type;  // "AppendEntries"
+        LogIndex first;    // the entries in it; zero: none
         LogIndex last;
         uint64_t digest = 0;  // or the name of a library's message
     };

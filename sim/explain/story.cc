@@ -228,6 +228,11 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     }
     // The application has been tried alone, and the finding has its commands.
     if (finding->oracle == kApplicationRule) return {};
+    if (finding->site == kDeadlockSite) {
+        tell_snapshots(teller);
+        tell_leader(teller);
+        return teller.steps();
+    }
     if (of_application && blames_application(finding->oracle)) {
         if (finding->oracle != kReplies) tell_last_commands(teller);
         tell_snapshots(teller);
@@ -242,6 +247,9 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     const bool old_messages = tell_old_messages(teller);
     if (topic != RuleTopic::Run) tell_open_requests(teller);
     for (const auto part : chain.parts) part(teller);
+    const bool waits =
+        kind_of(finding->oracle) == RuleKind::Liveness || finding->oracle == kTimelineRule;
+    waits && !dies ? tell_repeats(teller) : tell_irregularities(teller);
     Suspects suspects{.kinds = chain.faults, .beginning = teller.beginning()};
     if (chain.explains_elections) {
         const Found led =

@@ -112,6 +112,11 @@ void tell_last_piece(Teller& teller);
 // Messages of a library that were sent in an earlier term than the finding is about, and that have
 // arrived last. False if there are none.
 bool tell_old_messages(Teller& teller);
+// The exchanges of a library that have repeated most in the last part of the run.
+void tell_repeats(Teller& teller);
+// What is unusual about the library's servers that the finding names: an index that goes back, a
+// message that is older than an election timeout, and an earlier term as the leader.
+void tell_irregularities(Teller& teller);
 // A command: to whom its client sent it, and where it is in the log.
 void tell_commands(Teller& teller);
 // The last commands of the log that the finding is about, with their replies.

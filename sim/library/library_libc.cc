@@ -2,6 +2,7 @@
 #include "sim/library/library_libc.h"
 
 #include <dlfcn.h>
+#include <link.h>
 #include <sys/time.h>
 #include <sys/types.h>
 
@@ -12,6 +13,8 @@
 #include <string_view>
 
 #include "core/base/hash.h"
+#include "sim/library/machine_calls.h"
+#include "sim/loader/dependencies.h"
 #include "sim/loader/relocations.h"
 
 namespace wavetank {
@@ -62,12 +65,6 @@ long long_random_of_host() {
     return random_of_host();
 }
 void ignore_seed(unsigned) {}
-void fill_at_random(void* out, std::size_t size) {
-    for (std::size_t at = 0; at < size; at += sizeof(uint64_t)) {
-        const uint64_t word = draw();
-        std::memcpy(static_cast<char*>(out) + at, &word, std::min(sizeof(word), size - at));
-    }
-}
 ssize_t getrandom_of_host(void* out, std::size_t size, unsigned) {
     fill_at_random(out, size);
     return static_cast<ssize_t>(size);
@@ -115,7 +112,7 @@ uintptr_t replacement_of(std::string_view name, bool only_clocks) {
     for (const Replacement& each : kReplacements) {
         if (each.name == name && (each.is_clock || !only_clocks)) return each.function;
     }
-    return 0;
+    return only_clocks ? 0 : machine_replacement(name);
 }
 
 void redirect(void* handle, bool only_clocks) {
@@ -129,8 +126,21 @@ void redirect(void* handle, bool only_clocks) {
 
 void redirect_libc(void* handle) {
     static const std::vector<void*> kOfProgram = loaded_with(::dlopen(nullptr, RTLD_NOW));
+    const auto is_own = [](void* library) {
+        return std::ranges::count(kOfProgram, library) == 0 &&
+               !is_of_system(static_cast<link_map*>(library)->l_name);
+    };
     for (void* library : loaded_with(handle)) {
-        if (std::ranges::count(kOfProgram, library) == 0) redirect(library, false);
+        if (!is_own(library)) continue;
+        redirect(library, false);
+        for_each_relocation(library, [&](const Relocation& entry) {
+            if (entry.type != R_X86_64_JUMP_SLOT || entry.name.starts_with('_')) return;
+            void* function = ::dlsym(handle, entry.name.data());
+            Dl_info info{};
+            void* owner = nullptr;
+            if (::dladdr1(function, &info, &owner, RTLD_DL_LINKMAP) == 0 || !is_own(owner)) return;
+            overwrite(entry.place, address_of(function));
+        });
     }
 }
 
@@ -140,6 +150,17 @@ uintptr_t libc_replacement(std::string_view name) {
 
 void redirect_own_clocks() {
     redirect(::dlopen(nullptr, RTLD_NOW), true);
+}
+
+uint32_t running_server() {
+    return running == nullptr ? 0 : running->id;
+}
+
+void fill_at_random(void* out, std::size_t size) {
+    for (std::size_t at = 0; at < size; at += sizeof(uint64_t)) {
+        const uint64_t word = draw();
+        std::memcpy(static_cast<char*>(out) + at, &word, std::min(sizeof(word), size - at));
+    }
 }
 
 InsideServer::InsideServer(wt_host* host) {

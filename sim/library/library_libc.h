@@ -20,12 +20,18 @@ constexpr Duration kLibraryWallAhead = seconds(1'700'000'000) - kLibraryClockSta
 
 // Redirects the calls of a library that was loaded with this handle (dlopen), and of all that it
 // needs. Libraries that this program needs itself stay as they are; but calls of std::chrono and
-// std::random_device are redirected where they are made.
+// std::random_device are redirected where they are made. Its own functions come before those of the
+// program.
 void redirect_libc(void* handle);
 // The address of the function that takes the place of this one; zero if none does.
 uintptr_t libc_replacement(std::string_view name);
 // Redirects this program's own calls, but only for clocks. There is no way back.
 void redirect_own_clocks();
+
+// The id of the server whose code runs; zero if none does.
+uint32_t running_server();
+// With the random numbers of that server.
+void fill_at_random(void* out, std::size_t size);
 
 // While this exists, the code of this host's server runs.
 class InsideServer {

@@ -116,11 +116,6 @@ LibraryServer::~LibraryServer() {
     if (running()) destroy();
 }
 
-// In an upgrade, both versions must support an order.
-Capabilities LibraryServer::capabilities() const {
-    return capabilities_of_library(libraries_.first->exports() & libraries_.later->exports());
-}
-
 void LibraryServer::destroy() {
     const InsideServer inside(&host_);
     if (library_->destroy != nullptr) library_->destroy(server_);
@@ -150,17 +145,6 @@ std::optional<Error> LibraryServer::change_disk(const DiskChange& change, Hosted
         if (world_.observer() != nullptr) world_.observer()->on_wiped(node_.id());
     }
     return std::nullopt;
-}
-
-std::string LibraryServer::describe() const {
-    if (lost_) return "  down, because its disk is lost\n";
-    if (!running()) return "  down\n";
-    const ServerFacts now = facts();
-    return fmt::format(
-        "  {}{} in term {}\n  members: {}\n  log: up to {}, committed {}, applied {}\n{}",
-        name_of(now.role), node_.paused() ? " (paused)" : "", now.term.value(),
-        now.members.to_string(), now.last.value(), now.commit.value(), now.applied.value(),
-        library_->threads_of(server_));
 }
 
 bool LibraryServer::start(const Recovered&) {
@@ -243,6 +227,7 @@ void LibraryServer::receive(const PeerMessage& message) {
 
 // The node's clock may have been set back meanwhile, or the library may have set another alarm.
 void LibraryServer::wake() {
+    if (world_.tracing()) trace(TraceKind::Wake, "its timer fires");
     call([this] {
         if (!alarm_) return;
         if (now() < *alarm_) return wake_at(*alarm_);
@@ -274,6 +259,7 @@ void LibraryServer::on_written() {
     CHECK(!syncing_.empty());
     const Sync sync = syncing_.front();
     syncing_.pop_front();
+    if (world_.tracing()) trace(TraceKind::Durable, sync.fails ? "a sync fails" : "a sync is done");
     sync.fails ? disk_.fail_sync(on_crash_) : disk_.end_sync();
     if (!sync.fails) world_.member_history().on_durable(node_.id(), sync.members_shown);
     if (sync.token) {
@@ -324,7 +310,8 @@ void LibraryServer::carry_out(const Act& act) {
         node_.drive().occupy_until(done);
         node_.drive().finish_at(done);
     } else if (const auto* send = std::get_if<SendMessage>(&act)) {
-        if (node_.message_leaves()) world_.send_bytes(node_.position(), send->to, send->bytes);
+        if (!node_.message_leaves()) return;
+        world_.send_bytes(node_.position(), send->to, send->bytes, words_of_message(send->bytes));
     } else if (const auto* applied = std::get_if<Applied>(&act)) {
         if (world_.observer() == nullptr) return;
         AppliedEntry application{applied->index, applied->entry, applied->executed,
@@ -375,6 +362,10 @@ void LibraryServer::look() {
         const InsideServer inside(&host_);
         library_->look(server_, &seen_);
     }
+    if (seen_.role == WT_NOT_KNOWN_YET) {
+        seen_ = before;
+        return;
+    }
     if (seen_.role > WT_LEADER) broken(fmt::format("has the unknown role {}", seen_.role));
     if (seen_.first == 0) seen_.first = 1;
     if (before.voters != seen_.voters) look_at_members();
@@ -390,12 +381,14 @@ void LibraryServer::look_at_log() {
         const InsideServer inside(&host_);
         library_->look(server_, &now);
     }
+    if (now.role == WT_NOT_KNOWN_YET) return;
     seen_.first = std::max<uint64_t>(now.first, 1);
     seen_.last = now.last;
     show(before);
 }
 
 void LibraryServer::show(const wt_state& before) {
+    if (world_.tracing()) trace_changes(before);
     const bool new_term = seen_.term != before.term;
     // Without a term it is only a guess.
     const bool wins =
@@ -413,7 +406,8 @@ void LibraryServer::show(const wt_state& before) {
                      .commit_index = LogIndex(seen_.commit),
                      .last_applied = LogIndex(seen_.applied),
                      .voters = members_.voters(),
-                     .voters_index = LogIndex(seen_.voters_index)};
+                     .voters_index = LogIndex(seen_.voters_index),
+                     .only_applied = can_.shows_only_applied};
     if (libraries_.first->entry != nullptr && libraries_.later->entry != nullptr) {
         step.entry = [this](LogIndex index) {
             const InsideServer inside(&host_);

@@ -52,7 +52,7 @@ class LibraryServer final : public HostedServer {
     ~LibraryServer() override;
 
     // HostedServer
-    Capabilities capabilities() const override;
+    Capabilities capabilities() const override { return can_; }
     std::optional<Recovered> recover() override;
     bool start(const Recovered& recovered) override;
     void crash() override;
@@ -70,6 +70,7 @@ class LibraryServer final : public HostedServer {
     void on_disk_speed() override;
     DiskState disk_state() const override { return lost_ ? DiskState::Lost : DiskState::Sound; }
     std::string describe() const override;
+    std::string deadlock() override;
 
  private:
     bool running() const { return server_ != nullptr; }
@@ -154,6 +155,11 @@ class LibraryServer final : public HostedServer {
     void look_at_log();
     void show(const wt_state& before);
     void look_at_members();
+    // library_words.cc
+    std::string text_from(const std::function<void(char* text, std::size_t size)>& ask);
+    std::string words_of_message(const std::string& bytes);
+    void trace(TraceKind kind, std::string words);
+    void trace_changes(const wt_state& before);
     // The library has broken a rule of its interface. Ends the process, as a failed CHECK does.
     [[noreturn]] void broken(const std::string& what) const;
 
@@ -162,6 +168,9 @@ class LibraryServer final : public HostedServer {
     const std::shared_ptr<Cluster> cluster_;
     const Libraries& libraries_ = cluster_->libraries;
     std::shared_ptr<const SystemLibrary> library_;  // that the server runs, or ran last
+    // In an upgrade, both versions must support an order.
+    const Capabilities can_ =
+        capabilities_of_library(libraries_.first->exports() & libraries_.later->exports());
     const Configuration first_members_;
     const MakeMachine make_machine_;
     const CrashRule on_crash_;

@@ -3,31 +3,14 @@
 
 #include <dlfcn.h>
 #include <fmt/format.h>
-#include <sys/single_threaded.h>
 
 #include <filesystem>
 
-#include "sim/library/library_libc.h"
+#include "sim/library/plain_library.h"
 #include "sim/library/threaded_library.h"
 #include "sim/loader/unsimulated_calls.h"
 
 namespace wavetank {
-namespace {
-
-Result<void*> handle_of(const std::string& file) {
-    void* handle = ::dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
-    if (handle == nullptr) return Error{::dlerror()};
-    redirect_libc(handle);
-    return handle;
-}
-
-bool has_other_threads() {
-    if (__libc_single_threaded != 0) return false;
-    std::error_code ignored;
-    return std::distance(std::filesystem::directory_iterator("/proc/self/task", ignored), {}) > 1;
-}
-
-}  // namespace
 
 template <class Function>
 bool SystemLibrary::find(const char* name, Function* function) {
@@ -53,6 +36,9 @@ const char* SystemLibrary::find_all(bool has_threads) {
     find("wavetank_disk_faults", &disk_faults);
     find("wavetank_sync_failed", &sync_failed);
     find("wavetank_destroy", &destroy);
+    find("wavetank_describe", &describe);
+    find("wavetank_deadlock", &deadlock);
+    find("wavetank_traits", &traits);
     if (disk_faults != nullptr && synced != nullptr && sync_failed == nullptr) {
         missing = "wavetank_sync_failed";
     }
@@ -63,11 +49,21 @@ Result<std::unique_ptr<SystemLibrary>> SystemLibrary::load(const std::string& pa
     // Without a slash, the loader would look in other folders.
     const std::string file = std::filesystem::absolute(path);
     const bool has_threads = asks_for_threads(file);
-    const Result<void*> handle = has_threads ? handle_of_a_copy(file) : handle_of(file);
-    if (!handle.ok())
-        return Error{fmt::format("cannot load '{}': {}", path, handle.error().message)};
-    std::unique_ptr<SystemLibrary> library(new SystemLibrary(handle.value()));
-    if (has_threads) library->threaded_path_ = file;
+    const auto failure = [&](const Error& why) {
+        return Error{fmt::format("cannot load '{}': {}", path, why.message)};
+    };
+    auto library = std::make_unique<SystemLibrary>();
+    if (has_threads) {
+        const Result<void*> handle = handle_of_a_copy(file);
+        if (!handle.ok()) return failure(handle.error());
+        library->handle_ = handle.value();
+        library->threaded_path_ = file;
+    } else {
+        const Result<std::shared_ptr<void>> handle = open_plain_library(file);
+        if (!handle.ok()) return failure(handle.error());
+        library->plain_ = handle.value();
+        library->handle_ = library->plain_.get();
+    }
     if (const char* missing = library->find_all(has_threads)) {
         return Error{fmt::format("'{}' does not export {}; see wavetank_system.h", path, missing)};
     }
@@ -81,11 +77,6 @@ std::vector<std::string> SystemLibrary::unsimulated_calls(const std::string& pat
 
 uint64_t SystemLibrary::libraries_kept() {
     return LibraryCopy::libraries_added();
-}
-
-// A real thread of the library would crash when its code is gone.
-SystemLibrary::~SystemLibrary() {
-    if (handle_ != nullptr && threaded_path_.empty() && !has_other_threads()) ::dlclose(handle_);
 }
 
 std::shared_ptr<const SystemLibrary> SystemLibrary::for_a_start(World& world) const {

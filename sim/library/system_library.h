@@ -25,8 +25,6 @@ class SystemLibrary {
     static uint64_t libraries_kept();
     // For functions that are part of the program.
     SystemLibrary() = default;
-    // Closes the library. If the loader then drops it, it starts anew when it is loaded again.
-    ~SystemLibrary();
     SystemLibrary(const SystemLibrary&) = delete;
     SystemLibrary& operator=(const SystemLibrary&) = delete;
 
@@ -44,6 +42,9 @@ class SystemLibrary {
     decltype(&wavetank_disk_faults) disk_faults = nullptr;
     decltype(&wavetank_sync_failed) sync_failed = nullptr;
     decltype(&wavetank_destroy) destroy = nullptr;
+    decltype(&wavetank_describe) describe = nullptr;
+    decltype(&wavetank_deadlock) deadlock = nullptr;
+    decltype(&wavetank_traits) traits = nullptr;
 
     // The functions for one start of a server. This object must outlive the result. A library with
     // threads gets new globals, and tells the trace of `world` what its threads do.
@@ -57,6 +58,7 @@ class SystemLibrary {
     bool handles(int fault) const { return disk_faults != nullptr && (disk_faults() & fault) != 0; }
     LibraryExports exports() const {
         const int excluded = unsupported_orders != nullptr ? unsupported_orders() : 0;
+        const int own = traits != nullptr ? traits() : 0;
         return {.order = order != nullptr,
                 .entry = entry != nullptr,
                 .operation = operation != nullptr,
@@ -64,17 +66,20 @@ class SystemLibrary {
                 .disk_damage = handles(WT_DISK_DAMAGE),
                 .old_ids = (excluded & WT_NO_OLD_IDS) == 0,
                 .transfers = (excluded & WT_NO_TRANSFERS) == 0,
-                .leader_removal = (excluded & WT_NO_LEADER_REMOVAL) == 0};
+                .leader_removal = (excluded & WT_NO_LEADER_REMOVAL) == 0,
+                .indexes = (own & WT_SHOWS_ONLY_APPLIED) == 0,
+                .no_machine_calls = (own & WT_NO_MACHINE_CALLS) != 0};
     }
 
  private:
-    explicit SystemLibrary(void* handle) : handle_(handle) {}
     template <class Function>
     bool find(const char* name, Function* function);
     // Returns the name of one that is missing; or null.
     const char* find_all(bool has_threads);
 
     void* handle_ = nullptr;
+    std::shared_ptr<void>
+        plain_;  // the same handle, if the library has no threads (plain_library.h)
     // Of a library with threads; otherwise empty. Its handle is of a copy, which is never closed.
     std::string threaded_path_;
 };

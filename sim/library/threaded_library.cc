@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
-#include <list>
 
 #include "core/system/wavetank_threads.h"
 #include "sim/library/library_libc.h"
+#include "sim/loader/kept_copies.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -16,27 +16,11 @@ namespace {
 
 using ThreadInput = ThreadedServer::Input;
 
-struct KeptCopy {
-    std::unique_ptr<LibraryCopy> copy;
-    bool in_use = false;
-};
-struct KeptLibrary {
-    std::vector<LibraryFile> files;
-    std::list<KeptCopy> copies;
-};
-
-Result<KeptCopy*> free_copy_of(const std::string& file) {
-    static auto& kept = *new std::map<std::string, KeptLibrary>();  // like the copies, for ever
-    KeptLibrary& library = kept[file];
-    for (KeptCopy& copy : library.copies) {
-        if (!copy.in_use) return &copy;
-    }
-    if (library.files.empty()) library.files = files_of_library(file);
-    Result<std::unique_ptr<LibraryCopy>> loaded = LibraryCopy::load(
-        library.files,
-        [](std::string_view name) { return threaded_replacement(name, libc_replacement); });
-    if (!loaded.ok()) return loaded.error();
-    return &library.copies.emplace_back(KeptCopy{std::move(loaded.value())});
+Result<KeptCopy*> free_threaded_copy(const std::string& file) {
+    const auto replace = [](std::string_view name) {
+        return threaded_replacement(name, libc_replacement);
+    };
+    return free_copy_of(file, replace, LibraryCopy::Threads::Simulated);
 }
 
 // What the host has as its `server`.
@@ -77,7 +61,7 @@ ThreadedServer::Tell teller_of(World& world, ServerId server) {
 }
 
 void* start_with_threads(const std::string& file, World& world, wt_host* host) {
-    const Result<KeptCopy*> kept = free_copy_of(file);
+    const Result<KeptCopy*> kept = free_threaded_copy(file);
     if (!kept.ok()) {
         // An earlier copy was loaded, so this is a limit of the machine.
         fmt::print(stderr, "cannot load '{}' again: {}\n", file, kept.error().message);
@@ -136,6 +120,18 @@ void pass_entry(void* server, uint64_t index, wt_entry* entry) {
     start.server->look_with([&](void* own) { start.entry(own, index, entry); });
 }
 
+void pass_describe(void* server, wt_bytes message, char* text, std::size_t size) {
+    const ThreadedStart& start = start_of(server);
+    const auto describe = start.exported<decltype(wavetank_describe)>("wavetank_describe");
+    start.server->look_with([&](void* own) { describe(own, message, text, size); });
+}
+
+void pass_deadlock(void* server, char* text, std::size_t size) {
+    const ThreadedStart& start = start_of(server);
+    const auto deadlock = start.exported<decltype(wavetank_deadlock)>("wavetank_deadlock");
+    start.server->look_with([&](void* own) { deadlock(own, text, size); });
+}
+
 }  // namespace
 
 bool asks_for_threads(const std::string& file) {
@@ -143,7 +139,7 @@ bool asks_for_threads(const std::string& file) {
 }
 
 Result<void*> handle_of_a_copy(const std::string& file) {
-    const Result<KeptCopy*> kept = free_copy_of(file);
+    const Result<KeptCopy*> kept = free_threaded_copy(file);
     if (!kept.ok()) return kept.error();
     return kept.value()->copy->handle();
 }
@@ -168,6 +164,8 @@ void pass_to_threads(const SystemLibrary& library, const std::string& file, Worl
     if (library.operation != nullptr) start->operation = pass_operation;
     if (library.order != nullptr) start->order = pass_order;
     if (library.entry != nullptr) start->entry = pass_entry;
+    if (library.describe != nullptr) start->describe = pass_describe;
+    if (library.deadlock != nullptr) start->deadlock = pass_deadlock;
     start->unsupported_orders = library.unsupported_orders;
     start->disk_faults = library.disk_faults;
 }

@@ -1,5 +1,5 @@
 // The part of SystemLibrary for a library that exports wavetank_threads. Each running server has a
-// copy of it. Loading one takes milliseconds, so the copies stay in the process for later runs.
+// copy of it.
 #pragma once
 
 #include <string>

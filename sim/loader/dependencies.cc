@@ -26,10 +26,12 @@ std::string listing_of(const std::string& path) {
 }  // namespace
 
 bool is_of_system(std::string_view name) {
+    // With their versions, because a user's own library may be called libutil.so.
     constexpr std::string_view kBeginnings[] = {
-        "ld-linux",     "linux-vdso", "libc.so",    "libm.so",    "libmvec.so",  "libpthread.so",
-        "libdl.so",     "librt.so",   "libutil.so", "libanl.so",  "libgcc_s.so", "libunwind.so",
-        "libresolv.so", "libasan.so", "libtsan.so", "liblsan.so", "libubsan.so"};
+        "ld-linux",        "linux-vdso",    "libc.so.6",      "libm.so.6",    "libmvec.so.1",
+        "libpthread.so.0", "libdl.so.2",    "librt.so.1",     "libutil.so.1", "libanl.so.1",
+        "libgcc_s.so.",    "libunwind.so.", "libresolv.so.2", "libasan.so.",  "libtsan.so.",
+        "liblsan.so.",     "libubsan.so."};
     name.remove_prefix(name.rfind('/') + 1);
     return std::ranges::any_of(kBeginnings, [&](auto each) { return name.starts_with(each); });
 }

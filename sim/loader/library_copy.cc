@@ -15,13 +15,14 @@
 #include <utility>
 
 #include "core/base/text.h"
-#include "sim/loader/relocations.h"
 
 extern "C" {
 [[gnu::used, gnu::visibility("hidden")]] char* wavetank_present_locals = nullptr;
 // The function of a descriptor, which must keep all registers except rax. It returns the distance
 // of a variable from the real thread's pointer.
 [[gnu::visibility("hidden")]] void wavetank_local_of_descriptor();
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): the loader has it.
+void* __tls_get_addr(const std::size_t* module_and_offset);
 }
 #if defined(__x86_64__)
 __asm__(
@@ -114,9 +115,11 @@ void weaken_symbols(const ElfFile& file, std::string& copy) {
 }  // namespace
 
 Result<std::unique_ptr<LibraryCopy>> LibraryCopy::load(const std::vector<LibraryFile>& files,
-                                                       const Replacements& replacements) {
+                                                       const Replacements& replacements,
+                                                       Threads threads) {
     if (!kCanCopyLibraries) return Error{"threads are simulated only on x86-64"};
     std::unique_ptr<LibraryCopy> copy(new LibraryCopy());
+    copy->threads_ = threads;
     for (const LibraryFile& file : files) {
         const int descriptor = new_file_in_memory(file.name);
         if (descriptor < 0) return Error{fmt::format("memfd_create: {}", std::strerror(errno))};
@@ -219,6 +222,9 @@ std::string LibraryCopy::link(const Part& part, const Replacements& replacements
         return {};
     };
     for_each_relocation(part.handle, [&](const Relocation& entry) {
+        const bool of_locals = entry.type == R_X86_64_DTPMOD64 || entry.type == R_X86_64_TLSDESC ||
+                               entry.type == R_X86_64_TPOFF64 || entry.name == "__tls_get_addr";
+        if (of_locals && threads_ == Threads::Real) return;
         if (entry.type == R_X86_64_DTPMOD64) {
             overwrite(entry.place, local(entry.name).first);
         } else if (entry.type == R_X86_64_TLSDESC) {
@@ -234,12 +240,25 @@ std::string LibraryCopy::link(const Part& part, const Replacements& replacements
         } else if (entry.is_import || entry.name.starts_with("_ZNSt")) {  // libstdc++ may be inside
             if (const uintptr_t other = replacements(entry.name)) {
                 overwrite(entry.place, other);
+            } else if (binds_to_program(entry)) {
+                overwrite(entry.place, address_of(::dlsym(RTLD_DEFAULT, entry.name.data())));
             } else if (entry.name.starts_with(kOfThreadSanitizer)) {
                 problem = fmt::format("calls {}; compile it without -fsanitize=thread", entry.name);
             }
         }
     });
     return problem;
+}
+
+// A program has its own copy of variables such as `environ`, and the C library uses that one. The
+// loader has bound our copy to the unused original.
+bool LibraryCopy::binds_to_program(const Relocation& entry) const {
+    if (!entry.is_variable || entry.type != R_X86_64_GLOB_DAT) return false;
+    const auto exports = [&](const Part& part) {
+        return part.file->exported(entry.name) != nullptr;
+    };
+    return ::dlsym(RTLD_DEFAULT, entry.name.data()) != nullptr &&
+           std::ranges::none_of(parts_, exports);
 }
 
 void LibraryCopy::lay_out_locals(Part& part) {
@@ -276,16 +295,44 @@ void LibraryCopy::reset() {
         if (::madvise(zeros, globals.zeros, MADV_DONTNEED) != 0)
             std::memset(zeros, 0, globals.zeros);
     }
+    if (threads_ == Threads::Simulated) return;
+    for (const Part& part : parts_) reset_real_locals(part);
+}
+
+void LibraryCopy::reset_real_locals(const Part& part) {
+    for (const Elf64_Phdr& segment : part.file->segments()) {
+        if (segment.p_type != PT_TLS || segment.p_memsz == 0) continue;
+        std::size_t place[2] = {};
+        CHECK(::dlinfo(part.handle, RTLD_DI_TLS_MODID, &place[0]) == 0);
+        std::memcpy(__tls_get_addr(place), &locals_[part.locals_at], segment.p_memsz);
+    }
+}
+
+void LibraryCopy::destroy() {
+    using Destructor = void (*)();
+    for (; !constructed_.empty(); constructed_.pop_back()) {
+        const Part& part = *constructed_.back();
+        if (part.tags.contains(DT_FINI_ARRAY)) {
+            const auto* all =
+                reinterpret_cast<Destructor*>(part.base + part.tags.at(DT_FINI_ARRAY));
+            for (std::size_t i = part.tags.at(DT_FINI_ARRAYSZ) / sizeof(Destructor); i-- > 0;)
+                all[i]();
+        }
+        if (part.tags.contains(DT_FINI))
+            reinterpret_cast<Destructor>(part.base + part.tags.at(DT_FINI))();
+    }
 }
 
 void LibraryCopy::construct() {
     for (Part& part : parts_) part.is_constructed = false;
+    constructed_.clear();
     construct(parts_.front());
 }
 
 void LibraryCopy::construct(Part& part) {
     if (std::exchange(part.is_constructed, true)) return;
     for (const std::size_t needed : part.needs) construct(parts_[needed]);
+    constructed_.push_back(&part);
     using Constructor = void (*)(int, char**, char**);
     static char* no_arguments[] = {nullptr};
     if (part.tags.contains(DT_INIT)) {

@@ -19,6 +19,7 @@
 #include "core/base/result.h"
 #include "sim/loader/dependencies.h"
 #include "sim/loader/elf_file.h"
+#include "sim/loader/relocations.h"
 
 namespace wavetank {
 
@@ -26,17 +27,23 @@ class LibraryCopy {
  public:
     // The address that takes the place of an imported name; zero: none.
     using Replacements = std::function<uintptr_t(std::string_view name)>;
+    // Simulated threads share a real one, so they need their own thread-local variables.
+    enum class Threads : uint8_t { Simulated, Real };
     // `files` is what files_of_library has returned. Runs none of their code.
     static Result<std::unique_ptr<LibraryCopy>> load(const std::vector<LibraryFile>& files,
-                                                     const Replacements& replacements);
+                                                     const Replacements& replacements,
+                                                     Threads threads = Threads::Simulated);
     // How many libraries all copies have added to this process.
     static uint64_t libraries_added();
 
     void* handle() const { return parts_.front().handle; }  // for dlsym
-    // All globals are again as before their constructors.
+    // All globals are again as before their constructors. With real threads, so are the
+    // thread-local variables of this thread.
     void reset();
-    // Calls the constructors, first those of dependencies. Requires use_locals.
+    // Calls the constructors, first those of dependencies. Simulated threads require use_locals.
     void construct();
+    // Calls the destructors, in the opposite order.
+    void destroy();
 
     // The thread-local variables of all files are one block, which each thread gets a copy of.
     const std::string& first_locals() const { return locals_; }
@@ -77,8 +84,12 @@ class LibraryCopy {
     void lay_out_locals(Part& part);
     void keep_globals(const Part& part);
     void construct(Part& part);
+    void reset_real_locals(const Part& part);
+    bool binds_to_program(const Relocation& entry) const;
 
     std::vector<Part> parts_;  // the library itself is the first
+    Threads threads_ = Threads::Simulated;
+    std::vector<const Part*> constructed_;  // in this order
     std::vector<Globals> globals_;
     std::string locals_;
     std::size_t alignment_ = alignof(std::max_align_t);

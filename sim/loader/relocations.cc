@@ -11,6 +11,7 @@
 #include <span>
 
 #include "core/base/check.h"
+#include "sim/loader/dependencies.h"
 
 namespace wavetank {
 namespace {
@@ -48,6 +49,7 @@ void for_each_relocation(void* handle, const std::function<void(const Relocation
             visit({.type = static_cast<uint32_t>(ELF64_R_TYPE(entry.r_info)),
                    .name = names + symbol.st_name,
                    .is_import = symbol.st_name != 0 && symbol.st_shndx == SHN_UNDEF,
+                   .is_variable = ELF64_ST_TYPE(symbol.st_info) == STT_OBJECT,
                    .addend = entry.r_addend,
                    .place = thing_at<uintptr_t>(map.l_addr + entry.r_offset)});
         }
@@ -59,6 +61,17 @@ void overwrite(uintptr_t* place, uintptr_t value) {
     void* begin = thing_at<void>(address_of(place) / page * page);
     CHECK(::mprotect(begin, page, PROT_READ | PROT_WRITE) == 0);
     *place = value;
+}
+
+void* look_up_for(void* caller, void* handle, const char* name, uintptr_t replacement) {
+    Dl_info info{};
+    void* own = nullptr;
+    const bool is_known = ::dladdr1(caller, &info, &own, RTLD_DL_LINKMAP) != 0;
+    void* found = handle == RTLD_DEFAULT && is_known ? ::dlsym(own, name) : nullptr;
+    if (found == nullptr) found = ::dlsym(handle, name);
+    if (replacement == 0 || found == nullptr || ::dladdr(found, &info) == 0) return found;
+    const bool is_users = !is_of_system(info.dli_fname) && found != ::dlsym(RTLD_DEFAULT, name);
+    return is_users ? found : thing_at<void>(replacement);
 }
 
 std::vector<void*> loaded_with(void* handle) {

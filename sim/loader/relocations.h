@@ -13,6 +13,7 @@ struct Relocation {
     uint32_t type = 0;
     std::string_view name;   // of its symbol; may be empty
     bool is_import = false;  // the library does not define the symbol
+    bool is_variable = false;
     int64_t addend = 0;
     uintptr_t* place = nullptr;
 };
@@ -24,6 +25,9 @@ void overwrite(uintptr_t* place, uintptr_t value);
 
 // The handles of a loaded library, and of all that it needs. They are valid as long as `handle`.
 std::vector<void*> loaded_with(void* handle);
+
+// dlsym for the code at `caller`, which gets the replacements also in this way.
+void* look_up_for(void* caller, void* handle, const char* name, uintptr_t replacement);
 
 template <class Function>
 uintptr_t address_of(Function* function) {

@@ -120,6 +120,7 @@ struct LibraryStep {
     LogIndex voters_index = {};  // of the entry that made them the voters; zero: it does not say
     // An entry from first_index to last_index. Empty if it does not show its log.
     std::function<LibraryEntry(LogIndex)> entry = nullptr;
+    bool only_applied = false;  // see Capabilities::shows_only_applied
 };
 
 // What a server of a library meets when it uses its files.

@@ -76,6 +76,9 @@ constexpr std::string_view kProgressRule = "progress";
 constexpr std::string_view kServiceRule = "service";
 constexpr std::string_view kTimelineRule = "timeline";
 
+// Finding::site of a failure that the deadlock of a server explains.
+constexpr std::string_view kDeadlockSite = "deadlock";
+
 enum class RuleKind : uint8_t {
     Safety,       // no correct Raft breaks it
     Liveness,     // something that must happen does not, or not in time

@@ -108,7 +108,8 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
     } else if (phase_ == Phase::Commit && clients_.probe_answered()) {
         what = "the configuration is still joint after " + to_string(owed.commit_within);
     } else if (phase_ == Phase::Commit) {
-        what = "the leader answered no client operation within " + to_string(owed.commit_within);
+        what = fmt::format("the {} answered no client operation within {}",
+                           can_.shows_state ? "leader" : "cluster", to_string(owed.commit_within));
         subject.add(clients_.probe());
     } else if (phase_ == Phase::ReadBack) {
         what = fmt::format("{} keys cannot be read within {}", clients_.keys_unread(),

@@ -23,6 +23,7 @@
 #include "sim/run/recovery_check.h"
 #include "sim/run/recovery_time.h"
 #include "sim/run/run_limits.h"
+#include "sim/run/standstill.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/start.h"
 #include "sim/setup/systems.h"
@@ -579,6 +580,7 @@ RunRecord Simulation::Impl::finish() {
     record.verdict = findings_.verdict();
     if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
     record.findings = findings_.kept();
+    blame_deadlock(world_, record.findings);
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();
     record.ended = world_.now();
@@ -635,6 +637,10 @@ Instant Simulation::time_of_next_event() {
 
 ServerId Simulation::server_of_next_event() {
     return impl_->world().server_of_next_event();
+}
+
+std::string Simulation::busiest_link() const {
+    return wavetank::busiest_link(impl_->world());
 }
 
 const History& Simulation::history() const {

@@ -68,6 +68,7 @@ class Simulation {
 
     // The state of a server as text in several lines: role, term, log, progress, disk.
     std::string describe(ServerId server) const;
+    std::string busiest_link() const;  // see standstill.h
     // The server to which the next event happens; zero if there is none.
     ServerId server_of_next_event();
     Instant time_of_next_event();  // never, if there is none

@@ -12,14 +12,17 @@ namespace {
 
 // As a deadline: the call does not wait at all.
 constexpr Instant kOnlyTry{-1};
+constexpr Instant kInvalid{-2};  // the call fails
 
 Instant deadline(clockid_t clock, const timespec* when) {
-    return this_process().time_of(clock, when);
+    return is_valid(when) ? this_process().time_of(clock, when) : kInvalid;
 }
 
 // Waits until `is_free`. Returns an error number.
 template <class IsFree>
 int await(const ThreadWait& wait, const IsFree& is_free) {
+    // Only a mutex looks at its deadline as late as possible.
+    if (wait.until == kInvalid) return wait.kind == ThreadWait::Mutex && is_free() ? 0 : EINVAL;
     while (!is_free()) {
         if (wait.until == kOnlyTry) return EBUSY;
         if (!scheduler().wait(wait) && !is_free()) return ETIMEDOUT;
@@ -160,6 +163,7 @@ int init_condition(clockid_t* condition, const pthread_condattr_t* how) {
 
 int wait_on_clock(const clockid_t* condition, pthread_mutex_t* mutex, clockid_t clock,
                   const timespec* when) {
+    if (!is_valid(when)) return EINVAL;
     // A thread that signals without the mutex may be missed here.
     scheduler().switch_point("before a wait");
     if (const int error = give_up_mutex(mutex); error != 0) return error;
@@ -280,6 +284,7 @@ int simulated_futex(const int* word, int operation, int value, const timespec* w
         const clockid_t clock =
             (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
         threads.switch_point("before a wait");
+        if (!is_valid(when)) return with_errno(EINVAL);
         if (*word != value) return with_errno(EAGAIN);
         const Instant until =
             command == FUTEX_WAIT ? this_process().after(when) : deadline(clock, when);

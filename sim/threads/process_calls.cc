@@ -1,7 +1,6 @@
-// Memory, and what a process learns about itself and its machine. Clocks and most random numbers
+// Memory, and what a process learns about itself. Clocks, random numbers and the machine
 // are replaced for every library (sim/library/library_libc.h).
 #include <malloc.h>
-#include <sched.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,9 +15,6 @@
 
 namespace wavetank {
 namespace {
-
-constexpr int kProcessors = 4;
-constexpr int kIdsOfLinux = 1 << 22;
 
 // --- Memory. The C library has its own heap, and returns blocks from there, too. ---
 
@@ -116,23 +112,6 @@ void add_memory_calls(CallTable& table) {
 
 // --- The machine ---
 
-int get_processors(uintptr_t, std::size_t bytes, cpu_set_t* set) {
-    CPU_ZERO_S(bytes, set);
-    for (std::size_t i = 0; i < kProcessors; ++i) CPU_SET_S(i, bytes, set);
-    return 0;
-}
-long get_setting(int name) {
-    const bool counts = name == _SC_NPROCESSORS_ONLN || name == _SC_NPROCESSORS_CONF;
-    return counts ? kProcessors : ::sysconf(name);
-}
-
-void seed_rand48(long seed) {
-    unsigned short* state = this_process().rand48;
-    state[0] = 0x330e;  // POSIX says so
-    state[1] = static_cast<unsigned short>(seed);
-    state[2] = static_cast<unsigned short>(seed >> 16);
-}
-
 // With this the C++ library never takes a short cut, for example at a static variable that another
 // thread is constructing.
 const char kIsSingleThreaded = 0;
@@ -173,22 +152,13 @@ void add_process_calls(CallTable& table) {
     table.insert({
         {"getpid", address_of(simulated_process_id)},
         {"gettid", address_of(simulated_thread_id)},
-        {"get_nprocs", address_of(+[] { return kProcessors; })},
-        {"get_nprocs_conf", address_of(+[] { return kProcessors; })},
-        {"sysconf", address_of(get_setting)},
-        {"sched_getaffinity", address_of(get_processors)},
-        {"pthread_getaffinity_np", address_of(get_processors)},
-        {"srand48", address_of(seed_rand48)},
-        {"lrand48", address_of(+[] { return ::nrand48(this_process().rand48); })},
-        {"mrand48", address_of(+[] { return ::jrand48(this_process().rand48); })},
-        {"drand48", address_of(+[] { return ::erand48(this_process().rand48); })},
         {"__libc_single_threaded", address_of(&kIsSingleThreaded)},
     });
     // A crash calls no handler, and a signal is for this program. A std::random_device would ask
     // the processor which source it has.
     for (const char* name :
          {"__cxa_atexit", "__cxa_at_quick_exit", "on_exit", "__register_atfork", "sigaction",
-          "sigaltstack", "pthread_sigmask", "sigprocmask", "sched_getcpu",
+          "sigaltstack", "pthread_sigmask", "sigprocmask",
           "_ZNSt13random_device7_M_initERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE",
           "_ZNSt13random_device7_M_finiEv"}) {
         table[name] = address_of(succeed);

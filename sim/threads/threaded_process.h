@@ -45,6 +45,13 @@ inline ThreadScheduler& scheduler() {
     return this_process().threads;
 }
 
+// False if Linux refuses this deadline with EINVAL. Null is no deadline.
+inline bool is_valid(const timespec* when) {
+    return when == nullptr || (when->tv_nsec >= 0 && when->tv_nsec < seconds(1).nanos);
+}
+
+inline constexpr int kIdsOfLinux = 1 << 22;
+
 // futex(2).
 int simulated_futex(const int* word, int operation, int value, const timespec* when);
 // gettid(2) and getpid(2). The numbers are higher than any of Linux, so a signal reaches nobody.

@@ -29,11 +29,15 @@ long system_call(long number, long a, long b, long c, long d, long e, long f) {
     };
     if (number == SYS_futex) return call(int(), address_of(simulated_futex));
     if (number == SYS_gettid) return simulated_thread_id();
-    if (number == SYS_getpid) return simulated_process_id();
-    if (number == SYS_getrandom) return call(ssize_t(), plain_replacement("getrandom"));
-    if (number == SYS_clock_gettime) return call(int(), plain_replacement("clock_gettime"));
     if (number == SYS_sched_yield) return scheduler().yield(), 0;
-    return ::syscall(number, a, b, c, d, e, f);
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): as above.
+    return reinterpret_cast<decltype(&system_call)>(plain_replacement("syscall"))(number, a, b, c,
+                                                                                  d, e, f);
+}
+
+void* look_up_with_threads(void* handle, const char* name) {
+    return look_up_for(__builtin_return_address(0), handle, name,
+                       threaded_replacement(name, plain_replacement));
 }
 
 // The runner sends SIGQUIT to a worker that is stuck in one event, and kills it afterwards. So it
@@ -58,7 +62,8 @@ void tell_who_hangs(int signal) {
 
 uintptr_t threaded_replacement(std::string_view name, uintptr_t (*plain)(std::string_view)) {
     static const CallTable kTable = [] {
-        CallTable table{{"syscall", address_of(system_call)}};
+        CallTable table{{"syscall", address_of(system_call)},
+                        {"dlsym", address_of(look_up_with_threads)}};
         add_atomic_calls(table);
         add_lock_calls(table);
         add_process_calls(table);

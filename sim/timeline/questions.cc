@@ -258,8 +258,11 @@ std::vector<std::string> Questions::differences(uint32_t leader) const {
         }
         const ServerFacts facts = node.facts();
         if (log.empty() && facts.last != ahead.last) {
-            log = phrase("the log of server {} ends at {} and that of the leader at {}", id,
-                         facts.last, ahead.last);
+            log = node.capabilities().shows_only_applied
+                      ? phrase("server {} has applied up to {} and the leader up to {}", id,
+                               facts.last, ahead.last)
+                      : phrase("the log of server {} ends at {} and that of the leader at {}", id,
+                               facts.last, ahead.last);
         }
         if (applied.empty() && facts.applied != facts.commit) {
             applied = phrase("server {} has applied {} of {} committed entries", id, facts.applied,
@@ -295,6 +298,8 @@ std::string Questions::unrest() const {
 std::vector<Fact> Questions::who_waits() const {
     std::vector<Fact> facts;
     const auto leader = current_leader(world_);
+    const Capabilities& can = world_.node(0).capabilities();
+    if (!can.shows_state) return facts;
     if (!leader) {
         for (const ServerId id : present_configuration(world_).all()) {
             const Node& node = world_.node(id.value() - 1);
@@ -306,12 +311,14 @@ std::vector<Fact> Questions::who_waits() const {
     }
     for (const ServerId id : behind()) {
         const LogIndex commit = world_.node(id.value() - 1).facts().commit;
-        facts.push_back(commit ? fact(id, "knows only that entry {} is committed", commit)
-                               : fact(id, "does not know of any committed entry"));
+        facts.push_back(can.shows_only_applied ? fact(id, "has applied only up to {}", commit)
+                        : commit ? fact(id, "knows only that entry {} is committed", commit)
+                                 : fact(id, "does not know of any committed entry"));
     }
     const Node& node = world_.node(*leader);
     const LogIndex commit = node.facts().commit;
-    facts.push_back(fact(node.id(), "leads term {}, and has committed {}", node.facts().term,
+    facts.push_back(fact(node.id(), "leads term {}, and has {} {}", node.facts().term,
+                         can.shows_only_applied ? "applied" : "committed",
                          commit ? phrase("entry {}", commit) : "nothing"));
     return facts;
 }

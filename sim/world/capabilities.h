@@ -16,6 +16,8 @@ struct LibraryExports {
     bool old_ids = true;
     bool transfers = true;
     bool leader_removal = true;
+    bool indexes = true;  // not WT_SHOWS_ONLY_APPLIED
+    bool no_machine_calls = false;
 
     // What both libraries of an upgrade have.
     LibraryExports operator&(const LibraryExports& other) const {
@@ -24,9 +26,11 @@ struct LibraryExports {
         return both;
     }
     static constexpr bool LibraryExports::*kFields[] = {
-        &LibraryExports::order,       &LibraryExports::entry,         &LibraryExports::operation,
-        &LibraryExports::disk_errors, &LibraryExports::disk_damage,   &LibraryExports::old_ids,
-        &LibraryExports::transfers,   &LibraryExports::leader_removal};
+        &LibraryExports::order,       &LibraryExports::entry,
+        &LibraryExports::operation,   &LibraryExports::disk_errors,
+        &LibraryExports::disk_damage, &LibraryExports::old_ids,
+        &LibraryExports::transfers,   &LibraryExports::leader_removal,
+        &LibraryExports::indexes,     &LibraryExports::no_machine_calls};
 };
 
 // All are false until a system says otherwise, so a scenario that needs a new one is refused.
@@ -53,6 +57,7 @@ struct Capabilities {
     bool shows_state = false;   // role, term and commit index
     bool shows_leader = false;  // whom a server takes for the leader
     bool shows_log = false;
+    bool shows_only_applied = false;  // its commit and last index are copies of the applied one
 
     // --- What it has of Raft ---
     // It replicates our state machines. Otherwise it is a whole key-value store with fewer
@@ -116,6 +121,7 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
             .disk_damage = has.disk_damage,
             .shows_state = !has.operation,
             .shows_log = has.entry,
+            .shows_only_applied = !has.indexes,
             .uses_our_machine = !has.operation,
             .admin_requests = has.order,
             .old_ids = has.old_ids,

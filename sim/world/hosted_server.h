@@ -74,6 +74,8 @@ class HostedServer {
     virtual uint64_t machine_digest() const = 0;
     // True if it has gone on after an error of its disk.
     virtual bool goes_on_after_error() const { return false; }
+    // Lines about its deadlock; empty if it knows of none.
+    virtual std::string deadlock() { return {}; }
     // At the end of the run: checks that the disk holds no more than the server needs.
     virtual void check_leftovers() {}
 

@@ -106,6 +106,7 @@ class Node {
     // place does not exist (Rot).
     std::optional<Error> change_disk(const DiskChange& change, Node* other);
     bool goes_on_after_error() const { return running_ && server_->goes_on_after_error(); }
+    std::string deadlock() { return running_ && !paused_ ? server_->deadlock() : std::string(); }
     void check_leftovers() {
         if (running_) server_->check_leftovers();
     }

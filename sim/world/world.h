@@ -128,7 +128,8 @@ class World {
 
     // --- For nodes and clients ---
     void send(uint32_t from, Send& send);
-    void send_bytes(uint32_t from, ServerId to, std::string_view message);
+    // `words` describe it; empty if the library does not, or if there is no trace.
+    void send_bytes(uint32_t from, ServerId to, std::string_view message, std::string words = {});
     void reply(uint32_t from, ClientReply reply);
     // `client` is the position. The request's ClientId must be position + 1.
     void request(uint32_t client, ServerId to, const ClientRequest& request);
@@ -202,6 +203,7 @@ class World {
         uint32_t to = 0;
         uint64_t name = 0;  // see Observer::on_library_send
         std::string message;
+        std::string words;
     };
     struct RequestFlight {
         uint32_t client = 0;

@@ -9,12 +9,18 @@
 namespace wavetank {
 
 // A changed byte is the same as a lost message, because every real transport has a checksum.
-void World::send_bytes(uint32_t from, ServerId to, std::string_view message) {
+void World::send_bytes(uint32_t from, ServerId to, std::string_view message, std::string words) {
     const Network::Direction direction{from, to.value() - 1};
     ++counts_.messages_sent;
     counts_.payload_bytes_sent += message.size();
     digest_.add(to.value()).add_bytes(message);
     const uint64_t name = counts_.messages_sent;
+    if (!words.empty()) {
+        TraceLine line{TraceKind::Wake, nodes_[from]->id(), {}};
+        line.topic = TraceTopic::Sends;
+        line.gist = words;
+        trace(std::move(line), fmt::format("sends to {}: {}", to.value(), words));
+    }
     if (observer_ != nullptr) observer_->on_library_send(nodes_[from]->id(), to, name);
     // A transport sends a large message in pieces. So its size alone must not make it get lost.
     const uint64_t bytes = std::min<uint64_t>(kMessageHeadBytes + message.size(),
@@ -28,7 +34,7 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message) {
             continue;
         }
         const uint32_t number = bytes_flights_.take();
-        bytes_flights_[number] = {from, direction.to, name, std::string(message)};
+        bytes_flights_[number] = {from, direction.to, name, std::string(message), words};
         library_traffic_ += {1, message.size()};
         push(arrivals.at[copy], {EventKind::PeerBytes, number, 0});
     }
@@ -39,13 +45,14 @@ void World::deliver_bytes(Node& node, uint32_t number) {
     const ServerId sender = nodes_[flight.from]->id();
     if (tracing()) {
         trace({TraceKind::Deliver, node.id(), sender},
-              fmt::format("a message of {} bytes", flight.message.size()));
+              flight.words.empty() ? fmt::format("a message of {} bytes", flight.message.size())
+                                   : flight.words);
     }
     if (observer_ != nullptr) observer_->on_library_arrival(node.id(), sender, flight.name);
     library_traffic_ -= {1, flight.message.size()};
     give(node, TraceKind::Deliver, sender, [&] {
         return fmt::format("receives from server {}: {}", sender.value(),
-                           words_of_bytes(flight.message));
+                           flight.words.empty() ? words_of_bytes(flight.message) : flight.words);
     });
     node.on_message({.from = sender, .bytes = flight.message});
     bytes_flights_.give_back(number);

@@ -63,6 +63,29 @@ std::string without_numbers(std::string_view line) {
     return out;
 }
 
+// A stack of Go has two lines for each frame: "course/raft.(*Raft).Snapshot(0xc0)", and
+// "\t/home/raft.go:12 +0x1c". Returns the first frame outside of Go and our kits; empty if none is.
+std::string first_own_frame(std::string_view output) {
+    constexpr std::string_view kOthers =
+        " runtime panic log os sync reflect fmt sort slices maps bytes strings strconv time math "
+        "encoding container internal syscall io wavetank ";
+    const std::size_t begin = output.find("\ngoroutine ");
+    if (begin == std::string_view::npos) return "";
+    const std::vector<std::string_view> lines = lines_of(output.substr(begin + 1));
+    for (std::size_t i = 1; i + 1 < lines.size() && lines[i + 1].starts_with('\t'); i += 2) {
+        std::string_view function = lines[i].substr(0, lines[i].rfind('('));
+        const std::string_view package = function.substr(0, function.find_first_of("./"));
+        if (function.starts_with("created by ")) break;
+        if (kOthers.find(fmt::format(" {} ", package)) != kOthers.npos ||
+            function.starts_with("course/lab"))
+            continue;
+        function.remove_prefix(function.rfind('/') + 1);
+        const std::string_view place = lines[i + 1].substr(1);
+        return fmt::format("in {} at {}", function, place.substr(0, place.rfind(" +0x")));
+    }
+    return "";
+}
+
 // The signal or exit status, and the assertion. A process that gives up by itself prints its reason
 // last. Before another signal, the last line is only its log.
 std::string site_of_crash(const ProcessEnd& end) {
@@ -72,7 +95,9 @@ std::string site_of_crash(const ProcessEnd& end) {
         gave_up ? most_useful_line(end.output) : line_of_assertion(end.output);
     const std::string how = by_signal ? fmt::format("signal {}", WTERMSIG(end.status))
                                       : fmt::format("exit {}", WEXITSTATUS(end.status));
-    return line.empty() ? how : how + " " + without_numbers(line);
+    const std::string frame = first_own_frame(end.output);
+    return line.empty() ? how
+                        : how + " " + without_numbers(line) + frame.substr(0, frame.find(" at "));
 }
 
 Finding failure_of(const ProcessEnd& end, std::string_view oracle, std::string site,
@@ -84,7 +109,8 @@ Finding failure_of(const ProcessEnd& end, std::string_view oracle, std::string s
                     .site = std::move(site)};
     if (end.output.empty()) return finding;
     const std::string_view line = most_useful_line(end.output);
-    finding.message = fmt::format("{}\n{}", line, message);
+    const std::string frame = first_own_frame(end.output);
+    finding.message = fmt::format("{}\n{}{}", line, frame.empty() ? "" : frame + "\n", message);
     const bool is_all = end.output.size() <= line.size() + 1;
     if (!is_all) finding.message += "; its output:\n" + end.output;
     return finding;

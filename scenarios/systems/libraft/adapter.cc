@@ -21,7 +21,7 @@ raft_buffer copy_of(wt::Bytes bytes) {
 wt::Bytes view(const raft_buffer& buffer) {
     return {static_cast<const char*>(buffer.base), buffer.len};
 }
-// libraft only compares addresses. With std::to_string, this library could not be unloaded.
+// libraft only compares addresses.
 std::string address_of(raft_id id) {
     return {static_cast<char>('0' + id)};
 }
@@ -335,6 +335,26 @@ class Adapter final : public wt::Server {
 };
 
 }  // namespace
+
+// The numbers at the beginning of each message, in the order of `code`.
+void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
+    static const char* const kForms[] = {
+        "AppendEntries{term:% prev_log_index:% prev_log_term:% leader_commit:% entries:%}",
+        "AppendEntriesResult{term:% rejected:% last_log_index:%}",
+        "RequestVote{term:% candidate:% last_index:% last_term:% disrupt_leader:% pre_vote:%}",
+        "RequestVoteResult{term:% vote_granted:%}",
+        "InstallSnapshot{term:% last_index:% last_term:%}",
+        "TimeoutNow{term:% last_index:% last_term:%}"};
+    std::string words;
+    for (const char c : wt::Bytes(kForms[wt_take(&message) - RAFT_IO_APPEND_ENTRIES])) {
+        words += c == '%' ? std::to_string(wt_take(&message)) : std::string{c};
+    }
+    words.copy(text, size - 1);
+}
+// libraft's own raft_io, which has the calls of libuv, is not used.
+int wavetank_traits() {
+    return WT_NO_MACHINE_CALLS;
+}
 
 WT_EXPORT_SERVER(Adapter)
 WT_EXPORT_ORDER(Adapter)

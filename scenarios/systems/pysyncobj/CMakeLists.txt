@@ -15,7 +15,7 @@ if(NOT PYSYNCOBJ_FOLDER OR NOT python_library MATCHES "\\.so" OR NOT EXISTS "${p
 endif()
 
 # Python writes its caches beside these copies.
-foreach(module corrections exports files host library process server tcp)
+foreach(module corrections exports files host library process server tcp words)
     configure_file(${module}.py ${module}.py COPYONLY)
 endforeach()
 # systems/NAME.so, with the corrections that follow the name.

@@ -11,6 +11,7 @@ from corrections import CORRECTIONS
 from host import Entry, Host, function
 from process import Process
 from server import Server
+from words import words_of_segment
 
 servers: dict[int, Server] = {}
 
@@ -53,6 +54,11 @@ def destroy(server: int) -> None:
     del servers[server]
 
 
+def describe(server: int, data: int, size: int, text: int, room: int) -> None:
+    words = words_of_segment(ctypes.string_at(data, size)).encode()[:room - 1]
+    ctypes.memmove(text, words, len(words))
+
+
 FUNCTIONS = [
     function(c_void_p, c_char_p)(create),
     function(None, c_uint32, c_void_p, c_size_t)(receive),
@@ -61,6 +67,7 @@ FUNCTIONS = [
     function(None, c_uint64, c_int, c_uint32)(order),
     function(None, c_uint64, c_void_p)(entry),
     function(None)(destroy),
+    function(None, c_void_p, c_size_t, c_void_p, c_size_t)(describe),
 ]
 
 

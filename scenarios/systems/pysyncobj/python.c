@@ -16,6 +16,7 @@ static struct {
     void (*order)(void*, uint64_t, int, uint32_t);
     void (*entry)(void*, uint64_t, wt_entry*);
     void (*destroy)(void*);
+    void (*describe)(void*, const void*, size_t, char*, size_t);
 } python;
 
 static void* found(void* address) {
@@ -74,6 +75,9 @@ void wavetank_look(void* server, wt_state* state) {
 }
 void wavetank_entry(void* server, uint64_t index, wt_entry* entry) {
     python.entry(server, index, entry);
+}
+void wavetank_describe(void* server, wt_bytes message, char* text, size_t size) {
+    python.describe(server, message.data, message.size, text, size);
 }
 void wavetank_destroy(void* server) {
     python.destroy(server);

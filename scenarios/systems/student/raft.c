@@ -2,6 +2,7 @@
  * Three bugs can be added. STUDENT_VOTES_FOR_ANYONE: voters do not compare logs (paper 5.4.1).
  * STUDENT_IGNORES_DISK_ERRORS: a server acknowledges what it could not write, or read.
  * STUDENT_REFUSES_TOO_LATE: a leader refuses what it has not committed when it steps down. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <wavetank/kit.h>
@@ -269,6 +270,18 @@ void wavetank_wake(void* me) {
         } else {
             campaign(s);
         }
+    }
+}
+
+void wavetank_describe(void* me, wt_bytes bytes, char* text, size_t size) {
+    static const char* const kNames[] = {"", "RequestVote", "Vote", "AppendEntries", "Appended"};
+    message m;
+    (void)me;
+    memcpy(&m, bytes.data, sizeof m);
+    if (m.kind == VOTE || m.kind == APPENDED) {
+        snprintf(text, size, "%s{term:%lu success:%lu index:%lu}", kNames[m.kind], m.term, m.success, m.index);
+    } else {
+        snprintf(text, size, "%s{term:%lu index:%lu log_term:%lu commit:%lu count:%lu}", kNames[m.kind], m.term, m.index, m.log_term, m.commit, m.count);
     }
 }
 

@@ -55,6 +55,7 @@ threads_race(LostWakeUp "has applied.*.applier. waits for a condition variable i
 
 add_test(NAME threads_calls_of_c_and_cpp COMMAND wavetank run ${here}/calls.textproto
          --system $<TARGET_FILE:threads_calls> --seeds 1..20 --jobs 1 --check-determinism)
+add_test(NAME loader_isolates_libraries COMMAND ${here}/loader.sh $<TARGET_FILE:wavetank>)
 add_test(NAME threads_calls_of_rust COMMAND ${here}/rust.sh $<TARGET_FILE:wavetank>)
 set_tests_properties(threads_calls_of_rust PROPERTIES SKIP_RETURN_CODE 77)
 

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
+#include <cstdio>
 #include <cstring>
 #include <mutex>
 #include <random>
@@ -442,6 +443,14 @@ void* wavetank_create(wt_host* host) {
 
 int wavetank_disk_faults() {
     return WT_DISK_ERRORS;
+}
+
+void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
+    constexpr const char* kNames[] = {"RequestVote", "Vote", "AppendEntries", "Appended"};
+    Head head{};
+    std::memcpy(&head, message.data, sizeof head);
+    std::snprintf(text, size, "%s{term:%lu index:%lu log_term:%lu commit:%lu ok:%lu}",
+                  kNames[head.kind], head.term, head.index, head.log_term, head.commit, head.ok);
 }
 
 void wavetank_receive(void*, uint32_t from, wt_bytes message) {

@@ -1,0 +1,85 @@
+// What people read about the server of a library. It says only what the library has shown.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "core/base/text.h"
+#include "sim/library/library_server.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+
+std::string LibraryServer::describe() const {
+    if (lost_) return "  down, because its disk is lost\n";
+    if (!running()) return "  down\n";
+    const char* paused = node_.paused() ? " (paused)" : "";
+    const std::string threads = library_->threads_of(server_);
+    const ServerFacts now = facts();
+    if (!can_.shows_state && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
+    const std::string log =
+        can_.shows_only_applied
+            ? fmt::format("has applied up to {}", now.applied.value())
+            : fmt::format("members: {}\n  log: up to {}, committed {}, applied {}",
+                          now.members.to_string(), now.last.value(), now.commit.value(),
+                          now.applied.value());
+    return fmt::format("  {}{} in term {}\n  {}\n{}", name_of(now.role), paused, now.term.value(),
+                       log, threads);
+}
+
+// Random numbers that the library draws meanwhile must not change the run.
+std::string LibraryServer::text_from(const std::function<void(char*, std::size_t)>& ask) {
+    std::array<char, 2048> text{};
+    const uint64_t draws = draws_;
+    const InsideServer inside(&host_);
+    ask(text.data(), text.size() - 1);
+    draws_ = draws;
+    return text.data();
+}
+
+std::string LibraryServer::deadlock() {
+    if (library_->deadlock == nullptr || !library_->has_started(server_)) return "";
+    return text_from(
+        [&](char* text, std::size_t size) { library_->deadlock(server_, text, size); });
+}
+
+std::string LibraryServer::words_of_message(const std::string& bytes) {
+    constexpr std::size_t kLengthMax = 320;
+    if (!world_.tracing() || library_->describe == nullptr || !library_->has_started(server_)) {
+        return "";
+    }
+    std::string words = text_from([&](char* text, std::size_t size) {
+        library_->describe(server_, {bytes.data(), bytes.size()}, text, size);
+    });
+    if (words.size() > kLengthMax) words.replace(kLengthMax, std::string::npos, "...");
+    std::ranges::replace(words, '\n', ' ');
+    return printable(words);
+}
+
+void LibraryServer::trace(TraceKind kind, std::string words) {
+    world_.trace({kind, node_.id(), {}}, std::move(words));
+}
+
+void LibraryServer::trace_changes(const wt_state& before) {
+    std::vector<std::string> changes;
+    const auto compare = [&](const char* what, uint64_t wt_state::*field) {
+        if (before.*field == seen_.*field) return;
+        changes.push_back(fmt::format("{} {} -> {}", what, before.*field, seen_.*field));
+    };
+    compare("term", &wt_state::term);
+    if (before.role != seen_.role && seen_.term > 0) {
+        changes.push_back(fmt::format("becomes {}", name_of(facts().role)));
+    }
+    if (seen_.vote != 0 && (before.vote != seen_.vote || before.term != seen_.term)) {
+        changes.push_back(fmt::format("votes for {}", seen_.vote));
+    }
+    if (!can_.shows_only_applied) {
+        compare("last index", &wt_state::last);
+        compare("commit", &wt_state::commit);
+    }
+    compare("applied", &wt_state::applied);
+    if (!changes.empty()) trace(TraceKind::Wake, fmt::format("{}", fmt::join(changes, ", ")));
+}
+
+}  // namespace wavetank

@@ -1,0 +1,169 @@
+// The variable arguments of `open` and `syscall` are passed like fixed ones on Linux.
+#include "sim/library/machine_calls.h"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <map>
+
+#include "sim/library/library_libc.h"
+#include "sim/loader/relocations.h"
+#include "sim/threads/threaded_process.h"
+
+namespace wavetank {
+namespace {
+
+constexpr int kSimulatedProcessors = 4;
+
+std::array<unsigned short, 3> rand48_of_run;
+bool has_opened_random_device = false;
+
+int process_id() {
+    return kIdsOfLinux + static_cast<int>(running_server());
+}
+// A library may end itself in this way. With threads, a signal reaches nobody.
+int signal_process(int process, int signal) {
+    return process >= kIdsOfLinux && ThreadedProcess::running == nullptr ? std::raise(signal)
+                                                                         : ::kill(process, signal);
+}
+
+int get_processors(uintptr_t, std::size_t bytes, cpu_set_t* set) {
+    CPU_ZERO_S(bytes, set);
+    for (std::size_t i = 0; i < kSimulatedProcessors; ++i) CPU_SET_S(i, bytes, set);
+    return 0;
+}
+long get_setting(int name) {
+    const bool counts = name == _SC_NPROCESSORS_ONLN || name == _SC_NPROCESSORS_CONF;
+    return counts ? kSimulatedProcessors : ::sysconf(name);
+}
+
+unsigned short* rand48() {
+    ThreadedProcess* process = ThreadedProcess::running;
+    return process != nullptr ? process->rand48 : rand48_of_run.data();
+}
+void seed_rand48(long seed) {
+    rand48()[0] = 0x330e;  // POSIX says so
+    rand48()[1] = static_cast<unsigned short>(seed);
+    rand48()[2] = static_cast<unsigned short>(seed >> 16);
+}
+
+long call_by_number(long number, long a, long b, long c, long d, long e, long f) {
+    const auto call = [&]<class Result>(Result, const char* name) -> long {
+        // NOLINTNEXTLINE(performance-no-int-to-ptr): the tables have numbers.
+        return reinterpret_cast<Result (*)(long, long, long)>(libc_replacement(name))(a, b, c);
+    };
+    if (number == SYS_getpid || number == SYS_gettid) return process_id();
+    if (number == SYS_getrandom) return call(ssize_t(), "getrandom");
+    if (number == SYS_clock_gettime) return call(int(), "clock_gettime");
+    if (number == SYS_gettimeofday) return call(int(), "gettimeofday");
+    if (number == SYS_sched_getaffinity) return call(int(), "sched_getaffinity") + b;
+    return ::syscall(number, a, b, c, d, e, f);
+}
+
+void* look_up(void* handle, const char* name) {
+    return look_up_for(__builtin_return_address(0), handle, name, libc_replacement(name));
+}
+
+// --- Files ---
+
+// The files that tell the number of processors do not exist; libraries then ask a function.
+bool may_open(std::string_view path) {
+    has_opened_random_device |= path.ends_with("random");
+    for (const char* hidden :
+         {"/proc/self/cgroup", "/proc/cpuinfo", "/proc/stat", "/proc/uptime",
+          "/proc/sys/kernel/random/", "/sys/fs/cgroup", "/sys/devices/system/cpu"}) {
+        if (!path.starts_with(hidden)) continue;
+        errno = ENOENT;
+        return false;
+    }
+    return true;
+}
+int open_at(int folder, const char* path, int flags, mode_t mode) {
+    return may_open(path) ? ::openat(folder, path, flags, mode) : -1;
+}
+int open_file(const char* path, int flags, mode_t mode) {
+    return open_at(AT_FDCWD, path, flags, mode);
+}
+FILE* open_stream(const char* path, const char* mode) {
+    return may_open(path) ? std::fopen(path, mode) : nullptr;
+}
+
+// False unless the descriptor is /dev/random or /dev/urandom.
+bool read_at_random(int descriptor, void* out, std::size_t bytes) {
+    struct stat file {};
+    if (!has_opened_random_device || ::fstat(descriptor, &file) != 0 || !S_ISCHR(file.st_mode))
+        return false;
+    if (file.st_rdev != makedev(1, 8) && file.st_rdev != makedev(1, 9)) return false;
+    fill_at_random(out, bytes);
+    return true;
+}
+ssize_t read_bytes(int descriptor, void* out, std::size_t bytes) {
+    return read_at_random(descriptor, out, bytes) ? static_cast<ssize_t>(bytes)
+                                                  : ::read(descriptor, out, bytes);
+}
+std::size_t read_items(void* out, std::size_t each, std::size_t count, FILE* file) {
+    return read_at_random(::fileno(file), out, each * count) ? count
+                                                             : std::fread(out, each, count, file);
+}
+std::size_t read_checked_items(void* out, std::size_t, std::size_t each, std::size_t count,
+                               FILE* file) {
+    return read_items(out, each, count, file);
+}
+int read_byte(FILE* file) {
+    unsigned char byte = 0;
+    return read_items(&byte, 1, 1, file) == 1 ? byte : EOF;
+}
+
+}  // namespace
+
+uintptr_t machine_replacement(std::string_view name) {
+    static const std::map<std::string_view, uintptr_t> kTable = {
+        {"getpid", address_of(process_id)},
+        {"gettid", address_of(process_id)},
+        {"getppid", address_of(+[] { return kIdsOfLinux; })},
+        {"kill", address_of(signal_process)},
+        {"get_nprocs", address_of(+[] { return kSimulatedProcessors; })},
+        {"get_nprocs_conf", address_of(+[] { return kSimulatedProcessors; })},
+        {"sched_getcpu", address_of(succeed)},
+        {"sysconf", address_of(get_setting)},
+        {"sched_getaffinity", address_of(get_processors)},
+        {"pthread_getaffinity_np", address_of(get_processors)},
+        {"srand48", address_of(seed_rand48)},
+        {"lrand48", address_of(+[] { return ::nrand48(rand48()); })},
+        {"mrand48", address_of(+[] { return ::jrand48(rand48()); })},
+        {"drand48", address_of(+[] { return ::erand48(rand48()); })},
+        {"syscall", address_of(call_by_number)},
+        {"dlsym", address_of(look_up)},
+        {"open", address_of(open_file)},
+        {"open64", address_of(open_file)},
+        {"__open_2", address_of(open_file)},
+        {"__open64_2", address_of(open_file)},
+        {"openat", address_of(open_at)},
+        {"openat64", address_of(open_at)},
+        {"fopen", address_of(open_stream)},
+        {"fopen64", address_of(open_stream)},
+        {"read", address_of(read_bytes)},
+        {"__read_chk", address_of(read_bytes)},
+        {"fread", address_of(read_items)},
+        {"__fread_chk", address_of(read_checked_items)},
+        {"fgetc", address_of(read_byte)},
+        {"getc", address_of(read_byte)},
+    };
+    const auto found = kTable.find(name);
+    return found != kTable.end() ? found->second : 0;
+}
+
+void reset_machine_calls() {
+    rand48_of_run = {};
+}
+
+}  // namespace wavetank
