@@ -270,6 +270,7 @@ extern "C" {
     fn wt_call(calls: *mut c_void, to: u32, request: Bytes, timeout: i64) -> u64;
     fn wt_answer(calls: *mut c_void, request: u64, reply: Bytes);
     fn wt_calls_receive(calls: *mut c_void, from: u32, message: Bytes) -> i32;
+    fn wt_calls_unwrap(message: &mut Bytes) -> i32;
     fn wt_calls_next(calls: *mut c_void, event: &mut RawEvent) -> i32;
 
     fn wt_journal_open(host: Host, file: Name, on_error: i32) -> *mut RawJournal;
@@ -294,6 +295,27 @@ extern "C" {
 }
 
 // ---- Timers and calls (timers.h, calls.h) ----
+
+// What a message is, with your own bytes of it.
+pub enum Sent {
+    Plain(Vec<u8>),
+    Request(Vec<u8>),
+    Reply(Vec<u8>),
+    Connect,
+}
+
+// For wavetank_describe: puts the words for the message into its `text`.
+pub fn describe(mut message: Bytes, text: *mut u8, size: usize, words: impl Fn(Sent) -> String) {
+    let kind = unsafe { wt_calls_unwrap(&mut message) };
+    let data = message.get().to_vec();
+    let words = words(match kind {
+        0 => Sent::Plain(data),
+        1 => Sent::Request(data),
+        2 => Sent::Reply(data),
+        _ => Sent::Connect,
+    });
+    unsafe { text.copy_from(words.as_ptr(), words.len().min(size - 1)) };
+}
 
 pub enum Call {
     // Pass `call` to Events::answer, now or later.

@@ -13,7 +13,7 @@ static struct made {
     int64_t deadline;
     int served, ended;
 } made[CALLS_MAX];
-static uint64_t count, replies;
+static uint64_t count, replies, overtaken;
 
 typedef struct {
     wt_host* host;
@@ -40,7 +40,12 @@ static void on_request(server* s, const wt_call_event* event) {
     memcpy(request, event->data.data, sizeof request);
     wt_kit_require(made[request[0]].served++ == 0, "a request is served twice");
     uint64_t* last = s->served[event->peer];
-    wt_kit_require(last[0] != request[1] || last[1] < request[0], "requests are out of order");
+    if (last[0] == request[1] && last[1] > request[0]) {
+        wt_kit_require(made[request[0]].ended, "requests of one connection are out of order");
+        ++overtaken;
+        answer(s, event->call, request[0]);
+        return;
+    }
     for (uint64_t i = made[request[0]].previous; i != 0 && !made[i].served; i = made[i].previous) {
         wt_kit_require(made[i].ended, "the request of an open call is left out");
     }
@@ -141,8 +146,9 @@ void wavetank_request(void* me, uint64_t request, wt_bytes command, int is_quest
     (void)me, (void)request, (void)command, (void)is_question;
 }
 
-/* The scenario expects that most calls succeed. */
+/* The scenario expects that most calls succeed, and that some failed ones are served late. */
 void wavetank_look(void* me, wt_state* state) {
     (void)me;
     state->term = replies;
+    state->commit = overtaken;
 }

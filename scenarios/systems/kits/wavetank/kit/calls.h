@@ -3,8 +3,9 @@
  *  - A call ends once: with its reply, or as failed. It fails after its time-out, or earlier if the
  *    callee has restarted. A failed call may have been served, or may still be.
  *  - The callee gets a request at most once, also across its restarts.
- *  - It gets the requests of one start of a caller in their order; failed ones may be missing. The
- *    caller gets the replies in the order in which they were given.
+ *  - It gets the requests of one connection in their order; failed ones may be missing. A
+ *    connection ends when one of its calls fails, so a failed call may be served after newer ones.
+ *  - The caller gets the replies in the order in which they were given.
  *
  * A request is sent again until it is answered, so answer each one. The first call to a server
  * takes one more round trip, to learn the random number of that server's present start.
@@ -48,16 +49,19 @@ typedef struct wt_kit_packet {
      * real start. */
     uint64_t number;
     wt_bytes data;
+    uint64_t connection; /* of a request; release 0.2.0 does not send it */
 } wt_kit_packet;
 
 /* The calls of one start of a caller to one callee, as one of the two sees them. */
 typedef struct wt_kit_link {
     struct wt_kit_link* next;
     uint32_t peer;
-    uint64_t start;    /* of the peer */
-    uint64_t replies;  /* the number of the last reply that was given, or taken */
-    uint64_t served;   /* callee: no request up to this one is passed on any more */
-    uint64_t answered; /* callee: the call that was answered last */
+    uint64_t start;        /* of the peer */
+    uint64_t replies;      /* the number of the last reply that was given, or taken */
+    uint64_t served;       /* callee: all calls up to this one were served, or have failed */
+    uint64_t answered;     /* callee: the call that was answered last */
+    uint64_t connection;   /* caller: the present one */
+    wt_buffer last_served; /* callee: a call for each connection */
 } wt_kit_link;
 
 typedef struct wt_kit_call {
@@ -68,6 +72,7 @@ typedef struct wt_kit_call {
     uint64_t reply;  /* its number; 0: there is none yet */
     wt_buffer data;  /* the same */
     uint64_t handle; /* callee: for wt_answer; 0: the request was not passed on yet */
+    uint64_t connection;
     /* Caller. The deadline is WT_KIT_BROKEN if the callee has restarted. */
     int64_t deadline, send_at, pause;
 } wt_kit_call;
@@ -101,6 +106,7 @@ static inline void wt_kit_drop_call(wt_kit_call** place) {
 static inline void wt_kit_drop_links(wt_kit_link* link) {
     while (link != NULL) {
         wt_kit_link* next = link->next;
+        wt_buffer_free(&link->last_served);
         free(link);
         link = next;
     }
@@ -157,6 +163,7 @@ static inline void wt_kit_send(wt_calls* calls, uint32_t to, const wt_kit_packet
     calls->message.size = 0;
     for (size_t i = 0; i < sizeof fields / sizeof *fields; ++i) wt_put(&calls->message, fields[i]);
     wt_put_bytes(&calls->message, packet->data);
+    if (packet->connection != 0) wt_put(&calls->message, packet->connection);
     wt_send(calls->host, to, calls->message.data, calls->message.size);
 }
 
@@ -166,7 +173,8 @@ static inline void wt_kit_send_request(wt_calls* calls, wt_kit_call* call) {
     const wt_kit_link* link = call->link;
     const wt_bytes data = link->start == 0 ? wt_of(NULL, 0) : wt_buffer_bytes(&call->data);
     wt_kit_packet packet = {
-        WT_KIT_REQUEST, wt_kit_own_start(calls), link->start, call->call, 0, call->call, data};
+        WT_KIT_REQUEST, wt_kit_own_start(calls), link->start, call->call, 0, call->call,
+        data,           call->connection};
     for (const wt_kit_call* older = calls->made; older != call; older = older->next) {
         if (older->link != link) continue;
         if (packet.after == 0) packet.number = older->call;
@@ -193,6 +201,7 @@ WT_KIT uint64_t wt_call(wt_calls* calls, uint32_t to, wt_bytes request, int64_t 
     wt_kit_call* call = wt_kit_add(&calls->made, link, ++calls->numbers, request);
     call->deadline = wt_kit_after(wt_now(calls->host), timeout > 0 ? timeout : 1);
     call->pause = calls->host->heartbeat_interval;
+    call->connection = link->connection;
     wt_kit_send_request(calls, call);
     wt_kit_set_timer(calls);
     return call->call;
@@ -250,6 +259,9 @@ static inline int wt_kit_next_outcome(wt_calls* calls, wt_call_event* event) {
         event->call = call->call;
         wt_kit_show(calls, call, event);
         if (event->kind == WT_CALL_REPLY) call->link->replies = call->reply;
+        if (event->kind == WT_CALL_FAILED && call->connection == call->link->connection) {
+            ++call->link->connection;
+        }
         wt_kit_call* later = call->next;
         while (later != NULL && later->link != call->link) later = later->next;
         /* The callee may hold that request back for this one. */
@@ -263,10 +275,23 @@ static inline int wt_kit_next_outcome(wt_calls* calls, wt_call_event* event) {
 /* ---- The callee ---- */
 
 static inline void wt_kit_send_reply(wt_calls* calls, const wt_kit_call* call) {
-    const wt_kit_packet packet = {
-        WT_KIT_REPLY, call->link->start,           calls->start, call->call, call->after,
-        call->reply,  wt_buffer_bytes(&call->data)};
+    const wt_kit_packet packet = {WT_KIT_REPLY,
+                                  call->link->start,
+                                  calls->start,
+                                  call->call,
+                                  call->after,
+                                  call->reply,
+                                  wt_buffer_bytes(&call->data),
+                                  0};
     wt_kit_send(calls, call->link->peer, &packet);
+}
+
+static inline uint64_t* wt_kit_last_served(wt_kit_link* link, uint64_t connection) {
+    const uint64_t none = 0;
+    while (link->last_served.size / sizeof none <= connection) {
+        wt_put_raw(&link->last_served, &none, sizeof none);
+    }
+    return (uint64_t*)(void*)link->last_served.data + connection;
 }
 
 static inline void wt_kit_on_request(wt_calls* calls, uint32_t from, wt_kit_packet packet) {
@@ -286,8 +311,10 @@ static inline void wt_kit_on_request(wt_calls* calls, uint32_t from, wt_kit_pack
             place = &(*place)->next;
         }
     }
-    if (packet.call > link->served) {
-        wt_kit_add(&calls->got, link, packet.call, packet.data)->after = packet.after;
+    if (packet.call > *wt_kit_last_served(link, packet.connection)) {
+        wt_kit_call* added = wt_kit_add(&calls->got, link, packet.call, packet.data);
+        added->after = packet.after;
+        added->connection = packet.connection;
         return;
     }
     const wt_kit_call* call = *wt_kit_find(&calls->got, link, packet.call);
@@ -296,10 +323,15 @@ static inline void wt_kit_on_request(wt_calls* calls, uint32_t from, wt_kit_pack
 
 static inline int wt_kit_next_request(wt_calls* calls, wt_call_event* event) {
     for (wt_kit_call* call = calls->got; call != NULL; call = call->next) {
-        if (call->call <= call->link->served || call->after > call->link->served) continue;
-        call->link->served = call->call;
+        uint64_t* last = wt_kit_last_served(call->link, call->connection);
+        if (call->call <= *last || call->after > call->link->served) continue;
+        *last = call->call;
         event->kind = WT_CALL_REQUEST;
-        event->call = call->handle = ++calls->numbers;
+        event->call = ++calls->numbers;
+        if (call->call > call->link->served) { /* otherwise it has failed, and needs no answer */
+            call->link->served = call->call;
+            call->handle = event->call;
+        }
         wt_kit_show(calls, call, event);
         return 1;
     }
@@ -331,12 +363,25 @@ WT_KIT int wt_calls_receive(wt_calls* calls, uint32_t from, wt_bytes message) {
     packet.after = wt_take(&message);
     packet.number = wt_take(&message);
     packet.data = wt_take_bytes(&message);
+    packet.connection = message.size == 0 ? 0 : wt_take(&message);
     if (packet.kind == WT_KIT_REQUEST) {
         wt_kit_on_request(calls, from, packet);
     } else {
         wt_kit_on_answer(calls, from, &packet);
     }
     return 1;
+}
+
+/* For wavetank_describe. If the message is of a call, leaves your own bytes in it, and returns
+ * WT_CALL_REQUEST or WT_CALL_REPLY; WT_CALL_FAILED if it only sets up a connection. Otherwise 0. */
+WT_KIT int wt_calls_unwrap(wt_bytes* message) {
+    wt_bytes rest = *message;
+    uint64_t fields[6];
+    if (rest.size < 8 || wt_take(&rest) != WT_KIT_MAGIC) return 0;
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; ++i) fields[i] = wt_take(&rest);
+    *message = wt_take_bytes(&rest);
+    if (fields[0] == WT_KIT_REPLY) return WT_CALL_REPLY;
+    return fields[0] == WT_KIT_REQUEST && fields[2] != 0 ? WT_CALL_REQUEST : WT_CALL_FAILED;
 }
 
 /* Takes the next event, or returns 0. Call it until then, after wt_calls_receive and in
