@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"io/ioutil"
 	"log"
 	"math/rand"
@@ -205,6 +206,20 @@ func (s *server) Receive(_ int, data []byte) {
 	var message pb.Message
 	check(message.Unmarshal(data))
 	s.do(func() { _ = s.node.Step(message) }) // an error means that it is to be ignored
+}
+
+func (s *server) Describe(data []byte) string {
+	var m pb.Message
+	check(m.Unmarshal(data))
+	words := fmt.Sprintf("%v{Term:%d Index:%d LogTerm:%d Entries:[%d] Commit:%d", m.Type, m.Term, m.Index, m.LogTerm,
+		len(m.Entries), m.Commit)
+	if m.Type == pb.MsgSnap {
+		words += fmt.Sprint(" Snapshot:", m.Snapshot.Metadata.Index)
+	}
+	if m.Reject {
+		words += fmt.Sprint(" Reject:true RejectHint:", m.RejectHint)
+	}
+	return words + "}"
 }
 
 // Refuses a request, unless this server is the leader. A server that was removed does not learn of

@@ -71,8 +71,9 @@ prepare_build() {
 }
 
 # Ends the script after an error of Go. Says what to do if the module is written for a later version.
+# A build without modules names its go.mod in WAVETANK_GO_MOD.
 build_failed() {
-    wanted=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "$(go env GOMOD)" 2>/dev/null) || wanted=
+    wanted=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "${WAVETANK_GO_MOD:-$(go env GOMOD)}" 2>/dev/null) || wanted=
     if [ "${wanted:-0}" -gt "$go_minor" ]; then
         echo "This was Go 1.$go_minor, and go.mod asks for Go 1.$wanted." >&2
         tell_how_to_get_go

@@ -101,6 +101,8 @@ func (s *server) Apply(entry *raft.Log) interface{} {
 
 func (s *server) Receive(from int, message []byte) { s.transport.receive(from, message) }
 
+func (s *server) Describe(message []byte) string { return s.transport.describe(message) }
+
 // Questions go through the log, too.
 func (s *server) Request(request uint64, command []byte, _ bool) {
 	future := s.raft.Apply(command, 0)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"io/ioutil"
+	"strings"
 	"time"
 	"wavetank"
 
@@ -23,6 +24,7 @@ type transport struct {
 	calls uint64
 	open  map[uint64]chan *message // calls that wait for an answer
 	seen  map[uint64]bool          // the calls of others
+	kinds map[uint64]int           // of these calls, for describe
 }
 
 const (
@@ -45,6 +47,7 @@ func newTransport(host *wavetank.Host) *transport {
 	return &transport{
 		host: host, requests: make(chan raft.RPC), timeout: atLeast(time.Second, host.ElectionTimeoutMin),
 		calls: wavetank.Random{}.Uint64(), open: map[uint64]chan *message{}, seen: map[uint64]bool{},
+		kinds: map[uint64]int{},
 	}
 }
 
@@ -88,6 +91,7 @@ func (t *transport) receive(from int, data []byte) {
 		return
 	}
 	t.seen[m.Call] = true
+	t.kinds[m.Call] = m.Kind
 	answer := make(chan raft.RPCResponse, 1)
 	rpc, isHeartbeat := decode(m)
 	rpc.RespChan = answer
@@ -104,6 +108,27 @@ func (t *transport) receive(from int, data []byte) {
 		reply.Body = pack(response.Response)
 	}
 	t.host.Send(from, pack(reply))
+}
+
+func (t *transport) describe(data []byte) string {
+	names := [...]string{"AppendEntries", "RequestVote", "TimeoutNow", "InstallSnapshot"}
+	fields := func(value interface{}) string {
+		return strings.Replace(wavetank.Fields(value), "RPCHeader:{ProtocolVersion:3} ", "", 1)
+	}
+	m := &message{}
+	unpack(data, m)
+	if !m.IsAnswer {
+		rpc, _ := decode(m)
+		return names[m.Kind] + fields(rpc.Command)
+	}
+	kind := t.kinds[m.Call]
+	if m.Error != "" {
+		return names[kind] + " -> " + m.Error
+	}
+	response := [...]interface{}{&raft.AppendEntriesResponse{}, &raft.RequestVoteResponse{},
+		&raft.TimeoutNowResponse{}, &raft.InstallSnapshotResponse{}}[kind]
+	unpack(m.Body, response)
+	return names[kind] + " -> " + fields(response)
 }
 
 // Heartbeats are recognised as in the library's NetworkTransport.

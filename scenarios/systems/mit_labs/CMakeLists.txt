@@ -1,6 +1,7 @@
 if(wavetank_IS_TOP_LEVEL)
     set(installed share/wavetank/systems/mit_labs)
     install(DIRECTORY shim DESTINATION ${installed} COMPONENT library)
+    install(FILES counts.textproto majority.textproto snapshots.textproto DESTINATION ${installed} COMPONENT library)
     install(PROGRAMS build.sh DESTINATION ${installed} COMPONENT library)
 endif()
 if(NOT go_packages)
@@ -26,6 +27,7 @@ add_test(NAME mit_labs_years COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/years.sh $
          ${PROJECT_BINARY_DIR}/systems/mit_labs_years)
 add_test(NAME mit_labs_habits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits.sh $<TARGET_FILE:wavetank>
          ${PROJECT_BINARY_DIR}/systems/mit_labs_habits)
-set_tests_properties(mit_labs_years mit_labs_habits PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
+add_test(NAME mit_labs_verdicts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdicts.sh $<TARGET_FILE:wavetank>)
+set_tests_properties(mit_labs_years mit_labs_habits mit_labs_verdicts PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
 add_test(NAME mit_labs_alone COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/alone.textproto
          --system ${library} --seeds 1..3 --jobs 1)

@@ -1,6 +1,7 @@
 /* A Raft that elects a leader (paper 5.2). It has no log yet, so it refuses all clients.
  * What the functions must do is described in wavetank_system.h, and the kit in wavetank/kit/.
  * RequestVote is a call, and a heartbeat is a plain message. Each consists of a term. */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "wavetank_system.h"
@@ -137,4 +138,16 @@ void wavetank_destroy(void* me) {
     wt_calls_close(s->calls);
     wt_timers_close(s->timers);
     free(s);
+}
+
+/* For `replay --narrate`, and for the explanation of a failure. */
+void wavetank_describe(void* me, wt_bytes message, char* text, size_t size) {
+    static const char* const kNames[] = {"Heartbeat", "RequestVote", "Vote"};
+    const int kind = wt_calls_unwrap(&message);
+    (void)me;
+    if (kind == WT_CALL_FAILED) {
+        snprintf(text, size, "Connect");
+    } else {
+        snprintf(text, size, "%s{term:%lu}", kNames[kind], wt_take(&message));
+    }
 }

@@ -1,7 +1,9 @@
 // A Raft that elects a leader (paper 5.2). It has no log yet, so it refuses all clients.
 // What a server must do is described in wavetank_system.h, and the kit in wavetank/kit.hpp.
 // RequestVote is a call, and a heartbeat is a plain message. Each consists of a term.
+#include <cinttypes>
 #include <cstdint>
+#include <cstdio>
 
 #include "wavetank_system.h"
 
@@ -103,3 +105,14 @@ class Raft : public wt::Server {
 }  // namespace
 
 WT_EXPORT_SERVER(Raft)
+
+// For `replay --narrate`, and for the explanation of a failure.
+void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
+    const int kind = wt_calls_unwrap(&message);
+    const char* name = kind == WT_CALL_REQUEST ? "RequestVote" : kind == 0 ? "Heartbeat" : "Vote";
+    if (kind == WT_CALL_FAILED) {
+        std::snprintf(text, size, "Connect");
+    } else {
+        std::snprintf(text, size, "%s{term:%" PRIu64 "}", name, wt_take(&message));
+    }
+}

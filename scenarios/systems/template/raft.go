@@ -11,6 +11,7 @@ import "C"
 
 import (
 	"encoding/binary"
+	"fmt"
 	"math/bits"
 	"unsafe"
 )
@@ -131,6 +132,14 @@ func wavetank_wake(me unsafe.Pointer) {
 	} else {
 		s.campaign()
 	}
+}
+
+//export wavetank_describe
+func wavetank_describe(me unsafe.Pointer, message C.wt_bytes, text *C.char, size C.size_t) {
+	bytes := C.GoBytes(message.data, C.int(message.size))
+	kind := [...]string{"", "RequestVote", "Vote", "Heartbeat"}[bytes[0]]
+	words := fmt.Sprintf("%s{term:%d}", kind, binary.LittleEndian.Uint64(bytes[8:]))
+	copy(unsafe.Slice((*byte)(unsafe.Pointer(text)), size-1), words)
 }
 
 //export wavetank_receive

@@ -4,7 +4,7 @@
 
 #[path = "wavetank_system.rs"]
 mod wavetank;
-use wavetank::{Bytes, Call, Events, Host, State, Store, CANDIDATE, FOLLOWER, LEADER};
+use wavetank::{Bytes, Call, Events, Host, Sent, State, Store, CANDIDATE, FOLLOWER, LEADER};
 
 // Of the next heartbeat if the server leads, otherwise of its election timeout.
 const TIMER: u64 = 0;
@@ -169,6 +169,17 @@ pub extern "C" fn wavetank_look(server: *mut Server, state: &mut State) {
     state.term = server.store.term();
     state.vote = server.store.vote();
     state.role = server.role;
+}
+
+// For `replay --narrate`, and for the explanation of a failure.
+#[no_mangle]
+pub extern "C" fn wavetank_describe(_: *mut Server, message: Bytes, text: *mut u8, size: usize) {
+    wavetank::describe(message, text, size, |sent| match sent {
+        Sent::Plain(data) => format!("Heartbeat{{term:{}}}", term_in(&data)),
+        Sent::Request(data) => format!("RequestVote{{term:{}}}", term_in(&data)),
+        Sent::Reply(data) => format!("Vote{{term:{}}}", term_in(&data)),
+        Sent::Connect => "Connect".to_string(),
+    });
 }
 
 #[no_mangle]

@@ -32,6 +32,7 @@ func start(host *wavetank.Host) wavetank.Server {
 	if len(host.Read("started", 0, 1)) == 0 { // a new run
 		memories[host.ID] = &memory{saved: map[uint64]bool{}, failed: map[uint64]uint64{}}
 		host.Write("started", 0, []byte{1})
+		checkZeros(host)
 	}
 	m := memories[host.ID]
 	var found []uint64
@@ -41,6 +42,18 @@ func start(host *wavetank.Host) wavetank.Server {
 	m.check(found)
 	go m.fill(journal)
 	return server{}
+}
+
+// At byte 24,301 the place cancels the constant of the checksum. Zeros that a crash leaves there are no record.
+func checkZeros(host *wavetank.Host) {
+	const end = 24301
+	wavetank.OpenJournal(host, "zeros", func([]byte) {}).Append(make([]byte, end-8))
+	host.Write("zeros", end, make([]byte, 512))
+	wavetank.OpenJournal(host, "zeros", func(record []byte) {
+		if len(record) == 0 {
+			panic("zeros are taken for a record")
+		}
+	})
 }
 
 // Saves three records at a time until one fails. Then it saves only one more, which does not cover all failed ones.

@@ -3,7 +3,7 @@
 //
 //   - min, max and clear are functions of a file that it adds (Go 1.21).
 //   - `range` may be over a number (1.22).
-//   - Each turn of a loop has its own variables (1.22), except in loops that also change them in their body.
+//   - Each turn of a loop has its own variables (1.22). A loop for which that is not possible is refused.
 //
 // It also writes a go.mod that Go 1.19 can read, and prints the option for it. This go.mod has the modules in
 // ../src: wavetank, and the packages slices and cmp of Go 1.21.
@@ -14,9 +14,9 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"go/ast"
+	"go/importer"
 	"go/parser"
 	"go/token"
 	"go/types"
@@ -25,7 +25,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"sort"
 	"strconv"
 	"strings"
 )
@@ -57,104 +56,19 @@ var builtins = map[string]string{
 		delete(m, key)
 	}
 }`,
-	"turnsOfLoop": `func turnsOfLoop(n int) []struct{} {
-	if n < 0 {
-		n = 0
-	}
-	return make([]struct{}, n)
-}`,
+	"turnsOfLoop": `func turnsOfLoop[T any](n T) (zero T, end T) { return zero, n }`,
 }
 
-type insertion struct {
-	at   int
-	text string
-}
-
-// The packages that were changed before. What comes from others has no type here.
+// The packages that were changed before. Go's own come from their archives; others have no types here.
 type imports map[string]*types.Package
+
+var archives = importer.Default()
 
 func (i imports) Import(path string) (*types.Package, error) {
 	if i[path] == nil {
-		return nil, errors.New("not known")
+		return archives.Import(path)
 	}
 	return i[path], nil
-}
-
-// A file and what is known of its package.
-type source struct {
-	files      *token.FileSet
-	info       types.Info
-	ownTurns   bool // each turn of a loop has its own variables
-	insertions []insertion
-}
-
-func (s *source) insert(at token.Pos, text string) {
-	s.insertions = append(s.insertions, insertion{s.files.Position(at).Offset, text})
-}
-
-func (s *source) visit(node ast.Node) bool {
-	switch loop := node.(type) {
-	case *ast.RangeStmt:
-		if number, ok := s.info.TypeOf(loop.X).(*types.Basic); ok && number.Info()&types.IsInteger != 0 {
-			s.insert(loop.X.Pos(), "turnsOfLoop(")
-			s.insert(loop.X.End(), ")")
-		}
-		if loop.Tok == token.DEFINE {
-			s.copy(loop.Body, loop.Key, loop.Value)
-		}
-	case *ast.ForStmt:
-		if first, ok := loop.Init.(*ast.AssignStmt); ok && first.Tok == token.DEFINE {
-			for _, variable := range first.Lhs {
-				if used, changed := s.uses(loop.Body, variable); used && !changed {
-					s.copy(loop.Body, variable)
-				}
-			}
-		}
-	}
-	return true
-}
-
-func (s *source) copy(body *ast.BlockStmt, variables ...ast.Expr) {
-	for _, variable := range variables {
-		if name, ok := variable.(*ast.Ident); ok && s.ownTurns && name.Name != "_" {
-			s.insert(body.Lbrace+1, " "+name.Name+" := "+name.Name+";")
-		}
-	}
-}
-
-// Whether a loop uses its variable, and whether it changes it. Then the next turn needs the new value.
-func (s *source) uses(body *ast.BlockStmt, variable ast.Expr) (used bool, changed bool) {
-	is := func(e ast.Expr) bool {
-		name, ok := e.(*ast.Ident)
-		return ok && s.info.ObjectOf(name) == s.info.ObjectOf(variable.(*ast.Ident))
-	}
-	ast.Inspect(body, func(node ast.Node) bool {
-		switch n := node.(type) {
-		case *ast.Ident:
-			used = used || is(n)
-		case *ast.IncDecStmt:
-			changed = changed || is(n.X)
-		case *ast.AssignStmt:
-			for _, to := range n.Lhs {
-				changed = changed || is(to)
-			}
-		case *ast.UnaryExpr:
-			changed = changed || n.Op == token.AND && is(n.X)
-		}
-		return true
-	})
-	return used, changed
-}
-
-func (s *source) text(old []byte) []byte {
-	sort.SliceStable(s.insertions, func(i, j int) bool { return s.insertions[i].at < s.insertions[j].at })
-	var out []byte
-	done := 0
-	for _, each := range s.insertions {
-		out = append(append(out, old[done:each.at]...), each.text...)
-		done = each.at
-	}
-	return append(out, old[done:]...)
 }
 
 // Changes a package, and adds its files to the overlay.
@@ -186,11 +100,11 @@ func (s *source) change(p goPackage, overlay string, replace map[string]string, 
 	config := types.Config{Importer: known, Error: func(error) {}}
 	known[p.ImportPath], _ = config.Check(p.ImportPath, s.files, files, &s.info)
 	for _, name := range p.GoFiles {
-		s.insertions = nil
-		ast.Inspect(parsed[name], s.visit)
-		old, err := os.ReadFile(filepath.Join(p.Dir, name))
+		path := filepath.Join(p.Dir, name)
+		old, err := os.ReadFile(path)
 		check(err)
-		write(name, s.text(old))
+		text := bytes.TrimPrefix(s.rewritten(parsed[name], old), []byte("\ufeff"))
+		write(name, append([]byte("//line "+path+":1\n"), text...))
 	}
 }
 

@@ -295,6 +295,9 @@ import _ "unsafe"
 //
 //go:linkname virtualPrint
 var virtualPrint func(text []byte) bool
+
+//go:linkname virtualExit
+var virtualExit func(code int)
 `
 
 // A context has its children in a map with pointers as keys. The order of a map depends on its keys as soon as it

@@ -98,6 +98,7 @@ var scheduler = []change{
 	// One processor, whatever the machine has and the library asks for.
 	in("runtime/proc.go", since(22), edit{`\n\tif procresize\(procs\) != nil`, "\n\tif procs = 1; procresize(procs) != nil"}),
 	in("runtime/debug.go", since(22), begin("GOMAXPROCS", "n = 0"), begin("NumCPU", "return 1")),
+	in("runtime/debug.go", only(19), begin("NumCPU", "return 1")),
 }
 
 var signalsAndMemory = []change{
@@ -132,6 +133,7 @@ var servers = []change{
 	in("runtime/time.go", since(23), edit{`\n\tt\.init = true`, "$0; virtualNoteTicker(&t.timer)"}),
 	in("time/sleep.go", until(22), edit{`(?s)(\nfunc AfterFunc.*?arg:\s*)f,`, "${1}virtualOwned(f),"}),
 	in("time/sleep.go", since(23), edit{`\bgoFunc, f,`, "goFunc, virtualOwned(f),"}),
+	in("os/proc.go", all, begin("Exit", "if virtualExit != nil { virtualExit(code) }")),
 	in("os/file.go", all, begin(`\(f \*File\) Write`,
 		"if (f == Stdout || f == Stderr) && virtualPrint != nil && virtualPrint(b) { return len(b), nil }")),
 }

@@ -20,6 +20,9 @@ type Network struct {
 	calls uint64                 // begins anywhere, so that no late answer is taken for another one after a crash
 	open  map[uint64]chan []byte // calls that wait for an answer
 	seen  map[uint64]bool        // the calls of others
+
+	answered [256][]byte // the last calls that got an answer, for Describe
+	answers  uint8
 }
 
 // A ClientEnd is one of a server's peers.
@@ -37,10 +40,16 @@ func message(call uint64, method string, body []byte) []byte {
 	return append(append(head[:], method...), body...)
 }
 
+func parts(data []byte) (call uint64, method string, body []byte) {
+	end := 9 + int(data[8])
+	name := string(data[9:end])
+	return binary.LittleEndian.Uint64(data), name[strings.LastIndex(name, ".")+1:], data[end:]
+}
+
 // NewNetwork is called once for each server that starts.
 func NewNetwork(host *wavetank.Host) *Network {
 	// Not from math/rand, which many solutions seed with the number of their server.
-	return &Network{host, wavetank.Random{}.Uint64(), map[uint64]chan []byte{}, map[uint64]bool{}}
+	return &Network{host: host, calls: wavetank.Random{}.Uint64(), open: map[uint64]chan []byte{}, seen: map[uint64]bool{}}
 }
 
 // Peers returns all servers of the cluster.
@@ -87,8 +96,7 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 
 // Receive calls the method of `service` that a message names, or ends the call that it answers.
 func (n *Network) Receive(from int, data []byte, service interface{}) {
-	call, body := binary.LittleEndian.Uint64(data), data[9+data[8]:]
-	name := string(data[9 : 9+data[8]])
+	call, name, body := parts(data)
 	if name == "" {
 		if answer := n.open[call]; answer != nil {
 			delete(n.open, call)
@@ -100,7 +108,6 @@ func (n *Network) Receive(from int, data []byte, service interface{}) {
 		return
 	}
 	n.seen[call] = true
-	name = name[strings.LastIndex(name, ".")+1:]
 	method := reflect.ValueOf(service).MethodByName(name)
 	if !method.IsValid() {
 		panic("there is no method " + name)
@@ -118,4 +125,28 @@ func (n *Network) Receive(from int, data []byte, service interface{}) {
 	reply := reflect.New(method.Type().In(1).Elem())
 	method.Call([]reflect.Value{args, reply})
 	n.host.Send(from, message(call, "", encode(reply.Interface())))
+	n.answered[n.answers] = data
+	n.answers++
+}
+
+// Describe returns "AppendEntries{Term:4 ...}" for a call, and adds " -> {Success:false}" for its answer.
+func (n *Network) Describe(data []byte, service interface{}) string {
+	fields := func(method string, parameter int, body []byte) string {
+		value := reflect.New(reflect.ValueOf(service).MethodByName(method).Type().In(parameter))
+		decode(body, value.Interface())
+		return wavetank.Fields(value.Interface())
+	}
+	call, name, body := parts(data)
+	if name != "" {
+		return name + fields(name, 0, body)
+	}
+	for _, request := range n.answered {
+		if request == nil {
+			continue
+		}
+		if number, name, args := parts(request); number == call {
+			return name + fields(name, 0, args) + " -> " + fields(name, 1, body)
+		}
+	}
+	return ""
 }

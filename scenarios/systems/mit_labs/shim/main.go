@@ -40,6 +40,8 @@ type server struct {
 	host    *wavetank.Host
 	network *labrpc.Network
 	raft    service
+	disk    *raft.Persister
+	checks  *checks
 	applied int
 	saved   int // index of the last snapshot
 	state   wavetank.State
@@ -48,6 +50,7 @@ type server struct {
 func init() {
 	gob.RegisterName("command", clientCommand(""))
 	wavetank.Start = start
+	wavetank.ShowsOnlyApplied = true
 	// Most students take 300 ms or a little more, for a network with delays of up to 27 ms.
 	wavetank.ElectionTimeoutMin = 300 * time.Millisecond
 }
@@ -55,24 +58,24 @@ func init() {
 func main() {}
 
 func start(host *wavetank.Host) wavetank.Server {
-	s := &server{host: host, network: labrpc.NewNetwork(host)}
+	s := &server{host: host, network: labrpc.NewNetwork(host), checks: newChecks(host)}
 	if host.ID > host.Servers {
 		return s // the course has no membership changes
 	}
 	if host.Servers == 1 {
 		return startAlone(host)
 	}
-	persister := raft.OpenPersister(host)
-	if snapshot := persister.ReadSnapshot(); len(snapshot) > 0 {
-		s.load(snapshot)
+	s.disk = raft.OpenPersister(host)
+	if snapshot := s.disk.ReadSnapshot(); len(snapshot) > 0 {
+		s.load(snapshot, s.indexOf(snapshot))
 	}
 	messages := make(chan raft.ApplyMsg)
-	s.raft = raft.Make(s.network.Peers(), host.ID-1, persister, messages)
-	go s.apply(messages, persister)
+	s.raft = raft.Make(s.network.Peers(), host.ID-1, s.disk, messages)
+	go s.apply(messages)
 	return s
 }
 
-func (s *server) apply(messages chan raft.ApplyMsg, persister *raft.Persister) {
+func (s *server) apply(messages chan raft.ApplyMsg) {
 	for m := range messages {
 		// The type has changed: until 2017, it had Index and UseSnapshot.
 		fields := reflect.ValueOf(m)
@@ -89,9 +92,9 @@ func (s *server) apply(messages chan raft.ApplyMsg, persister *raft.Persister) {
 		if is("SnapshotValid") {
 			snapshot := fields.FieldByName("Snapshot").Bytes()
 			raft, ok := s.raft.(withCondition)
-			if !ok || !persister.Before2023 ||
+			if !ok || !asksBeforeSnapshot ||
 				raft.CondInstallSnapshot(integer("SnapshotTerm"), integer("SnapshotIndex"), snapshot) {
-				s.load(snapshot)
+				s.load(snapshot, integer("SnapshotIndex"))
 			}
 		} else if is("CommandValid") || !fields.FieldByName("CommandValid").IsValid() {
 			s.applyCommand(integer("CommandIndex")+integer("Index"), m.Command)
@@ -101,6 +104,11 @@ func (s *server) apply(messages chan raft.ApplyMsg, persister *raft.Persister) {
 
 // Some Rafts append entries of their own, which are no command.
 func (s *server) applyCommand(index int, entry interface{}) {
+	_, ofClient := entry.(clientCommand)
+	if index == 0 && s.applied == 0 && !ofClient || ignoresOldCommands && index <= s.applied {
+		return
+	}
+	s.checks.onCommand(s.applied, index, entry)
 	s.applied = index
 	if text, ok := entry.(clientCommand); ok {
 		command := []byte(text)
@@ -110,6 +118,9 @@ func (s *server) applyCommand(index int, entry interface{}) {
 	if every := int(s.host.SnapshotEntries); ok && every != 0 && index >= s.saved+every {
 		s.saved = index
 		raft.Snapshot(index, s.save())
+		if snapshot := s.disk.ReadSnapshot(); len(snapshot) > 0 && index > entriesKeptMax {
+			s.checks.onSaved(s.disk.ReadRaftState(), s.indexOf(snapshot))
+		}
 	}
 }
 
@@ -120,11 +131,16 @@ func (s *server) save() []byte {
 	return append(index[:], s.host.Save()...)
 }
 
-func (s *server) load(snapshot []byte) {
-	if len(snapshot) == 0 {
-		panic("the Raft hands out an empty snapshot")
+func (s *server) indexOf(snapshot []byte) int {
+	if len(snapshot) < 8 {
+		s.checks.fail("nil snapshot: it hands out a snapshot of %d bytes", len(snapshot))
 	}
-	s.applied = int(binary.LittleEndian.Uint64(snapshot))
+	return int(binary.LittleEndian.Uint64(snapshot))
+}
+
+func (s *server) load(snapshot []byte, index int) {
+	s.checks.onSnapshot(s.applied, s.indexOf(snapshot), index)
+	s.applied = index
 	s.saved = s.applied
 	s.host.Load(uint64(s.applied), snapshot[8:])
 }
@@ -136,12 +152,16 @@ func (s *server) Receive(from int, message []byte) {
 	s.network.Receive(from, message, s.raft)
 }
 
+func (s *server) Describe(message []byte) string { return s.network.Describe(message, s.raft) }
+
 func (s *server) Request(request uint64, command []byte, _ bool) {
 	if s.raft == nil {
 		s.host.Refuse(request, 0)
 		return
 	}
-	if _, _, leads := s.raft.Start(clientCommand(command)); !leads {
+	if index, _, leads := s.raft.Start(clientCommand(command)); leads {
+		s.checks.started[clientCommand(command)] = index
+	} else {
 		s.host.Refuse(request, 0)
 	}
 }
@@ -153,6 +173,7 @@ func (s *server) Watch() {
 	term, leads := s.raft.GetState()
 	s.state.Term, s.state.Role = uint64(term), wavetank.Follower
 	if leads {
+		s.checks.onLeader(term)
 		s.state.Role = wavetank.Leader
 	}
 }

@@ -11,10 +11,6 @@ import (
 // older state if the newer one is not complete. A file has a checksum of the rest, a number that grows, and the
 // size of the Raft's state (8 bytes each, little endian), then this state, then the snapshot.
 type Persister struct {
-	// Before2023 is set by the methods that the course had until 2022. Its tester then asked
-	// CondInstallSnapshot before it used a snapshot.
-	Before2023 bool
-
 	host      *wavetank.Host
 	mu        sync.Mutex // one Save after the other, so that a crash cannot damage both files
 	number    uint64
@@ -74,7 +70,6 @@ func (p *Persister) save(state []byte, snapshot []byte) {
 
 // SaveStateAndSnapshot is Save until 2022.
 func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
-	p.Before2023 = true
 	p.Save(state, snapshot)
 }
 
@@ -83,7 +78,6 @@ func (p *Persister) SaveRaftState(state []byte) {
 	state = clone(state)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.Before2023 = true
 	p.save(state, p.snapshot)
 }
 

@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/binary"
+	"fmt"
 	"math/rand"
 	"sync"
 	"time"
@@ -130,4 +131,10 @@ func (s *server) Request(request uint64, command []byte, isQuestion bool) {
 // Look must not wait for the mutex. No goroutine runs meanwhile.
 func (s *server) Look() wavetank.State {
 	return wavetank.State{Term: s.term, Vote: int(s.vote), Role: s.role}
+}
+
+// Describe is for `replay --narrate`, and for the explanation of a failure.
+func (s *server) Describe(message []byte) string {
+	kind, term := unpack(message)
+	return fmt.Sprintf("%s{Term:%d}", [...]string{"", "RequestVote", "Vote", "Heartbeat"}[kind], term)
 }

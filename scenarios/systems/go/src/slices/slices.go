@@ -93,3 +93,20 @@ func BinarySearch[S ~[]E, E cmp.Ordered](s S, value E) (int, bool) {
 	at := sort.Search(len(s), func(i int) bool { return s[i] >= value })
 	return at, at < len(s) && s[at] == value
 }
+
+// BinarySearchFunc is BinarySearch with a function that compares.
+func BinarySearchFunc[S ~[]E, E, T any](s S, target T, compare func(E, T) int) (int, bool) {
+	at := sort.Search(len(s), func(i int) bool { return compare(s[i], target) >= 0 })
+	return at, at < len(s) && compare(s[at], target) == 0
+}
+
+// Clip removes the unused capacity.
+func Clip[S ~[]E, E any](s S) S { return s[:len(s):len(s)] }
+
+// Concat returns a new slice.
+func Concat[S ~[]E, E any](parts ...S) (all S) {
+	for _, part := range parts {
+		all = append(all, part...)
+	}
+	return all
+}

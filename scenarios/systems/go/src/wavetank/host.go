@@ -37,6 +37,10 @@ var Start func(host *Host) Server
 // passes for it as fast as the scenario's network needs. 0: as in the simulation.
 var ElectionTimeoutMin time.Duration
 
+// ShowsOnlyApplied is for a library that shows neither its log nor its commit index. Its State has the applied
+// index in their place, and results do not speak of them.
+var ShowsOnlyApplied bool
+
 // A Server is a running server. Each call of Receive and Request has a goroutine of its own, and
 // may block.
 type Server interface {
@@ -61,7 +65,8 @@ type Open interface {
 }
 
 // A Watcher is for a library that shows its state only to those who may wait, for example for a mutex. Watch is
-// called before Look, in a goroutine of its own, but not again before it has returned.
+// called before Look, in a goroutine of its own, but not again before it has returned. Look is not called
+// before the first Watch has returned.
 type Watcher interface {
 	Watch()
 }
@@ -118,6 +123,7 @@ type Host struct {
 	server      Server      // nil while it starts
 	watches     int64       // since when Watch has been running, or 0
 	toldOfMutex bool
+	hasWatched  bool
 	stopped     bool                 // because of its disk
 	waiting     []chan struct{}      // goroutines that wait until this server is called
 	syncs       map[uint64]chan bool // whether it has succeeded

@@ -21,25 +21,35 @@ type Journal struct {
 func OpenJournal(host *Host, file string, record func([]byte)) *Journal {
 	j := &Journal{host: host, file: file}
 	for {
-		head := host.Read(file, j.end, 8)
-		if len(head) < 8 {
-			break
-		}
-		size := binary.LittleEndian.Uint32(head)
-		if size > 1<<28 {
-			break
-		}
-		data := host.Read(file, j.end+8, int(size))
-		if len(data) < int(size) || j.sum(data) != binary.LittleEndian.Uint32(head[4:]) {
+		data, ok := j.recordAt(j.end)
+		if !ok {
 			break
 		}
 		record(data)
-		j.end += 8 + int64(size)
+		j.end += 8 + int64(len(data))
 	}
 	host.Truncate(file, j.end)
 	host.Sync()
 	j.durable = j.end
 	return j
+}
+
+func (j *Journal) recordAt(at int64) ([]byte, bool) {
+	head := j.host.Read(j.file, at, 8)
+	if len(head) < 8 {
+		return nil, false
+	}
+	if at == placeOfZeroSum && binary.LittleEndian.Uint64(head) == 0 {
+		// Release 0.2.0 wrote an empty record here like this. The zeros of a crash would go on.
+		_, ok := j.recordAt(at + 8)
+		return []byte{}, ok
+	}
+	size := binary.LittleEndian.Uint32(head)
+	if size > 1<<28 {
+		return nil, false
+	}
+	data := j.host.Read(j.file, at+8, int(size))
+	return data, len(data) == int(size) && sum(data, at) == binary.LittleEndian.Uint32(head[4:])
 }
 
 // Append writes a record. It is durable after the next Sync. A crash before that may keep a record and
@@ -80,11 +90,16 @@ func (j *Journal) Save(record []byte) error {
 func (j *Journal) complete(record []byte) []byte {
 	all := make([]byte, 8, 8+len(record))
 	binary.LittleEndian.PutUint32(all, uint32(len(record)))
-	binary.LittleEndian.PutUint32(all[4:], j.sum(record))
+	binary.LittleEndian.PutUint32(all[4:], sum(record, j.end))
 	return append(all, record...)
 }
 
+const placeOfZeroSum = 0x5eed
+
 // Empty records are not all zeros, and a record is only valid at its place.
-func (j *Journal) sum(record []byte) uint32 {
-	return crc32.ChecksumIEEE(record) ^ uint32(j.end) ^ 0x5eed
+func sum(record []byte, at int64) uint32 {
+	if len(record) == 0 && at == placeOfZeroSum {
+		return ^uint32(0)
+	}
+	return crc32.ChecksumIEEE(record) ^ uint32(at) ^ placeOfZeroSum
 }

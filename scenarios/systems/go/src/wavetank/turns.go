@@ -89,6 +89,7 @@ func printed(text []byte) bool {
 	if h == nil {
 		return false
 	}
+	lastPrinted = append(lastPrinted[:0], text...)
 	h.traceLines(text)
 	return true
 }
@@ -153,6 +154,7 @@ func (h *Host) call(what func()) {
 	unlockThread()
 	faketime = epoch + times(int64(C.wt_elapsed(h.host)), 0, ownTimeout, timeout)
 	calls++
+	lastPrinted = lastPrinted[:0]
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
 	current = h
@@ -163,7 +165,11 @@ func (h *Host) call(what func()) {
 	settle()
 	if h.server != nil {
 		h.watch()
-		h.show(h.server.Look())
+		if _, watches := h.server.(Watcher); watches && !h.hasWatched {
+			h.state.role = C.WT_NOT_KNOWN_YET
+		} else {
+			h.show(h.server.Look())
+		}
 	}
 	current = nil
 	setAlarms()
@@ -180,7 +186,7 @@ func (h *Host) watch() {
 	h.watches = faketime
 	h.run(func() {
 		watcher.Watch()
-		h.watches = 0
+		h.watches, h.hasWatched = 0, true
 	})
 	settle()
 }
