@@ -3,7 +3,7 @@ if(NOT wavetank_IS_TOP_LEVEL)
 endif()
 set(adapter ${CMAKE_CURRENT_BINARY_DIR}/adapter.o)
 add_custom_command(OUTPUT ${adapter} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build.sh --adapter ${adapter}
-    DEPENDS build.sh adapter.cc clients.h complaints.h settings.h trial.h node_time.h
+    DEPENDS build.sh adapter.cc clients.h complaints.h message_words.h settings.h trial.h node_time.h
             ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
     COMMENT "Building the adapter for Maelstrom nodes" VERBATIM)
 add_custom_target(maelstrom_adapter DEPENDS ${adapter})
@@ -34,6 +34,10 @@ add_test(NAME maelstrom_environment COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/env
 add_test(NAME maelstrom_wrong_read COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/wrong_read.sh $<TARGET_FILE:wavetank> run
          ${CMAKE_CURRENT_SOURCE_DIR}/partitions.textproto --details
          --system ${PROJECT_BINARY_DIR}/systems/maelstrom_dirty_reads.so --seed 1)
+add_test(NAME maelstrom_messages_in_words COMMAND wavetank replay ${CMAKE_CURRENT_SOURCE_DIR}/partitions.textproto
+         --system ${PROJECT_BINARY_DIR}/systems/maelstrom_raft.so --seed 1 --narrate all)
+set_tests_properties(maelstrom_messages_in_words PROPERTIES PASS_REGULAR_EXPRESSION "sends to .: [a-z_]+{[^}]*term:1"
+                     FAIL_REGULAR_EXPRESSION "a message of [0-9]+ bytes")
 add_test(NAME maelstrom_wrong_type COMMAND wavetank run --swarm
          --system ${PROJECT_BINARY_DIR}/systems/maelstrom_wrong_type.so --seed 1)
 set_tests_properties(maelstrom_wrong_type PROPERTIES PASS_REGULAR_EXPRESSION "writes what is no message.*in_reply_to")

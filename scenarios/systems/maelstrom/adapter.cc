@@ -29,6 +29,7 @@
 
 #include "clients.h"
 #include "complaints.h"
+#include "message_words.h"
 #include "node_time.h"
 #include "settings.h"
 #include "trial.h"
@@ -57,15 +58,14 @@ auto or_abort(Function function) {
     }
 }
 
-// Maelstrom's keys and values are numbers, and Wavetank's are texts. A value gets a number that
-// depends on the text alone, unless another one has it.
+// Maelstrom's keys and values are numbers, and Wavetank's are texts. They are counted from 1,
+// because Maelstrom's are small.
 class Numbers {
  public:
     uint32_t of(const std::string& text) {
-        uint32_t number = 2166136261;
-        for (const char c : text) number = (number ^ static_cast<unsigned char>(c)) * 16777619;
-        number &= 0x7fffffff;
-        while (texts_.try_emplace(number, text).first->second != text) ++number;
+        const auto next = static_cast<uint32_t>(numbers_.size() + 1);
+        const uint32_t number = numbers_.try_emplace(text, next).first->second;
+        texts_.try_emplace(number, text);
         return number;
     }
     std::string text(const json& value) const {
@@ -77,6 +77,7 @@ class Numbers {
 
  private:
     std::map<uint64_t, std::string> texts_;
+    std::map<std::string, uint32_t> numbers_;
 };
 
 struct Pipe {
@@ -107,7 +108,8 @@ class Node;
 struct Cluster {
     uint32_t first_number = 0;  // in the name of server 1
     int64_t first_time = 0;     // on the clock of the first server, when the run began
-    Numbers numbers = {};
+    Numbers keys = {};
+    Numbers numbers = {};  // of values
     MaelstromClients clients = {};
     wavetank::Complaints complaints = {};
     bool has_answered = false;  // any node, even `init`
@@ -371,7 +373,7 @@ void Node::request(uint64_t request, const wt_operation& operation) {
         return std::string(static_cast<const char*>(bytes.data), bytes.size);
     };
     Numbers& numbers = cluster_->numbers;
-    json body = {{"key", numbers.of(text(operation.key))}};
+    json body = {{"key", cluster_->keys.of(text(operation.key))}};
     if (operation.kind == WT_READ) {
         body["type"] = "read";
     } else if (operation.kind == WT_WRITE) {
@@ -382,6 +384,7 @@ void Node::request(uint64_t request, const wt_operation& operation) {
         body["from"] = numbers.of(text(operation.expected));
         body["to"] = numbers.of(text(operation.value));
     }
+    wt_log(host_, ("gets this as " + body.dump()).c_str());
     ask({.number = request, .kind = operation.kind}, std::move(body));
 }
 
@@ -444,6 +447,7 @@ void Node::answer(const std::string& client, const json& body, const std::string
     if (!body.contains("value")) give_up("answers with a read_ok that has no value: " + line);
     const json& value = body.at("value");
     if (value.is_null()) return reply(std::nullopt);
+    wt_log(host_, ("answers with the value " + value.dump()).c_str());
     reply(cluster_->numbers.text(value));
 }
 
@@ -508,6 +512,17 @@ void wavetank_wake(void* node) {
 
 void wavetank_operation(void* node, uint64_t request, const wt_operation* operation) {
     or_abort([&] { static_cast<Node*>(node)->request(request, *operation); });
+}
+
+void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
+    const std::string_view bytes(static_cast<const char*>(message.data), message.size);
+    wavetank::words_of_body(json::parse(bytes.substr(sizeof(uint64_t))).at("body"))
+        .copy(text, size - 1);
+}
+
+// Its pipes and processes serve the simulation.
+int wavetank_traits() {
+    return WT_NO_MACHINE_CALLS;
 }
 
 // The protocol does not tell who leads. This guess is only for faults that are to meet the leader.
