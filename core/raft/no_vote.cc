@@ -76,10 +76,12 @@ void Raft::ask_known_servers(const PreVote& request) {
     }
 }
 
-// In a new cluster, a server that is no member has heard of no term. If it has one, it was added
-// by an earlier leader, or was made the founder of this cluster by another recovery.
+// In a new cluster, a server that is no member has heard of no term but ours. If it has another
+// one, it was added by an earlier leader, or was made the founder of this cluster by another
+// recovery.
 void Raft::hear_known_server(ServerId from, const PreVoteReply& reply) {
-    if (reply.longer_log || (reply.term && !configuration().contains(from))) {
+    if (reply.longer_log ||
+        (reply.term && reply.term != current_term() && !configuration().contains(from))) {
         return meet_history(from);
     }
     const bool this_round = role_ == Role::PreCandidate && reply.term <= current_term() &&

@@ -61,7 +61,10 @@ bool is_only_voter(const ServerStatus& status) {
 bool are_split(const ServerStatus& one, const ServerStatus& other) {
     if (one.server == other.server) return false;
     const bool other_leads = other.role == Role::Leader;
-    if (one.role == Role::Leader && other_leads && one.term == other.term) return true;
+    const bool are_apart = std::ranges::none_of(
+        one.configuration.all(), [&](ServerId id) { return other.configuration.contains(id); });
+    if (one.role == Role::Leader && other_leads && (one.term == other.term || are_apart))
+        return true;
     return is_only_voter(one) && (other_leads || is_only_voter(other)) &&
            !one.configuration.contains(other.server) && !other.configuration.contains(one.server);
 }
@@ -88,7 +91,7 @@ std::string why_no_leader(const std::vector<ServerStatus>& answers) {
     const auto leads = [](const ServerStatus& status) { return status.role == Role::Leader; };
     if (answers.empty() || std::ranges::any_of(answers, leads)) return "";
     const ServerStatus& newest = *std::ranges::max_element(answers, {}, [](const auto& status) {
-        return std::pair(status.last, status.configuration.all().size());
+        return std::tuple(status.last, status.joined, status.configuration.all().size());
     });
     const Configuration& members = newest.configuration;
     if (members.all().empty()) {

@@ -12,6 +12,8 @@
 
 #include "core/backup/claim.h"
 #include "core/base/check.h"
+#include "core/base/text.h"
+#include "core/process/durable_file.h"
 #include "core/recording/recorded_replica.h"
 #include "core/tcp/acceptor.h"
 #include "core/tcp/greetings.h"
@@ -132,6 +134,9 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     const ServerId id_;
     const ClusterId cluster_;
     const std::string directory_;
+    // A file that keeps the loser of a split from starting first the next time, and so from
+    // winning.
+    const std::string split_note_;
     const SessionLimits sessions_;   // from the options
     SessionLimits sessions_before_;  // the replicated limits when they were last looked at
     const OperatorLog log_;
@@ -187,6 +192,9 @@ RealServer::RealServer(Setup setup)
     : id_(setup.options.id),
       cluster_(setup.cluster),
       directory_(setup.directory),
+      split_note_(directory_.empty()
+                      ? ""
+                      : fmt::format("{}/split-of-{}", directory_, setup.cluster.value())),
       sessions_(setup.sessions),
       log_(setup.log),
       companion_(setup.companion),
@@ -265,6 +273,10 @@ void RealServer::stop_if(const std::optional<Error>& problem) {
 }
 
 Result<bool> RealServer::run() {
+    if (const std::optional<std::string> words = read_file(split_note_)) {
+        stop_if(Error{fmt::format("{}. To keep this part, stop the other one, and remove {}",
+                                  *words, split_note_)});
+    }
     if (failure_) return *failure_;
     recorded_->start();
     look_for_refused_snapshot();
@@ -446,8 +458,10 @@ void RealServer::look_for_split(const LeaderClaim& theirs) {
     if (raft.role() != Role::Leader) ours.voters = 0;  // one that leads already goes first
     const auto split = rivals_.hear(theirs, ours, always_alone, clock_.now().local);
     if (!split) return;
-    if (split->we_stop) return stop_if(Error{split->words});
-    log_("ERROR: " + split->words);
+    if (!split->we_stop) return log_("ERROR: " + split->words);
+    stop_if(Error{split->words});
+    if (split_note_.empty()) return;
+    if (const auto error = replace_durably({split_note_}, split->words)) log_(error->message);
 }
 
 void RealServer::look_for_refused_snapshot() {

@@ -134,10 +134,15 @@ std::string Backups::recover_again(uint32_t position, const Recover& step) const
     for (uint32_t i = 0; i < parts_.world.servers() && recovered_; ++i) {
         const Node& node = parts_.world.node(i);
         if (i == position || !node.running() || node.paused()) continue;
+        const Network& network = parts_.world.network();
+        if (network.is_cut({position, i}) || network.is_cut({i, position})) continue;
         others.of_new.push_back(node.replica().status());
         if (node.facts().last) member = node.id();
     }
-    if (!member) return step.may_fail ? "" : "no other server of a recovered cluster runs";
+    if (!member)
+        return step.may_fail ? ""
+                             : "no other server of a recovered cluster runs and can be reached, so "
+                               "nothing would prevent a split";
     if (refuse_recovery(others)) return "";
     return fmt::format(
         "server {} is recovered, too, although server {} runs in the recovered "

@@ -95,7 +95,14 @@ std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call
     const NewCluster cluster = restored_cluster(
         call.deployment.cluster, call.deployment.configuration(), backup.state, time_of_founding());
     if (disk.entries.empty() && disk.snapshot == founder_of(cluster, backup.state).snapshot) {
-        return std::nullopt;
+        // Another cluster may have used terms since the first restore.
+        if (!disk.hard_state.unproven || disk.hard_state.current_term >= cluster.first_term)
+            return std::nullopt;
+        Write write;
+        write.id = WriteId(1);
+        write.hard_state = founder_of(cluster, backup.state).hard_state;
+        const Result<WriteId> done = store.commit(std::span(&write, 1));
+        return done.ok() ? store.seal() : done.error();
     }
     if (disk.snapshot || !disk.entries.empty() || disk.hard_state.current_term) {
         return Error{

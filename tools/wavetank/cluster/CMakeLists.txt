@@ -1,7 +1,7 @@
 # The commands for real clusters. They must not depend on the simulator; tools/tidy checks that.
 wavetank_layer(NAME tools/wavetank/cluster
     SOURCES backup_command.cc client_command.cc client_operators.cc client_text.cc cluster_command.cc
-            cluster_files.cc cluster_jobs.cc cluster_links.cc inspect_command.cc network_clusters.cc
+            cluster_files.cc cluster_founding.cc cluster_jobs.cc cluster_links.cc inspect_command.cc network_clusters.cc
             recover_command.cc restore_command.cc serve_command.cc server_program.cc
     DEPS core/application core/applications/key_value core/base core/client core/config core/discovery
          core/env core/process core/service core/storage core/tcp tools/cluster tools/relay tools/wavetank/base
@@ -23,7 +23,7 @@ if(wavetank_IS_TOP_LEVEL)
     endforeach()
     set_tests_properties(hosts_silent_link PROPERTIES LABELS slow)
     foreach(part backup restore different_backups owners recover two_recoveries create adopt members remove bench
-            torture job query_time descriptors odd_hosts)
+            empty_founders torture job query_time descriptors odd_hosts)
         add_test(NAME operator_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/operator_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:job_queue>)
         set_tests_properties(operator_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)

@@ -41,9 +41,14 @@ int run_relay(const Program& program, const ClusterCall& call, const LocalCluste
 void show_cuts(const Program& program, const LocalCluster& cluster);
 
 // The command of --while-leading is kept in the cluster's folder: for all servers, or for one.
-std::optional<Error> remember_job(const ClusterCall& call);
+std::optional<Error> remember_job(const ClusterCall& call, const LocalCluster& cluster);
 // Empty if the server has none.
 Result<std::string> job_of(const ClusterCall& call, ServerId server);
+
+// The file that exists if the cluster was to begin with a backup.
+std::string restore_note(const ClusterCall& call);
+// An error if the start would create servers that may elect a leader without the cluster's data.
+std::optional<Error> refuse_empty_founders(const ClusterCall& call, const LocalCluster& cluster);
 
 int print_logs(const Program& program, const ClusterCall& call, const LocalCluster& cluster);
 // Removes the files of a stopped cluster from its hosts.

@@ -8,6 +8,7 @@
 #include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "core/discovery/message.h"
+#include "core/process/durable_file.h"
 #include "core/service/joining/roster_client.h"
 #include "core/tcp/sockets/address.h"
 #include "tools/cluster/host_agent.h"
@@ -65,6 +66,8 @@ int start(const Program& program, const ClusterCall& call, const LocalCluster& c
     if (!call.restore.empty()) {
         if (const int code = restore_each(program, call, cluster); code != kExitPassed) return code;
     }
+    if (const auto problem = refuse_empty_founders(call, cluster))
+        return not_done(program, *problem);
     if (call.cuttable || cluster.cuttable()) {
         if (const auto problem = cluster.make_cuttable()) return not_done(program, *problem);
     }
@@ -355,7 +358,7 @@ int run_where_reached(const Program& program, const Verb& verb, ClusterCall call
                       const LocalCluster& cluster) {
     call.for_all = means_all(call, cluster);
     if (verb.run == start) {
-        if (const auto problem = remember_job(call)) return not_done(program, *problem);
+        if (const auto problem = remember_job(call, cluster)) return not_done(program, *problem);
     }
     // These name the hosts of their relays themselves.
     if (verb.run == partition || verb.run == heal) return verb.run(program, call, cluster);
@@ -416,12 +419,22 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
                                        call.value().servers[i].value());
         }
     }
+    const std::string note = restore_note(call.value());
+    std::error_code ignored;
+    if (is_new && verb->run == start) std::filesystem::remove(note, ignored);
+    if (is_new && !call.value().restore.empty()) {
+        if (const auto problem = replace_durably({note}, call.value().restore + "\n")) {
+            cluster.value().undo_creation();
+            return not_done(program, *problem);
+        }
+    }
     const int code = run_where_reached(program, *verb, call.value(), cluster.value());
     // A backup was refused. Without the new file, the corrected command can make another one.
     if (is_new && code != kExitPassed && !call.value().restore.empty()) {
         const ServerId first = call.value().servers.front();
         if (!std::filesystem::exists(cluster.value().data_of(first)) &&
             !cluster.value().was_started(first)) {
+            std::filesystem::remove(note, ignored);
             cluster.value().undo_creation();
         }
     }

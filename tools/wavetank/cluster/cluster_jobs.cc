@@ -18,12 +18,18 @@ std::string job_file(const ClusterCall& call, ServerId server = {}) {
 
 }  // namespace
 
-std::optional<Error> remember_job(const ClusterCall& call) {
+std::optional<Error> remember_job(const ClusterCall& call, const LocalCluster& cluster) {
     if (!call.while_leading) return std::nullopt;
     std::vector<ServerId> servers = call.servers;
     if (call.for_all) servers.emplace_back();
+    // A later start may be made in another folder.
+    std::error_code unknown;
+    const std::string folder = std::filesystem::current_path(unknown);
+    const bool has_folder = !cluster.on_hosts() && !unknown && !call.while_leading->empty();
+    const std::string command =
+        (has_folder ? "cd " + shell_quoted(folder) + "; " : "") + *call.while_leading;
     for (const ServerId id : servers) {
-        if (auto error = replace_durably({job_file(call, id)}, *call.while_leading)) return error;
+        if (auto error = replace_durably({job_file(call, id)}, command)) return error;
     }
     return std::nullopt;
 }

@@ -34,7 +34,8 @@ Result<int> restore_with(const Program& program, const Arguments& given, const D
     if (backup.ok() && backup.value().cluster == call.deployment.cluster) {
         return Error{fmt::format(
             "the backup is of cluster {}, and {} has the same number. Write a new one there "
-            "(`cluster:`), so that the old servers cannot mix their data with the restored one",
+            "(`cluster:`), so that the old servers cannot mix their data with the restored one. If "
+            "the old cluster still uses that file, take a copy of it, or a new --dir",
             call.deployment.cluster, option::kCluster.text(given))};
     }
     const std::optional<Error> problem =

@@ -138,7 +138,11 @@ Result<int> run_torture(const Program& program, const Arguments& arguments) {
         if (auto error = refuse_examples(program, call.value().directory)) return *error;
     }
     call.value().size.whole_log = !program.examples.empty();  // an application is judged by it
-    return torture(program, call.value());
+    const auto code = torture(program, call.value());
+    // Without the mark, the next run asks for --yes.
+    if (!program.examples.empty() && !option::kYes.in(arguments))
+        std::ignore = mark_as_test_data(call.value().directory);
+    return code;
 }
 
 }  // namespace

@@ -12,7 +12,9 @@ namespace wavetank {
 
 // An error if the program has examples, and the running cluster may have data.
 std::optional<Error> refuse_examples(const Program& program, const Deployed& cluster);
-// The same for the folder of `wavetank cluster`, unless `torture` has been there before.
+// The same for the folder of `wavetank cluster`. What was there at the last mark_as_test_data does
+// not count.
 std::optional<Error> refuse_examples(const Program& program, const std::string& directory);
+std::optional<Error> mark_as_test_data(const std::string& directory);
 
 }  // namespace wavetank

@@ -98,6 +98,8 @@ restore() {
         plan $number VOTER
         is_cut_off_at 700 "${call[@]}"
         ends 0 "${call[@]}"
+        now=$(date +%s%6N)
+        ((now < before)) || before=$now
         ends 0 "${call[@]}"
         up 1
         is_whole
@@ -141,8 +143,9 @@ owners() {
     program=$root ends 0 restore saved --cluster file --id 1 --data disk/1
     up 1 && is_whole && down 1
     plan 13 VOTER
+    mkdir disk/1/of_root
     program=$root ends 0 recover --cluster file --data disk/1 --yes
-    [[ -z $(find disk/1 -user root) ]] || fail "recover has left files of root"
+    [[ $(find disk/1 -user root) == disk/1/of_root ]] || fail "only new files must change their owner"
     chmod 400 disk/1/raft.db
     ends 1 serve --id 1 --cluster file --data disk/1
     says 'its mode is 400'
@@ -164,6 +167,9 @@ recover() {
     is_cut_off_at 40 "${call[@]}" disk/1
     ends 0 "${call[@]}" disk/1
     ends 64 "${call[@]}" disk/1
+    rm -r disk/3
+    up 3 --create
+    eventually status_says '^ *3 +pre'
     up 1
     is_whole
     ends 1 "${call[@]}" disk/2
@@ -182,6 +188,11 @@ two_recoveries() {
     is_whole
     ends 1 serve --id 3 --cluster file --data disk/3
     says 'the cluster is split'
+    down 1
+    ends 1 serve --id 3 --cluster file --data disk/3
+    says 'remove disk/3/split-of-12'
+    up 1
+    is_whole
     # These two do not meet, until server 2 gets the right file.
     cp file right
     sed -i '/id: 1 /d' file
@@ -218,6 +229,21 @@ create() {
     eventually status_says 'server 1 has no vote'
     up 3
     is_whole
+}
+
+empty_founders() {
+    ends 0 cluster start --dir c
+    ends 0 client --cluster c put key1 precious
+    ends 0 backup --cluster c saved
+    ends 0 cluster stop --dir c
+    rm -r c/2* c/3*
+    ends 1 cluster start --dir c 2
+    says 'would begin an empty cluster'
+    ends 1 cluster start --dir d 1 --restore saved --timeout 1s
+    ends 1 cluster start --dir d 2 3
+    says 'begins with a backup'
+    ends 0 cluster start --dir d 2 3 --restore saved
+    ends 0 client --cluster d get key1 && says precious
 }
 
 adopt() {
@@ -311,23 +337,27 @@ torture() {
     ends 0 cluster start --dir disk/c
     ends 0 client --cluster disk/c get k1 && says '^precious$'
     program=$queue
-    ends 0 cluster start --dir disk/q --cuttable --port 7301
+    for round in 1 2; do ends 0 torture --dir disk/q --port 7301 --seconds 1 --seed $round; done
+    ends 0 cluster start --dir disk/q
     ends 0 client --cluster disk/q put mail 1 0 60 precious
     ends 64 torture --dir disk/q
     says 'the cluster has data'
 }
 
 job() {
-    ends 0 cluster start --dir c --servers 1 --while-leading "touch $PWD/ran; exec sleep 999"
+    ends 0 cluster start --dir c --servers 1 --while-leading "touch ran; exec sleep 999"
     eventually test -f ran
     ends 0 cluster stop --dir c
     rm ran
-    ends 0 cluster start --dir c --spread
+    (cd disk && "$program" cluster start --dir ../c --spread) >out 2>err
     says 'spread is for a new cluster'
     eventually test -f ran
     ends 0 cluster status --dir c && says 'server 1 starts with --while-leading'
     ends 0 cluster start --dir c --while-leading '' && says 'from its next start on'
     ends 0 cluster status --dir c && is_silent_on while-leading
+    ends 0 cluster start --dir d --servers 2 --port 7301 --while-leading 'sleep 998'
+    ends 0 cluster start --dir d 2 --while-leading 'sleep 997'
+    ends 0 cluster status --dir d && says 'server 1 .*998' && says 'server 2 .*997'
 }
 
 # Without a timer, the log of an idle cluster gets no entry for minutes.
