@@ -21,13 +21,14 @@ namespace wavetank {
 namespace {
 
 wt_host* running = nullptr;
+uint64_t chance_of_loading = 0;
 
 // Without a running server, the library is being loaded or unloaded.
 int64_t now() {
     return running == nullptr ? kLibraryClockMin.nanos : running->now(running);
 }
 uint64_t draw() {
-    return running == nullptr ? 0 : running->random(running);
+    return running == nullptr ? mix(++chance_of_loading, 1) : running->random(running);
 }
 
 constexpr int64_t kSecond = 1'000'000'000;
@@ -134,7 +135,11 @@ void redirect_libc(void* handle) {
         if (!is_own(library)) continue;
         redirect(library, false);
         for_each_relocation(library, [&](const Relocation& entry) {
-            if (entry.type != R_X86_64_JUMP_SLOT || entry.name.starts_with('_')) return;
+            const bool is_address = entry.type == R_X86_64_JUMP_SLOT ||
+                                    entry.type == R_X86_64_GLOB_DAT || entry.type == R_X86_64_64;
+            if (!is_address || entry.is_variable || entry.addend != 0 ||
+                entry.name.starts_with('_'))
+                return;
             void* function = ::dlsym(handle, entry.name.data());
             Dl_info info{};
             void* owner = nullptr;
@@ -150,6 +155,11 @@ uintptr_t libc_replacement(std::string_view name) {
 
 void redirect_own_clocks() {
     redirect(::dlopen(nullptr, RTLD_NOW), true);
+}
+
+void begin_library_run(uint64_t seed) {
+    chance_of_loading = mix(seed, 1);
+    reset_machine_calls();
 }
 
 uint32_t running_server() {

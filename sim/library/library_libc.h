@@ -28,6 +28,9 @@ uintptr_t libc_replacement(std::string_view name);
 // Redirects this program's own calls, but only for clocks. There is no way back.
 void redirect_own_clocks();
 
+// Undoes what the last run has changed in the process. Constructors of globals draw from `seed`.
+void begin_library_run(uint64_t seed);
+
 // The id of the server whose code runs; zero if none does.
 uint32_t running_server();
 // With the random numbers of that server.

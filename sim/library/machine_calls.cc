@@ -2,18 +2,25 @@
 #include "sim/library/machine_calls.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sched.h>
+#include <sys/auxv.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <map>
+#include <optional>
+#include <utility>
 
 #include "sim/library/library_libc.h"
 #include "sim/loader/relocations.h"
@@ -56,12 +63,51 @@ void seed_rand48(long seed) {
     rand48()[2] = static_cast<unsigned short>(seed >> 16);
 }
 
+unsigned short* seed_whole_rand48(const unsigned short* seed) {
+    static std::array<unsigned short, 3> before;
+    const std::array<unsigned short, 3> next = {seed[0], seed[1], seed[2]};
+    std::copy_n(rand48(), before.size(), before.begin());
+    std::ranges::copy(next, rand48());
+    return before.data();
+}
+
+unsigned long auxiliary_value(unsigned long type) {
+    static std::array<char, 16> bytes;
+    if (type != AT_RANDOM) return ::getauxval(type);
+    fill_at_random(bytes.data(), bytes.size());
+    return address_of(bytes.data());
+}
+
+// As they were before the run.
+std::map<std::string, std::optional<std::string>> changed_variables;
+void keep_variable(const char* name) {
+    const char* value = std::getenv(name);
+    changed_variables.try_emplace(
+        name, value == nullptr ? std::nullopt : std::optional<std::string>(value));
+}
+int set_variable(const char* name, const char* value, int replaces) {
+    keep_variable(name);
+    return ::setenv(name, value, replaces);
+}
+int unset_variable(const char* name) {
+    keep_variable(name);
+    return ::unsetenv(name);
+}
+int put_variable(const char* text) {
+    const char* sign = std::strchr(text, '=');
+    return sign == nullptr ? unset_variable(text)
+                           : set_variable(std::string(text, sign).c_str(), sign + 1, 1);
+}
+
 long call_by_number(long number, long a, long b, long c, long d, long e, long f) {
     const auto call = [&]<class Result>(Result, const char* name) -> long {
         // NOLINTNEXTLINE(performance-no-int-to-ptr): the tables have numbers.
         return reinterpret_cast<Result (*)(long, long, long)>(libc_replacement(name))(a, b, c);
     };
     if (number == SYS_getpid || number == SYS_gettid) return process_id();
+#ifdef SYS_time
+    if (number == SYS_time) return call(time_t(), "time");
+#endif
     if (number == SYS_getrandom) return call(ssize_t(), "getrandom");
     if (number == SYS_clock_gettime) return call(int(), "clock_gettime");
     if (number == SYS_gettimeofday) return call(int(), "gettimeofday");
@@ -78,23 +124,38 @@ void* look_up(void* handle, const char* name) {
 // The files that tell the number of processors do not exist; libraries then ask a function.
 bool may_open(std::string_view path) {
     has_opened_random_device |= path.ends_with("random");
-    for (const char* hidden :
-         {"/proc/self/cgroup", "/proc/cpuinfo", "/proc/stat", "/proc/uptime",
-          "/proc/sys/kernel/random/", "/sys/fs/cgroup", "/sys/devices/system/cpu"}) {
+    for (const char* hidden : {"/proc/self/cgroup", "/proc/cpuinfo", "/proc/stat", "/proc/uptime",
+                               "/sys/fs/cgroup", "/sys/devices/system/cpu"}) {
         if (!path.starts_with(hidden)) continue;
         errno = ENOENT;
         return false;
     }
     return true;
 }
+std::string file_with_uuid() {
+    static const int kFile = ::memfd_create("uuid", MFD_CLOEXEC);
+    std::array<uint16_t, 8> w{};
+    fill_at_random(w.data(), sizeof w);
+    const std::string text = fmt::format("{:04x}{:04x}-{:04x}-4{:03x}-8{:03x}-{:04x}{:04x}{:04x}\n",
+                                         w[0], w[1], w[2], w[3] >> 4, w[4] >> 4, w[5], w[6], w[7]);
+    return ::pwrite(kFile, text.data(), text.size(), 0) < 0
+               ? ""
+               : fmt::format("/proc/self/fd/{}", kFile);
+}
+std::string real_path(const std::string& path) {
+    if (path.starts_with("/proc/sys/kernel/random/") && path.ends_with("id"))
+        return file_with_uuid();
+    const std::string own = fmt::format("/proc/{}/", process_id());
+    return path.starts_with(own) ? "/proc/self/" + path.substr(own.size()) : path;
+}
 int open_at(int folder, const char* path, int flags, mode_t mode) {
-    return may_open(path) ? ::openat(folder, path, flags, mode) : -1;
+    return may_open(path) ? ::openat(folder, real_path(path).c_str(), flags, mode) : -1;
 }
 int open_file(const char* path, int flags, mode_t mode) {
     return open_at(AT_FDCWD, path, flags, mode);
 }
 FILE* open_stream(const char* path, const char* mode) {
-    return may_open(path) ? std::fopen(path, mode) : nullptr;
+    return may_open(path) ? std::fopen(real_path(path).c_str(), mode) : nullptr;
 }
 
 // False unless the descriptor is /dev/random or /dev/urandom.
@@ -137,6 +198,11 @@ uintptr_t machine_replacement(std::string_view name) {
         {"sysconf", address_of(get_setting)},
         {"sched_getaffinity", address_of(get_processors)},
         {"pthread_getaffinity_np", address_of(get_processors)},
+        {"getauxval", address_of(auxiliary_value)},
+        {"setenv", address_of(set_variable)},
+        {"unsetenv", address_of(unset_variable)},
+        {"putenv", address_of(put_variable)},
+        {"seed48", address_of(seed_whole_rand48)},
         {"srand48", address_of(seed_rand48)},
         {"lrand48", address_of(+[] { return ::nrand48(rand48()); })},
         {"mrand48", address_of(+[] { return ::jrand48(rand48()); })},
@@ -164,6 +230,9 @@ uintptr_t machine_replacement(std::string_view name) {
 
 void reset_machine_calls() {
     rand48_of_run = {};
+    for (const auto& [name, value] : std::exchange(changed_variables, {})) {
+        value ? ::setenv(name.c_str(), value->c_str(), 1) : ::unsetenv(name.c_str());
+    }
 }
 
 }  // namespace wavetank

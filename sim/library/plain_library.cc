@@ -7,13 +7,13 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <exception>
 #include <filesystem>
 #include <mutex>
 #include <new>
 #include <set>
 
 #include "sim/library/library_libc.h"
-#include "sim/library/machine_calls.h"
 #include "sim/loader/kept_copies.h"
 #include "sim/loader/relocations.h"
 
@@ -43,6 +43,20 @@ int delete_key(pthread_key_t key) {
     return ::pthread_key_delete(key);
 }
 
+// Of thread-local objects, because the thread outlives the run.
+thread_local std::vector<std::pair<void (*)(void*), void*>> destructors_of_locals;
+int destroy_after_run(void (*destructor)(void*), void* object) {
+    destructors_of_locals.emplace_back(destructor, object);
+    return 0;
+}
+
+// An exception is known to the C++ library of the function that it may not leave.
+std::terminate_handler terminate_of_copy = nullptr;
+[[noreturn]] void terminate_in_either() {
+    if (!std::current_exception()) terminate_of_copy();
+    std::terminate();
+}
+
 // A copy would bind the heap of the C library, although this program may have another one.
 uintptr_t replacement_in_copy(std::string_view name) {
     for (const char* of_heap : {"malloc", "calloc", "realloc", "reallocarray", "free", "memalign",
@@ -51,8 +65,7 @@ uintptr_t replacement_in_copy(std::string_view name) {
     }
     if (name == "pthread_key_create") return address_of(create_key);
     if (name == "pthread_key_delete") return address_of(delete_key);
-    // The thread outlives the run.
-    if (name == "__cxa_thread_atexit_impl") return address_of(+[] { return 0; });
+    if (name == "__cxa_thread_atexit_impl") return address_of(destroy_after_run);
     return libc_replacement(name);
 }
 
@@ -79,6 +92,11 @@ Result<std::shared_ptr<void>> open_original(const std::string& file) {
 
 void give_back(KeptCopy& kept) {
     if (has_other_threads()) return;
+    while (!destructors_of_locals.empty()) {
+        const auto [destructor, object] = destructors_of_locals.back();
+        destructors_of_locals.pop_back();
+        destructor(object);
+    }
     kept.copy->destroy();
     kept.in_use = false;
     if (--copies_in_use > 0) return;
@@ -88,7 +106,6 @@ void give_back(KeptCopy& kept) {
 }  // namespace
 
 Result<std::shared_ptr<void>> open_plain_library(const std::string& file) {
-    reset_machine_calls();
     if (!can_be_copied(file)) return open_original(file);
     const Result<KeptCopy*> free =
         free_copy_of(file, replacement_in_copy, LibraryCopy::Threads::Real);
@@ -98,6 +115,10 @@ Result<std::shared_ptr<void>> open_plain_library(const std::string& file) {
     ++copies_in_use;
     kept.copy->reset();
     kept.copy->construct();
+    if (void* set = ::dlsym(kept.copy->handle(), "_ZSt13set_terminatePFvvE")) {
+        terminate_of_copy = reinterpret_cast<std::terminate_handler (*)(std::terminate_handler)>(
+            set)(terminate_in_either);
+    }
     // Our handler tells the runner that a lack of memory is no failure of the library.
     if (void* set = ::dlsym(kept.copy->handle(), "_ZSt15set_new_handlerPFvvE")) {
         reinterpret_cast<std::new_handler (*)(std::new_handler)>(set)(std::get_new_handler());

@@ -253,7 +253,9 @@ std::string LibraryCopy::link(const Part& part, const Replacements& replacements
 // A program has its own copy of variables such as `environ`, and the C library uses that one. The
 // loader has bound our copy to the unused original.
 bool LibraryCopy::binds_to_program(const Relocation& entry) const {
-    if (!entry.is_variable || entry.type != R_X86_64_GLOB_DAT) return false;
+    const bool is_address =
+        entry.type == R_X86_64_GLOB_DAT || (entry.type == R_X86_64_64 && entry.addend == 0);
+    if (!entry.is_variable || !is_address) return false;
     const auto exports = [&](const Part& part) {
         return part.file->exported(entry.name) != nullptr;
     };
@@ -334,14 +336,14 @@ void LibraryCopy::construct(Part& part) {
     for (const std::size_t needed : part.needs) construct(parts_[needed]);
     constructed_.push_back(&part);
     using Constructor = void (*)(int, char**, char**);
-    static char* no_arguments[] = {nullptr};
+    static char* arguments[] = {program_invocation_name, nullptr};
     if (part.tags.contains(DT_INIT)) {
-        reinterpret_cast<Constructor>(part.base + part.tags.at(DT_INIT))(0, no_arguments, environ);
+        reinterpret_cast<Constructor>(part.base + part.tags.at(DT_INIT))(1, arguments, environ);
     }
     if (!part.tags.contains(DT_INIT_ARRAY)) return;
     const std::span all(reinterpret_cast<Constructor*>(part.base + part.tags.at(DT_INIT_ARRAY)),
                         part.tags.at(DT_INIT_ARRAYSZ) / sizeof(Constructor));
-    for (const Constructor constructor : all) constructor(0, no_arguments, environ);
+    for (const Constructor constructor : all) constructor(1, arguments, environ);
 }
 
 void LibraryCopy::use_locals(void* block) {

@@ -12,6 +12,7 @@
 #include "sim/check/clients/availability.h"
 #include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
+#include "sim/library/library_libc.h"
 #include "sim/library/system_library.h"
 #include "sim/network/storm_watch.h"
 #include "sim/observe/checks.h"
@@ -38,8 +39,9 @@ namespace {
 constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
 
 // Null for an empty path.
-std::unique_ptr<SystemLibrary> loaded(const std::string& path) {
+std::unique_ptr<SystemLibrary> loaded(const std::string& path, uint64_t seed) {
     if (path.empty()) return nullptr;
+    begin_library_run(seed);
     auto library = SystemLibrary::load(path);
     if (library.ok()) return std::move(library.value());
     fmt::print(stderr, "{}\n", library.error().message);
@@ -167,8 +169,8 @@ class Simulation::Impl {
 
 Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& options)
     : setup_(setup),
-      library_(loaded(setup.system.library)),
-      upgrade_(loaded(setup.system.upgrade)),
+      library_(loaded(setup.system.library, seed)),
+      upgrade_(loaded(setup.system.upgrade, ~seed)),
       seed_(seed),
       options_(options),
       judge_(setup_, findings_, availability_),

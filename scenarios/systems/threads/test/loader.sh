@@ -33,15 +33,22 @@ cat >all.c <<'END'
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/auxv.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 int step(void);
 unsigned crc32(const char* text) { return *text; }
 static __thread int calls;
+static char*** volatile variables = &environ;
+static unsigned (*volatile own)(const char*) = crc32;
 unsigned probe(void) {
     unsigned words[4] = {0};
     assert(crc32("a") == 'a' && step() == 1 && ++calls == 1 && *environ != NULL);
     assert(sysconf(_SC_NPROCESSORS_ONLN) == 4 && open("/proc/self/cgroup", O_RDONLY) < 0);
+    assert(own("b") == 'b' && *variables != NULL && getenv("OF_PROBE") == NULL && setenv("OF_PROBE", "1", 1) == 0);
+    FILE* uuid = fopen("/proc/sys/kernel/random/uuid", "r");
+    const unsigned more = fgetc(uuid) + *(unsigned*)getauxval(AT_RANDOM);
+    fclose(uuid);
     syscall(SYS_getrandom, &words[0], 4, 0);
     ((long (*)(void*, size_t, unsigned))dlsym(RTLD_DEFAULT, "getrandom"))(&words[1], 4, 0);
     FILE* device = fopen("/dev/urandom", "r");
@@ -55,7 +62,7 @@ unsigned probe(void) {
 #ifdef LOADS
     assert(dlopen("libm.so.6", RTLD_NOW) != NULL);
 #endif
-    return words[0] + words[1] + words[2] + words[3] + getpid() + lrand48();
+    return more + words[0] + words[1] + words[2] + words[3] + getpid() + lrand48();
 }
 END
 for form in -DPLAIN -DTHREADS -DLOADS; do repeats all.c $form -L. -lutil -Wl,-rpath,"$work"; done
@@ -71,3 +78,16 @@ extern "C" unsigned probe() { return (text += Vote::descriptor()->name()).size()
 END
 read -ra protobuf <<<"$(pkg-config --cflags --libs protobuf 2>/dev/null || echo -lprotobuf)"
 repeats votes.cc "${protobuf[@]}" -lstdc++
+
+cat >throws.cc <<'END'
+#include <random>
+#include <stdexcept>
+std::random_device device;
+const int drawn = std::uniform_int_distribution(1, 1000000)(device);
+extern "C" unsigned probe() { throw std::runtime_error("drawn " + std::to_string(drawn)); }
+END
+cc -shared -fPIC -I "$root/core/system" "$here/probe.c" throws.cc -lstdc++ -o lib.so
+ends 1 run one.textproto --system ./lib.so --seed 1 --details
+first=$(grep -om1 'drawn [0-9]*' out)
+ends 1 run one.textproto --system ./lib.so --seed 2 --details
+says drawn && is_silent_on "$first"
