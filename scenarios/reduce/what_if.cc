@@ -78,8 +78,9 @@ std::vector<Edit> settings_in(const google::protobuf::Message& file) {
 
 // Leaves only the faults that are enough for the failure. The last ones before it are the most
 // suspicious: the story has them, too.
-void find_faults(const RunRecord& failure, Trials& trials, Duration budget,
-                 FailingScenario* scenario, Needs* needs) {
+// Returns their places in the timeline.
+std::vector<std::size_t> find_faults(const RunRecord& failure, Trials& trials, Duration budget,
+                                     FailingScenario* scenario, Needs* needs) {
     const Setup setup = trials.engine().parse(scenario->text, "what if").value();
     std::vector<Edit> faults = faults_in(*message_of(scenario->text), setup);
     const Duration end = main_finding(failure)->at - Instant();
@@ -87,7 +88,7 @@ void find_faults(const RunRecord& failure, Trials& trials, Duration budget,
         return setup.timeline[step_of(fault)].at.value_or(Duration()) > end;
     });
     needs->faults_tried = faults.size();
-    if (faults.empty()) return;
+    if (faults.empty()) return {};
     const std::function<bool()> time_is_over = [&] {
         return trials.time_is_over() || trials.time_left() < budget / 3;
     };
@@ -96,12 +97,27 @@ void find_faults(const RunRecord& failure, Trials& trials, Duration budget,
     const auto words = [&](std::size_t fault) {
         return explain_step(setup, step_of(faults[fault]));
     };
+    std::vector<std::size_t> places;
     for (const NeededFault& needed : enough.all) {
+        places.push_back(step_of(faults[needed.fault]));
         Needs::Fault& fault = needs->faults.emplace_back();
         fault.text = words(needed.fault);
         for (const std::size_t other : needed.instead) fault.instead.push_back(words(other));
     }
     scenario->text = enough.text;
+    return places;
+}
+
+ProvedFaults::Fault proved_fault(const Setup& setup, std::size_t place, bool was_random) {
+    const Step& step = setup.timeline.at(place);
+    ProvedFaults::Fault fault{.words = explain_step(setup, place),
+                              .label = step.written && !was_random ? step.label : ""};
+    for (const Step& each : std::span(setup.timeline).first(place + 1)) {
+        fault.at = std::max(fault.at + each.after.value_or(Duration()),
+                            Instant() + each.at.value_or(Duration()));
+        if (&each != &step && each.label == fault.label) ++fault.round;
+    }
+    return fault;
 }
 
 void find_settings(const FailingScenario& scenario, Trials& trials, Needs* needs) {
@@ -168,12 +184,18 @@ Needs needs_of(Runner& runner, const Setup& setup, const RunRecord& failure,
     FailingScenario scenario{trials.engine().print(setup), failure.seed};
     const auto steps = with_steps(trials, scenario);
     if (steps) scenario = *steps;
-    find_faults(failure, trials, limits.budget, &scenario, &needs);
+    const Setup tried = steps ? trials.engine().parse(steps->text, "what if").value() : setup;
+    for (const std::size_t place : find_faults(failure, trials, limits.budget, &scenario, &needs)) {
+        if (needs.faults_are_complete)
+            needs.proved.needed.push_back(proved_fault(tried, place, steps.has_value()));
+    }
     scenario = leave_out_needless(
         scenario, [&](const std::vector<Attempt>& attempts) { return trials.try_all(attempts); },
         [&] { return trials.time_is_over() || trials.time_left() < limits.budget / 6; });
     const Setup rest = trials.engine().parse(scenario.text, "what if").value();
     needs.no_random_faults = setup.nemesis && !steps && !rest.nemesis;
+    needs.proved.others_are_needless =
+        (needs.faults_are_complete || needs.faults_tried == 0) && !rest.nemesis;
     find_settings(scenario, trials, &needs);
     trials.clear_progress();
     if (trials.signal() != 0) return {};

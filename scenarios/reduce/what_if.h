@@ -18,6 +18,7 @@ struct Needs {
         std::vector<std::string> instead;
     };
     std::vector<Fault> faults;
+    ProvedFaults proved;  // the same, for the story
     std::size_t faults_tried = 0;
     bool faults_are_complete = false;  // see EnoughFaults
 

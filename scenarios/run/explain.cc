@@ -213,6 +213,26 @@ RunRecord explained_run(Runner& runner, const OneRun& run) {
     return run_to_death(runner, run, {.tells_story = true}).record;
 }
 
+RunRecord with_proved_faults(Runner& runner, const OneRun& run, RunRecord record,
+                             const ProvedFaults& proved) {
+    const Finding* finding = main_finding(record);
+    if (finding == nullptr || (proved.needed.empty() && !proved.others_are_needless)) return record;
+    const auto place = static_cast<std::size_t>(finding - record.findings.data());
+    const uint64_t last = last_event_to_show(record);
+    record.findings[place].proved = proved;
+    record = amended(runner, std::move(record), [&](RunRecord* changed) {
+        Finding told = changed->findings[place];
+        if (told.event > last) told.subject.input = Subject::kLaterInput;
+        told.event = std::min(told.event, last);
+        std::vector<Fact> story = run.engine.story(run.setup, run.seed, told);
+        // The lines of a deadly event come from another run.
+        std::erase_if(changed->story, [&](const Fact& fact) { return fact.event <= last; });
+        changed->story.insert(changed->story.begin(), story.begin(), story.end());
+    });
+    record.findings[place].proved = proved;
+    return record;
+}
+
 uint64_t last_event_until(Runner& runner, const OneRun& run, Instant time) {
     const auto sent = runner.isolated<worker::LastEvent>([&] {
         const StoppedRun stopped =

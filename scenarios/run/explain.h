@@ -29,6 +29,10 @@ MadeRun run_to_death(Runner& runner, const OneRun& run, const OneRunOptions& opt
 // The record of this run with its story, or with the place of its death.
 RunRecord explained_run(Runner& runner, const OneRun& run);
 
+// The same record, with a story that has these faults.
+RunRecord with_proved_faults(Runner& runner, const OneRun& run, RunRecord record,
+                             const ProvedFaults& proved);
+
 // The last event at this time or before it; UINT64_MAX if the run ends earlier.
 uint64_t last_event_until(Runner& runner, const OneRun& run, Instant time);
 

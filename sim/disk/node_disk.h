@@ -25,6 +25,7 @@ class NodeDisk {
         const Recovered& initial;
         const Payload& snapshot;   // content of the initial snapshot, if there is one
         StorageDefectSink report;  // also called while the disk is created
+        StorageTrace trace = {};
     };
     // With the storage that `setup.quality` names.
     static std::unique_ptr<NodeDisk> create(const Setup& setup);

@@ -30,7 +30,8 @@ ProductionDisk::ProductionDisk(const Setup& setup)
              .seed = draw(ChanceKind::SqliteDisk, 0),
              .log_files = setup.quality.storage == StorageKind::LogFiles,
              .powersafe_overwrite = setup.quality.powersafe_overwrite,
-             .report = setup.report},
+             .report = setup.report,
+             .trace = setup.trace},
             setup.initial, setup.snapshot) {}
 
 std::optional<Recovered> ProductionDisk::open() {

@@ -23,7 +23,10 @@ class ProductionDisk final : public NodeDisk {
     void crash(const Crash& crash) override;
     void replace(const Recovered& initial, const Payload& snapshot) override;
     std::optional<Error> change(const Change& change) override;
-    void check_leftovers() override { host_.check_leftovers(); }
+    void check_leftovers() override {
+        host_.read_back(contents_);
+        host_.check_leftovers();
+    }
 
  private:
     std::optional<Recovered> open() override;

@@ -52,6 +52,18 @@ uint64_t SimDisk::draw(Decision decision) {
     return mix(mix(mix(seed_, static_cast<uint64_t>(decision)), ordinal), ordinal);
 }
 
+SimDisk::Status SimDisk::listed(Status status, const char* call, const std::string& name) {
+    if (calls_ == nullptr || (!calls_->empty() && calls_->back().ends_with("(interrupted)")))
+        return status;
+    const char* end = status == Status::Ok     ? ""
+                      : dead()                 ? " (interrupted)"
+                      : status == Status::Full ? " (no room)"
+                                               : " (fails)";
+    std::string words = fmt::format("{} {}{}", call, name.substr(name.rfind('/') + 1), end);
+    if (calls_->empty() || calls_->back() != words) calls_->push_back(std::move(words));
+    return status;
+}
+
 bool SimDisk::alive() {
     if (calls_left_ == 0) return false;
     if (calls_left_ != UINT64_MAX) --calls_left_;
@@ -63,12 +75,13 @@ SimDisk::FileRef SimDisk::open(const std::string& name, bool create) {
     const auto there = names_.find(name);
     if (there != names_.end()) return there->second;
     if (!create) return nullptr;
-    return names_[name] = std::make_shared<File>();
+    listed(Status::Ok, "creates", name);
+    return names_[name] = std::make_shared<File>(File{.name = name});
 }
 
 SimDisk::Status SimDisk::remove(const std::string& name) {
     if (!alive()) return Status::Failed;
-    return names_.erase(name) > 0 ? Status::Ok : Status::NotFound;
+    return names_.erase(name) > 0 ? listed(Status::Ok, "removes", name) : Status::NotFound;
 }
 
 std::vector<std::string> SimDisk::names() const {
@@ -78,13 +91,13 @@ std::vector<std::string> SimDisk::names() const {
 }
 
 SimDisk::Status SimDisk::sync_directory() {
-    if (!alive() || errors_.sync) return Status::Failed;
+    if (!alive() || errors_.sync) return listed(Status::Failed, "syncs", "the folder");
     ++syncs_;
     for (const auto& [name, file] : durable_names_) {
         if (hazards_.garbage && !names_.contains(name)) freed_ = file->durable;
     }
     durable_names_ = names_;
-    return Status::Ok;
+    return listed(Status::Ok, "syncs", "the folder");
 }
 
 SimDisk::Status SimDisk::read(const File& file, const Range& range, char* out, std::size_t& got) {
@@ -111,13 +124,13 @@ SimDisk::Status SimDisk::write(File& file, uint64_t offset, std::string_view byt
     const bool fails = !alive() || errors_.write;
     if (fails || !has_room(file, offset + bytes.size())) {
         if (hazards_.short_writes) write_short(file, offset, bytes);
-        return fails ? Status::Failed : Status::Full;
+        return listed(fails ? Status::Failed : Status::Full, "writes", file.name);
     }
     bytes_written_ += bytes.size();
     File::put(file.seen, offset, bytes);
     file.changes.push_back({offset, std::string(bytes), false, misplace_});
     misplace_.reset();
-    return Status::Ok;
+    return listed(Status::Ok, "writes", file.name);
 }
 
 void SimDisk::write_short(File& file, uint64_t offset, std::string_view bytes) {
@@ -137,22 +150,22 @@ SimDisk::Status SimDisk::truncate(File& file, uint64_t size) {
     if (size > file.seen.size()) return Status::Ok;
     file.seen.resize(size);
     file.changes.push_back({size, {}, true, std::nullopt});
-    return Status::Ok;
+    return listed(Status::Ok, "shortens", file.name);
 }
 
 // After a failed sync, the data stays in the cache, but no later sync writes it. So does Linux.
 SimDisk::Status SimDisk::sync(File& file) {
-    if (!alive()) return Status::Failed;
+    if (!alive()) return listed(Status::Failed, "syncs", file.name);
     if (errors_.sync) {
         write_some(file);
-        return Status::Failed;
+        return listed(Status::Failed, "syncs", file.name);
     }
     ++syncs_;
     for (const File::Change& change : file.changes) {
         carry_out(file.durable, change, change.misplaced ? draw(Decision::Misplace) : 0);
     }
     file.changes.clear();
-    return Status::Ok;
+    return listed(Status::Ok, "syncs", file.name);
 }
 
 uint64_t SimDisk::size(const File& file) const {
@@ -225,14 +238,23 @@ void SimDisk::crash() {
         const bool changed = after == was || (draw(Decision::Name) & 1) != 0;
         const FileRef& file = changed ? after : was;
         if (file) left[name] = file;
+        if (!changed)
+            listed(Status::Ok, after ? "loses the unsynced name" : "undoes the removal of", name);
     }
     const Sector destroyed = hazards_.destroyed_sectors ? sector_to_destroy(left) : Sector();
     for (const auto& [name, file] : left) {
+        const bool was_synced = file->changes.empty();
         write_some(*file);
         if (file.get() == destroyed.file && destroyed.offset < file->durable.size()) {
             const std::span<char> rest = std::span(file->durable).subspan(destroyed.offset);
             fill_with_noise(rest.first(std::min<std::size_t>(rest.size(), kPhysicalSectorBytes)),
                             draw(Decision::Destroy));
+        }
+        if (calls_ != nullptr && file->seen != file->durable) {
+            listed(Status::Ok,
+                   was_synced ? "loses what an earlier sync has not stored of"
+                              : "loses unsynced bytes of",
+                   name);
         }
         file->seen = file->durable;
     }
@@ -306,6 +328,7 @@ void SimDisk::replace(const Image& image) {
     names_.clear();
     for (const auto& [name, bytes] : image.files) {
         const FileRef file = std::make_shared<File>();
+        file->name = name;
         file->seen = bytes;
         file->durable = bytes;
         names_[name] = file;

@@ -126,6 +126,9 @@ class SimDisk {
     Image cached_image() const;
     void replace(const Image& image);
 
+    // Each call that changes a file or a name is added to `calls` in words, until this is null.
+    void list_calls_in(std::vector<std::string>* calls) { calls_ = calls; }
+
     // The number of syncs and of written bytes since the beginning.
     uint64_t syncs() const { return syncs_; }
     uint64_t bytes_written() const { return bytes_written_; }
@@ -142,6 +145,7 @@ class SimDisk {
         Destroy
     };
     uint64_t draw(Decision decision);
+    Status listed(Status status, const char* call, const std::string& name);
     // Counts a call. Returns false if the host has crashed.
     bool alive();
     bool alive_to_read() { return counted_ == Counted::Changes ? !dead() : alive(); }
@@ -170,6 +174,7 @@ class SimDisk {
     Errors errors_;
     std::optional<uint64_t> bytes_max_;
     std::optional<Misplaced> misplace_;
+    std::vector<std::string>* calls_ = nullptr;
     uint64_t syncs_ = 0;
     uint64_t bytes_written_ = 0;
 };

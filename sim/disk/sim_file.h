@@ -22,6 +22,7 @@ class SimDisk::File {
         std::optional<Misplaced> misplaced;
     };
 
+    std::string name;
     std::string seen;
     std::string durable;
     std::vector<Change> changes;

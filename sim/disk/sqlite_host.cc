@@ -8,14 +8,17 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/hash.h"
 #include "core/base/sometimes.h"
 #include "core/storage/log_file_storage.h"
 #include "core/storage/sqlite_storage.h"
 #include "core/storage/wal_audit.h"
+#include "sim/disk/read_back.h"
 #include "sim/disk/recovered_difference.h"
 #include "sim/disk/sim_directory.h"
 #include "sim/disk/sqlite_leftovers.h"
 #include "sim/disk/sqlite_places.h"
+#include "sim/disk/traced_calls.h"
 #include "sim/disk/write_size.h"
 
 namespace wavetank {
@@ -126,6 +129,7 @@ void SqliteHost::open_new(const Configuration& configuration) {
 // Opens the storage as a server does when it starts.
 Result<Recovered> SqliteHost::reopen() {
     storage_.reset();
+    const TracedCalls traced(setup_.trace, disk_, "opens its storage");
     const std::string salts(salts_of_wal(wal_of(files())));
     Opened opened = open_at({disk_, vfs_.name()}, {});
     if (!opened.ok()) return opened.error();
@@ -206,6 +210,7 @@ SqliteHost::Found SqliteHost::recover(const MemoryStorage& shadow) {
 bool SqliteHost::sync(std::size_t count) {
     CHECK(count > 0 && count <= queue_.size());
     const std::span<Write> writes(queue_.data(), count);
+    const TracedCalls traced(setup_.trace, disk_, "stores", writes);
     if (const Result<WriteId> done = storage_->commit(writes); !done.ok()) {
         blame("commit", done.error());
         if (!commit_failed_) failed_writes_ = count;
@@ -257,8 +262,23 @@ void SqliteHost::check_log() {
 }
 
 void SqliteHost::compare(const MemoryStorage& shadow) {
+    const uint64_t bits = mix(setup_.seed, disk_.syncs());
+    if (is_sound() && (compare_due_ || below(bits, 4) == 0)) {
+        const std::string wrong = read_back_some(*storage_, shadow, bits);
+        if (!wrong.empty()) report({.what = wrong});
+    }
     if (!std::exchange(compare_due_, false) || !is_sound()) return;
     if (compared_++ % kComparedEvery == 0) judge(look(), shadow);
+}
+
+void SqliteHost::read_back(const MemoryStorage& shadow) {
+    const std::string wrong = storage_ && is_sound() ? read_back_all(*storage_, shadow) : "";
+    if (!wrong.empty()) report({.what = wrong});
+}
+
+void SqliteHost::lose_power() {
+    const TracedCalls traced(setup_.trace, disk_, "loses its power");
+    disk_.crash();
 }
 
 void SqliteHost::check_leftovers() {
@@ -289,6 +309,7 @@ void SqliteHost::check_leftovers() {
 }
 
 bool SqliteHost::seal() {
+    const TracedCalls traced(setup_.trace, disk_, "seals its storage");
     const std::optional<Error> error = storage_->seal();
     if (error) blame("write a seal", *error);
     commit_failed_ = error.has_value();
@@ -306,6 +327,11 @@ std::size_t SqliteHost::interrupt(const Crash& crash, MemoryStorage& shadow) {
     may_be_older_ |= damaged_ && unsealed_;
     if (commit_failed_) return std::exchange(failed_writes_, 0);
     if (!crash.calls_of_next) return 0;
+    const TracedCalls traced(setup_.trace, disk_,
+                             cut > 0       ? "crashes while it stores"
+                             : seal_is_cut ? "crashes in a seal"
+                                           : "crashes between commits",
+                             std::span(queue_).first(cut));
     disk_.die_after(*crash.calls_of_next, Counted::Changes);
     if (seal_is_cut) (void)storage_->seal();
     if (cut > 0) (void)storage_->commit(std::span(queue_).first(cut));
@@ -321,9 +347,11 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
     cached_ = crash.process_only && !damaged_;
     if (cached_) {
         if (commit_failed_) SOMETIMES("the system's cache outlives a failed commit");
+        const TracedCalls traced(setup_.trace, disk_,
+                                 "ends its process; the cache keeps what is not synced");
         disk_.end_process();
     } else {
-        disk_.crash();
+        lose_power();
     }
     // A commit is there completely or not at all. The first start that succeeds decides this.
     const auto settle = [&](const Result<Recovered>& found) {
@@ -332,10 +360,13 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
     };
     if (crash.calls_of_start && !damaged_) {
         disk_.die_after(*crash.calls_of_start, Counted::Changes);
-        const Result<Recovered> found = find_at({disk_, vfs_.name()});
+        const Result<Recovered> found = [&] {
+            const TracedCalls traced(setup_.trace, disk_, "opens its storage");
+            return find_at({disk_, vfs_.name()});
+        }();
         if (disk_.dead()) SOMETIMES("the power fails while a storage is opened");
         if (found.ok() || !(disk_.dead() || disk_.failing())) settle(found);
-        disk_.crash();
+        lose_power();
         cached_ = false;
         unsealed_ = true;
     }

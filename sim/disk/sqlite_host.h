@@ -35,6 +35,7 @@ class SqliteHost {
         bool log_files = false;  // the log is in files of its own
         bool powersafe_overwrite = true;
         StorageDefectSink report;  // is told of the first defect of the storage
+        StorageTrace trace = {};
     };
     // Starts with `initial`, all of it durable, and with the content of its snapshot, if it has
     // one. Requires that `initial` has no unfinished snapshot.
@@ -58,9 +59,10 @@ class SqliteHost {
     bool commit_failed() const { return commit_failed_; }
     // The number of queued writes that are durable although their commit has failed.
     std::size_t left_by_failed_commit(const MemoryStorage& shadow);
-    // Compares the storage with `shadow`, for some of the writes that removed or replaced
-    // something.
+    // Compares the storage with `shadow`, after some of the commits.
     void compare(const MemoryStorage& shadow);
+    // Reads the whole log, and compares it with `shadow`.
+    void read_back(const MemoryStorage& shadow);
     // The storage removes unused rows step by step. This checks that at most one is left in the
     // end. It must be the last call to this host.
     void check_leftovers();
@@ -119,6 +121,7 @@ class SqliteHost {
     Result<Recovered> look();
     bool is_sound() const { return !damaged_ && !calls_failed_ && !commit_failed_; }
     void check_log();
+    void lose_power();
     void check_end_of_log(std::string_view salts_before);
     void check_read();
     // Reports the error, unless a fault of the disk explains it.

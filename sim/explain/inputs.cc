@@ -19,24 +19,31 @@ std::string words_of(const ShownState& state) {
     return words + phrase(", commit {}, members {}", state.commit, state.members.to_string());
 }
 
-std::vector<std::string> changes_between(const ShownState& before, const ShownState& now) {
-    std::vector<std::string> changes;
+using PartChanges = std::vector<std::pair<StateChange::Part, std::string>>;
+PartChanges changes_between(const ShownState& before, const ShownState& now) {
+    using enum StateChange::Part;
+    PartChanges changes;
     if (now.term != before.term) {
-        changes.push_back(phrase("goes from term {} to term {}", before.term, now.term));
+        changes.emplace_back(Election,
+                             phrase("goes from term {} to term {}", before.term, now.term));
     }
-    if (now.role != before.role) changes.push_back(phrase("becomes {}", name_of(now.role)));
+    if (now.role != before.role)
+        changes.emplace_back(Election, phrase("becomes {}", name_of(now.role)));
     if (now.vote && (now.vote != before.vote || now.term != before.term)) {
-        changes.push_back(phrase("votes for server {}", now.vote));
+        changes.emplace_back(Election, phrase("votes for server {}", now.vote));
     }
     if (now.only_applied) {
-        if (now.commit != before.commit) changes.push_back(phrase("applies up to {}", now.commit));
+        if (now.commit != before.commit)
+            changes.emplace_back(Commit, phrase("applies up to {}", now.commit));
         return changes;
     }
     if (now.last != before.last || now.last_term != before.last_term) {
-        changes.push_back(phrase("ends its log at entry {}", now.last));
+        changes.emplace_back(StateChange::Log, phrase("ends its log at entry {}", now.last));
     }
-    if (now.commit != before.commit) changes.push_back(phrase("commits up to {}", now.commit));
-    if (now.members != before.members) changes.push_back("has members " + now.members.to_string());
+    if (now.commit != before.commit)
+        changes.emplace_back(Commit, phrase("commits up to {}", now.commit));
+    if (now.members != before.members)
+        changes.emplace_back(Members, "has members " + now.members.to_string());
     return changes;
 }
 
@@ -89,14 +96,32 @@ void Inputs::on_thread(uint64_t event, ServerId server, const std::string& threa
     handled->threads.push_back(thread);
 }
 
+void Inputs::note_changes(uint64_t event, ServerId server, const ShownState& now) {
+    const auto before = states_.find(server);
+    const Handled* handled = present(event, server);
+    if (before == states_.end() || handled == nullptr || event == ignored_) return;
+    std::map<StateChange::Part, std::string> parts;
+    for (const auto& [part, words] : changes_between(before->second, now)) {
+        parts[part] += (parts[part].empty() ? "" : ", ") + words;
+    }
+    const std::string& input = handled->input.words;
+    for (const auto& [part, words] : parts) {
+        auto& [older, newest] = changes_[{server, part}];
+        if (newest.event != event) older = newest;
+        newest = {event, phrase("{} ({})", words, input)};
+    }
+}
+
 void Inputs::on_step(uint64_t event, const Observation& now) {
-    states_[now.server] = {now.role,
+    const ShownState state{now.role,
                            now.current_term,
                            now.voted_for,
                            now.log->last_index(),
                            now.log->last_term(),
                            now.commit_index,
                            *now.configuration};
+    note_changes(event, now.server, state);
+    states_[now.server] = state;
     Handled* handled = present(event, now.server);
     if (handled == nullptr) return;
     if (now.part == StepPart::Drain) handled->ends_turn = true;
@@ -131,10 +156,11 @@ void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
     if (before == states_.end()) {
         add_result(event, now.server, words_of(state));
     } else {
-        for (std::string& change : changes_between(before->second, state)) {
+        for (auto& [part, change] : changes_between(before->second, state)) {
             add_result(event, now.server, std::move(change));
         }
     }
+    note_changes(event, now.server, state);
     states_[now.server] = state;
 }
 

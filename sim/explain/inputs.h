@@ -2,6 +2,7 @@
 // the server then did. A story ends with the input that decided.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -39,10 +40,22 @@ struct Handled {
     std::vector<ServerId> answered = {};    // servers to which it has sent a reply
 };
 
+// The last change of one part of a server's state.
+struct StateChange {
+    enum Part : uint8_t { Election, Log, Commit, Members };
+    uint64_t event = 0;
+    std::string words;  // with the input behind it
+};
+
 class Inputs {
  public:
     // The inputs that the server has handled in its last event, or waited for; oldest first.
     const std::map<ServerId, std::vector<Handled>>& last() const { return last_; }
+
+    // The last two of each part, the newest last.
+    using Changes = std::map<std::pair<ServerId, StateChange::Part>, std::array<StateChange, 2>>;
+    const Changes& changes() const { return changes_; }
+    void ignore_changes_in(uint64_t event) { ignored_ = event; }
 
     void on_input(uint64_t event, const TraceEvent& input);
     // The present input of the server is this message or request.
@@ -58,11 +71,14 @@ class Inputs {
     std::string state_of(ServerId server) const;
 
  private:
+    void note_changes(uint64_t event, ServerId server, const ShownState& now);
     Handled* present(uint64_t event, ServerId server);
 
     std::map<ServerId, std::vector<Handled>> last_;
     std::map<ServerId, ShownState> states_;
     std::map<ServerId, uint64_t> restarts_;  // the event of the last one
+    Changes changes_;
+    uint64_t ignored_ = 0;
     uint64_t count_ = 0;
 };
 

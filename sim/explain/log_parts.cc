@@ -85,7 +85,14 @@ void tell_append(Teller& teller, LogIndex index, Term term, const Found& appende
 // Who removed or lost this entry or earlier ones. Servers that replace the same entries with those
 // of one term are one step.
 void tell_removals(Teller& teller, LogIndex index, uint64_t since) {
-    const auto touches = [&](const Moment& m) { return m.from <= index && m.event >= since; };
+    const auto touches = [&](const Moment& m) {
+        const auto had_it = [&](const Moment& own) {
+            return own.server == m.server && own.event <= m.event && own.from <= index &&
+                   index <= own.to;
+        };
+        return m.from <= index && m.event >= since &&
+               (teller.names(m.server) || !teller.find(Kind::Appends, had_it).empty());
+    };
     std::map<std::pair<LogIndex, Term>, Found> replaced;
     for (const Moment* m : teller.find(Kind::Removes, touches)) {
         const Found instead = teller.find(Kind::Appends, [&](const Moment& next) {

@@ -63,8 +63,9 @@ void tell_requests(Teller& teller, const CommandName& name) {
         .said = *first;
 }
 
-// `lost_too`: also acknowledgements and entries that have not reached the server of the finding.
-void tell_both_ways(Teller& teller, bool lost_too) {
+}  // namespace
+
+void tell_link(Teller& teller) {
     std::vector<ServerId> servers = teller.subject().servers;
     if (servers.empty()) return;
     if (const Said* cause = teller.cause()) servers.push_back(cause->from.server);
@@ -77,18 +78,12 @@ void tell_both_ways(Teller& teller, bool lost_too) {
             const bool is_unseen = to == one && said.kind == SaidKind::Log && said.came == 0;
             return said.from.server == from && said.to.server == to &&
                    said.kind != SaidKind::Sign && said.kind != SaidKind::Other &&
-                   said.last_came != teller.end() && (lost_too || !is_unseen);
+                   said.last_came != teller.end() && !is_unseen;
         };
         for (const Said* said : latest(teller, wanted)) {
             if (said->first < teller.end()) teller.choose_sent(Teller::Main, *said);
         }
     }
-}
-
-}  // namespace
-
-void tell_link(Teller& teller) {
-    tell_both_ways(teller, false);
 }
 
 void tell_last_piece(Teller& teller) {
@@ -182,7 +177,6 @@ void tell_read(Teller& teller) {
 }
 
 void tell_waiting(Teller& teller) {
-    tell_both_ways(teller, true);
     for (const ClientId client : teller.subject().clients) {
         const auto asks = [&](const Said& said) {
             return said.kind == SaidKind::Request && said.from.client == client;

@@ -152,7 +152,10 @@ Said* Messages::arrived(uint64_t event, const Key& key) {
 void Messages::on_send(uint64_t event, ServerId from, const Send& send) {
     sent(event, {{from, {}}, {send.to, {}}, wavetank::digest_of(send.message)}, [&] {
         auto [kind, words] = std::visit(Describe(), send.message);
-        return Said{.kind = kind, .words = std::move(words)};
+        return Said{.kind = kind,
+                    .words = std::move(words),
+                    .asks_for_vote = std::holds_alternative<PreVote>(send.message) ||
+                                     std::holds_alternative<RequestVote>(send.message)};
     });
 }
 

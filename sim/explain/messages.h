@@ -60,6 +60,7 @@ struct Said {
     Term term;
     std::string text = {};  // as its library describes it; may be empty
     Duration age = {};      // when it came last
+    bool asks_for_vote = false;
     bool is_of_library() const { return sent_at.has_value(); }
 };
 

@@ -9,6 +9,7 @@
 #include "core/server/session_command.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/words.h"
+#include "sim/observe/write_words.h"
 #include "sim/record/history.h"
 
 namespace wavetank {
@@ -33,33 +34,6 @@ const char* words_of(SessionCommandKind kind) {
 std::string shortened(const std::string& line) {
     constexpr std::size_t kLengthMax = 120;
     return line.size() <= kLengthMax ? line : line.substr(0, kLengthMax) + "...";
-}
-
-std::string range_words(LogIndex first, LogIndex last) {
-    return first == last ? phrase("entry {}", first) : phrase("entries {} to {}", first, last);
-}
-
-std::string words_of(const Write& write) {
-    std::vector<std::string> parts;
-    if (write.hard_state) {
-        const ServerId vote = write.hard_state->voted_for;
-        parts.push_back(phrase("term {}", write.hard_state->current_term));
-        if (vote) parts.push_back(phrase("its vote for server {}", vote));
-    }
-    for (const SnapshotPiece& piece : write.pieces) {
-        parts.push_back(phrase("a piece of the snapshot up to entry {}", piece.meta.index()));
-    }
-    if (write.compaction) {
-        parts.push_back(
-            phrase("the removal of its log up to entry {}", write.compaction->base.index));
-    }
-    if (write.truncate_from) {
-        parts.push_back(phrase("the removal of its entries from {} on", *write.truncate_from));
-    }
-    for (const EntryRange& range : write.append) {
-        if (!range.empty()) parts.push_back(range_words(range.first_index(), range.last_index()));
-    }
-    return fmt::format("{}", fmt::join(parts, ", "));
 }
 
 }  // namespace
@@ -96,7 +70,7 @@ void Moments::on_wiped(ServerId server) {
 void Moments::on_write(ServerId server, const Write& write) {
     std::vector<OpenWrite>& open = course_.open_writes[server];
     if (old_writes_.erase(server) > 0) open.clear();
-    open.push_back({write.id, event_, words_of(write)});
+    open.push_back({write.id, event_, parts_of(write)});
     if (write.compaction && write.compaction->whole_log) {
         add({.kind = Moment::Kind::Installs, .server = server, .to = write.compaction->base.index});
     }
@@ -365,9 +339,28 @@ void Moments::note_thread(const TraceEvent& line) {
     }
 }
 
+void Moments::note_sources(const TraceEvent& line) {
+    constexpr std::size_t kStorageLinesMax = 40;
+    if (line.topic == TraceTopic::StepFails) {
+        step_failed_in_ = event_;
+        course_.inputs.ignore_changes_in(event_);
+    }
+    if (line.kind == TraceKind::Fault || line.kind == TraceKind::Step)
+        course_.faults_and_steps.push_back(line);
+    if (line.kind == TraceKind::Client && !line.server && line.peer) {
+        course_.last_reply = {"network",
+                              phrase("delivers from server {}: {}", line.peer, line.words), event_};
+    }
+    if (line.topic != TraceTopic::Storage) return;
+    std::deque<Fact>& work = course_.storage_work[line.server];
+    work.push_back({phrase("server {}", line.server), line.words, event_});
+    if (work.size() > kStorageLinesMax) work.pop_front();
+}
+
 // What happens to processes is known already, and the operator's requests are messages. Several
 // lines may tell the same; the first one says most.
 void Moments::on_event(const TraceEvent& event) {
+    note_sources(event);
     if (event.kind == TraceKind::Lost && event.server && event.peer) {
         course_.losses[{event.peer, event.server}].push_back(event_);
     }

@@ -45,6 +45,7 @@ struct Moment {
     bool damaged = false;
     FaultKind fault = FaultKind::Process;
     std::vector<ServerId> concerned = {};
+    bool follows_failure = false;  // of a step, in the same event
 };
 
 // An entry that some server has written.
@@ -85,7 +86,10 @@ struct Course {
     std::map<std::pair<ServerId, ServerId>, std::vector<uint64_t>> losses;
     Duration election_timeout;     // the shortest one
     std::vector<Fact> steps_back;  // of the applied or commit index of a library, without a restart
-    std::map<ServerId, Fact> last_logged;  // by servers of a library
+    std::vector<TraceEvent> faults_and_steps;
+    std::map<ServerId, std::deque<Fact>> storage_work;  // the last lines
+    Fact last_reply;                                    // that has reached a client
+    std::map<ServerId, Fact> last_logged;               // by servers of a library
     // By server, since it started: those that last, and the last ones in which others have run.
     std::map<ServerId, std::vector<Interruption>> interruptions;
 };
@@ -147,6 +151,7 @@ class Moments : public Observer, public TraceSink {
     };
     void follow_log(const LibraryStep& now, Seen& seen);
     void note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now);
+    void note_sources(const TraceEvent& line);
     void note_thread(const TraceEvent& line);
     void note_append(ServerId server, LogIndex index, const Entry& entry);
     void note_new_entries(const Observation& now);
@@ -155,11 +160,13 @@ class Moments : public Observer, public TraceSink {
     void note_entry(LogIndex index, const Entry& entry);
     void add(Moment moment) {
         moment.event = event_;
+        moment.follows_failure = step_failed_in_ == event_;
         course_.moments.push_back(std::move(moment));
     }
 
     Course course_;
     uint64_t event_ = 0;
+    std::optional<uint64_t> step_failed_in_;
     Instant at_;
     std::string last_message_;
     std::string next_message_;

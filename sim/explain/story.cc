@@ -18,6 +18,16 @@ using Found = Teller::Found;
 constexpr std::size_t kFaultsMax = 3;
 constexpr std::size_t kStoryMin = 4;
 
+// The votes of a term matter only to its candidates.
+void tell_own_campaign(Teller& teller) {
+    const Subject& subject = teller.subject();
+    const Found own = teller.find(Kind::Campaigns, [&](const Moment& m) {
+        return !subject.servers.empty() && m.server == subject.servers.front() &&
+               std::ranges::count(subject.terms, m.term) > 0;
+    });
+    own.empty() ? tell_leader(teller) : tell_votes(teller);
+}
+
 struct Chain {
     RuleTopic about;
     std::vector<void (*)(Teller&)> parts;
@@ -39,7 +49,7 @@ const Chain& chain_of(RuleTopic about) {
         {RuleTopic::Commands, {tell_commands, tell_server}, {Network}},
         {RuleTopic::Progress, {tell_waiting, tell_snapshots, tell_leader}, {Network, Disk, Stall}},
         {RuleTopic::Messages, {tell_link, tell_entry, tell_leader}, {Network}},
-        {RuleTopic::Timers, {tell_votes, tell_server}, {Network, Clock, Stall, Disk}},
+        {RuleTopic::Timers, {tell_own_campaign, tell_server}, {Network, Clock, Stall, Disk}},
         {RuleTopic::Run, {tell_last_leaders}, {Network, Disk, Clock, Stall}, true},
     };
     return kChains[static_cast<std::size_t>(about)];
@@ -98,7 +108,7 @@ bool may_explain(const Teller& teller, const Moment& m, const Suspects& suspects
     const auto is_kind = [&](FaultKind kind) {
         return std::ranges::count(suspects.kinds, kind) > 0;
     };
-    if (m.event == 0 || m.event > teller.end()) return false;
+    if (!teller.precedes_end(m)) return false;
     const bool is_recent = m.event >= suspects.beginning;
     switch (m.kind) {
         case Kind::Wiped:
@@ -228,6 +238,12 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     }
     // The application has been tried alone, and the finding has its commands.
     if (finding->oracle == kApplicationRule) return {};
+    tell_proved_faults(teller, finding->proved);
+    const bool guesses_faults = !finding->proved.others_are_needless;
+    if (finding->oracle == kRecovery && tell_storage(teller)) {
+        if (guesses_faults) tell_faults(teller, {{FaultKind::Disk}, teller.beginning()});
+        return teller.steps();
+    }
     if (finding->site == kDeadlockSite) {
         tell_snapshots(teller);
         tell_leader(teller);
@@ -241,14 +257,20 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     const RuleTopic topic = row_of_rule(finding->oracle).topic;
     const Chain& chain = chain_of(topic);
     const bool dies = finding->oracle == kCrashRule || finding->oracle == kHangRule;
-    dies ? tell_state(teller) : tell_cause(teller);
+    if (dies) tell_state(teller);
+    // The event in which a time is over has decided nothing.
+    if (!dies && finding->oracle != kLivenessRule) tell_cause(teller);
     if (topic != RuleTopic::Progress && topic != RuleTopic::Run) tell_interruptions(teller);
     const std::size_t steps_of_cause = teller.size();
     const bool old_messages = tell_old_messages(teller);
     if (topic != RuleTopic::Run) tell_open_requests(teller);
     for (const auto part : chain.parts) part(teller);
+    const RuleKind kind = kind_of(finding->oracle);
+    const bool stands = topic == RuleTopic::Progress || finding->oracle == kProgressRule;
+    stands ? tell_standstill(teller) : tell_last_changes(teller, topic);
+    if (topic == RuleTopic::Commands) tell_client(teller);
     const bool waits =
-        kind_of(finding->oracle) == RuleKind::Liveness || finding->oracle == kTimelineRule;
+        kind == RuleKind::Liveness || (finding->oracle == kTimelineRule && !tell_last_news(teller));
     waits && !dies ? tell_repeats(teller) : tell_irregularities(teller);
     Suspects suspects{.kinds = chain.faults, .beginning = teller.beginning()};
     if (chain.explains_elections) {
@@ -257,8 +279,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
         suspects.beginning = led.empty() ? 0 : led.back()->event;
     }
     // These rules are about what a server does with its inputs, however they came about.
-    if (kind_of(finding->oracle) == RuleKind::Conformance)
-        std::erase(suspects.kinds, FaultKind::Network);
+    if (kind == RuleKind::Conformance) std::erase(suspects.kinds, FaultKind::Network);
     // What may have delayed them.
     if (old_messages) {
         suspects.kinds.insert(suspects.kinds.end(), {FaultKind::Network, FaultKind::Stall});
@@ -266,7 +287,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     suspects.delays_count =
         old_messages || (topic != RuleTopic::Messages && topic != RuleTopic::Commands);
     suspects.old_disks_count = topic == RuleTopic::Elections || topic == RuleTopic::Progress;
-    tell_faults(teller, suspects);
+    if (guesses_faults) tell_faults(teller, suspects);
     // A short story also says how the cluster came into its state.
     for (const auto part : {tell_members, tell_leader}) {
         if (teller.size() < kStoryMin) part(teller);
@@ -274,7 +295,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     if (teller.size() == std::max<std::size_t>(steps_of_cause, 1)) {
         tell_server(teller);
         suspects.beginning = 0;
-        tell_faults(teller, suspects);
+        if (guesses_faults) tell_faults(teller, suspects);
     }
     return teller.steps();
 }

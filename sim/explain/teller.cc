@@ -66,6 +66,13 @@ bool Teller::is_deciding(const Said& said) const {
                        [&](const Handled* handled) { return handled->said == &said; });
 }
 
+bool Teller::has(const ServerEvent& place) const {
+    return std::ranges::any_of(chosen_, [&](const Chosen& chosen) {
+        const ServerEvent& own = chosen.step.places.front();
+        return own.event == place.event && own.server == place.server;
+    });
+}
+
 uint64_t Teller::beginning() const {
     uint64_t first = end_;
     for (const Chosen& chosen : chosen_) first = std::min(first, chosen.step.fact.event);
@@ -112,7 +119,12 @@ void Teller::choose_sent(Weight weight, const Said& said) {
                                         : "sends",
                               words_of(said.to), said.words);
     if (said.times > 1) what += phrase(" ({} times, until event {})", said.times, said.last);
-    if (!answers && said.came == 0) what += ", which has not arrived";
+    if (!answers && said.came == 0) {
+        const auto losses = course_.losses.find({said.from.server, said.to.server});
+        const bool lost =
+            losses != course_.losses.end() && std::ranges::binary_search(losses->second, said.last);
+        what += lost ? ", which is lost" : ", which has not arrived";
+    }
     choose(weight, {words_of(said.from), std::move(what), said.first},
            {said.first, asks ? said.to.server : said.from.server})
         .said = said;
@@ -122,8 +134,10 @@ std::vector<StoryStep> Teller::steps() {
     std::stable_sort(chosen_.begin(), chosen_.end(), [](const Chosen& a, const Chosen& b) {
         return a.step.fact.event < b.step.fact.event;
     });
+    const auto room =
+        kStoryMax + static_cast<std::size_t>(std::ranges::count(chosen_, Proved, &Chosen::weight));
     for (const Weight weight : {Fault, Detail, Main, Cause}) {
-        for (std::size_t i = 0; chosen_.size() > kStoryMax && i < chosen_.size();) {
+        for (std::size_t i = 0; chosen_.size() > room && i < chosen_.size();) {
             if (chosen_[i].weight == weight) {
                 chosen_.erase(chosen_.begin() + static_cast<std::ptrdiff_t>(i));
             } else {

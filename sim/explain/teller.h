@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/explain/story.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 
@@ -14,7 +15,7 @@ class Teller {
  public:
     using Found = std::vector<const Moment*>;
     // If there are too many steps, those of low weight are left out first.
-    enum Weight : uint8_t { Fault, Detail, Main, Cause };
+    enum Weight : uint8_t { Fault, Detail, Main, Cause, Proved };  // Proved: never
 
     // Both must outlive this object. Without a finding, the story is about the whole run.
     Teller(const Course& course, const Finding* finding);
@@ -37,12 +38,19 @@ class Teller {
     bool names(ServerId server) const { return named_.contains(server); }
     void name(ServerId server) { named_.insert(server); }
 
+    bool precedes_end(const Moment& moment) const {
+        return moment.event > 0 &&
+               (moment.event < end_ || (moment.event == end_ && !moment.follows_failure));
+    }
+    // True if a step tells of this already.
+    bool has(const ServerEvent& place) const;
+
     // All such moments until the end, in order. What was so before the first event does not count.
     template <class Wanted>
     Found find(Moment::Kind kind, const Wanted& wanted) const {
         Found found;
         for (const Moment& moment : course_.moments) {
-            if (moment.kind != kind || moment.event > end_ || moment.event == 0) continue;
+            if (moment.kind != kind || !precedes_end(moment)) continue;
             if (wanted(moment)) found.push_back(&moment);
         }
         return found;
@@ -76,6 +84,23 @@ class Teller {
 
 std::string servers_of(const Teller::Found& moments);  // "servers 1, 3"
 
+// --- Sources of every story ---
+
+// The last change of each part of the state that the finding names, and the last message from the
+// other server that it names.
+void tell_last_changes(Teller& teller, RuleTopic topic);
+// For a failed step: what has changed in its event, or else the last election that has begun. False
+// if nothing has changed in its event.
+bool tell_last_news(Teller& teller);
+void tell_proved_faults(Teller& teller, const ProvedFaults& proved);
+// What the server that waits and its leader have last tried, and what became of it. Without a
+// leader: the last campaign.
+void tell_standstill(Teller& teller);
+// What the client of the finding has asked and heard last.
+void tell_client(Teller& teller);
+// The files, commits and syncs of the finding's server. False if it has no files.
+bool tell_storage(Teller& teller);
+
 // The deciding input, with the server's state before it, and what the server did.
 void tell_cause(Teller& teller);
 // The state of the finding's first server at the end.
@@ -84,6 +109,8 @@ void tell_state(Teller& teller);
 void tell_interruptions(Teller& teller);
 // The request that the finding names, and those of the operator that its server has not answered.
 void tell_open_requests(Teller& teller);
+
+// --- Additions for single kinds of findings ---
 
 // An entry: in which terms there was one at this place, who had it, and who led these terms.
 void tell_entry(Teller& teller);

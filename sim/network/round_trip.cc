@@ -35,19 +35,29 @@ std::optional<std::string> difference_of(const Kind& sent, const Result<Kind>& a
 }
 
 template <class Kind, class Decode>
-void round_trip_of(Kind& message, Decode decode) {
+std::optional<std::string> try_with(Kind& message, Decode decode) {
     std::string bytes;
     const Result<std::size_t> size = encode(message, bytes);
     const Payload received = Payload::copy_of(bytes);
     Result<Kind> arrived =
         size.ok() ? decode(received, Payload::Part{0, received.size()}) : size.error();
-    const std::optional<std::string> different = difference_of(message, arrived);
+    std::optional<std::string> different = difference_of(message, arrived);
+    if (!different) message = std::move(arrived.value());
+    return different;
+}
+
+template <class Kind, class Decode>
+void round_trip_of(Kind& message, Decode decode) {
+    const std::optional<std::string> different = try_with(message, decode);
     if (different) fmt::print(stderr, "a message changed on its round trip\n{}\n", *different);
     CHECK(!different);
-    message = std::move(arrived.value());
 }
 
 }  // namespace
+
+std::optional<std::string> try_round_trip(Message& message) {
+    return try_with(message, decode_message);
+}
 
 void round_trip(Message& message) {
     round_trip_of(message, decode_message);

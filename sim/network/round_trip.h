@@ -1,7 +1,6 @@
 // Tests the wire format in every run. Messages travel through the simulator as plain structs. Some
 // of them are encoded and decoded on their way as in a real network; with encoded links, all of
-// them. The result must equal the original. If it does not, both are printed and the process ends,
-// because then the codec or the core has a bug.
+// them. The result must equal the original. If it does not, the codec or the core has a bug.
 #pragma once
 
 #include <optional>
@@ -20,6 +19,9 @@ inline constexpr uint64_t kRoundTripEvery = 64;
 void round_trip(Message& message);
 void round_trip(ClientRequest& request);
 void round_trip(ClientReply& reply);
+
+// The same, but a difference is returned, and the message stays as it is then.
+std::optional<std::string> try_round_trip(Message& message);
 
 // A description of both, if the result differs from the original.
 std::optional<std::string> difference(const Message& sent, const Result<Message>& arrived);

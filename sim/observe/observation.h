@@ -94,7 +94,8 @@ struct AppliedEntry {
     std::optional<std::size_t> open_sessions = {};  // after this entry, if it is known
     uint64_t reply_bytes = 0;                       // of the command that was executed
     Instant time = {};                              // of the log, as the state machine sees it
-    uint64_t request = 0;  // that brought it, for a library; see on_library_refusal
+    uint64_t request = 0;            // that brought it, for a library; see on_library_refusal
+    Instant due = Instant::never();  // of the machine's next timer, after this entry
 };
 
 // What a server of a library says about itself.
@@ -179,6 +180,8 @@ class Observer {
     virtual void on_new_cluster(const Successor& /*successor*/) {}
     // The production storage of a server differs from its model.
     virtual void on_storage_defect(ServerId, const StorageDefect&) {}
+    // The wire format refuses or changes a message of this server.
+    virtual void on_malformed(ServerId, const std::string& /*difference*/) {}
 
     // Called after each step, in this order: the write issued to the disk (if any), the state, each
     // message in the order of sending and as it leaves, the loaded snapshot, and each applied

@@ -45,6 +45,18 @@ struct Subject {
     }
 };
 
+// The faults that runs without them have shown to be enough for a failure.
+struct ProvedFaults {
+    struct Fault {
+        std::string words;
+        Instant at;          // it began then, or later
+        std::string label;   // of its step; empty for a random fault
+        uint64_t round = 0;  // the number of earlier steps with this label
+    };
+    std::vector<Fault> needed = {};
+    bool others_are_needless = false;
+};
+
 // One of the states that cannot all be true, for example "server 3", "voted for server 2 in term
 // 5".
 struct Fact {
@@ -67,7 +79,8 @@ struct Finding {
     // A key of the place in the oracle that reported, which does not depend on the wording of the
     // message. Empty if there is none.
     std::string site = {};
-    uint32_t step = 0;  // that has failed: its place in Setup::timeline, from 1; zero: none
+    uint32_t step = 0;         // that has failed: its place in Setup::timeline, from 1; zero: none
+    ProvedFaults proved = {};  // not stored
 };
 
 // Steps that found no server, or fewer than they name, and allow that (may_be_nobody).

@@ -41,6 +41,7 @@ enum class TraceTopic : uint8_t {
     Recovery,   // the faults of the run end
     NoTarget,   // a fault has found no server
     StepFails,  // the words have its label
+    Storage,    // what the production storage has done with its files
     Sends,      // a library describes the message that it sends next; the gist is that text
 };
 

@@ -20,4 +20,10 @@ struct StorageDefect {
 };
 using StorageDefectSink = std::function<void(const StorageDefect&)>;
 
+// Takes a line for each commit, seal, crash and start of the storage, with its calls of the disk.
+struct StorageTrace {
+    std::function<bool()> is_on = [] { return false; };
+    std::function<void(std::string)> line = {};
+};
+
 }  // namespace wavetank

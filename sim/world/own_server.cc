@@ -22,6 +22,17 @@ StorageDefectSink tell_observer(World& world, ServerId server) {
     };
 }
 
+StorageTrace tell_trace(World& world, ServerId server) {
+    return {
+        .is_on = [&world] { return world.tracing(); },
+        .line =
+            [&world, server](std::string words) {
+                world.trace(
+                    {.kind = TraceKind::Durable, .server = server, .topic = TraceTopic::Storage},
+                    std::move(words));
+            }};
+}
+
 }  // namespace
 
 OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
@@ -34,7 +45,8 @@ OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
                               .chance = world.chance(),
                               .initial = setup.initial,
                               .snapshot = setup.snapshot,
-                              .report = tell_observer(world, setup.options.id)})),
+                              .report = tell_observer(world, setup.options.id),
+                              .trace = tell_trace(world, setup.options.id)})),
       groups_writes_(setup.processor.has_value()) {}
 
 Capabilities OwnServer::capabilities() const {
@@ -227,6 +239,7 @@ void OwnServer::applied(const Applied& what) {
     AppliedEntry application{what.index, what.entry, what.executed, what.machine_digest,
                              sessions.size()};
     application.time = sessions.time();
+    application.due = replica_->machine().due();
     // All servers must come to the same reply, so the first one is enough.
     if (world_.applies_first(what.index) && what.executed) {
         const auto command = decode_session_command(what.entry.payload.bytes());

@@ -268,7 +268,13 @@ void World::send(uint32_t from, Send& send) {
     ++counts_.messages_sent;
     counts_.payload_bytes_sent += payload_bytes(send.message);
     digest_.add(send.to.value(), digest_of(send.message));
-    if (makes_round_trip(counts_.messages_sent)) round_trip(send.message);
+    if (makes_round_trip(counts_.messages_sent)) {
+        if (observer() == nullptr) {
+            round_trip(send.message);
+        } else if (const auto different = try_round_trip(send.message)) {
+            return observer()->on_malformed(ServerId(from + 1), *different);
+        }
+    }
     const auto arrivals =
         network_.transit({from, to}, now_, [&] { return wire_bytes(send.message); });
     if (arrivals.count == 0) {

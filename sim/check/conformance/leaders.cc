@@ -267,7 +267,7 @@ void LeaderOracle::judge_commit(const ServerStep& step, const Leader& leader) {
         members, server.memory.log.last_index(),
         [&](ServerId id) { return held_by(server, leader, shadow_.server(id)); });
     if (advances && commit > held) {
-        findings_.report(kLostVotes,
+        findings_.report(kCommitRule,
                          "server {}, leader of term {}, commits its log up to index {}, but a "
                          "majority of servers that have a vote holds it only up to index {}",
                          server.id, leader.term, commit, held);

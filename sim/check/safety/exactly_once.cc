@@ -118,16 +118,19 @@ void ExactlyOnce::judge_rules(const AppliedEntry& application,
     const bool expected =
         rules_.apply(application.index, application.entry, command, application.reply_bytes);
     if (application.executed != expected) {
-        findings_.report(kSessionRules, "command {} at index {} {}; by the rules of sessions it {}",
-                         command ? CommandName{command->session, command->sequence} : CommandName(),
-                         application.index,
-                         application.executed ? "was executed" : "was not executed",
-                         expected ? "must be" : "must not be");
+        findings_.report(
+            kSessionRules, "command {} at index {} {}; by the rules of sessions it {}: {}",
+            command ? CommandName{command->session, command->sequence} : CommandName(),
+            application.index, application.executed ? "was executed" : "was not executed",
+            expected ? "must be" : "must not be",
+            rules_.words_of(command ? command->session : SessionId()));
     }
     const std::size_t open = rules_.open_sessions();
     if (!application.open_sessions || *application.open_sessions == open) return;
-    findings_.report(kSessionRules, "after index {} a server has {} open sessions; it must have {}",
-                     application.index, uint64_t{*application.open_sessions}, uint64_t{open});
+    findings_.report(kSessionRules,
+                     "after index {} a server has {} open sessions; it must have {}: {}",
+                     application.index, uint64_t{*application.open_sessions}, uint64_t{open},
+                     rules_.last_ends());
 }
 
 void ExactlyOnce::executed(const SessionCommand& command, const AppliedEntry& application) {

@@ -106,7 +106,7 @@ void LogTimeOracle::judge(const ServerShadow& leader, Term term, EntryId before,
 }
 
 void LogTimeOracle::on_apply(const ServerShadow& server, const AppliedEntry& application) {
-    const Seen now{server.memory.log.find(application.index), application.time};
+    const Seen now{server.memory.log.find(application.index), application.time, application.due};
     const std::optional<Seen> before = std::exchange(seen_, now);
     if (!before || shadow_.tree[now.entry].before != before->entry) return;
     const Made earlier = made(before->entry);
@@ -123,6 +123,14 @@ void LogTimeOracle::on_apply(const ServerShadow& server, const AppliedEntry& app
     const Options& options = server.options;
     const Duration rested = std::min(earlier.rested_until - earlier.moment.at, by_entries) -
                             (lost_ - earlier.moment.lost);
+    const Duration wait =
+        before->due == Instant::never() ? rested : std::max(before->due - before->time, Duration{});
+    if (rested - wait > options.heartbeat_interval + options.election_timeout_max) {
+        findings_.report(kLogTime,
+                         "a timer of the application was due {} after index {}, but the leader "
+                         "rested for {} and appended no entry",
+                         rounded(wait), application.index.previous(), rounded(rested));
+    }
     const Duration most = std::max(seen, options.election_timeout_min * kRestingTimeouts);
     if (seen >= by_entries || rested <= most + options.election_timeout_max * 2) return;
     findings_.report(kLogTime,

@@ -5,7 +5,8 @@
 // - No less time passes either, except what slow clocks have lost. A new leader counts from the
 //   last message in which the leader of its last entry told the time. Without one it may count
 //   nothing.
-// - An application that depends on the time sees all of it while its leader rests.
+// - An application that depends on the time sees all of it while its leader rests, and
+//   its timers fire.
 //
 // Evidence: the true time and the reading of the clock at each step, new entries, heartbeats, and
 // the time that the state machine gets.
@@ -60,6 +61,7 @@ class LogTimeOracle {
     struct Seen {
         EntryId entry;
         Instant time;  // by the state machine
+        Instant due;   // its next timer
     };
 
     Moment now_with(Instant time) const { return {time, shadow_.now, gained_, lost_}; }

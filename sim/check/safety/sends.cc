@@ -191,6 +191,14 @@ void SendJudge::operator()(const AppendEntries& message) {
     const LogIndex prev = message.prev_log_index;
     const LogIndex end = prev.plus(count_of(message));
     if (!is_winner("AppendEntries", message.term)) return;
+    if (!message.entries.empty() &&
+        message.entries.first_index() != message.prev_log_index.next()) {
+        findings_.report(
+            kMessageTruth,
+            "server {} sends server {} entries from {} on, but says that they follow entry {}",
+            from_.id, to_, message.entries.first_index(), message.prev_log_index);
+        return;
+    }
     const bool leads_now = from_.memory.role == Role::Leader && from_.memory.term == message.term;
     if (leads_now && !is_own_log(message)) {
         findings_.report(

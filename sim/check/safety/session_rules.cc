@@ -1,8 +1,12 @@
 // Uses a list and simple loops, because a run has few sessions.
 #include "sim/check/safety/session_rules.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
+
+#include "core/base/text.h"
 
 namespace wavetank {
 
@@ -26,12 +30,48 @@ void SessionRules::pass_time(Instant entry) {
 
 void SessionRules::expire() {
     if (sessions_.empty() || !is_too_old(none_used_before_)) return;
+    for (const Session& session : sessions_) {
+        if (is_too_old(session.used_time)) ended_.emplace_back(session, "it has expired");
+    }
     std::erase_if(sessions_,
                   [this](const Session& session) { return is_too_old(session.used_time); });
     none_used_before_ = time_;
     for (const Session& session : sessions_) {
         none_used_before_ = std::min(none_used_before_, session.used_time);
     }
+}
+
+std::string SessionRules::use_of(const Session& session) const {
+    return fmt::format("session {} (last used at index {}, {} ago; {} bytes of replies)",
+                       session.id.value(), session.used_at.value(),
+                       rounded(time_ - session.used_time), session.reply_bytes());
+}
+
+std::string SessionRules::last_ends() const {
+    std::string words;
+    for (const auto& [session, why] : ended_) words += use_of(session) + " must end: " + why + "; ";
+    if (ended_.empty() && !sessions_.empty()) {
+        words = "none may end, not even " +
+                use_of(*std::ranges::min_element(sessions_, {}, &Session::used_at)) + "; ";
+    }
+    return words + fmt::format("expire_after is {}, sessions_max {}, reply_bytes_max {}",
+                               rounded(limits_.expire_after), limits_.sessions_max,
+                               limits_.reply_bytes_max);
+}
+
+std::string SessionRules::words_of(SessionId id) const {
+    if (has_request_id(id)) {
+        return fmt::format(
+            "it has a request id; {} are known, request_ids_max is {}, reply_bytes_max {}",
+            named_.size(), limits_.request_ids_max, limits_.reply_bytes_max);
+    }
+    const auto session = std::ranges::find(sessions_, id, &Session::id);
+    if (session == sessions_.end()) return fmt::format("session {} has ended", id.value());
+    return fmt::format(
+        "session {} waits for commands from {} on, and has {} replies with {} bytes; replies_max "
+        "is {}, reply_bytes_max {}",
+        id.value(), session->unacknowledged, session->done.size(), session->reply_bytes(),
+        limits_.replies_max, limits_.reply_bytes_max);
 }
 
 bool SessionRules::is_open(SessionId id) const {
@@ -60,9 +100,11 @@ void SessionRules::enforce_limits() {
     };
     while (too_many(sessions_, limits_.sessions_max,
                     [](const Session& session) { return session.reply_bytes(); })) {
-        sessions_.erase(std::min_element(
+        const auto oldest = std::min_element(
             sessions_.begin(), sessions_.end(),
-            [](const Session& a, const Session& b) { return a.used_at < b.used_at; }));
+            [](const Session& a, const Session& b) { return a.used_at < b.used_at; });
+        ended_.emplace_back(*oldest, "it is the least recently used one, and there is no room");
+        sessions_.erase(oldest);
     }
     while (too_many(named_, limits_.request_ids_max,
                     [](const Named& command) { return command.reply_bytes; })) {
@@ -102,6 +144,7 @@ bool SessionRules::carries_out_named(const Named& command) {
 
 bool SessionRules::apply(LogIndex index, const Entry& entry,
                          const std::optional<SessionCommand>& command, uint64_t reply_bytes) {
+    ended_.clear();
     pass_time(entry.time);
     expire();
     forget_named(index);
@@ -127,6 +170,7 @@ bool SessionRules::apply(LogIndex index, const Entry& entry,
     });
     if (session == sessions_.end()) return false;
     if (command->kind == SessionCommandKind::Close) {
+        ended_.emplace_back(*session, "its client closes it");
         sessions_.erase(session);
         return false;
     }

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/env/request_id.h"
@@ -32,6 +33,11 @@ class SessionRules {
     bool apply(LogIndex index, const Entry& entry, const std::optional<SessionCommand>& command,
                uint64_t reply_bytes = 0);
     std::size_t open_sessions() const { return sessions_.size(); }
+    // For findings: what the last entry has ended and why, or else which session is the next to
+    // end.
+    std::string last_ends() const;
+    // Its last use, its commands and the limits for them.
+    std::string words_of(SessionId id) const;
     // True if a client has opened this session and it has not ended.
     bool is_open(SessionId id) const;
     bool has_reply(SessionId id, uint64_t sequence) const;
@@ -60,6 +66,7 @@ class SessionRules {
     bool is_too_old(Instant used) const;
     void pass_time(Instant entry);
     void expire();
+    std::string use_of(const Session& session) const;
     void forget_named(LogIndex index);
     bool carries_out_named(const Named& command);
     bool carries_out(Session& session, const Done& command);
@@ -70,7 +77,8 @@ class SessionRules {
     Instant time_;
     Instant none_used_before_;  // not later than the last use of any session
     std::vector<Session> sessions_;
-    std::vector<Named> named_;  // oldest first
+    std::vector<std::pair<Session, const char*>> ended_;  // by the last entry, with the reason
+    std::vector<Named> named_;                            // oldest first
 };
 
 }  // namespace wavetank

@@ -405,7 +405,7 @@ TEST(RequiredActions, LeadersCommitAndReplicate) {
         now.input = &input;
         return false;
     };
-    expect_found(no_votes, "lost votes", "a majority of servers that have a vote");
+    expect_found(no_votes, "commit rule", "a majority of servers that have a vote");
 
     Liar liar(cluster_with(3, 3), nullptr);
     liar.hides_entries = true;

@@ -143,13 +143,19 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const OneRun run{.engine = *program.engine, .setup = setup, .seed = seed};
     const RunRecord record = explained_run(runner, run);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
-    const Session session = session_of(runner, scenario.value(), setup, record);
+    const bool is_page = &format == &formats()[0];
+    Needs needs =
+        is_page ? needs_of(runner, setup, record, shown_trials(program, kWhatIfTime)) : Needs();
+    for (ProvedFaults::Fault& fault : needs.proved.needed)
+        fault.words = without_small_digits(fault.words);
+    if (runner.signal() != 0) return kExitSignal + runner.signal();
+    const Session session = session_of(runner, scenario.value(), setup,
+                                       with_proved_faults(runner, run, record, needs.proved));
     if (record.verdict == Verdict::Unknown && !has_digest(record)) {
         program.out << result_text(session, {.colour = program.out_has_colour});
         return kExitUnknown;
     }
 
-    const bool is_page = &format == &formats()[0];
     const char* usual = is_page && record.verdict == Verdict::Pass ? "run.html" : format.file;
     const std::string file = option::kTo.in(arguments) ? option::kTo.text(arguments) : usual;
     if (const auto problem = write_run(runner, file, format, run, session, session.runs[0])) {
@@ -163,10 +169,6 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
                        session,
                        {.colour = program.out_has_colour, .brief = !is_page, .is_explained = true})
                 << fmt::format("{} {}\n", file, format.use);
-    if (!is_page) return kExitPassed;
-    const Needs needs =
-        needs_of(runner, setup, session.runs[0].record, shown_trials(program, kWhatIfTime));
-    if (runner.signal() != 0) return kExitSignal + runner.signal();
     print_needs(program, needs);
     return kExitPassed;
 }
