@@ -6,17 +6,19 @@
 #include <algorithm>
 
 #include "scenarios/generate/swarm_parts.h"
+#include "scenarios/generate/swarm_profiles.h"
 
 namespace wavetank {
 
-Setup draw_swarm(uint64_t seed) {
+Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     const bool varies = seed >= variation_of(0, 1);
     Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
     Setup setup;
     setup.name = fmt::format("swarm_{}", seed);
-    setup.story = fmt::format("Drawn by the swarm from seed {}.", seed);
-    draw_members(draws, &setup);
-    draw_conditions(draws, &setup);
+    const SwarmProfile& profile = draw_profile(draws, target);
+    setup.story = fmt::format("Drawn by the swarm from seed {}. Profile: {}.", seed, profile.name);
+    draw_members(draws, profile.members, &setup);
+    draw_conditions(draws, profile.storage, &setup);
     draw_options(draws, &setup);
     setup.duration = draws.scaled_time(
         "duration",
@@ -25,17 +27,11 @@ Setup draw_swarm(uint64_t seed) {
     if (draws.dense() && setup.disk.storage != StorageKind::Memory)
         setup.duration = setup.duration / 2;
     draw_clients(draws, &setup);
-    draw_nemesis(draws, &setup);
-    draw_focus(draws, &setup);
-    draw_lagging_disk(draws, &setup);
-    draw_lossy_compaction(draws, &setup);
-    draw_large_backlog(draws, &setup);
-    draw_priorities(draws, &setup);
     draw_past(draws, &setup);
-    draw_interrupted_snapshots(draws, &setup);
-    draw_slow_elections(draws, &setup);
+    profile.shape(draws, &setup);
+    draw_priorities(draws, &setup);
     draw_late_single_messages(draws, &setup);
-    draw_operator(draws, &setup);
+    setup.timers = target == SwarmTarget::KeyValue && draws.happens("timers", 12);
     // A server without the log may receive a long one at one entry per round. The run itself adds a
     // few hundred entries.
     std::size_t log = setup.options.window_messages_max == 1 ? 1000 : 0;
@@ -46,7 +42,7 @@ Setup draw_swarm(uint64_t seed) {
     // A leader whose clock has no error bound waits for two leases, each up to two timeouts long,
     // and more elections may follow.
     setup.liveness.commit_within = seconds(60) + setup.options.election_timeout_max * 10 + past;
-    setup.liveness.caught_up_within = seconds(60) + past;
+    setup.liveness.caught_up_within = seconds(60) + setup.options.election_timeout_max * 10 + past;
     draw_clocks(draws, &setup);
     draw_server_options(draws, &setup);
     draw_server_sessions(draws, &setup);

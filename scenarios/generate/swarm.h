@@ -29,8 +29,11 @@ constexpr uint64_t variation_of(uint64_t seed, uint64_t number) {
     return (64 + number) * kVariedSeeds + seed % kVariedSeeds;
 }
 
-// Depends only on the seed. The setup is named "swarm_<seed>", and a scenario file can express all
-// of it.
-Setup draw_swarm(uint64_t seed);
+// What the servers run. Each can do all that those before it can.
+enum class SwarmTarget : uint8_t { Library, Application, KeyValue };
+
+// Depends only on its arguments. The setup is named "swarm_<seed>", and a scenario file can express
+// all of it.
+Setup draw_swarm(uint64_t seed, SwarmTarget target = SwarmTarget::KeyValue);
 
 }  // namespace wavetank

@@ -177,15 +177,16 @@ void draw_server_sessions(Draws& draws, Setup* setup) {
 }
 
 // The first servers are voters, then come learners, and then servers that wait to be added.
-void draw_members(Draws& draws, Setup* setup) {
-    const uint32_t begin = draws.dense() ? draws.one_of("cluster.size", kDenseSizes)
-                                         : draws.one_of("cluster.size", kSizes);
+void draw_members(Draws& draws, std::span<const uint32_t> sizes, Setup* setup) {
+    if (sizes.empty() && draws.dense()) sizes = kDenseSizes;
+    if (sizes.empty()) sizes = kSizes;
+    const uint32_t begin = sizes[draws.between("cluster.size", {0, sizes.size() - 1})];
     const auto up_to = [&](const char* decision, uint64_t percent, uint32_t most) {
         const std::string name = decision;
         if (most == 0 || !draws.happens(name + ".any", percent)) return 0U;
         return static_cast<uint32_t>(draws.between(name, {1, most}));
     };
-    const uint32_t spare = up_to("cluster.spare", 45, draws.dense() ? 1 : 3);
+    const uint32_t spare = up_to("cluster.spare", begin < 5 ? 45 : 20, draws.dense() ? 1 : 3);
     const uint32_t learners = up_to("cluster.learners", 20, begin - 1);
     const uint32_t voters = begin - learners;
     setup->servers = begin + spare;

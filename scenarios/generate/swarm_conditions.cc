@@ -13,10 +13,10 @@ constexpr LatencyKind kLatencyKinds[] = {
     LatencyKind::Constant,  LatencyKind::Uniform, LatencyKind::Exponential, LatencyKind::Normal,
     LatencyKind::LogNormal, LatencyKind::Bimodal, LatencyKind::Table,
 };
-constexpr uint64_t kPercentWithSqlite = 4;
+constexpr uint64_t kPercentWithSqlite = 5;
 // Files cost time for each server, so small clusters get them more often.
 constexpr uint32_t kSmallCluster = 4;
-constexpr uint64_t kPercentOfSmallWithLogFiles = 15;
+constexpr uint64_t kPercentOfSmallWithLogFiles = 9;
 constexpr uint64_t kPercentWithTurns = 60;
 constexpr CrashRule kCrashRules[] = {CrashRule::LoseAll, CrashRule::InOrder, CrashRule::Torn};
 
@@ -80,17 +80,17 @@ void draw_links(Draws& draws, Setup* setup) {
     setup->encoded_links = draws.happens("encoded_links", 8);
 }
 
-void draw_disks(Draws& draws, Setup* setup) {
+void draw_disks(Draws& draws, std::optional<StorageKind> storage, Setup* setup) {
     setup->disk.write = draw_latency(draws, "disk.write",
                                      draws.scaled_time("disk.write", {microseconds(10), {1, 500}}));
     setup->disk.on_crash = draws.one_of("disk.on_crash", kCrashRules);
     // SQLite is what real servers use, but it is slower.
-    if (draws.happens("disk.sqlite", draws.dense() ? 3 : kPercentWithSqlite)) {
-        const bool log_files = draws.happens("disk.log_files", 50);
-        setup->disk.storage = log_files ? StorageKind::LogFiles : StorageKind::Sqlite;
+    if (storage) {
+        setup->disk.storage = *storage;
+    } else if (draws.happens("disk.sqlite", kPercentWithSqlite)) {
+        setup->disk.storage = StorageKind::Sqlite;
     } else if (setup->servers <= kSmallCluster &&
-               draws.happens("disk.log_files.small",
-                             draws.dense() ? 5 : kPercentOfSmallWithLogFiles)) {
+               draws.happens("disk.log_files.small", kPercentOfSmallWithLogFiles)) {
         setup->disk.storage = StorageKind::LogFiles;
     }
     if (!draws.happens("server_disk", 20)) return;
@@ -109,6 +109,10 @@ enum class Clocks : uint8_t {
     Wild,     // with jumps and freezes; the error is unknown
 };
 constexpr Clocks kClocks[] = {Clocks::Exact, Clocks::Bounded, Clocks::Bounded, Clocks::Wild};
+
+// Times that need one more bit in some unit, or another sign.
+constexpr Duration kTimeBorders[] = {
+    {}, microseconds(1LL << 31), microseconds(1LL << 32), milliseconds(1LL << 31)};
 
 Duration either_way(Draws& draws, const std::string& name, Duration size, uint64_t ordinal) {
     return draws.happens(name + ".back", 50, ordinal) ? size * -1 : size;
@@ -130,6 +134,10 @@ void draw_wild_clock(Draws& draws, Setup* setup, uint32_t server) {
     const Duration offset =
         draws.scaled_time("clock.offset", {milliseconds(1), {1, 4'000'000}}, server);
     clock.offset = either_way(draws, "clock.offset", offset, server);
+    if (draws.happens("clock.near_border", 40, server)) {
+        const auto before = static_cast<int64_t>(draws.between("clock.before", {0, 2000}, server));
+        clock.offset = draws.one_of("clock.border", kTimeBorders, server) - milliseconds(before);
+    }
     clock.drift_ppm =
         static_cast<int64_t>(draws.between("clock.drift_ppm", {0, 200'000}, server)) - 100'000;
     setup->clocks.push_back({ServerId(server), clock});
@@ -142,6 +150,10 @@ void draw_clock_faults(Draws& draws, Clocks clocks, NemesisSetup* nemesis) {
         "nemesis.clock_step_max", {milliseconds(1), {5, clocks == Clocks::Wild ? 60'000U : 40U}});
     nemesis->drift_ppm_max = static_cast<int64_t>(
         draws.scaled("nemesis.drift_ppm_max", {10, clocks == Clocks::Wild ? 200'000U : 500U}));
+    if (clocks == Clocks::Wild && draws.happens("nemesis.clock_leaps", 20)) {
+        nemesis->clock_step_max =
+            draws.scaled_time("nemesis.clock_leap", {seconds(3600), {1, 1000}});
+    }
     if (clocks == Clocks::Wild) return;
     nemesis->clock_freeze = nemesis->clock_strobe = 0;
     if (clocks == Clocks::Exact) nemesis->clock_step = nemesis->clock_drift = 0;
@@ -184,9 +196,9 @@ Latency draw_latency(Draws& draws, const std::string& name, Duration usual) {
     return latency;
 }
 
-void draw_conditions(Draws& draws, Setup* setup) {
+void draw_conditions(Draws& draws, std::optional<StorageKind> storage, Setup* setup) {
     draw_links(draws, setup);
-    draw_disks(draws, setup);
+    draw_disks(draws, storage, setup);
 }
 
 Duration slowest_round(const Setup& setup) {
@@ -259,7 +271,7 @@ void draw_clocks(Draws& draws, Setup* setup) {
 
 // Random reordering makes many messages late or none, and rarely one of the first election.
 void draw_late_single_messages(Draws& draws, Setup* setup) {
-    const bool fits = setup->servers >= 2 && setup->network.reorder.never();
+    const bool fits = setup->nemesis && setup->servers >= 2 && setup->network.reorder.never();
     if (!fits || !draws.happens("late_single", 12)) return;
     setup->network.reorder_delay = uniform(milliseconds(500), seconds(3));
     for (uint32_t from = 1; from <= setup->servers; ++from) {

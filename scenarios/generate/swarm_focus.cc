@@ -35,25 +35,24 @@ constexpr Weight kInterruptions[] = {
     &NemesisSetup::clog,    &NemesisSetup::stall_disk,
 };
 
-// A round trip with its write takes a good part of an election timeout.
-void set_short_timeouts(Setup* setup) {
-    setup->network.latency = uniform(milliseconds(1), milliseconds(6));
+}  // namespace
+
+void draw_short_timeouts(Draws& draws, Setup* setup) {
+    const Duration timeout = draws.scaled_time("short.timeout", {milliseconds(1), {60, 100}});
+    setup->network.latency = uniform(milliseconds(1), timeout * 8 / 100);
     setup->network.bytes_per_second = 0;
     setup->links.clear();
-    setup->disk.write = uniform(microseconds(100), milliseconds(6));
+    setup->disk.write = uniform(microseconds(100), timeout * 8 / 100);
     setup->disks.clear();
-    setup->options.election_timeout_min = milliseconds(75);
-    setup->options.election_timeout_max = milliseconds(125);
-    setup->options.heartbeat_interval = milliseconds(25);
+    setup->options.election_timeout_min = timeout;
+    setup->options.election_timeout_max =
+        timeout + draws.scaled_time("short.spread", {milliseconds(1), {40, 64}});
+    setup->options.heartbeat_interval = timeout / 3;
     setup->workload.request_timeout = milliseconds(50) + setup->workload.request_timeout / 2;
 }
 
-}  // namespace
-
 void draw_focus(Draws& draws, Setup* setup) {
-    const bool fits = setup->servers >= 2 && setup->disk.storage == StorageKind::Memory;
-    if (!fits || !draws.happens("focus.any", draws.dense() ? 46 : 25)) return;
-    set_short_timeouts(setup);
+    draw_short_timeouts(draws, setup);
     NemesisSetup nemesis;
     for (uint64_t i = 0; i < 3; ++i) {
         nemesis.*draws.one_of("focus.interruption", kInterruptions, i) = 1;
@@ -77,17 +76,9 @@ void draw_focus(Draws& draws, Setup* setup) {
 }
 
 void draw_lagging_disk(Draws& draws, Setup* setup) {
-    const bool fits = setup->servers >= 3 && setup->disk.storage == StorageKind::Memory;
-    if (!fits || !draws.happens("lag", draws.dense() ? 29 : 24)) return;
-    set_short_timeouts(setup);
-    // With fewer voters, the others are no majority without the leader and the server that lags.
-    // Dense seeds stay small if they have files, which cost time for each server.
-    const bool log_files = draws.happens("lag.log_files", draws.dense() ? 27 : 35);
+    draw_short_timeouts(draws, setup);
+    const bool log_files = setup->disk.storage == StorageKind::LogFiles;
     const bool stays_small = log_files && draws.dense();
-    if (setup->servers <= 6 && !stays_small && draws.happens("lag.five_voters", 85)) {
-        setup->servers = 5;
-        setup->members.reset();
-    }
     setup->disk.on_crash = CrashRule::Torn;
     constexpr uint32_t kInFlight[] = {1, 1, 1, 1, 2, 4};
     setup->options.writes_in_flight_max = draws.one_of("lag.writes_in_flight_max", kInFlight);
@@ -103,8 +94,7 @@ void draw_lagging_disk(Draws& draws, Setup* setup) {
     nemesis.change_members = draws.happens("lag.change_members", 70) ? 8 : 0;
     nemesis.swap_disk = draws.happens("lag.swap_disk", 15) ? 2 : 0;
     // The production storage must survive a crash in a commit of several writes, too.
-    if (setup->servers <= 5 && log_files) {
-        setup->disk.storage = StorageKind::LogFiles;
+    if (log_files) {
         setup->options.writes_in_flight_max = 8;
         setup->disk.write = uniform(milliseconds(5), milliseconds(25));
         nemesis.crash = 8;
@@ -140,9 +130,26 @@ void draw_lagging_disk(Draws& draws, Setup* setup) {
     setup->duration = std::min(setup->duration, stays_small ? seconds(1) : seconds(3));
 }
 
+void draw_changes_behind_disk(Draws& draws, Setup* setup) {
+    draw_short_timeouts(draws, setup);
+    NemesisSetup nemesis;
+    nemesis.lag_disk = 8;
+    nemesis.stall_disk = 3;
+    nemesis.isolate_leader = nemesis.partition = 3;
+    nemesis.transfer = static_cast<uint32_t>(draws.scaled("behind.transfer", {1, 16}));
+    nemesis.change_members = static_cast<uint32_t>(draws.scaled("behind.change_members", {2, 24}));
+    nemesis.snapshot = draws.happens("behind.snapshot", 40) ? 4 : 0;
+    nemesis.follow_up = Ratio::of(1, 2);
+    nemesis.voters_min = 2;
+    nemesis.interval = uniform({}, milliseconds(60));
+    nemesis.duration = uniform(milliseconds(100), milliseconds(400));
+    nemesis.slow_write =
+        uniform({}, draws.scaled_time("behind.write", {milliseconds(50), {2, 16}}));
+    nemesis.active_max = 2;
+    setup->nemesis = nemesis;
+}
+
 void draw_lossy_compaction(Draws& draws, Setup* setup) {
-    const bool fits = setup->servers >= 4 && setup->disk.storage == StorageKind::Memory;
-    if (!fits || !draws.happens("lossy_compaction", 9)) return;
     setup->options = Options();
     setup->options.snapshot_entries = draws.scaled("lossy_compaction.entries", {1, 8});
     setup->options.snapshot_trailing_entries = 0;
@@ -161,13 +168,11 @@ void draw_lossy_compaction(Draws& draws, Setup* setup) {
 }
 
 void draw_large_backlog(Draws& draws, Setup* setup) {
-    const bool fits = setup->servers <= 3 && setup->disk.storage == StorageKind::Memory;
-    if (!fits || !draws.happens("backlog", draws.dense() ? 1 : 2)) return;
     setup->options = Options();
     setup->options.writes_in_flight_max = 1;
     setup->sessions = SessionLimits();
     setup->workload = WorkloadSetup();
-    set_short_timeouts(setup);
+    draw_short_timeouts(draws, setup);
     setup->workload.mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0};
     setup->workload.clients = 8;
     setup->workload.value_bytes = 300'000;

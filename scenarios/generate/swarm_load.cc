@@ -210,8 +210,6 @@ void draw_nemesis(Draws& draws, Setup* setup) {
 // interrupted for longer than a leader waits for a transfer. Separate draws hardly ever result in
 // all of this.
 void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
-    const bool fits = setup->servers >= 3 && setup->disk.storage == StorageKind::Memory;
-    if (!fits || !draws.happens("snapshots.interrupted", draws.dense() ? 13 : 10)) return;
     setup->network.latency = setup->client_network.latency = LinkQuality().latency;
     setup->network.bytes_per_second = 0;
     setup->links.clear();
@@ -227,8 +225,9 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
         setup->disks.push_back({ServerId(setup->servers), slow});
     }
     Options& options = setup->options;
-    options.election_timeout_min = milliseconds(40);
-    options.election_timeout_max = milliseconds(60);
+    options.election_timeout_min =
+        draws.scaled_time("snapshots.interrupted.timeout", {milliseconds(1), {36, 48}});
+    options.election_timeout_max = options.election_timeout_min + milliseconds(20);
     options.heartbeat_interval = milliseconds(10);
     options.follower_reads = true;
     options.snapshot_entries = draws.scaled("snapshots.interrupted.entries", {1, 8});
@@ -254,8 +253,7 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
 
 // Leaders fail while several disks are slower than an election timeout, so a candidate may begin
 // its next campaign before its last vote for itself is durable.
-void draw_slow_elections(Draws& draws, Setup* setup) {
-    if (!setup->nemesis || !draws.happens("elections.slow", draws.dense() ? 8 : 5)) return;
+void draw_slow_elections(Draws&, Setup* setup) {
     NemesisSetup nemesis;
     const Duration timeout = setup->options.election_timeout_max;
     nemesis.interval = exponential(timeout / 2);

@@ -49,10 +49,8 @@ class Operator {
         setup_.servers = std::max(setup_.servers, 3U);
         setup_.members = Configuration::of_voters({ServerId(1)}).members();
         setup_.initial.clear();
-        setup_.priorities.clear();
         setup_.nemesis.reset();
         setup_.links.clear();
-        setup_.message_faults.clear();
         setup_.network = {.latency = setup_.network.latency};
         setup_.workload.may_be_unanswered = true;
         add(timeout_ * 2, ChangeMembership{.add = all_servers(), .may_be_nobody = true});
@@ -82,7 +80,7 @@ class Operator {
 }  // namespace
 
 void draw_operator(Draws& draws, Setup* setup) {
-    if (!draws.happens("operator", 6)) return;
+    draw_nemesis(draws, setup);
     constexpr void (Operator::*kPlans[])() = {
         &Operator::restores, &Operator::restores,    &Operator::recovers,
         &Operator::recovers, &Operator::fills_disks, &Operator::creates_founder_again};

@@ -16,6 +16,7 @@
 #include "sim/fault/targets.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/systems.h"
+#include "sim/setup/timed_store.h"
 #include "sim/workload/generator.h"
 
 namespace wavetank {
@@ -98,6 +99,7 @@ std::string SimulationEngine::need_of(const Setup& setup) const {
     if (!examples_.empty() && setup.workload.new_keys_every > Duration()) {
         return "the key-value store, because of clients.new_keys_every";
     }
+    if (!examples_.empty() && setup.timers) return "the key-value store, because of timers";
     if (examples_.empty() || setup.workload.commands != examples_) return "";
     if (setup.workload.value_bytes > 0 || limits(setup, Metric::Bytes)) {
         return "the key-value store, because it depends on the sizes of the values";
@@ -116,15 +118,17 @@ std::string SimulationEngine::print(const Setup& setup) const {
 }
 
 Setup SimulationEngine::draw(uint64_t seed) const {
-    Setup setup = draw_swarm(seed);
+    Setup setup =
+        draw_swarm(seed, !system_.empty()                      ? SwarmTarget::Library
+                         : machine_ == make_machine<KvMachine> ? SwarmTarget::KeyValue
+                                                               : SwarmTarget::Application);
     setup.system = system_;
-    if (!system_.empty()) setup.timeline.clear();  // the operator uses the commands of our own core
     if (!system_.empty()) leave_out_impossible_parts(&setup);
     return with_application(std::move(setup));
 }
 
 Setup SimulationEngine::with_application(Setup setup) const {
-    setup.machine = machine_;
+    setup.machine = setup.timers && examples_.empty() ? make_machine<TimedStore> : machine_;
     setup.conformance &= conformance_;
     setup.system = system_;
     if (!system_.empty()) {

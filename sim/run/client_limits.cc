@@ -118,6 +118,19 @@ ServiceJudge::Setup service_of(const Setup& setup) {
                 setup.system.empty() ? why : "the timeouts of the library are not known"};
 }
 
+// Real clients are never exactly in time, and stopped ones keep no session.
+ClientDuties::Setup client_duties_of(const Setup& setup) {
+    const WorkloadSetup& workload = setup.workload;
+    const bool stops = std::ranges::any_of(setup.timeline, [](const Step& step) {
+        return step.action && std::holds_alternative<RunClients>(*step.action);
+    });
+    return {.clients = setup.system.can().simulated ? workload.clients : 0,
+            .lanes = workload.lanes,
+            .request_timeout = workload.request_timeout,
+            .operation_timeout = workload.operation_timeout,
+            .keep_alive = stops ? Duration() : workload.keep_alive};
+}
+
 ClientRules::Setup client_rules_of(const Setup& setup) {
     return {.servers = setup.servers,
             .clients = streams(setup.workload),

@@ -1,6 +1,7 @@
 // What the oracles of clients may demand with a given setup (sim/check/clients).
 #pragma once
 
+#include "sim/check/clients/client_duties.h"
 #include "sim/check/clients/client_rules.h"
 #include "sim/check/clients/service.h"
 #include "sim/setup/setup.h"
@@ -17,5 +18,6 @@ bool every_server_can_win(const Setup& setup);
 
 ServiceJudge::Setup service_of(const Setup& setup);
 ClientRules::Setup client_rules_of(const Setup& setup);
+ClientDuties::Setup client_duties_of(const Setup& setup);
 
 }  // namespace wavetank

@@ -53,7 +53,8 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
       availability_(availability),
       servers_(group_for(setup, findings)),
       service_(service_of(setup)),
-      client_rules_(client_rules_of(setup)) {
+      client_rules_(client_rules_of(setup)),
+      client_duties_(client_duties_of(setup)) {
     if (!setup.conformance) findings.ignore_conformance();
     const bool watches = !setup.workload.watches.never() && can_.shows_core;
     if (setup.judged_by_log || watches) replies_.emplace();
@@ -100,6 +101,12 @@ void Judge::on_storage_defect(ServerId server, const StorageDefect& defect) {
     findings_.report(defect.kind == StorageDefect::Kind::Data ? kRecovery : kBounds,
                      phrase("the storage of server {} {}", server, defect.what), std::move(facts),
                      subject_of(server));
+}
+
+void Judge::on_malformed(ServerId server, const std::string& difference) {
+    findings_.report(kMessageTruth,
+                     "server {} sends a message that does not survive the wire format\n{}", server,
+                     difference);
 }
 
 void Judge::on_crash(ServerId server) {
@@ -196,10 +203,12 @@ void Judge::on_complete(const Operation& operation) {
 }
 
 void Judge::on_ask(uint32_t client, ServerId to, const ClientRequest& request) {
+    report(client_duties_.on_request(client, request, world_->now()), ClientId(client + 1));
     report(client_rules_.on_request(client, to, request, world_->now()), ClientId(client + 1));
 }
 
 void Judge::on_answer(uint32_t client, const ClientReply& reply) {
+    client_duties_.on_reply(client, reply, world_->now());
     client_rules_.on_reply(client, reply, world_->now());
 }
 

@@ -11,6 +11,7 @@
 
 #include "sim/check/clients/availability.h"
 #include "sim/check/clients/backlogs.h"
+#include "sim/check/clients/client_duties.h"
 #include "sim/check/clients/client_rules.h"
 #include "sim/check/clients/lineage.h"
 #include "sim/check/clients/replies.h"
@@ -48,6 +49,7 @@ class Judge final : public Observer, public ClientObserver {
     // Observer
     void on_disk_restored(Instant saved) override;
     void on_new_cluster(const Successor& successor) override;
+    void on_malformed(ServerId server, const std::string& difference) override;
     void on_storage_defect(ServerId server, const StorageDefect& defect) override;
     void on_crash(ServerId server) override;
     void on_apply(ServerId server, const AppliedEntry& application) override;
@@ -102,6 +104,7 @@ class Judge final : public Observer, public ClientObserver {
     ServiceJudge service_;
     Backlogs backlogs_;
     ClientRules client_rules_;
+    ClientDuties client_duties_;
     std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch
     // Decides if the search cannot. A library is not run a second time, because it may have global
     // state.

@@ -181,6 +181,7 @@ Needs needs_of_settings(const Setup& setup) {
          {!setup.clocks.empty(), "clock", simulated("a simulated clock")},
          {setup.options.lease_duration > Duration(), "options.lease_duration",
           simulated("clocks with a known error")},
+         {setup.timers, "timers", {&Can::shows_core, "a simulated store with timers"}},
          {setup.past_entries > 0, "past_entries", earlier_log},
          {!setup.initial.empty(), "initial", earlier_log},
          {setup.beyond_limit, "beyond_limit", {&Can::lost_data, "disk faults"}},

@@ -157,6 +157,7 @@ struct Setup {
     bool is_from_file = false;
     // The seeds that are always run, for example because they once failed. Without effect on a run.
     std::vector<uint64_t> seeds;
+    bool timers = false;  // the engine takes a TimedStore as the `machine`
     // Their findings do not make a run fail.
     std::vector<KnownFailure> known_failures;
 

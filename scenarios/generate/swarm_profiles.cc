@@ -1,0 +1,43 @@
+// The table of the profiles.
+#include "scenarios/generate/swarm_profiles.h"
+
+#include "scenarios/generate/swarm_parts.h"
+
+namespace wavetank {
+
+// The weights add up to 1,000.
+std::span<const SwarmProfile> swarm_profiles() {
+    using enum StorageKind;
+    using enum SwarmTarget;
+    static const SwarmProfile kProfiles[] = {
+        {"mixed faults", 280, draw_nemesis},
+        {"one operation", 230, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
+        {"lagging disk", 110, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
+        {"interrupted snapshots", 75, draw_interrupted_snapshots, {3, 3, 3, 3, 4}, Memory},
+        {"changes behind a disk", 65, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
+        {"slow elections", 55, draw_slow_elections, {}, Memory},
+        {"operator", 50, draw_operator, {}, {}, Application},
+        {"crashes in commits", 45, draw_lagging_disk, {3}, LogFiles},
+        {"lossy compaction", 25, draw_lossy_compaction, {4, 4, 5}, Memory},
+        {"damaged disks", 20, draw_nemesis, {3}, LogFiles},
+        {"large cluster",
+         15,
+         draw_large_cluster,
+         {6, 7, 8, 9, 10, 11, 12, 13, 14, 15},
+         Memory,
+         Application},
+        {"long log in files", 13, draw_long_log, {3}, LogFiles, Application},
+        {"idle hours", 12, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
+        {"large backlog", 5, draw_large_backlog, {2, 3}, Memory},
+    };
+    return kProfiles;
+}
+
+const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target) {
+    uint64_t place = draws.between("profile", {0, 999});
+    const SwarmProfile* profile = swarm_profiles().data();
+    for (; place >= profile->weight; ++profile) place -= profile->weight;
+    return profile->needs <= target ? *profile : swarm_profiles().front();
+}
+
+}  // namespace wavetank

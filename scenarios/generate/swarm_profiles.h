@@ -1,0 +1,26 @@
+// The profiles of the swarm. Each seed draws one first. It decides the size of the cluster, its
+// storage and its faults; everything else is drawn in the same way for all seeds.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "scenarios/generate/draws.h"
+#include "scenarios/generate/swarm.h"
+
+namespace wavetank {
+
+struct SwarmProfile {
+    const char* name;
+    uint64_t weight;
+    // Draws the faults, and changes the conditions and clients to fit them.
+    void (*shape)(Draws&, Setup*);
+    std::vector<uint32_t> members = {};       // equally likely; empty: the usual sizes
+    std::optional<StorageKind> storage = {};  // nothing: any
+    SwarmTarget needs = SwarmTarget::Library;
+};
+
+std::span<const SwarmProfile> swarm_profiles();
+const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target);
+
+}  // namespace wavetank
