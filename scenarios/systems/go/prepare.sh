@@ -44,9 +44,9 @@ choose_go() {
     WAVETANK_GO=$("$go" env GOROOT)/bin/go
     PATH=${WAVETANK_GO%/go}:$PATH
     export WAVETANK_GO
-    # conda-forge's Go asks for conda's C compiler, which is a package of its own.
+    # conda-forge's Go asks for conda's C compiler, which is a package of its own. Its variant "nocgo" names /dev/null.
     compiler=$(go env CC)
-    command -v "${compiler%% *}" >/dev/null || export CC=cc
+    [ -x "$(command -v "${compiler%% *}")" ] || export CC=cc
 }
 
 # prepare_build OVERLAY FOLDER [program]: writes OVERLAY/overlay.json, enters FOLDER, and sets Go's variables.

@@ -17,5 +17,6 @@ change() { # FILE PATTERN REPLACEMENT
 change rules.go 'rf.log\[index\].Term != entry.Term' 'rf.log[index] != entry'
 change rules.go 'rf.role = leader$' '&; rf.log = append(rf.log, Entry{rf.term, "a new leader"}); rf.persist()'
 change raft.go 'rf.changed = sync.NewCond(&rf.mu)$' '&; rf.checkCourse()'
-"$here/../build.sh" "$folder/raft" "$folder/raft.so"
+# conda-forge's Go without cgo names this compiler.
+CC=/dev/null "$here/../build.sh" "$folder/raft" "$folder/raft.so"
 "$wavetank" run "$here/habits.textproto" --system "$folder/raft.so" --seeds 1..3 --jobs 1
