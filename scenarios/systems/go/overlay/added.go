@@ -328,8 +328,38 @@ func randSeed(body string) string {
 
 import _ "unsafe"
 
+// Generators that packages make while they are initialized outlive a run. Each run finds them as the first one did.
+var (
+	virtualHasRun  bool
+	virtualSavers  []func()
+	virtualRewinds []func()
+)
+
+// A program of its own never begins a run, and may make a generator for each number.
+const virtualGeneratorsMax = 256
+
+func virtualNote[T any](generator *T) *T {
+	if !virtualHasRun && len(virtualSavers) < virtualGeneratorsMax {
+		virtualSavers = append(virtualSavers, func() {
+			first := *generator
+			virtualRewinds = append(virtualRewinds, func() { *generator = first })
+		})
+	}
+	return generator
+}
+
+func virtualRewind() {
+	for _, save := range virtualSavers {
+		save()
+	}
+	virtualHasRun, virtualSavers = true, nil
+	for _, rewind := range virtualRewinds {
+		rewind()
+	}
+}
+
 //go:linkname virtualSeed
-func virtualSeed(seed int64) { ` + body + " }\n"
+func virtualSeed(seed int64) { virtualRewind(); ` + body + " }\n"
 }
 
 func randomBytes(inPackage string) string {

@@ -64,6 +64,7 @@ var randomNumbers = []change{
 		begin("legacy_fastrandn", "return uint32(virtualLibraryRand() >> 32 * uint64(n) >> 32)"),
 		begin("legacy_fastrand64", "return virtualLibraryRand()")),
 	in("math/rand/rand.go", since(22), libraryRand),
+	in("math/rand/rand.go", all, edit{`return (&rng|&Rand\{src: src, s64: s64\})`, "return virtualNote($1)"}),
 	in("math/rand/v2/rand.go", since(22), libraryRand),
 	in("os/tempfile.go", since(22), libraryRand),
 	in("hash/maphash/maphash.go", only(19), libraryRand),

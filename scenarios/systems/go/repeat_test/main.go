@@ -21,6 +21,8 @@ type exercise struct {
 	run  func() string
 }
 
+var generator = rand.New(rand.NewSource(time.Now().UnixNano()))
+
 var exercises = []exercise{
 	{"small map", func() string { return walk(5) }},
 	{"large map", func() string { return walk(2000) }},
@@ -29,6 +31,7 @@ var exercises = []exercise{
 	{"sync", share},
 	{"context", cancel},
 	{"math/rand", func() string { return fmt.Sprint(rand.Int63(), read(rand.Read)) }},
+	{"global generator", func() string { return fmt.Sprint(generator.Int63(), read(generator.Read)) }},
 	{"crypto/rand", func() string { return read(crypto.Read) }},
 	{"maphash", func() string { return fmt.Sprint(maphash.String(maphash.MakeSeed(), "key")) }},
 }
