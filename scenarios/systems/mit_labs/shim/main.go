@@ -68,6 +68,8 @@ func start(host *wavetank.Host) wavetank.Server {
 	s.disk = raft.OpenPersister(host)
 	if snapshot := s.disk.ReadSnapshot(); len(snapshot) > 0 {
 		s.load(snapshot, s.indexOf(snapshot))
+	} else {
+		s.checks.cause = raft.PersisterHint(host.ID)
 	}
 	messages := make(chan raft.ApplyMsg)
 	s.raft = raft.Make(s.network.Peers(), host.ID-1, s.disk, messages)
@@ -133,7 +135,13 @@ func (s *server) save() []byte {
 
 func (s *server) indexOf(snapshot []byte) int {
 	if len(snapshot) < 8 {
-		s.checks.fail("nil snapshot: it hands out a snapshot of %d bytes", len(snapshot))
+		hint := ""
+		for id := 1; id <= s.host.Servers && hint == ""; id++ {
+			if id != s.host.ID { // this server may only have saved what it got
+				hint = raft.PersisterHint(id)
+			}
+		}
+		s.checks.fail("nil snapshot: it hands out a snapshot of %d bytes%s", len(snapshot), hint)
 	}
 	return int(binary.LittleEndian.Uint64(snapshot))
 }

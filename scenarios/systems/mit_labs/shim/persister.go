@@ -2,7 +2,10 @@ package raft
 
 import (
 	"encoding/binary"
+	"fmt"
 	"hash/crc32"
+	"path"
+	"runtime"
 	"sync"
 	"wavetank"
 )
@@ -21,6 +24,29 @@ type Persister struct {
 const headBytes = 24
 
 var files = [2]string{"state0", "state1"}
+
+// The call that has replaced a server's snapshot by an empty one. That is no failure by itself, because a Raft may keep
+// the snapshot elsewhere.
+var snapshotErasedBy = map[int]string{}
+
+// PersisterHint continues the text of a failure that may come from an erased snapshot of this server.
+func PersisterHint(server int) string {
+	if call := snapshotErasedBy[server]; call != "" {
+		return fmt.Sprintf("; %s has erased the snapshot of server %d by saving an empty one", call, server)
+	}
+	return ""
+}
+
+func callerOfPersister() string {
+	_, own, _, _ := runtime.Caller(0)
+	var stack [8]uintptr
+	frames := runtime.CallersFrames(stack[:runtime.Callers(1, stack[:])])
+	for {
+		if frame, more := frames.Next(); frame.File != own || !more {
+			return fmt.Sprintf("%s at %s:%d", path.Base(frame.Function), path.Base(frame.File), frame.Line)
+		}
+	}
+}
 
 // OpenPersister reads what is on the disk.
 func OpenPersister(host *wavetank.Host) *Persister {
@@ -41,6 +67,9 @@ func OpenPersister(host *wavetank.Host) *Persister {
 			p.snapshot = data[headBytes+size:]
 		}
 	}
+	if p.number == 0 { // forgets the run before
+		delete(snapshotErasedBy, host.ID)
+	}
 	return p
 }
 
@@ -55,6 +84,9 @@ func (p *Persister) Save(state []byte, snapshot []byte) {
 }
 
 func (p *Persister) save(state []byte, snapshot []byte) {
+	if len(snapshot) == 0 && len(p.snapshot) > 0 {
+		snapshotErasedBy[p.host.ID] = callerOfPersister()
+	}
 	p.number++
 	p.raftstate, p.snapshot = state, snapshot
 	data := make([]byte, headBytes, headBytes+len(state)+len(snapshot))

@@ -30,6 +30,7 @@ gives saves_at_start 0 3
 gives skips 1 && says 'CommandIndex 6 on applyCh, but 5 is next'
 gives wrong_start 1 && says 'Start has returned index 0 for a command that it applies at index 1'
 gives wrong_snapshot 1 3 && says 'with SnapshotIndex 0'
+gives erases 1 3 && says 'raft...Raft..save at variants.go:[0-9]+ has erased the snapshot'
 gives keeps_log 1 && says 'log size too large'
 gives deadlock 1 && says 'deadlock in server .*variants.go:[0-9]+ raft...Raft..deliver .chan send.*Snapshot'
 gives panics 1 && says "in raft...Raft..atSnapshot at $work/raft1/variants.go:[0-9]+"
