@@ -31,6 +31,8 @@ set_tests_properties(maelstrom_dirty_reads PROPERTIES PASS_REGULAR_EXPRESSION "l
 
 add_test(NAME maelstrom_environment COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/environment.sh $<TARGET_FILE:wavetank> run --swarm
          --system ${PROJECT_BINARY_DIR}/systems/maelstrom_raft.so --seed 1)
+add_test(NAME maelstrom_random_sources COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/random_sources.sh
+         ${PROJECT_BINARY_DIR}/systems/maelstrom_raft.so.node_time)
 add_test(NAME maelstrom_wrong_read COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/wrong_read.sh $<TARGET_FILE:wavetank> run
          ${CMAKE_CURRENT_SOURCE_DIR}/partitions.textproto --details
          --system ${PROJECT_BINARY_DIR}/systems/maelstrom_dirty_reads.so --seed 1)

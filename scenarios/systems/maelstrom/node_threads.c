@@ -13,6 +13,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -327,6 +328,7 @@ long syscall(long number, ...) {
     va_start(more, number);
     for (i = 0; i < 6; ++i) a[i] = va_arg(more, long);
     va_end(more);
+    if (number == SYS_getrandom && runs_program()) return getrandom((void*)a[0], (size_t)a[1], (unsigned)a[2]);
     if (number != SYS_futex || !take_turns) return real_syscall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
     time = (const struct timespec*)a[3];
     switch (a[1] & FUTEX_CMD_MASK) {

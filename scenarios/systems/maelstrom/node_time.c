@@ -4,12 +4,14 @@
  *
  * Threads take turns (node_threads.h). */
 #define _GNU_SOURCE
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -164,16 +166,31 @@ ssize_t getrandom(void* to, size_t size, unsigned flags) {
     return (ssize_t)size;
 }
 
+int getentropy(void* to, size_t size) {
+    return syscall(SYS_getrandom, to, size, 0) < 0 ? -1 : 0; /* see node_threads.c */
+}
+
+/* std::random_device::_M_getval of libstdc++, which would ask the processor. */
+unsigned _ZNSt13random_device9_M_getvalEv(void* device) {
+    unsigned number;
+    (void)device;
+    if (getentropy(&number, sizeof number) != 0) abort();
+    return number;
+}
+
 /* Some programs, such as Perl and Java, read /dev/urandom. */
+static int is_random_device(const char* path) {
+    return strcmp(path, "/dev/urandom") == 0 || strcmp(path, "/dev/random") == 0;
+}
+
 int open64(const char* path, int flags, ...) {
     char bytes[4096];
     va_list more;
     int file, mode, i;
     va_start(more, flags);
-    mode = flags & O_CREAT ? va_arg(more, int) : 0;
+    mode = flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE ? va_arg(more, int) : 0;
     va_end(more);
-    if (strcmp(path, "/dev/urandom") != 0 && strcmp(path, "/dev/random") != 0)
-        return (int)syscall(SYS_openat, AT_FDCWD, path, flags, mode);
+    if (!is_random_device(path)) return (int)syscall(SYS_openat, AT_FDCWD, path, flags, mode);
     file = memfd_create("random", 0);
     for (i = 0; i < 64; ++i) {
         getrandom(bytes, sizeof bytes, 0);
@@ -187,6 +204,17 @@ int open64(const char* path, int flags, ...) {
 int __open64_2(const char* path, int flags) {
     return open64(path, flags);
 }
+
+FILE* fopen64(const char* path, const char* mode) {
+    FILE* (*real_fopen)(const char*, const char*);
+    if (is_random_device(path)) return fdopen(open64(path, O_RDONLY), mode);
+    *(void**)&real_fopen = dlsym(RTLD_NEXT, "fopen64");
+    return real_fopen(path, mode);
+}
+
+int open(const char* path, int flags, ...) __attribute__((alias("open64")));
+int __open_2(const char* path, int flags) __attribute__((alias("__open64_2")));
+FILE* fopen(const char* path, const char* mode) __attribute__((alias("fopen64")));
 
 /* ---- Input. ---- */
 
