@@ -14,6 +14,7 @@ struct Repeats {
     const Said* last = nullptr;
     uint64_t alike = 0;
     uint64_t equal = 0;  // to the last one, in a row
+    const Said* before = nullptr;
     bool has_answer() const { return last->text.find(" -> ") != std::string::npos; }
 };
 
@@ -28,7 +29,7 @@ std::vector<Repeats> repeats_in(const Teller& teller) {
         std::erase_if(form, [](char c) { return c >= '0' && c <= '9'; });
         Repeats& repeats = by_form[{said.from.server, said.to.server, form}];
         const bool is_equal = repeats.last != nullptr && repeats.last->text == said.text;
-        repeats = {&said, repeats.alike + 1, is_equal ? repeats.equal + 1 : 1};
+        repeats = {&said, repeats.alike + 1, is_equal ? repeats.equal + 1 : 1, repeats.last};
     }
     std::vector<Repeats> found;
     for (const auto& [form, repeats] : by_form) {
@@ -59,6 +60,14 @@ void tell_repeats(Teller& teller) {
                each.last->to.server == named.front();
     });
     if (first == all.end()) return;
+    // A cycle may have two calls of one form.
+    const Said* other = first->before;
+    if (first->equal == 1 && other != nullptr) {
+        teller.choose(Teller::Main,
+                      {words_of(other->from), phrase("to {}: {}", words_of(other->to), other->text),
+                       other->first},
+                      {other->first, other->from.server});
+    }
     const auto back = std::ranges::find_if(all, [&](const Repeats& each) {
         return each.last->from == first->last->to && each.last->to == first->last->from;
     });

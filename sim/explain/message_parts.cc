@@ -34,6 +34,18 @@ const Said* last_answer(const Teller& teller, ClientId client) {
     return found;
 }
 
+// The message of a library upon which a server has given this answer.
+void tell_what_released(Teller& teller, const Said& answer) {
+    for (const Said& said : teller.course().messages.all()) {
+        if (said.text.empty() || said.to != answer.from || said.last_came != answer.first) continue;
+        teller.choose(
+            Teller::Main,
+            {words_of(said.to),
+             phrase("answers upon this from {}: {}", words_of(said.from), said.text), answer.first},
+            {answer.first, said.to.server});
+    }
+}
+
 // The last terms that a server and others lead: who is deposed may not know it.
 void tell_leaderships(Teller& teller, ServerId server) {
     const auto leads = teller.find(Moment::Kind::Leads, [](const Moment&) { return true; });
@@ -163,8 +175,10 @@ void tell_read(Teller& teller) {
     };
     for (const Said* said : latest(teller, asks)) teller.choose_sent(Teller::Main, *said);
     teller.choose_sent(Teller::Main, *answer);
+    tell_what_released(teller, *answer);
     for (const CommandName& write : teller.subject().commands) {
         if (const Said* told = teller.course().messages.acknowledgement(write)) {
+            tell_what_released(teller, *told);
             teller.choose(Teller::Main,
                           {words_of(told->to),
                            phrase("is told by {} that its write is done: {}", words_of(told->from),

@@ -122,7 +122,9 @@ ServiceJudge::Setup service_of(const Setup& setup) {
 ClientDuties::Setup client_duties_of(const Setup& setup) {
     const WorkloadSetup& workload = setup.workload;
     const bool stops = std::ranges::any_of(setup.timeline, [](const Step& step) {
-        return step.action && std::holds_alternative<RunClients>(*step.action);
+        return step.action && (std::holds_alternative<RunClients>(*step.action) ||
+                               std::holds_alternative<Recover>(*step.action) ||
+                               std::holds_alternative<RestoreBackup>(*step.action));
     });
     return {.clients = setup.system.can().simulated ? workload.clients : 0,
             .lanes = workload.lanes,

@@ -80,6 +80,7 @@ void Judge::on_new_cluster(const Successor& successor) {
     if (!can_.simulated) {
         return lineage_->on_new_real_cluster(successor, history_->operations(), world_->now());
     }
+    client_duties_.forget_sessions();
     lineage_->on_new_cluster(successor, world_->now());
     Cluster cluster = cluster_of(setup_);
     cluster.initial = successor.snapshot.configuration;
@@ -203,7 +204,8 @@ void Judge::on_complete(const Operation& operation) {
 }
 
 void Judge::on_ask(uint32_t client, ServerId to, const ClientRequest& request) {
-    report(client_duties_.on_request(client, request, world_->now()), ClientId(client + 1));
+    if (!restored_)
+        report(client_duties_.on_request(client, request, world_->now()), ClientId(client + 1));
     report(client_rules_.on_request(client, to, request, world_->now()), ClientId(client + 1));
 }
 

@@ -30,6 +30,8 @@ class ClientDuties {
     // The result describes a broken rule, if there is one.
     std::optional<std::string> on_request(uint32_t lane, const ClientRequest& request, Instant now);
     void on_reply(uint32_t lane, const ClientReply& reply, Instant now);
+    // The clients begin again, with a new cluster.
+    void forget_sessions() { sessions_.assign(sessions_.size(), {}); }
 
  private:
     // With its newest request.

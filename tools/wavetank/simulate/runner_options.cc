@@ -135,7 +135,7 @@ std::string system_note(const SystemSetup& system) {
                                 "leader per term, progress after the faults, crashes";
     const char* inside = "";
     if (can.shows_log) {
-        inside = "; and inside: terms, votes, logs, commits";
+        inside = "; and inside: terms, logs, commits, and votes if it shows them";
     } else if (can.uses_our_machine) {
         inside =
             "; and inside: terms and votes, if wavetank_look shows them. If the library exports "

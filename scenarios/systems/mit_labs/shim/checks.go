@@ -13,12 +13,20 @@ const entriesKeptMax = 200
 type checks struct {
 	host     *wavetank.Host
 	started  map[clientCommand]int // the index that Start has returned
+	terms    map[int]int           // that Start has returned, by index
+	foreign  []foreignEntry        // that are not judged yet
 	commands map[int]clientCommand // that were applied, by index
 	cause    string                // of the present applied index, if that is a snapshot
 }
 
+// Something else than a client's command was applied where Start has put one.
+type foreignEntry struct {
+	index int
+	entry interface{}
+}
+
 func newChecks(host *wavetank.Host) *checks {
-	return &checks{host: host, started: map[clientCommand]int{}, commands: map[int]clientCommand{}}
+	return &checks{host: host, started: map[clientCommand]int{}, commands: map[int]clientCommand{}, terms: map[int]int{}}
 }
 
 func (c *checks) fail(format string, values ...interface{}) {
@@ -32,6 +40,9 @@ func (c *checks) onCommand(applied int, index int, entry interface{}) {
 	c.cause = ""
 	command, ok := entry.(clientCommand)
 	if !ok {
+		if c.terms[index] != 0 {
+			c.foreign = append(c.foreign, foreignEntry{index, entry})
+		}
 		return
 	}
 	c.commands[index] = command
@@ -48,6 +59,15 @@ func (c *checks) onSnapshot(applied int, index int, claimed int) {
 	c.cause = fmt.Sprintf(", after the snapshot of index %d", index)
 	if index < applied {
 		c.cause += fmt.Sprintf(", which took the state back from %d", applied)
+	}
+}
+
+// Only a leader of a later term can have replaced the command. `term` was asked for after these entries.
+func (c *checks) onTerm(term int, entries []foreignEntry) {
+	for _, each := range entries {
+		if c.terms[each.index] == term {
+			c.fail("Start has returned index %d for a command, but it applies a %T there", each.index, each.entry)
+		}
 	}
 }
 

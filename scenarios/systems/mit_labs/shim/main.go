@@ -167,8 +167,9 @@ func (s *server) Request(request uint64, command []byte, _ bool) {
 		s.host.Refuse(request, 0)
 		return
 	}
-	if index, _, leads := s.raft.Start(clientCommand(command)); leads {
+	if index, term, leads := s.raft.Start(clientCommand(command)); leads {
 		s.checks.started[clientCommand(command)] = index
+		s.checks.terms[index] = term
 	} else {
 		s.host.Refuse(request, 0)
 	}
@@ -178,7 +179,10 @@ func (s *server) Watch() {
 	if s.raft == nil {
 		return
 	}
+	foreign := s.checks.foreign
+	s.checks.foreign = nil
 	term, leads := s.raft.GetState()
+	s.checks.onTerm(term, foreign)
 	s.state.Term, s.state.Role = uint64(term), wavetank.Follower
 	if leads {
 		s.checks.onLeader(term)

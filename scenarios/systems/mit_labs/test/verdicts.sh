@@ -15,6 +15,7 @@ cp "$kit/test/variants.go.in" raft1/variants.go
 cp "$kit/test/loops.go.in" raft1/loops.go
 printf 'module "example.org/6.5840"\n\ngo 1.22\n' >go.mod
 sed -i -e '/^func (rf \*Raft) applier/,/defer/s/^\tdefer rf.mu.Unlock()/&\n\trf.atStart()/' \
+    -e 's/^func (rf \*Raft) GetState(/func (rf *Raft) getState(/' \
     -e 's/rf.applyCh <- msg/rf.deliver(msg)/' -e 's/^func (rf \*Raft) Start(/func (rf *Raft) start(/' \
     -e 's/rf.persister.Save(/rf.save(/' -e 's/^func (rf \*Raft) Snapshot.*/&\n\trf.atSnapshot(index)/' \
     -e 's/LogEntry{Term: args.LastIncludedTerm}/LogEntry{Term: unless("wrong_term", args.LastIncludedTerm)}/' raft1/r*.go
@@ -28,6 +29,9 @@ gives() {
 }
 gives saves_at_start 0 3
 gives skips 1 && says 'CommandIndex 6 on applyCh, but 5 is next'
+gives twice 1 && says 'CommandIndex 5 on applyCh, but 6 is next'
+gives loses 1 && says 'index 5 for a command, but it applies a <nil>'
+gives no_term 1 && says 'the first term is 1'
 gives wrong_start 1 && says 'Start has returned index 0 for a command that it applies at index 1'
 gives wrong_snapshot 1 3 && says 'with SnapshotIndex 0'
 gives erases 1 3 && says 'raft...Raft..save at variants.go:[0-9]+ has erased the snapshot'
