@@ -12,7 +12,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/stored/record_format.h"
-#include "sim/explain/recording.h"
+#include "sim/explain/passing_story.h"
 #include "sim/explain/shown_steps.h"
 #include "sim/explain/story.h"
 #include "sim/record/oracles.h"
@@ -162,7 +162,8 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
     // A step may fail before the first event.
     if (finding != nullptr && kind_of(finding->oracle) == RuleKind::Expectation)
         story.insert(finding->event);
-    Recorder recorder(end > kEventsKept ? end - kEventsKept : 1, std::move(story));
+    const bool shows_steps = finding == nullptr && &format == &formats().front();
+    StepRecorder recorder(shows_steps, end > kEventsKept ? end - kEventsKept : 1, std::move(story));
     Setup unjudged = run.setup;
     unjudged.oracles = false;
     run.engine.run(unjudged, run.seed, {.trace = &recorder, .observer = &recorder},
@@ -171,8 +172,10 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
         const StoryStep last = step_of(*finding);
         recorder.mark_finding(finding->event, last.places[0].server, last.fact.what);
     }
+    const Recording recording = recorder.take();
     const std::vector<StoryStep> steps =
-        steps_of(recorder.all(), finding, runs_application(run.setup));
+        shows_steps ? recorder.passing_story(recording)
+                    : steps_of(recorder.all(), finding, runs_application(run.setup));
     std::vector<Operation> history;
     if (format.shows_clients) {
         history = run.engine
@@ -182,7 +185,7 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
                             .keep_history = true})
                       .history;
     }
-    return write_file(path, format.write({session, entry, recorder.take(), steps, history}));
+    return write_file(path, format.write({session, entry, recording, steps, history}));
 }
 
 MadeRun run_to_death(Runner& runner, const OneRun& run, const OneRunOptions& options,
