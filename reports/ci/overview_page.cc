@@ -9,28 +9,36 @@
 #include <map>
 #include <ostream>
 #include <pugixml.hpp>
+#include <set>
 
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/result.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
 
+// Colours and type are those of reports/page/web/style.css.
 constexpr const char* kOverviewStyle = R"(
-:root{color-scheme:light dark;--pass:#9fd3ae;--fail:#c62838;--unknown:#b57800;--known:#7d8fd0}
-body{font:15px/1.45 system-ui,sans-serif;max-width:1100px;margin:20px auto;padding:0 16px;
-overflow-wrap:anywhere}
-h1{font-size:20px}h2{font-size:17px;margin:22px 0 8px}h3{font-size:15px;margin:0}p{margin:3px 0}
-b{color:#fff;padding:2px 8px;border-radius:4px;margin-right:8px}b.pass{background:#23803f}
+:root{color-scheme:light dark;--pass:light-dark(#9fd3ae,#3d7a50);--unknown:#bf7000;
+--fail:light-dark(#b80f3c,#ff6088);--known:light-dark(#2a68ab,#5f9fe3);
+--ground:light-dark(#fbfbf9,#15171b);--wash:light-dark(#f0f0ec,#202329);
+--ink:light-dark(#1b1d22,#eceef1);--soft:light-dark(#5f636c,#a3a8b1)}
+body{font:14px/1.4 Inter,system-ui,sans-serif;max-width:1712px;margin:0 auto;padding:14px 24px;
+background:var(--ground);color:var(--ink);overflow-wrap:anywhere}a{color:var(--known)}
+h1{font-size:27px;font-weight:650;letter-spacing:-.012em;margin:4px 0}
+h2{font-size:18px;margin:22px 0 8px}h3{font-size:16px;margin:0}p{margin:3px 0}
+b{color:var(--ground);padding:2px 8px;border-radius:4px;margin-right:8px}b.pass{color:var(--ink)}
 .pass{background:var(--pass)}.fail{background:var(--fail)}
 .unknown{background:var(--unknown)}.known,.skipped{background:var(--known)}
 section{border-left:4px solid #8886;padding-left:10px;margin:12px 0}
 section a{display:inline-block;margin-right:14px}
-code{font-size:13px;background:#8882;padding:1px 4px}.minor{opacity:.75;font-size:13px}
+code{font:12px ui-monospace,monospace;background:var(--wash);padding:3px 8px;border-radius:4px}
+.minor{color:var(--soft);font-size:13px}
 table{border-collapse:collapse;width:100%;table-layout:fixed}th{text-align:left}
-th:first-child{width:32%}th:nth-child(2){width:20%}
+th:first-child{width:42%}th:nth-child(2){width:14%}
 td,th{padding:3px 8px 3px 0;vertical-align:top}tbody{border-top:1px solid #8884}
 .seeds{display:flex;gap:1px;height:16px;margin-top:3px}.seeds *{min-width:1px}
 .seeds a{border-bottom:4px solid CanvasText}
@@ -48,8 +56,10 @@ std::string counts_in_words(const VerdictCounts& counts, uint64_t known) {
 
 class OverviewPage {
  public:
-    OverviewPage(const Overview& overview, const std::string& file)
-        : overview_(overview), folder_(std::filesystem::absolute(file).parent_path()) {
+    OverviewPage(const Overview& overview, const std::string& file, const Stories& stories)
+        : overview_(overview),
+          stories_(stories),
+          folder_(std::filesystem::absolute(file).parent_path()) {
         for (const Overview::CauseRow& cause : overview.causes)
             numbers_.emplace(std::pair(cause.verdict, cause.key), numbers_.size() + 1);
     }
@@ -102,11 +112,26 @@ class OverviewPage {
         node.append_attribute("href") = address.c_str();
     }
 
+    // Empty, unless the cause is an expectation of one file.
+    std::string failed_story(const Overview::CauseRow& cause) const {
+        if (cause.verdict != Verdict::Fail || cause.oracle != kTimelineRule) return "";
+        std::set<std::string> files;
+        for (const Overview::ScenarioRow& row : overview_.scenarios) {
+            if (std::ranges::count(row.failed, cause.key, &FailedSeeds::cause) > 0)
+                files.insert(row.file);
+        }
+        if (files.size() != 1 || !stories_.contains(*files.begin())) return "";
+        return fmt::format("Failed story: “{}”", stories_.at(*files.begin()));
+    }
+
     void add_cause(pugi::xml_node body, const Overview::CauseRow& cause) const {
         const std::size_t number = numbers_.at({cause.verdict, cause.key});
         pugi::xml_node section = add(body, "section");
         section.append_attribute("id") = fmt::format("cause-{}", number).c_str();
-        add(section, "h3", fmt::format("{}. {}: {}", number, cause.oracle, cause.message));
+        const std::string finding = cause.oracle + ": " + cause.message;
+        const std::string story = failed_story(cause);
+        add(section, "h3", fmt::format("{}. {}", number, story.empty() ? finding : story));
+        if (!story.empty()) add(section, "p", finding);
         add(section, "p", words_of_rule(cause.oracle, cause.verdict), "minor");
         add(section, "p",
             fmt::format("{}{}; the shortest is {}", counted(cause.runs, "run", "runs"),
@@ -159,7 +184,8 @@ class OverviewPage {
 
     void add_scenario(pugi::xml_node lines, const Overview::ScenarioRow& row) const {
         const pugi::xml_node line = add(lines, "tr");
-        add(line, "td", label_of(row.file, row.scenario));
+        const pugi::xml_node name = add(line, "td", label_of(row.file, row.scenario));
+        if (stories_.contains(row.file)) add(name, "p", stories_.at(row.file), "minor");
         add(line, "td", counts_in_words(row.counts, row.known));
         const pugi::xml_node cell = add(line, "td");
         const pugi::xml_node seeds = row.blocks.empty() ? cell : add(cell, "div", {}, "seeds");
@@ -189,14 +215,16 @@ class OverviewPage {
     }
 
     const Overview& overview_;
+    const Stories& stories_;
     const std::filesystem::path folder_;
     std::map<std::pair<Verdict, std::string>, std::size_t> numbers_;  // of the causes
 };
 
 }  // namespace
 
-void write_overview_page(std::ostream& out, const Overview& overview, const std::string& file) {
-    OverviewPage(overview, file).write(out);
+void write_overview_page(std::ostream& out, const Overview& overview, const std::string& file,
+                         const Stories& stories) {
+    OverviewPage(overview, file, stories).write(out);
 }
 
 }  // namespace wavetank

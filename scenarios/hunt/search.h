@@ -56,6 +56,7 @@ class Hunt {
     std::vector<FileResult> judge_limits();
     // The counts of this search, for each scenario.
     const std::vector<Overview::ScenarioRow>& rows() const { return rows_; }
+    const std::vector<Selected>& scenarios() const { return scenarios_; }
     // All stored failures, except those that are known now, and those of passing().
     std::vector<FailedSeeds> failures();
     // Empty if the scenario has no file, or is not one of this hunt.

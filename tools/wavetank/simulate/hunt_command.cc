@@ -206,8 +206,9 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
     write_report(reports.junit_file, &problem, [&](std::ostream& out) {
         write_junit(out, session, overview, reports.junit_flavor);
     });
-    write_report(reports.html_file, &problem,
-                 [&](std::ostream& out) { write_overview_page(out, overview, reports.html_file); });
+    write_report(reports.html_file, &problem, [&](std::ostream& out) {
+        write_overview_page(out, overview, reports.html_file, stories_of(hunt.scenarios()));
+    });
     print_results(program, overview, hunt, stored);
     if (runs >= kRunsForEstimates) {
         program.out << fmt::format("\n      another cause in the next run: {}\n",

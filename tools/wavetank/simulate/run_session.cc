@@ -326,7 +326,7 @@ std::optional<std::string> RunSession::write_reports() {
     write_report(reports.junit_file, &problem,
                  [&](std::ostream& out) { write_junit(out, session_, reports.junit_flavor); });
     write_report(reports.html_file, &problem, [&](std::ostream& out) {
-        write_overview_page(out, overview_of(session_), reports.html_file);
+        write_overview_page(out, overview_of(session_), reports.html_file, stories_of(scenarios_));
         if (out.flush() && verdict_of(session_) != Verdict::Pass)
             notes_ += fmt::format("{} shows all runs in a browser\n", reports.html_file);
     });
