@@ -8,7 +8,7 @@ namespace wavetank {
 namespace {
 
 std::string page(const RecordedRun& run) {
-    return page_of(run.session, run.entry, run.recording, run.story);
+    return page_of(run.session, run.entry, run.recording, run.story, run.history);
 }
 
 std::string jepsen(const RecordedRun& run) {
@@ -16,7 +16,7 @@ std::string jepsen(const RecordedRun& run) {
 }
 
 constexpr Format kFormats[] = {
-    {"page", "failure.html", "shows it in a browser", page},
+    {"page", "failure.html", "shows it in a browser", page, true},
     {"perfetto", "failure.json", "opens at https://ui.perfetto.dev", perfetto_of, true},
     {"shiviz", "failure.log", "opens at https://bestchai.bitbucket.io/shiviz", shiviz_of},
     {"jepsen", "failure.edn", "is a history as Jepsen writes it, for 'check-history'", jepsen, true,

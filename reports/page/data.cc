@@ -12,10 +12,10 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
+#include "reports/page/cards.h"
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
-#include "sim/explain/shown_steps.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -117,6 +117,29 @@ json marks_json(const std::vector<Mark>& marks) {
     };
 }
 
+// Those of the last events, because the faults before them are not recorded. An operation that is
+// open at the end of the page has taken until then.
+json operations_json(const std::vector<Mark>& marks, const std::vector<Operation>& history) {
+    constexpr uint64_t kEventsMax = 50'000;
+    if (marks.empty() || history.empty()) return nullptr;
+    const Mark& last = marks.back();
+    const Instant from =
+        last.event <= kEventsMax
+            ? Instant()
+            : std::ranges::lower_bound(marks, last.event - kEventsMax, {}, &Mark::event)->at;
+    json rows = json::array();
+    for (const Operation& each : history) {
+        const bool is_open =
+            each.completed_at > last.at ||
+            (each.outcome == OperationOutcome::Info && each.completed_at == Instant());
+        const Instant end = is_open ? last.at : each.completed_at;
+        if (end < from || each.invoked_at > last.at) continue;
+        rows.push_back({each.invoked_at.nanos, end.nanos - each.invoked_at.nanos,
+                        static_cast<int>(is_open ? OperationOutcome::Info : each.outcome)});
+    }
+    return {{"from", from.nanos}, {"rows", rows}};
+}
+
 // Writes equal values once, and their numbers instead.
 class Table {
  public:
@@ -161,6 +184,7 @@ json states_json(const std::vector<State>& states, Table* logs, Table* members) 
     return {
         {"mark", differences(states, [](const State& s) { return s.mark; })},
         {"role", column(states, role)},
+        {"paused", column(states, [](const State& s) { return s.paused ? 1 : 0; })},
         {"term", column(states, [](const State& s) { return s.term.value(); })},
         {"vote", column(states, [](const State& s) { return s.voted_for.value(); })},
         {"base", column(states, [](const State& s) { return s.base.value(); })},
@@ -235,10 +259,11 @@ json finding_json(const Recording& recording, const Finding& finding) {
 }  // namespace
 
 std::string data_of_page(const Session& session, const RunEntry& entry, const Recording& recording,
-                         const std::vector<StoryStep>& steps) {
+                         const std::vector<StoryStep>& steps,
+                         const std::vector<Operation>& history) {
     const RunRecord& record = entry.record;
     const Finding* finding = main_finding(record);
-    std::vector<ShownStep> shown = shown_steps(recording, steps, finding);
+    std::vector<ShownStep> shown = cards_of(recording, steps, finding);
     if (finding != nullptr && !shown.empty() && shown.back().why.empty()) {
         const std::string_view rule = rule_of(finding->oracle);
         if (!rule.empty()) shown.back().why = fmt::format("against the rule: {}", rule);
@@ -261,6 +286,7 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
         {"steps", steps_json(shown)},
         {"checks", column(checks_in_words(record.checks), sentence)},
         {"marks", marks_json(recording.marks)},
+        {"operations", operations_json(recording.marks, history)},
         {"messages", messages_json(recording.flights, &types)},
         {"entries", column(recording.entries,
                            [](const Recording::Entry& e) {

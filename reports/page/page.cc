@@ -71,8 +71,9 @@ std::string pages_side_by_side(const std::string& old_page, const std::string& n
 }
 
 std::string page_of(const Session& session, const RunEntry& entry, const Recording& recording,
-                    const std::vector<StoryStep>& steps) {
-    const std::string data = base64(gzipped(data_of_page(session, entry, recording, steps)));
+                    const std::vector<StoryStep>& steps, const std::vector<Operation>& history) {
+    const std::string data =
+        base64(gzipped(data_of_page(session, entry, recording, steps, history)));
     std::string page(kPageTemplate);
     const std::size_t place = page.find(kPlaceOfData);
     CHECK(place != std::string::npos);

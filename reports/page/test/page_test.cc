@@ -85,6 +85,41 @@ TEST(PageData, OfARunThatPassedHasNoFinding) {
     EXPECT_EQ(data["steps"].size(), 1U);
 }
 
+TEST(PageData, HasNoRemarkAboutALaterLeader) {
+    Example example;
+    example.entry.record.findings[0].subject.indexes.clear();
+    example.story[0].moment = {.kind = Moment::Kind::Leads, .server = ServerId(2), .term = Term(2)};
+    example.run.states[ServerId(2)][0].role = Role::Leader;
+    Recording::State& rival = example.run.states[ServerId(1)][0];
+    rival.role = Role::Leader;
+    EXPECT_EQ(example.data()["steps"][0]["why"], "server 1 leads term 2, too");
+    rival.mark = 1;
+    EXPECT_EQ(example.data()["steps"][0]["why"], "it leads term 2 then");
+}
+
+TEST(PageData, HasOneCardForEachMarkInTheirOrder) {
+    Example example;
+    example.entry.record = {};
+    const StoryStep late{.fact = {"server 1", "crashes", 20}, .places = {{20, ServerId(1)}}};
+    example.story = {late, example.story[0], late};
+    const json steps = example.data()["steps"];
+    ASSERT_EQ(steps.size(), 2U);
+    EXPECT_EQ(steps[0]["mark"], 0);
+}
+
+TEST(PageData, KnowsNoAnswerAfterItsLastEvent) {
+    Example example;
+    example.run.marks[1].at = Instant{100};
+    History history;
+    for (const int64_t at : {10, 90, 110}) {
+        history.complete(history.invoke(ClientId(1), 1, {}, Instant{at}), OperationOutcome::Ok, "",
+                         Instant{at + 30});
+    }
+    const json data =
+        json::parse(data_of_page(Session(), example.entry, example.run, {}, history.operations()));
+    EXPECT_EQ(data["operations"]["rows"], json({{10, 30, 1}, {90, 10, 0}}));
+}
+
 TEST(Page, IsOneFileWithTheData) {
     const Example example;
     const std::string page = page_of(Session(), example.entry, example.run, example.story);

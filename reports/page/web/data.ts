@@ -22,10 +22,13 @@ export interface Row {
 // Of a long file, `rows` has only some of the `count` steps.
 export interface Timeline { story: string; fact: string; reason: string; count: number; rows: Row[] }
 
+// A row is the time of the invocation, the latency, and 0 (info), 1 (ok) or 2 (fail). The plot begins at `from`.
+export interface Operations { from: number; rows: [number, number, number][] }
+
 interface States {
   mark: number[];  // since when; differences
   role: number[];  // 0: down; see Role
-  term: number[]; vote: number[];
+  paused: number[]; term: number[]; vote: number[];
   base: number[];  // the log begins after it
   last: number[]; commit: number[]; applied: number[];
   log: number[]; members: number[];  // numbers in the tables below
@@ -37,6 +40,7 @@ export interface Data {
   finding: Finding | null;
   timeline: Timeline | null;  // only if a step of the scenario has failed
   steps: Step[];
+  operations: Operations | null;
   checks: string[];  // what was checked, and what was not
   marks: { event: number[]; time: number[]; server: number[]; kind: number[]; words: string[] };  // event, time: differences
   messages: {

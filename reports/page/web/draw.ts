@@ -187,10 +187,15 @@ function times(context: Context, scene: Scene): void {
   context.font = font(theme, 11);
   if (axis.all < 1) {
     context.globalAlpha = 1 - axis.all;
-    context.textAlign = 'left';
+    context.textAlign = 'center';
+    context.strokeStyle = theme.faint;
     const when = run.data.steps.map((step) => run.time[step.mark]);
     const apart = Math.min(...when.slice(1).map((t, i) => t - when[i] || Infinity), run.time[run.count - 1] / 100);
-    timeTexts(when, Math.min(apart, run.time[run.end] / 2000)).forEach((text, at) => context.fillText(text, axis.columns[at].left + 10, 7));
+    timeTexts(when, Math.min(apart, run.time[run.end] / 2000)).forEach((text, at) => {
+      const { left, right } = axis.columns[at], x = axis.x(run.data.steps[at].mark), half = context.measureText(text).width / 2 + 3;
+      context.fillText(text, Math.max(left + half, Math.min(right - half, x)), 7, right - left);
+      line(context, x, 14, x, 18);
+    });
   }
   context.globalAlpha = axis.all;
   context.textAlign = 'center';

@@ -55,6 +55,7 @@ export class Run {
   readonly came: number[];
   readonly servers: number[];
   readonly finding: Finding;
+  readonly overwritten: number;  // in a run that passed, the first such entry; zero: none
   readonly of: Int32Array[] = [];  // by server, all its marks
   readonly stepOf = new Map<number, number>();  // by mark of the story
   readonly story: Int32Array;  // its marks
@@ -80,7 +81,11 @@ export class Run {
     // A column ends with the mark of its step. What led to it may stand in earlier columns.
     const ends = data.steps.map((step) => step.mark);
     for (const m of data.steps.flatMap((step) => step.marks)) {
-      this.stepOf.set(m, Math.min(ends.length - 1, upTo(ends, m - 1)));
+      const at = Math.min(ends.length - 1, upTo(ends, m - 1));
+      // The event of a step may have further marks, at other servers.
+      const isRest = m !== ends[at] && this.event[ends[at - 1]] === this.event[m] &&
+        (this.event[ends[at]] !== this.event[m] || data.steps[at - 1].marks.includes(m));
+      this.stepOf.set(m, isRest ? at - 1 : at);
     }
     this.story = Int32Array.from([...this.stepOf.keys()].sort((a, b) => a - b));
     this.end = data.finding ? data.steps[data.steps.length - 1].mark : this.count - 1;
@@ -88,9 +93,22 @@ export class Run {
       const { mark } = data.states[server];
       this.since[server] = summed(mark, new Int32Array(mark.length));
     }
+    this.overwritten = data.finding ? 0 : this.firstOverwritten();
     const { index, server } = this.finding;
     this.finding.chosen ||= this.termOf(index) || data.states[server]?.term.at(-1) || 0;
     for (const entry of data.entries) this.entries.set(`${entry[0]}.${entry[1]}`, entry);
+  }
+
+  private firstOverwritten(): number {
+    for (const m of this.story) {
+      if (!m || !this.since[this.server[m]]) continue;
+      const before = this.state(this.server[m], m - 1), after = this.state(this.server[m], m);
+      if (!before || !after) continue;
+      for (let i = Math.max(before.commit, before.base, after.base) + 1; i <= Math.min(before.last, after.last); ++i) {
+        if (termAt(before, i) !== termAt(after, i)) return i;
+      }
+    }
+    return 0;
   }
 
   entry(index: number, term: number): Data['entries'][0] | undefined { return this.entries.get(`${index}.${term}`); }
@@ -117,12 +135,12 @@ export class Run {
   }
 
   // The stretches of a server's life in which its role and term stay the same.
-  * lives(server: number): Generator<{ from: number; to: number; role: Role; term: number }> {
-    const marks = this.since[server], { role, term } = this.data.states[server];
+  * lives(server: number): Generator<{ from: number; to: number; role: Role; term: number; paused: number }> {
+    const marks = this.since[server], { role, term, paused } = this.data.states[server];
     for (let i = 0; i < marks.length;) {
       let j = i + 1;
-      while (j < marks.length && role[j] === role[i] && term[j] === term[i]) ++j;
-      yield { from: marks[i], to: j < marks.length ? marks[j] : this.count - 1, role: role[i], term: term[i] };
+      while (j < marks.length && role[j] === role[i] && term[j] === term[i] && paused[j] === paused[i]) ++j;
+      yield { from: marks[i], to: j < marks.length ? marks[j] : this.count - 1, role: role[i], term: term[i], paused: paused[i] };
       i = j;
     }
   }

@@ -84,7 +84,7 @@ function marks(context: Context, scene: Scene): void {
 
 // The entries around the entries that differ, as many as fit under a lane.
 function windowOf(run: Run): [number, number] {
-  const { first, last } = run.finding;
+  const { first, last } = run.overwritten ? { first: run.overwritten, last: run.overwritten } : run.finding;
   return [Math.max(1, first - 1), Math.min(last + 1, first + 4)];
 }
 
@@ -97,8 +97,9 @@ function same(a: State | null, b: State | null, from: number, to: number): boole
 }
 
 // Under a lane, at the end of a step: the log of a server that took part, if the step has changed it.
+// If a passing run overwrites an entry: all logs at each step, as in the figures of the paper.
 function chips(context: Context, scene: Scene): void {
-  if (!scene.run.finding.first) return;
+  if (!scene.run.finding.first && !scene.run.overwritten) return;
   const { run, axis, theme } = scene, [from, to] = windowOf(run), wide = (to - from + 1) * kBox;
   if (axis.columns[0].right - axis.columns[0].left < wide + 12) return;
   context.globalAlpha = 1 - 2 * axis.all;
@@ -107,8 +108,9 @@ function chips(context: Context, scene: Scene): void {
     const { left, right } = axis.columns[at];
     for (const server of run.servers) {
       const now = run.state(server, after), own = step.marks.filter((m) => run.server[m] === server);
-      if (!own.length || !now || now.role === Role.Down || same(run.state(server, before), now, from, to)) continue;
-      const middle = Math.max(axis.x(own[own.length - 1]), left), y = laneY(scene, server) + 22;
+      if (!now) continue;
+      if (!run.overwritten && (!own.length || now.role === Role.Down || same(run.state(server, before), now, from, to))) continue;
+      const middle = Math.max(axis.x(run.overwritten ? after : own[own.length - 1]), left), y = laneY(scene, server) + 22;
       let x = Math.max(left + 6, Math.min(right - wide - 6, middle - wide / 2)) + kBox / 2;
       for (let i = from; i <= to; ++i, x += kBox) {
         const term = termAt(now, i);

@@ -64,15 +64,47 @@ async function testFailedStep() {
   assert.doesNotMatch(await text('main'), /&&|(\d\.?){5} [mµ]?s\b/, 'no notation of joint configurations, and short times');
 }
 
-try {
-  const { targetId } = await call('Target.createTarget', { url: `file://${resolve(file)}` });
-  session = (await call('Target.attachToTarget', { targetId, flatten: true })).sessionId;
-  for (let tries = 0; !(await text('h1').catch(() => null)); ++tries) {  // a call fails while the page is loaded
-    assert(tries < 100, 'the page shows nothing');
-    await new Promise((done) => setTimeout(done, 100));
+async function testFigure8() {
+  const cards = await text('.steps');
+  assert.match(cards, /Line 22Server 1 crashes/);
+  assert.match(cards, /Entry 2 of term 2 is on servers 1, 2, 3, not committed.*Entry 2 of term 2 is overwritten by that of term 3/);
+  assert.match(cards, /RecoveryServer \d leads term 6/);
+  // The first event has marks at all servers. None of them is in the column of a later card.
+  await press('1');
+  await press('ArrowRight');
+  assert.equal(await text('.steps [aria-current] b'), '1');
+}
+
+async function testLatency() {
+  const box = (selector) => value(`document.querySelector('.latency ${selector}').getBoundingClientRect().toJSON()`);
+  assert((await box('path.ok')).height > 20, 'an outage stands out');
+  const { x, y, width } = await box('rect.stopped');
+  for (const type of ['mousePressed', 'mouseReleased']) {
+    await call('Input.dispatchMouseEvent', { type, x: x + width / 2, y: y + 20, button: 'left', clickCount: 1 });
   }
   await press('Shift');
-  if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot')).data, 'base64'));
+  assert(await text('.logs .down'), 'a server is down in the shaded time');
+}
+
+async function testPlay() {
+  await press('1');
+  const first = await text('.event h2');
+  await press('p');
+  for (let tries = 0; await text('.event h2') === first; ++tries) {
+    assert(tries < 50, 'the page does not play');
+    await press('Shift');
+  }
+  await press('1');
+  assert.match(await text('.play'), /Play/, 'a key stops it');
+}
+
+async function testAllRuns() {
+  assert.match(await text('h3'), /^1\. Failed story: “./);
+  assert.match(await text('table'), /an old entry on a majority is overwritten/);
+}
+
+async function testRun() {
+  const title = await text('h1');
   assert(await value(`(() => {
     const canvas = document.querySelector('canvas');
     return canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.filter((v) => v).length;
@@ -80,6 +112,7 @@ try {
 
   assert.match(await text('.checks'), /^Checked: /);
   if (await text('.file')) await testFailedStep();
+  if (title.includes('figure_8')) await testFigure8();
   const event = () => value('location.hash');
   await press('2');
   const second = await event();
@@ -97,6 +130,21 @@ try {
   await click('.logs th button');
   assert.match(await text('.selected h2'), /^Server 1 /);
   assert.match(await text('.selected dl'), /members\{1,2,3/);
+  await testPlay();
+  if (title.includes('leader_crash')) await testLatency();
+}
+
+try {
+  const { targetId } = await call('Target.createTarget', { url: `file://${resolve(file)}` });
+  session = (await call('Target.attachToTarget', { targetId, flatten: true })).sessionId;
+  for (let tries = 0; !(await text('h1').catch(() => null)); ++tries) {  // a call fails while the page is loaded
+    assert(tries < 100, 'the page shows nothing');
+    await new Promise((done) => setTimeout(done, 100));
+  }
+  await press('Shift');
+  if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot')).data, 'base64'));
+  assert.equal(await value('getComputedStyle(document.body).backgroundColor'), 'rgb(251, 251, 249)', 'all pages look alike');
+  await (await text('main') ? testRun() : testAllRuns());
   console.log(`${file}: as it should be`);
 } finally {
   finished = true;
