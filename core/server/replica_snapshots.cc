@@ -44,7 +44,8 @@ bool Replica::take_snapshot() {
 void Replica::ask_for_snapshot(const ClientRequest& request) {
     if (sizing_) {
         const ClientRequest before = std::exchange(sizing_->request, request);
-        if (before.client != request.client) reply(before, ReplyStatus::Busy);
+        if (before.client != request.client || before.request != request.request)
+            reply(before, ReplyStatus::Busy);
         return;
     }
     const bool possible = !snapshot_ && raft_.may_take_snapshot();

@@ -64,6 +64,8 @@ void draw_operator(Draws& draws, Setup* setup);
 void draw_large_cluster(Draws& draws, Setup* setup);
 // Servers fall behind, and get their entries from the leader's files.
 void draw_long_log(Draws& draws, Setup* setup);
+// Snapshots follow each other while a backup needs several slices and pieces.
+void draw_large_backups(Draws& draws, Setup* setup);
 void draw_idle_hours(Draws& draws, Setup* setup);
 // For these: a round trip with its write takes a good part of an election timeout.
 void draw_short_timeouts(Draws& draws, Setup* setup);

@@ -3,6 +3,8 @@
 
 #include <fmt/ranges.h>
 
+#include <set>
+
 #include "sim/observe/write_words.h"
 
 namespace wavetank {
@@ -20,7 +22,16 @@ TracedCalls::TracedCalls(const StorageTrace& trace, SimDisk& disk, const char* w
 TracedCalls::~TracedCalls() {
     if (work_.empty()) return;
     disk_.list_calls_in(nullptr);
-    trace_.line(fmt::format("{}{}{}", work_, calls_.empty() ? "" : ": ", fmt::join(calls_, ", ")));
+    // The lock has no data, and a checkpoint repeats its calls.
+    std::vector<std::string> shown;
+    std::set<std::string> of_database;
+    for (const std::string& call : calls_) {
+        if (call.find("raft.lock") != std::string::npos) continue;
+        const bool is_of_database = call.find("raft.db") != std::string::npos;
+        if (!is_of_database) of_database.clear();
+        if (!is_of_database || of_database.insert(call).second) shown.push_back(call);
+    }
+    trace_.line(fmt::format("{}{}{}", work_, shown.empty() ? "" : ": ", fmt::join(shown, ", ")));
 }
 
 }  // namespace wavetank

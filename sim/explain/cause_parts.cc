@@ -111,12 +111,7 @@ void tell_cause(Teller& teller) {
 }
 
 void tell_state(Teller& teller) {
-    if (teller.subject().servers.empty()) return;
-    const ServerId server = teller.subject().servers.front();
-    const std::string state = teller.course().inputs.state_of(server);
-    if (state.empty()) return;
-    teller.choose(Teller::Cause, {phrase("server {}", server), state, teller.end()},
-                  {teller.end(), server});
+    if (!teller.subject().servers.empty()) tell_state_of(teller, teller.subject().servers.front());
 }
 
 // Of each server, the last one of a thread that has run for its last input, and the last one at

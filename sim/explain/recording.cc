@@ -15,7 +15,7 @@ using MarkKind = Recording::Kind;
 // A message that arrives for the second time is looked for among so many.
 constexpr std::size_t kRecentFlights = 1000;
 
-MarkKind kind_of(const TraceEvent& event) {
+MarkKind mark_kind_of(const TraceEvent& event) {
     switch (event.kind) {
         case TraceKind::Deliver:
             return event.peer ? MarkKind::Delivery : MarkKind::Request;
@@ -139,7 +139,7 @@ void Recorder::on_event(const TraceEvent& event) {
     Recording::Mark* mark = here(event.server);
     if (mark == nullptr) return;
     const bool decided = mark->kind == MarkKind::Start || mark->kind == MarkKind::Crash;
-    if (mark->words.empty() && !decided) mark->kind = kind_of(event);
+    if (mark->words.empty() && !decided) mark->kind = mark_kind_of(event);
     mark->words += (mark->words.empty() ? "" : "\n") + event.words;
 }
 

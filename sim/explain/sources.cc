@@ -49,19 +49,23 @@ void tell_last_campaign(Teller& teller) {
     }
 }
 
+}  // namespace
+
 void tell_state_of(Teller& teller, ServerId server) {
     std::string state = teller.course().inputs.state_of(server);
     if (state.empty()) return;
     const auto open = teller.course().open_writes.find(server);
-    if (open != teller.course().open_writes.end() && !open->second.empty()) {
+    const auto loses_it = [&](const Moment& m) {
+        return m.server == server && m.event >= open->second.front().event;
+    };
+    if (open != teller.course().open_writes.end() && !open->second.empty() &&
+        teller.find(Moment::Kind::Down, loses_it).empty()) {
         const OpenWrite& write = open->second.front();
         state += phrase("; has not finished its write of event {}: {}", write.event, write.words);
     }
     teller.choose(Teller::Cause, {phrase("server {}", server), state, teller.end()},
                   {teller.end(), server});
 }
-
-}  // namespace
 
 void tell_last_changes(Teller& teller, RuleTopic topic) {
     const Subject& subject = teller.subject();
@@ -150,15 +154,25 @@ void tell_standstill(Teller& teller) {
 void tell_client(Teller& teller) {
     if (teller.subject().clients.empty()) return;
     const ClientId client = teller.subject().clients.front();
+    const Said* request =
+        sent_last(teller, [&](const Said& each) { return each.from.client == client; });
     for (const Said* said :
-         {sent_last(teller, [&](const Said& each) { return each.from.client == client; }),
-          sent_last(teller, [&](const Said& each) { return each.to.client == client; })}) {
+         {request, sent_last(teller, [&](const Said& each) { return each.to.client == client; })}) {
         const bool is_new = said != nullptr && !teller.is_deciding(*said) &&
                             !teller.has({said->first, said->to.server});
         if (is_new && said->first < teller.end()) teller.choose_sent(Teller::Main, *said);
     }
-    const Fact& reply = teller.course().last_reply;
-    if (reply.event == teller.end()) teller.choose(Teller::Cause, reply, {reply.event, {}});
+    Fact reply = teller.course().last_reply;
+    if (request != nullptr)
+        reply.what +=
+            phrase("; the client's newest request that has arrived is number {}", request->request);
+    if (reply.event == teller.end()) {
+        teller.choose(Teller::Cause, reply, {reply.event, {}});
+    } else if (teller.deciding().empty() && teller.subject().servers.empty()) {
+        teller.choose(Teller::Cause,
+                      {phrase("client {}", client), "goes on without a new reply", teller.end()},
+                      {teller.end(), {}});
+    }
 }
 
 bool tell_storage(Teller& teller) {

@@ -223,6 +223,27 @@ void tell_faults(Teller& teller, const Suspects& suspects) {
     }
 }
 
+Suspects suspects_for(const Teller& teller, std::string_view oracle, bool old_messages) {
+    const RuleTopic topic = row_of_rule(oracle).topic;
+    const Chain& chain = chain_of(topic);
+    Suspects suspects{.kinds = chain.faults, .beginning = teller.beginning()};
+    if (chain.explains_elections) {
+        const Found led =
+            teller.find(Kind::Leads, [&](const Moment& m) { return m.event < teller.beginning(); });
+        suspects.beginning = led.empty() ? 0 : led.back()->event;
+    }
+    // These rules are about what a server does with its inputs, however they came about.
+    if (kind_of(oracle) == RuleKind::Conformance) std::erase(suspects.kinds, FaultKind::Network);
+    // What may have delayed them.
+    if (old_messages) {
+        suspects.kinds.insert(suspects.kinds.end(), {FaultKind::Network, FaultKind::Stall});
+    }
+    suspects.delays_count =
+        old_messages || (topic != RuleTopic::Messages && topic != RuleTopic::Commands);
+    suspects.old_disks_count = topic == RuleTopic::Elections || topic == RuleTopic::Progress;
+    return suspects;
+}
+
 }  // namespace
 
 std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bool of_application) {
@@ -272,21 +293,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     const bool waits =
         kind == RuleKind::Liveness || (finding->oracle == kTimelineRule && !tell_last_news(teller));
     waits && !dies ? tell_repeats(teller) : tell_irregularities(teller);
-    Suspects suspects{.kinds = chain.faults, .beginning = teller.beginning()};
-    if (chain.explains_elections) {
-        const Found led =
-            teller.find(Kind::Leads, [&](const Moment& m) { return m.event < teller.beginning(); });
-        suspects.beginning = led.empty() ? 0 : led.back()->event;
-    }
-    // These rules are about what a server does with its inputs, however they came about.
-    if (kind == RuleKind::Conformance) std::erase(suspects.kinds, FaultKind::Network);
-    // What may have delayed them.
-    if (old_messages) {
-        suspects.kinds.insert(suspects.kinds.end(), {FaultKind::Network, FaultKind::Stall});
-    }
-    suspects.delays_count =
-        old_messages || (topic != RuleTopic::Messages && topic != RuleTopic::Commands);
-    suspects.old_disks_count = topic == RuleTopic::Elections || topic == RuleTopic::Progress;
+    Suspects suspects = suspects_for(teller, finding->oracle, old_messages);
     if (guesses_faults) tell_faults(teller, suspects);
     // A short story also says how the cluster came into its state.
     for (const auto part : {tell_members, tell_leader}) {

@@ -1,9 +1,10 @@
 // How a failure came about, in a few sentences: the events that decided it, out of thousands. A
 // chain of messages does not choose them, because heartbeats connect everything with everything.
-// What the finding is about does: an entry, a term, a read, a command of a client, who waits for
-// whom. story.cc has the table of all kinds. The story ends with the input that made the server do
-// the wrong thing, and with what it did. It names only faults that can explain this kind of
-// finding, that had an effect on its servers, and that are not older than the rest of the story.
+// Every story has the general sources of teller.h. What the finding is about adds to them: an
+// entry, a term, a read, a command of a client, who waits for whom. story.cc has the table of all
+// kinds. The story ends with the input that made the server do the wrong thing, and with what it
+// did. It names only faults that can explain this kind of finding, that had an effect on its
+// servers, and that are not older than the rest of the story.
 #pragma once
 
 #include <optional>

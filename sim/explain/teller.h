@@ -105,6 +105,7 @@ bool tell_storage(Teller& teller);
 void tell_cause(Teller& teller);
 // The state of the finding's first server at the end.
 void tell_state(Teller& teller);
+void tell_state_of(Teller& teller, ServerId server);
 // Where threads of the finding's servers were stopped last while others ran.
 void tell_interruptions(Teller& teller);
 // The request that the finding names, and those of the operator that its server has not answered.

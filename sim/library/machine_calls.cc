@@ -20,7 +20,7 @@
 #include <cstring>
 #include <map>
 #include <optional>
-#include <utility>
+#include <vector>
 
 #include "sim/library/library_libc.h"
 #include "sim/loader/relocations.h"
@@ -78,19 +78,20 @@ unsigned long auxiliary_value(unsigned long type) {
     return address_of(bytes.data());
 }
 
-// As they were before the run.
-std::map<std::string, std::optional<std::string>> changed_variables;
-void keep_variable(const char* name) {
-    const char* value = std::getenv(name);
-    changed_variables.try_emplace(
-        name, value == nullptr ? std::nullopt : std::optional<std::string>(value));
+// The environment before the run's first change. The C library never frees its texts.
+std::optional<std::vector<char*>> first_variables;
+void keep_variables() {
+    if (first_variables) return;
+    first_variables.emplace();
+    for (char** each = environ; each != nullptr && *each != nullptr; ++each)
+        first_variables->push_back(*each);
 }
 int set_variable(const char* name, const char* value, int replaces) {
-    keep_variable(name);
+    keep_variables();
     return ::setenv(name, value, replaces);
 }
 int unset_variable(const char* name) {
-    keep_variable(name);
+    keep_variables();
     return ::unsetenv(name);
 }
 int put_variable(const char* text) {
@@ -230,9 +231,10 @@ uintptr_t machine_replacement(std::string_view name) {
 
 void reset_machine_calls() {
     rand48_of_run = {};
-    for (const auto& [name, value] : std::exchange(changed_variables, {})) {
-        value ? ::setenv(name.c_str(), value->c_str(), 1) : ::unsetenv(name.c_str());
-    }
+    if (!first_variables) return;
+    ::clearenv();
+    for (char* each : *first_variables) ::putenv(each);
+    first_variables.reset();
 }
 
 }  // namespace wavetank

@@ -61,7 +61,7 @@ class OwnServer final : public HostedServer, public Environment {
     std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) override {
         return disk_->read_snapshot(index, part);
     }
-    uint64_t free_bytes() override { return disk_->is_full() ? 0 : kNoKnownLimit; }
+    uint64_t free_bytes() override { return disk_->is_full() ? 0 : uint64_t{1} << 40; }
     void stepped(const Raft& raft, const Input& input, const Output& output) override;
     void held(const Raft& raft, const Input& input) override;
     void applied(const Applied& what) override;

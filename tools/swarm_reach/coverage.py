@@ -64,8 +64,10 @@ def measure(builder: Builder, seeds: int) -> list[Line]:
 def report(lines: list[Line]) -> int:
     items = reasons.read("unreached.txt")
     counts: dict[str, collections.Counter[str]] = collections.defaultdict(collections.Counter)
+    kind = ""
     for line in lines:
-        kind = "reached" if line.is_reached else "listed" if any(
+        ends_listed = kind == "listed" and line.text in ("return;", "return false;")
+        kind = "reached" if line.is_reached else "listed" if ends_listed or any(
             reasons.covers(item, line.file, line.function, line.text) for item in items) else "open"
         counts[layer_of(line.file)][kind] += 1
         if kind == "open":

@@ -61,6 +61,7 @@ if(wavetank_IS_TOP_LEVEL)
                                WAVETANK_STUDENT_WITH_URANDOM="$<TARGET_FILE:student_with_urandom>"
                                WAVETANK_STUDENT_THAT_CRASHES="$<TARGET_FILE:student_that_crashes>"
                                WAVETANK_STUDENT_THAT_HANGS="$<TARGET_FILE:student_that_hangs>")
+    add_test(NAME explanations COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/explanations.sh $<TARGET_FILE:wavetank>)
     foreach(part simulated limits left_out real)
         add_test(NAME measure_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/measure_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug>)

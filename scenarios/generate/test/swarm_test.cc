@@ -5,8 +5,10 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <set>
 
 #include "scenarios/generate/clock_error.h"
+#include "scenarios/generate/swarm_profiles.h"
 #include "sim/run/recovery_time.h"
 
 namespace wavetank {
@@ -34,6 +36,40 @@ TEST(Swarm, DependsOnTheSeedAlone) {
     EXPECT_EQ(draw_swarm(5).options, draw_swarm(5).options);
     EXPECT_EQ(draw_swarm(5).network, draw_swarm(5).network);
     EXPECT_NE(draw_swarm(5).options, draw_swarm(6).options);
+}
+
+TEST(Swarm, EachSeedHasOneProfileByItsWeight) {
+    std::map<std::string, uint64_t> seeds;
+    std::map<Duration, uint64_t> timeouts;
+    for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+        const wavetank::Setup setup = draw_swarm(seed);
+        ++seeds[setup.story.substr(setup.story.find("Profile: "))];
+        ASSERT_LT(++timeouts[setup.options.election_timeout_min], kSeeds / 10);
+    }
+    uint64_t sum = 0;
+    for (const SwarmProfile& profile : swarm_profiles()) {
+        const uint64_t drawn = seeds[std::string("Profile: ") + profile.name + "."] * 1000 / kSeeds;
+        EXPECT_GE(drawn * 2, profile.weight) << profile.name;
+        EXPECT_LE(drawn, profile.weight * 2) << profile.name;
+        sum += profile.weight;
+    }
+    EXPECT_EQ(sum, 1000U);
+}
+
+TEST(Swarm, HasHoursAndFifteenVotersButNotForLibraries) {
+    std::set<std::size_t> sizes;
+    Duration longest;
+    for (uint64_t seed = 0; seed < kSeeds * 2; ++seed) {
+        const wavetank::Setup own = draw_swarm(seed);
+        sizes.insert(own.members ? own.members->voters.size() : own.servers);
+        longest = std::max(longest, own.duration);
+        const wavetank::Setup other = draw_swarm(seed, SwarmTarget::Library);
+        ASSERT_TRUE(other.servers <= 10 && other.duration <= seconds(10) && !other.timers &&
+                    other.timeline.empty())
+            << seed;
+    }
+    EXPECT_EQ(sizes.size(), 15U);
+    EXPECT_GT(longest, seconds(3600) * 5);
 }
 
 // What the swarm draws after it has chosen the duration.
@@ -85,6 +121,7 @@ TEST(Swarm, OptionsAndMembersAreValid) {
             EXPECT_TRUE(valid(latency, &why)) << seed << why;
         }
         EXPECT_GE(setup.duration, milliseconds(750)) << seed;
+        if (setup.story.ends_with("idle hours.")) continue;
         EXPECT_LE(setup.duration, seconds(10)) << seed;
     }
 }

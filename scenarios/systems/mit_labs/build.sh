@@ -54,6 +54,7 @@ sed -i -E 's#"[^" ]*\b(labrpc|labgob|raftapi|tester1)"#"course/\1"#' "$course"/r
 # The version of the language.
 cp "$raft/../go.mod" "$course" 2>/dev/null || [ ! -d "$course/raftapi" ] || echo "go 1.22" >"$course/go.mod"
 # Other packages of the student.
+# shellcheck disable=SC2016  # these backquotes are quotes of go.mod
 module=$(sed -nE 's/^module[[:space:]]+["`]?([^"`[:space:]]*).*/\1/p' "$raft/../go.mod" 2>/dev/null || true)
 if [ -n "$module" ]; then
     mkdir -p "$(dirname "$work/src/$module")"

@@ -22,6 +22,11 @@ bool is_read(RequestKind kind) {
     return kind == RequestKind::Query || kind == RequestKind::ConfirmIndex;
 }
 
+// The server finds out the size of a large state first, in several steps.
+bool asks_for_snapshot(RequestKind kind) {
+    return kind == RequestKind::TakeSnapshot || kind == RequestKind::ReadSnapshot;
+}
+
 bool is_for_operators(RequestKind kind) {
     return kind == RequestKind::ChangeMembers || kind == RequestKind::Transfer;
 }
@@ -78,6 +83,11 @@ void RequestOracle::unanswered(const ServerShadow& server, const Request& reques
 void RequestOracle::judge_handled(const ServerShadow& server, Requests& requests) {
     if (!requests.handled) return;
     const Request request = *std::exchange(requests.handled, std::nullopt);
+    if (asks_for_snapshot(request.kind)) {
+        const std::optional<Request> before = std::exchange(requests.sized, request);
+        if (before && before->request != request.request) unanswered(server, *before);
+        return;
+    }
     const bool nonsense =
         request.request == 0 || (request.kind == RequestKind::Command && request.sequence == 0);
     if (!nonsense) unanswered(server, request);
@@ -128,7 +138,7 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
     if (const auto* read = std::get_if<Read>(&input)) ticket = read->ticket;
     if (const auto* change = std::get_if<ChangeMembers>(&input)) ticket = change->ticket;
     if (const auto* transfer = std::get_if<Transfer>(&input)) ticket = transfer->ticket;
-    if (ticket == 0) return;
+    if (ticket == 0 || asks_for_snapshot(requests.handled->kind)) return;
     judge_passed_on(server, *requests.handled, now);
     requests.waiting.push_back(*std::exchange(requests.handled, std::nullopt));
     requests.waiting.back().ticket = ticket;
@@ -233,6 +243,9 @@ void RequestOracle::finish() {
     for (const ServerShadow& server : shadow_.servers()) {
         if (!server.memory.running) continue;
         const Duration most = server.options.election_timeout_max * 10;
+        const std::optional<Request>& sized = at(server.id).sized;
+        if (sized && shadow_.now - sized->arrived > server.options.election_timeout_max)
+            unanswered(server, *sized);
         for (const Request& request : at(server.id).waiting) {
             // The outcome of a write is known only when the commit index reaches its place again.
             if (shadow_.now - request.arrived <= most || is_write(request.kind)) continue;
@@ -265,6 +278,7 @@ void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
         requests.handled.reset();
         return;
     }
+    if (requests.sized && is_it(*requests.sized)) return requests.sized.reset();
     // If there are several copies of the request, prefer one that is due and whose status fits this
     // reply.
     const auto is_due = [&](const Request& request) {
@@ -275,7 +289,10 @@ void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
         return is_due(request) && (is_given_up(server, request, reply) ||
                                    fitting_status(server, request, reply.status) == reply.status);
     };
-    auto found = std::find_if(requests.waiting.begin(), requests.waiting.end(), fits);
+    auto found = std::ranges::find_if(requests.waiting, [&](const Request& request) {
+        return fits(request) && !is_given_up(server, request, reply);
+    });
+    if (found == requests.waiting.end()) found = std::ranges::find_if(requests.waiting, fits);
     if (found == requests.waiting.end()) {
         found = std::find_if(requests.waiting.begin(), requests.waiting.end(), is_due);
     }
@@ -309,6 +326,7 @@ std::string RequestOracle::no_reason(const ServerShadow& server, const Requests&
                                      const Request& request, ReplyStatus status) const {
     const RequestKind kind = request.kind;
     if (status == ReplyStatus::Busy) {
+        if (asks_for_snapshot(kind)) return "";
         if (!is_read(kind) && !is_write(kind)) return "its core has not seen it";
         const auto waiting =
             static_cast<uint64_t>(std::ranges::count_if(requests.waiting, [&](const Request& r) {

@@ -70,6 +70,7 @@ class RequestOracle {
         LogIndex latest = {};
     };
     struct Requests {
+        std::optional<Request> sized;    // waits until the size of its snapshot is known
         std::optional<Request> handled;  // received, but neither answered nor passed to the core
         std::vector<Request> waiting;    // passed to the core
         std::size_t due = 0;             // the number of them whose outcome is known

@@ -1,0 +1,35 @@
+#!/bin/bash
+# explanations.sh WAVETANK: a story has what a failure needs, and nothing that is needless or later.
+set -euo pipefail
+program=$1
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$(dirname "${BASH_SOURCE[0]}")/expect.sh"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+# tell COMMAND CODE SCENARIO: leaves only the story in the output, as one line.
+tell() {
+    echo "story: 'x' $3" >a.textproto
+    ends "$2" "$1" a.textproto --seed 1
+    sed -n '/how it came about/,/^$/p' out | sed -E 's/ +event [0-9]+$//' | tr -s ' \n' ' ' >err
+    : >out
+}
+
+tell run 1 'step { at: "1s" expect { no_leader: true } } step { crash { target { all: true } } }'
+says 'leads term 1' && is_silent_on crash
+
+tell explain 0 'servers: 5
+    step { at: "1s" pause { target { leader: true } resume_after: "1s" } }
+    step { at: "3s" crash { target { random_followers: 1 } restart_after: "1ms" } }
+    step { at: "4s" expect { metric: TERM max: 1 } }'
+says 'needed .*pause' && is_silent_on crash
+grep -oE 'H4sI[A-Za-z0-9+/=]+' failure.html | base64 -d | gunzip >out
+says '"Needed"'
+
+tell run 1 'step { at: "1s" crash { target { leader: true } } }
+    step { always { holds { metric: TERM max: 1 } lasts: "3s" } }'
+says 'goes from term 1 to term 2, becomes candidate'
+
+tell run 1 'duration: "1s" liveness { caught_up_within: "1s" } link { from: 3 quality { loss: "100%" } }'
+says 'server 3 sends server .: .*which is lost.*server 3 is follower'
