@@ -54,6 +54,8 @@ class Operator {
         setup_.network = {.latency = setup_.network.latency};
         setup_.workload.may_be_unanswered = true;
         add(timeout_ * 2, ChangeMembership{.add = all_servers(), .may_be_nobody = true});
+        later(RunClients{false});
+        add({}, MakeBackup{});
         later(
             SwapDisk{.target = {.servers = {ServerId(1)}, .may_be_nobody = true}, .create = true});
     }
@@ -80,6 +82,8 @@ class Operator {
 }  // namespace
 
 void draw_operator(Draws& draws, Setup* setup) {
+    draw_short_timeouts(draws, setup);
+    setup->duration = std::min(setup->duration, milliseconds(1500));
     draw_nemesis(draws, setup);
     constexpr void (Operator::*kPlans[])() = {
         &Operator::restores, &Operator::restores,    &Operator::recovers,

@@ -10,7 +10,7 @@ std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 275, draw_nemesis},
+        {"mixed faults", 284, draw_nemesis},
         {"one operation", 230, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
         {"lagging disk", 110, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
         {"interrupted snapshots", 75, draw_interrupted_snapshots, {3, 3, 3, 3, 4}, Memory},
@@ -26,9 +26,9 @@ std::span<const SwarmProfile> swarm_profiles() {
          {6, 7, 8, 9, 10, 11, 12, 13, 14, 15},
          Memory,
          Application},
-        {"long log in files", 13, draw_long_log, {3}, LogFiles, Application},
-        {"idle hours", 12, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
-        {"backups of a large state", 5, draw_large_backups, {1}, Memory, KeyValue},
+        {"long log in files", 10, draw_long_log, {3}, LogFiles, Application},
+        {"idle hours", 8, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
+        {"backups of a large state", 3, draw_large_backups, {1}, Memory, KeyValue},
         {"large backlog", 5, draw_large_backlog, {2, 3}, Memory},
     };
     return kProfiles;

@@ -85,6 +85,7 @@ void draw_large_backups(Draws& draws, Setup* setup) {
              .action = MakeBackup{.within = milliseconds(30), .may_fail = true}});
     }
     setup->timeline.push_back({.action = RunClients{false}});
+    setup->timeline.push_back({.action = MakeBackup{}});
     for (std::size_t i = 0; i < setup->timeline.size(); ++i)
         setup->timeline[i].label = "step " + std::to_string(i + 1);
 }

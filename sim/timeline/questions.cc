@@ -309,7 +309,11 @@ std::vector<Fact> Questions::who_waits() const {
         }
         return facts;
     }
-    for (const ServerId id : behind()) {
+    std::vector<ServerId> farthest_first = behind();
+    std::ranges::stable_sort(farthest_first, {}, [&](ServerId id) {
+        return world_.node(id.value() - 1).facts().commit;
+    });
+    for (const ServerId id : farthest_first) {
         const LogIndex commit = world_.node(id.value() - 1).facts().commit;
         facts.push_back(can.shows_only_applied ? fact(id, "has applied only up to {}", commit)
                         : commit ? fact(id, "knows only that entry {} is committed", commit)

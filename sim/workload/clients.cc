@@ -239,6 +239,7 @@ void Client::carry_out(const Call& call, bool counted, Instant due) {
     --owner_.counts_.open;
     const bool ok = reply.has_value();
     const bool refused = !session_.refused().empty();
+    CHECK(!ok || !refused);
     ++(ok ? owner_.counts_.ok : refused ? owner_.counts_.fail : owner_.counts_.info);
     owner_.outages_.on_end(ok, now(), owner_.world_.counts().events);
     if (owner_.timer_ != nullptr) owner_.timer_->on_end(position_, ok);

@@ -73,6 +73,10 @@ Error on_one_line(const Error& error) {
 
 }  // namespace
 
+LocalWavetank::~LocalWavetank() {
+    LocalWavetank::stop();
+}
+
 std::string LocalWavetank::description() const {
     const Setup& setup = setup_;
     const bool tls = setup.hosts || !setup.tls.empty();

@@ -35,7 +35,7 @@ class LocalWavetank : public SystemUnderLoad {
     explicit LocalWavetank(Setup setup) : setup_(std::move(setup)) {}
     LocalWavetank(const LocalWavetank&) = delete;
     LocalWavetank& operator=(const LocalWavetank&) = delete;
-    ~LocalWavetank() override { LocalWavetank::stop(); }
+    ~LocalWavetank() override;
 
     std::string name() const override { return "wavetank"; }
     std::string description() const override;

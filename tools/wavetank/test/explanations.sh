@@ -31,5 +31,7 @@ tell run 1 'step { at: "1s" crash { target { leader: true } } }
     step { always { holds { metric: TERM max: 1 } lasts: "3s" } }'
 says 'goes from term 1 to term 2, becomes candidate'
 
-tell run 1 'duration: "1s" liveness { caught_up_within: "1s" } link { from: 3 quality { loss: "100%" } }'
-says 'server 3 sends server .: .*which is lost.*server 3 is follower'
+tell run 1 'liveness { caught_up_within: "1ms" } duration: "2s" options { entries_per_message_max: 1 }
+    link { from: 3 quality { latency { constant: "900ms" } } }
+    step { crash { target { servers: 3 } } }'
+says 'sends server 3: ' && says 'server 3 is follower'
