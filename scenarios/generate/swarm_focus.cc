@@ -91,7 +91,7 @@ void draw_lagging_disk(Draws& draws, Setup* setup) {
     nemesis.isolate_leader = draws.happens("lag.isolate_leader", 25) ? 1 : 0;
     if (draws.happens("lag.clocks", 45)) nemesis.clock_freeze = nemesis.clock_strobe = 1;
     nemesis.transfer = draws.happens("lag.transfer", 60) ? 6 : 0;
-    nemesis.change_members = draws.happens("lag.change_members", 70) ? 8 : 0;
+    nemesis.change_members = draws.happens("lag.change_members", 54) ? 8 : 0;
     nemesis.swap_disk = draws.happens("lag.swap_disk", 15) ? 2 : 0;
     // The production storage must survive a crash in a commit of several writes, too.
     if (log_files) {
@@ -135,7 +135,8 @@ void draw_changes_behind_disk(Draws& draws, Setup* setup) {
     NemesisSetup nemesis;
     nemesis.lag_disk = 8;
     nemesis.stall_disk = 3;
-    nemesis.isolate_leader = nemesis.partition = 3;
+    nemesis.partition = 3;
+    nemesis.isolate_leader = draws.happens("behind.isolate_leader", 45) ? 3 : 0;
     nemesis.transfer = static_cast<uint32_t>(draws.scaled("behind.transfer", {1, 16}));
     nemesis.change_members = static_cast<uint32_t>(draws.scaled("behind.change_members", {2, 24}));
     nemesis.snapshot = draws.happens("behind.snapshot", 40) ? 4 : 0;

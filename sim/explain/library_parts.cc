@@ -101,6 +101,7 @@ void tell_irregularities(Teller& teller) {
     for (const auto& [event, said] : arrivals) {
         if (++looked > kRecentMessages) break;
         if (said->age <= course.election_timeout) continue;
+        if (teller.has({event, said->to.server})) break;
         const std::string what = phrase("receives from {}: {}{}", words_of(said->from), said->words,
                                         said->text.empty() ? "" : ": " + said->text);
         teller.choose(Teller::Main, {words_of(said->to), what, event}, {event, said->to.server});

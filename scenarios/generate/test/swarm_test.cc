@@ -87,7 +87,7 @@ TEST(Swarm, ARunWithoutFaultsHasTimeForAnAnswerOrNeedsNone) {
     uint64_t unanswered = 0;
     for (uint64_t seed = 0; seed < kSeeds; ++seed) {
         const wavetank::Setup setup = draw_swarm(seed);
-        if (setup.nemesis) continue;
+        if (setup.nemesis || !setup.timeline.empty()) continue;
         longer += setup.duration > seconds(4) ? 1U : 0U;
         unanswered += setup.workload.may_be_unanswered ? 1U : 0U;
         EXPECT_TRUE(setup.workload.may_be_unanswered

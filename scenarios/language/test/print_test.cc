@@ -123,6 +123,7 @@ link { quality { latency { lognormal { median: "1ms" p84: "2ms" cap: "1m" } } } 
 message_fault { from: 1 to_client: 2 number: 3 fate: LOST }
 message_fault { from_client: 2 to: 1 number: 4 fate: REORDERED may_be_nobody: true }
 encoded_links: true
+timers: true
 disk { write { bimodal { fast: "1ms" slow: "9ms" slow_share: "5%" } } on_crash: LOSE_ALL }
 server_disk {
     server: 3
@@ -231,8 +232,11 @@ step { lose_log { target { all: true } part: END } }
 step { swap_disk { target { all: true } older_copy: true } }
 step { swap_disk { target { all: true } create: true } }
 step { backup { within: "9s" } }
+step { backup { may_fail: true } }
+step { restore_backup { older: true may_fail: true } }
 step { restore_backup {} }
 step { recover { target { servers: [1] } } }
+step { recover { target { servers: [2] } again: true may_fail: true } }
 step { replace_server { target { all: true } } }
 step { expect { disk_stops: 1 } }
 step { expect { disks_refused: 2 since_mark: true } }
