@@ -28,7 +28,7 @@ for file in "$raft"/*.go; do
 done
 cp "$here/shim/labrpc.go" "$course/labrpc"
 cp "$here/shim/labgob.go" "$course/labgob"
-cp "$here/shim/main.go" "$here/shim/alone.go" "$here/shim/checks.go" "$work/src/main"
+cp "$here/shim/main.go" "$here/shim/alone.go" "$here/shim/checks/checks.go" "$work/src/main"
 # The year's tester decides. Without it, the names of the Persister's methods tell the year.
 has() { grep -Eqs "^[^/]*($1)" "$2" && echo true || echo false; }
 cat "$course"/raft/*.go >"$work/solution"

@@ -4,7 +4,6 @@ package main
 import (
 	"encoding/binary"
 	"encoding/gob"
-	"fmt"
 	"reflect"
 	"time"
 	"wavetank"
@@ -28,13 +27,6 @@ type withSnapshots interface {
 type withCondition interface {
 	CondInstallSnapshot(term int, index int, snapshot []byte) bool
 }
-
-// A clientCommand can be compared, as the commands of the course's tester can. Its type tells it from the
-// entries that a Raft appends itself.
-type clientCommand string
-
-// String is what a solution prints.
-func (c clientCommand) String() string { return fmt.Sprint("request ", wavetank.RequestOf([]byte(c))) }
 
 type server struct {
 	host    *wavetank.Host

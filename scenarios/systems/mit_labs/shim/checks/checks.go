@@ -1,3 +1,4 @@
+// The part of the adapter that needs no solution to compile.
 package main
 
 import (
@@ -8,6 +9,13 @@ import (
 
 // The course's tester allows a Raft state of 2,000 bytes, which is less than so many of its entries.
 const entriesKeptMax = 200
+
+// A clientCommand can be compared, as the commands of the course's tester can. Its type tells it from the
+// entries that a Raft appends itself.
+type clientCommand string
+
+// String is what a solution prints.
+func (c clientCommand) String() string { return fmt.Sprint("request ", wavetank.RequestOf([]byte(c))) }
 
 // What the tester of the course checks at one server, besides the oracles of Wavetank.
 type checks struct {
