@@ -10,11 +10,11 @@ add_subdirectory(systems)
 # Without --seeds, each file runs with the seeds that it names.
 add_test(NAME regressions COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library/regressions --jobs 1)
 
-# The swarm reaches each coverage probe in 1 % of its runs. Two probes are not meant for it: only
-# applications with timers advance the time of the log, and only wrong restores make two histories.
+# The swarm reaches each coverage probe in 1 % of its runs. One probe is not meant for it: only
+# wrong restores make two histories.
 add_test(NAME swarm_coverage COMMAND bash -o pipefail -c [[
     "$0" run --swarm --seeds 1..6000 --coverage --jobs 1 | awk '
         $3 == "%" { ++probes }
-        $3 == "%" && $2 < 1 && !/advances the time of the log|two different histories/ { print; ++rare }
+        $3 == "%" && $2 < 1 && !/two different histories/ { print; ++rare }
         END { exit rare || !probes }'
 ]] $<TARGET_FILE:wavetank>)

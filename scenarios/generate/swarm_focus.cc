@@ -88,7 +88,7 @@ void draw_lagging_disk(Draws& draws, Setup* setup) {
     nemesis.partition = 10;
     nemesis.crash = 1;
     nemesis.crash_leader = draws.happens("lag.crash_leader", 70) ? 1 : 0;
-    nemesis.isolate_leader = draws.happens("lag.isolate_leader", 25) ? 1 : 0;
+    nemesis.isolate_leader = draws.happens("lag.isolate_leader", 10) ? 1 : 0;
     if (draws.happens("lag.clocks", 45)) nemesis.clock_freeze = nemesis.clock_strobe = 1;
     nemesis.transfer = draws.happens("lag.transfer", 60) ? 6 : 0;
     nemesis.change_members = draws.happens("lag.change_members", 54) ? 8 : 0;

@@ -35,6 +35,11 @@ class Operator {
         setup_.disks.clear();
         setup_.workload.value_bytes = std::min(setup_.workload.value_bytes, 100U);
         setup_.duration = std::min(setup_.duration, seconds(1));
+        // A server that has nothing new, or is down, would not need the room.
+        setup_.options.snapshot_entries = setup_.options.snapshot_bytes = 0;
+        setup_.nemesis.reset();
+        setup_.workload.may_be_unanswered = true;
+        add(timeout_ * 3, RunClients{false});
         later(ChangeDisk{.change = {.kind = DiskChangeKind::Fill},
                          .target = all_servers(),
                          .mend_after = timeout_});
@@ -85,9 +90,13 @@ void draw_operator(Draws& draws, Setup* setup) {
     draw_short_timeouts(draws, setup);
     setup->duration = std::min(setup->duration, milliseconds(1500));
     draw_nemesis(draws, setup);
-    constexpr void (Operator::*kPlans[])() = {
-        &Operator::restores, &Operator::restores,    &Operator::recovers,
-        &Operator::recovers, &Operator::fills_disks, &Operator::creates_founder_again};
+    constexpr void (Operator::*kPlans[])() = {&Operator::restores,
+                                              &Operator::restores,
+                                              &Operator::recovers,
+                                              &Operator::recovers,
+                                              &Operator::fills_disks,
+                                              &Operator::fills_disks,
+                                              &Operator::creates_founder_again};
     Operator person(draws, setup);
     (person.*draws.one_of("operator.plan", kPlans))();
 }
