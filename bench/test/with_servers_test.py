@@ -127,8 +127,8 @@ class Bench(unittest.TestCase):
                           "3", "--concurrency", "5", "--threads", "2", "--lanes", "2")
         self.assertRegex(ended.stdout, r"^payload 3 concurrency 5: \d+ messages/s, 0 errors; ")
         # Each thread numbers its keys from zero. The second has 2 + 21 messages.
-        self.assertIn("vvv", self.call(WAVETANK, "client", *cluster, "get", "key22").stdout)
-        missing = subprocess.run([WAVETANK, "client", *cluster, "get", "key23"], cwd=self.folder,
+        self.assertIn("vvv", self.call(WAVETANK, "client", *cluster, "get", "~wavetank-bench-7c1e/22").stdout)
+        missing = subprocess.run([WAVETANK, "client", *cluster, "get", "~wavetank-bench-7c1e/23"], cwd=self.folder,
                                  capture_output=True, text=True)
         self.assertNotIn("vvv", missing.stdout)
         refused = self.call(CLUSTER_LOAD, *cluster, "--threads", "65", code=64)

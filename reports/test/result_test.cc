@@ -155,6 +155,7 @@ TEST(Result, WhatPassedIsAFewFacts) {
     session.story = "A leader crashes.";
     RunEntry entry = run_entry("storm", 1, Verdict::Pass);
     entry.record.operations_ok = 308;
+    entry.record.elections_won = 2;
     entry.record.crashes = 1;
     entry.record.longest_outage = microseconds(300'793);
     entry.record.ended = Instant{2'710'000'000};
@@ -164,7 +165,7 @@ TEST(Result, WhatPassedIsAFewFacts) {
               "PASS  storm, seed 1: 2.71 s simulated in 0.25 s\n"
               "      A leader crashes.\n"
               "      308 client operations ok; longest outage 301 ms\n"
-              "      0 elections, 1 crash, log committed up to index 0\n"
+              "      2 elections, 1 crash, log committed up to index 0\n"
               "      digest 000000000000abc1\n"
               "\n"
               "      what happened:\n"
@@ -177,7 +178,7 @@ TEST(Result, WhatPassedIsAFewFacts) {
 TEST(Rules, EveryOracleHasOne) {
     std::ifstream file(WAVETANK_SOURCE_DIR "/sim/record/oracles.h");
     const std::string names{std::istreambuf_iterator<char>(file), {}};
-    const std::regex name("= \"([^\"]+)\"");
+    const std::regex name(" k(?!\\w+Site )\\w+ = \"([^\"]+)\"");
     int found = 0;
     for (std::sregex_iterator at(names.begin(), names.end(), name), end; at != end; ++at, ++found) {
         EXPECT_NE(rule_of((*at)[1].str()), "") << (*at)[1];

@@ -51,14 +51,14 @@ if(wavetank_IS_TOP_LEVEL)
     target_link_libraries(wavetank_stub PRIVATE wavetank_tools_wavetank)
     wavetank_compile_as(wavetank_stub cold)
     add_dependencies(tools_wavetank_test wavetank_stub wavetank student student_with_bug
-                     student_with_libc student_with_urandom student_that_crashes
+                     student_with_libc student_with_counter student_that_crashes
                      student_that_hangs)
     target_compile_definitions(tools_wavetank_test PRIVATE WAVETANK_STUB="$<TARGET_FILE:wavetank_stub>"
                                WAVETANK_PROGRAM="$<TARGET_FILE:wavetank>"
                                WAVETANK_STUDENT="$<TARGET_FILE:student>"
                                WAVETANK_STUDENT_WITH_BUG="$<TARGET_FILE:student_with_bug>"
                                WAVETANK_STUDENT_WITH_LIBC="$<TARGET_FILE:student_with_libc>"
-                               WAVETANK_STUDENT_WITH_URANDOM="$<TARGET_FILE:student_with_urandom>"
+                               WAVETANK_STUDENT_WITH_COUNTER="$<TARGET_FILE:student_with_counter>"
                                WAVETANK_STUDENT_THAT_CRASHES="$<TARGET_FILE:student_that_crashes>"
                                WAVETANK_STUDENT_THAT_HANGS="$<TARGET_FILE:student_that_hangs>")
     add_test(NAME explanations COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/explanations.sh $<TARGET_FILE:wavetank>)

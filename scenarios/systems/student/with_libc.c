@@ -1,6 +1,5 @@
 /* The same Raft with the time and random numbers of the C library, to test that they are the
- * host's. With STUDENT_READS_URANDOM they are not, and no seed repeats a run. */
-#include <stdio.h>
+ * host's. With STUDENT_READS_COUNTER they are not, and no seed repeats a run. */
 #include <stdlib.h>
 #include <sys/random.h>
 #include <time.h>
@@ -15,11 +14,11 @@ static int64_t time_of_libc(void) {
 
 static uint64_t random_of_libc(void) {
     uint64_t word = 0;
-#ifdef STUDENT_READS_URANDOM
-    FILE* file = fopen("/dev/urandom", "rb");
-    const size_t got = fread(&word, 1, sizeof word, file);
-    fclose(file);
-    return got == sizeof word ? word : 0;
+#if defined(STUDENT_READS_COUNTER) && defined(__x86_64__)
+    return __builtin_ia32_rdtsc();
+#elif defined(STUDENT_READS_COUNTER)
+    static uint64_t counter; /* on other processors it outlives a run */
+    return counter += UINT64_C(0x9e3779b97f4a7c15);
 #endif
     return getrandom(&word, sizeof word, 0) == sizeof word ? word : 0;
 }

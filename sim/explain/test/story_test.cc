@@ -205,6 +205,7 @@ TEST(Story, EndsWithTheMessageThatArrivedThen) {
 // Its messages are only bytes. What counts is when they were sent, and in which term.
 TEST(Story, TellsWhichOldMessagesOfALibraryCame) {
     Course course;
+    course.election_timeout = seconds(3);
     const auto sent_and_came = [&](uint64_t name, uint64_t term, uint64_t came) {
         const Messages::Bytes message{ServerId(1), ServerId(3), name};
         course.messages.on_send(name, Instant(), message);

@@ -55,7 +55,7 @@ TEST_F(RunnerTest, EveryCommandThatJudgesChecksTheContract) {
 TEST_F(RunnerTest, AHuntRepeatsASampleOfTheRunsOfALibrary) {
     write("short.textproto", R"(story: "x" duration: "1s" seed: 16)");
     const Ended ended =
-        real("hunt short.textproto --causes 1 --for 1ms --system " WAVETANK_STUDENT_WITH_URANDOM);
+        real("hunt short.textproto --causes 1 --for 1ms --system " WAVETANK_STUDENT_WITH_COUNTER);
     EXPECT_EQ(ended.code, 1) << ended.err;
     EXPECT_THAT(ended.out, HasSubstr("determinism: "));
 }

@@ -48,7 +48,7 @@ TEST_F(SystemTest, TheLogDecidesIfTheSearchDoesNotFitItsBudget) {
 }
 
 TEST_F(SystemTest, RunsThatDoNotRepeatAreReported) {
-    const Ended ended = wavetank("run --swarm --seeds 1..16", WAVETANK_STUDENT_WITH_URANDOM);
+    const Ended ended = wavetank("run --swarm --seeds 1..16", WAVETANK_STUDENT_WITH_COUNTER);
     EXPECT_EQ(ended.code, 1) << ended.out;
     EXPECT_THAT(ended.out, HasSubstr("two runs of seed 16 differ"));
 }

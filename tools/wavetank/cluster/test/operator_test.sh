@@ -310,7 +310,8 @@ bench() {
     for round in 1 2; do ends 0 "${call[@]}" --duration 100ms --out $round.sqlite; done
     timeout -s KILL 1 "$program" "${call[@]}" --duration 1m --out 3.sqlite >out 2>err || true
     is_whole
-    fill 0
+    # Not `fill`: the server may take room at this moment.
+    ! dd if=/dev/zero of=disk/ballast bs=1M 2>err || fail "the disk is not full"
     ! "$program" bench cluster --cluster file --payload 500KiB --concurrency 1 --repeats 1 --warmup 10ms --duration 3s \
         --out 4.sqlite >out 2>err || fail "a full disk was measured"
     wait "${pid[1]}" || true
