@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <utility>
 
@@ -19,7 +20,8 @@ constexpr std::size_t kSparesMax = 16;
 // The entries of a log that is copied are written in batches of this number of ranges.
 constexpr std::size_t kRangesCopied = 16;
 // For batches of this size, zeros take as long to write as they save.
-constexpr uint64_t kLargeBatch = 64 << 10;
+constexpr uint64_t kLargeBatch = 24 << 10;
+constexpr uint64_t kZerosAhead = 256 << 10;
 
 uint64_t number_in(const std::string& name) {
     uint64_t number = 0;
@@ -172,6 +174,7 @@ std::optional<Error> LogFiles::put(BatchWriter& batch, bool in_transaction) {
     const std::string_view bytes = batch.finish(header, setup_.key);
     File& file = files_.back();
     if (auto error = file.file->write(file.end, bytes)) return error;
+    if (auto error = write_zeros_after(bytes.size())) return error;
     if (auto error = file.file->sync()) return error;
     syncs_.fetch_add(1, std::memory_order_relaxed);
     written_ = bytes.substr(BatchHeader::kBytes, header.size);
@@ -179,6 +182,23 @@ std::optional<Error> LogFiles::put(BatchWriter& batch, bool in_transaction) {
     file.end += bytes.size();
     last_ = header.place();
     if (!header.is_seal()) last_content_ = last_;
+    return std::nullopt;
+}
+
+// The sync of this batch changes metadata anyway, so the zeros need no sync of their own. They are
+// written in parts, because the system caches each part as one unit, and later syncs look at all
+// blocks of a unit.
+std::optional<Error> LogFiles::write_zeros_after(uint64_t batch_bytes) {
+    static constexpr std::array<char, 32 << 10> kPart{};
+    const File& file = files_.back();
+    uint64_t at = file.end + batch_bytes;
+    if (at <= used_upto_ || batch_bytes >= kLargeBatch) return std::nullopt;
+    used_upto_ = std::min(file.size, (at + kZerosAhead) / kPart.size() * kPart.size());
+    while (at < used_upto_) {
+        const uint64_t count = std::min(kPart.size() - at % kPart.size(), used_upto_ - at);
+        if (auto error = file.file->write(at, {kPart.data(), count})) return error;
+        at += count;
+    }
     return std::nullopt;
 }
 
@@ -194,13 +214,15 @@ std::optional<Error> LogFiles::next_file(uint64_t batch_bytes) {
     File next{.size = std::max(next_bytes(), needed),
               .last_then = durable_.log_end,
               .first_batch = last_.number + 1};
+    used_upto_ = 0;
     if (needed > next_bytes() || spares_.empty()) {
         next.name = fmt::format("log-{:06}", ++names_);
     } else {
         next.name = spares_.front();
         spares_.erase(spares_.begin());
+        if (next.name != unused_spare_) used_upto_ = next.size;
     }
-    make(next.name, next.size, batch_bytes);  // also if a spare one could not be made earlier
+    make(next.name, next.size);  // also if a spare one could not be made earlier
     Result<FileDirectory::FileRef> file = setup_.directory->open(next.name);
     if (!file.ok()) return file.error();
     next.file = std::move(file.value());
@@ -225,7 +247,6 @@ void LogFiles::apply_written() {
 // Every entry after the base was written after the log had ended at the base or before it. So the
 // files before the last one that was begun at such a time are not needed.
 void LogFiles::publish() {
-    const uint64_t batch_bytes = written_.size();
     durable_ = state_;
     apply_written();
     std::size_t first = files_.size() - 1;
@@ -234,13 +255,12 @@ void LogFiles::publish() {
     files_.erase(files_.begin(), files_.begin() + static_cast<std::ptrdiff_t>(first));
     if (!spares_.empty()) return;
     spares_.push_back(fmt::format("log-{:06}", ++names_));
-    make(spares_.back(), next_bytes(), batch_bytes);
+    unused_spare_ = spares_.back();
+    make(spares_.back(), next_bytes());
 }
 
-void LogFiles::make(const std::string& name, uint64_t file_bytes, uint64_t batch_bytes) {
-    using Zeros = FileDirectory::Zeros;
-    setup_.directory->fill(name, file_bytes,
-                           batch_bytes < kLargeBatch ? Zeros::Written : Zeros::Reserved);
+void LogFiles::make(const std::string& name, uint64_t file_bytes) {
+    setup_.directory->fill(name, file_bytes, FileDirectory::Zeros::Reserved);
 }
 
 // If the file cannot be removed now, the next start tries it again.

@@ -1,7 +1,7 @@
 // Writes the files of a log: hard state and entries of one server. They are only appended to. A
-// commit is one write and one sync. It changes no metadata, because each file was filled with zeros
-// before, unless batches are large. The next file is made ahead. Files that the log no longer needs
-// are used again.
+// commit is one write and one sync. It rarely changes metadata, because a small batch in a new file
+// takes zeros along for the next ones. The space of the next file is reserved ahead. Files that the
+// log no longer needs are used again.
 //
 // Read log_batch.h for the format and log_recovery.h for reading it.
 #pragma once
@@ -68,8 +68,8 @@ class LogFiles {
     void end_run();
     uint64_t next_bytes() const;
     std::optional<Error> next_file(uint64_t batch_bytes);
-    // Begins to make a file for batches of about this size.
-    void make(const std::string& name, uint64_t file_bytes, uint64_t batch_bytes);
+    void make(const std::string& name, uint64_t file_bytes);
+    std::optional<Error> write_zeros_after(uint64_t batch_bytes);
     std::optional<Error> put(BatchWriter& batch, bool in_transaction);
     void apply_written();
     // Uses this file again, or removes it.
@@ -91,6 +91,8 @@ class LogFiles {
     EntryRunWriter run_;
     std::string_view written_;  // the records of the last batch, until they are published
     uint64_t written_at_ = 0;   // their offset in the last file
+    std::string unused_spare_;  // nothing was ever written to this one
+    uint64_t used_upto_ = 0;    // the last file may never have been written to from here on
 };
 
 }  // namespace wavetank
