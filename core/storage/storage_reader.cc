@@ -18,12 +18,12 @@ using Step = SqliteStatement::Step;
 
 Result<std::unique_ptr<StorageReader>> StorageReader::open(SqliteDatabase database) {
     std::unique_ptr<StorageReader> reader(new StorageReader(std::move(database)));
-    if (auto error = reader->prepare()) return *std::move(error);
+    reader->prepare();
     return reader;
 }
 
-std::optional<Error> StorageReader::prepare() {
-    return database_.prepare({
+void StorageReader::prepare() {
+    database_.prepare_on_use({
         {begin_, "BEGIN"},
         {end_, "COMMIT"},
         {record_, "SELECT content FROM records WHERE id = 2"},

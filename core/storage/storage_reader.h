@@ -26,7 +26,7 @@ class StorageReader {
 
  private:
     explicit StorageReader(SqliteDatabase database) : database_(std::move(database)) {}
-    std::optional<Error> prepare();
+    void prepare();
 
     // These run within a transaction. They return nothing if the data is damaged or does not exist.
     std::optional<StoredState> state();

@@ -17,13 +17,13 @@ Result<std::unique_ptr<StorageWriter>> StorageWriter::open(SqliteDatabase databa
                                                            const SqliteDatabase::Place& place,
                                                            ServerId server, uint32_t log_bytes) {
     std::unique_ptr<StorageWriter> writer(new StorageWriter(std::move(database), place));
-    if (auto error = writer->prepare()) return *std::move(error);
+    writer->prepare();
     if (auto error = writer->plan_checkpoints(server, log_bytes)) return *std::move(error);
     return writer;
 }
 
-std::optional<Error> StorageWriter::prepare() {
-    return database_.prepare({
+void StorageWriter::prepare() {
+    database_.prepare_on_use({
         {begin_, "BEGIN IMMEDIATE"},
         {commit_, "COMMIT"},
         {rollback_, "ROLLBACK"},

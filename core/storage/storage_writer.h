@@ -64,7 +64,7 @@ class StorageWriter {
  private:
     StorageWriter(SqliteDatabase database, const SqliteDatabase::Place& place)
         : database_(std::move(database)), place_(place) {}
-    std::optional<Error> prepare();
+    void prepare();
     std::optional<Error> plan_checkpoints(ServerId server, uint32_t log_bytes);
 
     std::optional<Error> end_old_log();

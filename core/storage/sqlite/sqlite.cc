@@ -34,12 +34,24 @@ bool is_refusal(int code) {
 
 }  // namespace
 
+// After a failure it does not try again before the next step, which would lack parameters.
+bool SqliteStatement::is_prepared() {
+    if (statement_ || failed_) return !failed_;
+    sqlite3_stmt* statement = nullptr;
+    failed_ = sqlite3_prepare_v3(database_, sql_, -1, SQLITE_PREPARE_PERSISTENT, &statement,
+                                 nullptr) != SQLITE_OK;
+    statement_.reset(statement);
+    return !failed_;
+}
+
 SqliteStatement& SqliteStatement::bind(int parameter, int64_t value) {
+    if (!is_prepared()) return *this;
     CHECK(sqlite3_bind_int64(statement_.get(), parameter, value) == SQLITE_OK);
     return *this;
 }
 
 SqliteStatement& SqliteStatement::bind(int parameter, std::string_view bytes) {
+    if (!is_prepared()) return *this;
     // SQLite would bind a null pointer as NULL.
     const char* data = bytes.data() == nullptr ? "" : bytes.data();
     CHECK(sqlite3_bind_blob64(statement_.get(), parameter, data, bytes.size(), SQLITE_STATIC) ==
@@ -48,6 +60,7 @@ SqliteStatement& SqliteStatement::bind(int parameter, std::string_view bytes) {
 }
 
 SqliteStatement& SqliteStatement::bind_text(int parameter, std::string_view text) {
+    if (!is_prepared()) return *this;
     const char* data = text.data() == nullptr ? "" : text.data();
     CHECK(sqlite3_bind_text64(statement_.get(), parameter, data, text.size(), SQLITE_TRANSIENT,
                               SQLITE_UTF8) == SQLITE_OK);
@@ -55,11 +68,16 @@ SqliteStatement& SqliteStatement::bind_text(int parameter, std::string_view text
 }
 
 SqliteStatement& SqliteStatement::bind_null(int parameter) {
+    if (!is_prepared()) return *this;
     CHECK(sqlite3_bind_null(statement_.get(), parameter) == SQLITE_OK);
     return *this;
 }
 
 SqliteStatement::Step SqliteStatement::step() {
+    if (!is_prepared()) {
+        failed_ = false;
+        return Step::Failed;
+    }
     const int code = sqlite3_step(statement_.get());
     if (code == SQLITE_ROW) return Step::Row;
     reset();
@@ -114,6 +132,14 @@ std::optional<Error> SqliteDatabase::prepare(std::initializer_list<Prepared> all
         statement = std::move(prepared.value());
     }
     return std::nullopt;
+}
+
+void SqliteDatabase::prepare_on_use(std::initializer_list<Prepared> all) {
+    for (const auto& [statement, sql] : all) {
+        statement = SqliteStatement();
+        statement.database_ = handle_.get();
+        statement.sql_ = sql;
+    }
 }
 
 Result<int64_t> SqliteDatabase::integer(std::string_view sql) {

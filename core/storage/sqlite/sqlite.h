@@ -52,7 +52,13 @@ class SqliteStatement {
         void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
     };
     explicit SqliteStatement(sqlite3_stmt* statement) : statement_(statement) {}
+    bool is_prepared();
+
     std::unique_ptr<sqlite3_stmt, Finalize> statement_;
+    // For prepare_on_use.
+    sqlite3* database_ = nullptr;
+    const char* sql_ = nullptr;
+    bool failed_ = false;  // to prepare it, since the last step
 };
 
 class SqliteDatabase {
@@ -73,6 +79,9 @@ class SqliteDatabase {
         const char* sql;
     };
     std::optional<Error> prepare(std::initializer_list<Prepared> all);
+    // Parsing is most of the time that a small database takes to open, and most statements are
+    // rarely used. An error shows when the statement runs. The texts must outlive the statements.
+    void prepare_on_use(std::initializer_list<Prepared> all);
     // The integer in the first column of the first row of a query.
     Result<int64_t> integer(std::string_view sql);
 
