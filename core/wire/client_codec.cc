@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/wire/body.h"
 #include "core/wire/flat_head.h"
+#include "core/wire/quick_codec.h"
 
 namespace wavetank {
 namespace {
@@ -178,6 +179,11 @@ Result<std::size_t> encode(const ClientReply& reply, std::string& out) {
 }
 
 Result<ClientRequest> decode_request(const Payload& received, Payload::Part part) {
+    if (ClientRequest usual; quick::decode(received, part, usual)) return usual;
+    return decode_any_request(received, part);
+}
+
+Result<ClientRequest> decode_any_request(const Payload& received, Payload::Part part) {
     using Head = wire::ClientRequest;
     Intake in(received, part, kClientLimits);
     ClientRequest request;
@@ -202,6 +208,11 @@ Result<ClientRequest> decode_request(const Payload& received, Payload::Part part
 }
 
 Result<ClientReply> decode_reply(const Payload& received, Payload::Part part) {
+    if (ClientReply usual; quick::decode(received, part, usual)) return usual;
+    return decode_any_reply(received, part);
+}
+
+Result<ClientReply> decode_any_reply(const Payload& received, Payload::Part part) {
     using Head = wire::ClientReply;
     Intake in(received, part, kClientLimits);
     ClientReply reply;

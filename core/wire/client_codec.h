@@ -20,5 +20,8 @@ Result<std::size_t> encode(const ClientReply& reply, std::string& out);
 // error says what is wrong. Requires that `part` lies within `received`.
 Result<ClientRequest> decode_request(const Payload& received, Payload::Part part);
 Result<ClientReply> decode_reply(const Payload& received, Payload::Part part);
+// The same without the shortcut of quick_codec.h.
+Result<ClientRequest> decode_any_request(const Payload& received, Payload::Part part);
+Result<ClientReply> decode_any_reply(const Payload& received, Payload::Part part);
 
 }  // namespace wavetank

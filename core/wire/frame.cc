@@ -4,6 +4,7 @@
 #include "core/base/bytes.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/crc32c.h"
+#include "core/wire/quick_codec.h"
 #include "core/wire/raft_codec.h"
 
 namespace wavetank {
@@ -29,6 +30,7 @@ std::size_t finish_frame(FrameKind kind, std::size_t begin, std::string& out) {
 template <class Body>
 Result<std::size_t> append(FrameKind kind, const Body& body, std::string& out) {
     const std::size_t begin = out.size();
+    if (quick::encode(body, kFrameHeaderBytes, out)) return finish_frame(kind, begin, out);
     out.resize(begin + kFrameHeaderBytes);
     Result<std::size_t> size = encode(body, out);
     if (!size.ok()) {

@@ -21,5 +21,7 @@ Result<std::size_t> encode(const Message& message, std::string& out);
 // a small multiple of the head and the payloads that have arrived. Requires that `part` lies within
 // `received`.
 Result<Message> decode_message(const Payload& received, Payload::Part part);
+// The same without the shortcut of quick_codec.h.
+Result<Message> decode_any_message(const Payload& received, Payload::Part part);
 
 }  // namespace wavetank

@@ -4,6 +4,7 @@
 
 #include "core/wire/body.h"
 #include "core/wire/head_arena.h"
+#include "core/wire/quick_codec.h"
 #include "core/wire/raft_codec.h"
 #include "raft.pb.h"
 
@@ -291,6 +292,11 @@ Message read(const wire::RaftMessage& head, Intake& in) {
 }  // namespace
 
 Result<Message> decode_message(const Payload& received, Payload::Part part) {
+    if (Message usual; quick::decode(received, part, usual)) return usual;
+    return decode_any_message(received, part);
+}
+
+Result<Message> decode_any_message(const Payload& received, Payload::Part part) {
     Intake in(received, part, kServerLimits);
     HeadArena arena;
     auto& head = arena.make<wire::RaftMessage>();

@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/wire/client_codec.h"
+#include "core/wire/quick_codec.h"
 #include "core/wire/raft_codec.h"
 #include "sim/network/message_digest.h"
 #include "sim/observe/words.h"
@@ -37,7 +38,9 @@ std::optional<std::string> difference_of(const Kind& sent, const Result<Kind>& a
 template <class Kind, class Decode>
 std::optional<std::string> try_with(Kind& message, Decode decode) {
     std::string bytes;
-    const Result<std::size_t> size = encode(message, bytes);
+    const Result<std::size_t> size = quick::encode(message, 0, bytes)
+                                         ? Result<std::size_t>(bytes.size())
+                                         : encode(message, bytes);
     const Payload received = Payload::copy_of(bytes);
     Result<Kind> arrived =
         size.ok() ? decode(received, Payload::Part{0, received.size()}) : size.error();

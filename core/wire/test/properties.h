@@ -10,6 +10,7 @@
 #include "core/base/bytes.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/crc32c.h"
+#include "core/wire/quick_codec.h"
 #include "core/wire/raft_codec.h"
 #include "core/wire/test/feed.h"
 
@@ -26,15 +27,29 @@ void check_decoded(const Result<Decoded>& decoded, std::string_view bytes) {
     CHECK(again == bytes);
 }
 
+// Both codecs accept the same bytes, read the same from them, and write them again.
+template <class Decoded>
+void check_codecs(const Result<Decoded>& usual, const Result<Decoded>& general,
+                  std::string_view bytes) {
+    check_decoded(usual, bytes);
+    CHECK(usual.ok() == general.ok());
+    if (!general.ok()) return;
+    CHECK(usual.value() == general.value());
+    std::string again;
+    CHECK(quick::encode(general.value(), 0, again) ? again == bytes : again.empty());
+}
+
 inline void try_as_message(std::string_view bytes) {
     const Payload received = Payload::copy_of(bytes);
-    check_decoded(decode_message(received, {0, received.size()}), bytes);
+    const Payload::Part all{0, received.size()};
+    check_codecs(decode_message(received, all), decode_any_message(received, all), bytes);
 }
 
 inline void try_as_client_message(std::string_view bytes) {
     const Payload received = Payload::copy_of(bytes);
-    check_decoded(decode_request(received, {0, received.size()}), bytes);
-    check_decoded(decode_reply(received, {0, received.size()}), bytes);
+    const Payload::Part all{0, received.size()};
+    check_codecs(decode_request(received, all), decode_any_request(received, all), bytes);
+    check_codecs(decode_reply(received, all), decode_any_reply(received, all), bytes);
 }
 
 // What a reader finds in a stream: the frames, and the final error.

@@ -1,0 +1,62 @@
+// The quick codec agrees with the general one: on valid messages, and on bytes with small changes.
+#include "core/wire/quick_codec.h"
+
+#include <gtest/gtest.h>
+
+#include "core/wire/test/properties.h"
+#include "core/wire/test/samples.h"
+
+namespace wavetank {
+namespace {
+
+// Whatever the quick codec takes must be the general encoding of what it has read.
+template <class Kind>
+void compare(const Kind& message, Samples& samples, int* taken) {
+    const std::string general = bytes_of(message);
+    std::string quick;
+    if (!quick::encode(message, 0, quick)) return;
+    ASSERT_EQ(quick, general);
+    for (int change = 0; change < 40; ++change) {
+        std::string bytes = general;
+        const std::size_t at = samples.draw(std::min<std::size_t>(bytes.size(), 120));
+        if (change % 4 == 1) bytes[at] = static_cast<char>(samples.draw(256));
+        if (change % 4 == 2) bytes[at] = static_cast<char>(bytes[at] ^ (1 << samples.draw(8)));
+        if (change % 8 == 3) bytes.erase(at, 1);
+        if (change % 8 == 7) bytes.insert(at, 1, '\0');
+        if (change % 8 == 4) bytes[at] = '\0';
+        try_as_message(bytes);
+        try_as_client_message(bytes);
+        Kind read;
+        if (!quick::decode(Payload::copy_of(bytes), {0, bytes.size()}, read)) continue;
+        ++*taken;
+        ASSERT_EQ(bytes_of(read), bytes);
+        if (bytes == general) {
+            ASSERT_TRUE(read == message);
+        }
+    }
+}
+
+TEST(QuickCodec, HasTheBytesOfTheGeneralOne) {
+    int taken[4] = {};
+    for (uint64_t seed = 1; seed <= 3000; ++seed) {
+        Samples samples(seed);
+        compare(samples.message(4), samples, &taken[0]);
+        const AppendEntriesReply success{.term = Term(seed),
+                                         .success = true,
+                                         .match_index = LogIndex(samples.draw(1 << 20)),
+                                         .round = samples.draw(200),
+                                         .epoch = samples.draw(3)};
+        compare(Message(success), samples, &taken[1]);
+        ClientRequest request = samples.request();
+        request.kind = RequestKind::Command;
+        request.known_answer = 0;
+        compare(request, samples, &taken[2]);
+        ClientReply reply = samples.reply();
+        reply.status = ReplyStatus::Ok;
+        compare(reply, samples, &taken[3]);
+    }
+    for (const int count : taken) EXPECT_GT(count, 3000);
+}
+
+}  // namespace
+}  // namespace wavetank
