@@ -96,6 +96,9 @@ class Acceptor::Incoming final : public Connection::User {
         return who ? acceptor_.take(*this, frame) : acceptor_.welcome(*this, frame);
     }
     void on_read() override {
+        // We answer a server on our own connection, so no data takes the acknowledgements along.
+        constexpr uint32_t kReadsPerDelay = 64;
+        if (is_server() && reads_++ % kReadsPerDelay == 0) connection->delay_acknowledgements();
         acceptor_.note_held(*this);
         acceptor_.limit_held();
     }
@@ -103,6 +106,7 @@ class Acceptor::Incoming final : public Connection::User {
     void on_end(const std::string& why) override { acceptor_.end(*this, why); }
 
     Acceptor& acceptor_;
+    uint32_t reads_ = 0;
 };
 
 Acceptor::Acceptor(tcp::acceptor socket, Setup setup, User& user, const OperatorLog& log)

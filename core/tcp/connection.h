@@ -64,6 +64,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     // Whether the other side has sent a greeting (greetings.h).
     bool greeted() const { return greeted_; }
     void note_greeting() { greeted_ = true; }
+    void delay_acknowledgements() { stream_.delay_acknowledgements(); }
     void flush();
     // Ends the connection without an event, if it has not ended. The kernel is given as much of
     // `out` as it accepts.

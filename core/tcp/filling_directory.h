@@ -1,4 +1,4 @@
-// The directory of a running server: new files are filled with zeros by a thread of their own, so
+// The directory of a running server: new files are made by a thread of their own, so
 // no commit has to wait for that.
 #pragma once
 

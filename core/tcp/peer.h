@@ -36,6 +36,7 @@ class Peer final : private Dialer::User {
     // Sends as many messages as a connection accepts now. `theirs`: the connection opened by the
     // server, or null. Call it when there are no more messages to add for now.
     void flush(Connection* theirs);
+    bool has_messages() const { return !queue_.empty(); }
     // True if our own connection is established.
     bool reached() const { return dialer_.open(); }
     void close() { dialer_.close(); }

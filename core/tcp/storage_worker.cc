@@ -10,17 +10,22 @@ namespace wavetank {
 
 namespace {
 
-// The worker's thread looks at the loop at this interval, and stands in if a commit is older.
-constexpr std::chrono::milliseconds kHeldUp(5);
-// A larger batch takes the loop so long that it is better to build it in the other thread.
-constexpr uint64_t kQuickBytesMax = 512 << 10;
+// Larger batches follow each other closely. The loop prepares the next one while the other thread
+// commits, which gains more than the wake-ups cost.
+constexpr uint64_t kQuickBytesMax = 64 << 10;
 
 }  // namespace
 
-StorageWorker::StorageWorker(Store& store, Events events, Duration quick)
+Duration StorageWorker::silence_max(const Options& options) {
+    const Duration slack = options.election_timeout_min - options.heartbeat_interval;
+    return std::clamp(std::min(options.heartbeat_interval, slack) / 5, kHeldUp, milliseconds(20));
+}
+
+StorageWorker::StorageWorker(Store& store, Events events, Duration quick, Duration held_up)
     : store_(store),
       events_(std::move(events)),
       quick_(std::chrono::nanoseconds(quick.nanos)),
+      held_up_(std::chrono::nanoseconds(held_up.nanos)),
       thread_([this] { run(); }) {}
 
 StorageWorker::~StorageWorker() {
@@ -123,10 +128,10 @@ bool StorageWorker::wait(std::vector<Write>& writes) {
     while (!failed_) {
         const Clock::time_point now = Clock::now();
         if (loop_ == Loop::Commits) {
-            if (now - since_ >= kHeldUp) {
+            if (now - since_ >= held_up_) {
                 stand_in(lock);
             } else {
-                wake_.wait_until(lock, since_ + kHeldUp);
+                wake_.wait_until(lock, since_ + held_up_);
             }
             continue;
         }
@@ -140,7 +145,7 @@ bool StorageWorker::wait(std::vector<Write>& writes) {
         }
         if (ending_) break;
         if (seal_after) {
-            wake_.wait_until(lock, std::min(seal_at, now + kHeldUp));
+            wake_.wait_until(lock, std::min(seal_at, now + held_up_));
         } else {
             sleeps_ = true;
             wake_.wait(lock);

@@ -19,6 +19,7 @@
 #include <thread>
 #include <vector>
 
+#include "core/raft/options.h"
 #include "core/storage/store.h"
 
 namespace wavetank {
@@ -39,7 +40,12 @@ class StorageWorker {
     // `store` must outlive the worker. The loop commits only while commits usually take less than
     // `quick`.
     static constexpr Duration kQuickCommit = milliseconds(1);
-    StorageWorker(Store& store, Events events, Duration quick = kQuickCommit);
+    // The worker's thread stands in if a commit of the loop is older than `held_up`.
+    static constexpr Duration kHeldUp = milliseconds(5);
+    StorageWorker(Store& store, Events events, Duration quick = kQuickCommit,
+                  Duration held_up = kHeldUp);
+    // For how long a commit may silence a server with these timeouts, without risk of an election.
+    static Duration silence_max(const Options& options);
     StorageWorker(const StorageWorker&) = delete;
     StorageWorker& operator=(const StorageWorker&) = delete;
     // First commits all queued writes and seals the store.
@@ -80,6 +86,7 @@ class StorageWorker {
     Store& store_;
     const Events events_;
     const Clock::duration quick_;
+    const Clock::duration held_up_;
     std::mutex mutex_;
     std::condition_variable wake_;
     std::condition_variable loop_changed_;

@@ -282,7 +282,8 @@ Result<bool> RealServer::run() {
     look_for_refused_snapshot();
     if (!failure_) stop_if(claim(*store_, replica_->machine()));
     if (failure_) return *failure_;
-    worker_ = std::make_unique<StorageWorker>(*store_, storage_events());
+    const Duration silence = StorageWorker::silence_max(replica_->raft().options());
+    worker_ = std::make_unique<StorageWorker>(*store_, storage_events(), silence / 4, silence);
     const auto work = asio::make_work_guard(*io_);
     acceptor_.open();
     flush();
@@ -536,7 +537,9 @@ void RealServer::look_at_session_limits() {
 // writes. Replies are last, because their outcome is already decided. Writes that the loop commits
 // itself stay in `writes_`.
 void RealServer::flush() {
-    for (const auto& [server, peer] : peers_) peer->flush(acceptor_.connection_of(server));
+    for (const auto& [server, peer] : peers_) {
+        if (peer->has_messages()) peer->flush(acceptor_.connection_of(server));
+    }
     if (!writes_.empty()) {
         last_write_ = writes_.back().id;
         if (silent_since_ == 0) silent_since_ = clock_.now().local.nanos;

@@ -1,6 +1,8 @@
 // Bytes go directly to the socket, or through the TLS channel.
 #include "core/tcp/sockets/stream.h"
 
+#include <netinet/tcp.h>
+
 #include <algorithm>
 
 namespace wavetank {
@@ -65,6 +67,11 @@ std::size_t Stream::write_some(std::string_view bytes, boost::system::error_code
         sent_ = 0;
     }
     return taken;
+}
+
+void Stream::delay_acknowledgements() {
+    const int off = 0;
+    (void)::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_QUICKACK, &off, sizeof(off));
 }
 
 void Stream::close() {

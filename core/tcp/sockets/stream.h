@@ -64,6 +64,9 @@ class Stream {
     // True if the first bytes received on a plain stream look like TLS.
     bool spoken_to_in_tls() const { return speaks_tls_; }
     tcp::socket::executor_type executor() { return socket_.get_executor(); }
+    // For a connection with data in one direction only. The kernel would answer each message with a
+    // packet of its own; now it acknowledges several at once. It forgets this after a pause.
+    void delay_acknowledgements();
     void close();
 
  private:

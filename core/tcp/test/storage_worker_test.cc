@@ -147,5 +147,29 @@ TEST(StorageWorker, TheLoopDoesNotCommitToASlowDisk) {
     EXPECT_EQ(written.get_future().get(), WriteId(1));
 }
 
+TEST(StorageWorker, ShortTimeoutsAllowLessSilence) {
+    const auto silence = [](int heartbeat, int timeout) {
+        Options options;
+        options.heartbeat_interval = milliseconds(heartbeat);
+        options.election_timeout_min = milliseconds(timeout);
+        return StorageWorker::silence_max(options);
+    };
+    EXPECT_EQ(silence(1000, 6000), milliseconds(20));
+    EXPECT_EQ(silence(50, 600), milliseconds(10));
+    EXPECT_EQ(silence(100, 130), milliseconds(6));
+    EXPECT_EQ(silence(10, 40), milliseconds(5));
+}
+
+TEST(StorageWorker, TheLoopLeavesLargeBatchesToTheThread) {
+    RecordingStore store(seconds(100'000));
+    StorageWorker worker(store, {.written = {}, .failed = {}, .stand_in = [] {}, .wake = [] {}});
+    std::vector<Write> writes = write(1);
+    while (!worker.may_commit_here(writes)) std::this_thread::yield();  // the thread starts
+    const std::vector<Entry> large = {
+        {Term(1), EntryKind::Command, Payload::copy_of(std::string(100'000, 'x'))}};
+    writes[0].append.push_back(EntryRange::of(LogIndex(1), large));
+    EXPECT_FALSE(worker.may_commit_here(writes));
+}
+
 }  // namespace
 }  // namespace wavetank
