@@ -12,6 +12,7 @@ namespace {
 
 template <class What>
 void take_new(const std::vector<What>& all, std::vector<What>& told, std::vector<What>& part) {
+    if (all.empty() && told.empty()) return part.clear();
     const auto [first_new, first_gone] =
         std::mismatch(all.begin(), all.end(), told.begin(), told.end());
     part.assign(first_new, all.end());

@@ -11,6 +11,13 @@
 namespace wavetank {
 namespace {
 
+// They outlive a run, because mapping them anew takes a fiftieth of a sweep. They are never freed,
+// because a tested library may call exit() while clients live.
+StackPool& stacks_of_thread() {
+    thread_local auto* const stacks = new StackPool;
+    return *stacks;
+}
+
 ClientSession::Options session_options(const World& world, const WorkloadSetup& setup,
                                        uint32_t position) {
     ClientSession::Options options;
@@ -33,7 +40,7 @@ Client::Client(Clients& owner, uint32_t position, SharedSession& shared, Kind ki
       kind_(kind),
       generator_(owner.setup_, owner.world_.chance(), position, kind.reads_only),
       session_(*this, shared, session_options(owner.world_, owner.setup_, position)),
-      fiber_(owner.stacks_, [this] { live(); }) {
+      fiber_(stacks_of_thread(), [this] { live(); }) {
     if (owner.setup_.commands.empty()) return;
     text_.emplace(owner.setup_, owner.world_.chance(), position, kind.reads_only);
 }

@@ -227,7 +227,6 @@ class Clients final : public ClientPort {
     bool running_ = true;
     bool probe_answered_ = false;
     std::set<std::string> unread_;  // the queries of read_back
-    StackPool stacks_;
     std::deque<SharedSession> sessions_;
     SharedSession* session_of_extra_ = nullptr;
     std::optional<TextGenerator> extra_text_;
