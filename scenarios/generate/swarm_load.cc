@@ -194,7 +194,7 @@ void draw_nemesis(Draws& draws, Setup* setup) {
     nemesis.slow_write =
         draw_latency(draws, "nemesis.slow_write",
                      draws.scaled_time("nemesis.slow_write", {milliseconds(1), {1, 1000}}));
-    if (draws.happens("nemesis.crash_at_writes.any", 35)) {
+    if (draws.happens("nemesis.crash_at_writes.any", 24)) {
         nemesis.crash_at_writes =
             static_cast<uint32_t>(draws.between("nemesis.crash_at_writes", {4, 12}));
     }
@@ -227,7 +227,7 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
     Options& options = setup->options;
     options.election_timeout_min =
         draws.scaled_time("snapshots.interrupted.timeout", {milliseconds(1), {32, 42}});
-    options.election_timeout_max = options.election_timeout_min + milliseconds(20);
+    options.election_timeout_max = options.election_timeout_min + milliseconds(14);
     options.heartbeat_interval = milliseconds(10);
     options.follower_reads = true;
     options.snapshot_entries = draws.scaled("snapshots.interrupted.entries", {1, 8});
@@ -245,9 +245,9 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
     nemesis.duration = uniform(milliseconds(600), milliseconds(draws.dense() ? 900 : 1500));
     setup->duration = std::max(setup->duration, seconds(3));
     nemesis.pause = nemesis.one_way = 4;
-    nemesis.fail_disk = draws.happens("snapshots.interrupted.fail_disk", 35) ? 3 : 0;
+    nemesis.fail_disk = draws.happens("snapshots.interrupted.fail_disk", 25) ? 3 : 0;
     nemesis.isolate_leader = 2;
-    nemesis.crash_at_writes = draws.happens("snapshots.interrupted.crash", 70) ? 4 : 0;
+    nemesis.crash_at_writes = 2;
     nemesis.keep_majority_running = true;
     setup->nemesis = nemesis;
 }

@@ -10,7 +10,7 @@ std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 264, draw_nemesis},
+        {"mixed faults", 256, draw_nemesis},
         {"one operation", 185, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
         {"lagging disk", 140, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
         {"interrupted snapshots", 120, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
@@ -18,7 +18,7 @@ std::span<const SwarmProfile> swarm_profiles() {
         {"slow elections", 45, draw_slow_elections, {}, Memory},
         {"operator", 50, draw_operator, {}, {}, Application},
         {"crashes in commits", 65, draw_lagging_disk, {3}, LogFiles},
-        {"lossy compaction", 25, draw_lossy_compaction, {4, 4, 5}, Memory},
+        {"lossy compaction", 33, draw_lossy_compaction, {4, 4, 5}, Memory},
         {"damaged disks", 20, draw_nemesis, {3}, LogFiles},
         {"large cluster",
          15,
