@@ -5,8 +5,10 @@ usage: with_servers_test.py WAVETANK CLUSTER_LOAD
 """
 
 import csv
+import json
 import pathlib
 import shutil
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -50,6 +52,36 @@ class Bench(unittest.TestCase):
     def measure(self, *options):
         self.file.unlink(missing_ok=True)
         return self.call(WAVETANK, "bench", "cluster", "--out", self.file, *options)
+
+    def test_gets_read_values_that_exist(self):
+        self.measure(*ONE_CELL, "--messages", "30", "--reads", "100")
+        self.assertEqual(self.columns("acknowledged", "bytes"), [("30", "120")])
+        sample, = json.loads(self.show("json"))["samples"]
+        self.assertAlmostEqual(sample["messages_per_second"], 30e9 / sample["elapsed_ns"], 3)
+
+    def test_a_column_for_each_size(self):
+        ended = self.measure("--by-servers", "--servers", "1,2", "--payload", "4,8", "--repeats",
+                             "1", "--concurrency", "2", "--messages", "5", "--warmup-messages", "1",
+                             "--format", "markdown", "--plot", "sizes.html")
+        self.assertIn("| bytes | 1 server | 2 servers |", ended.stdout)
+        self.assertRegex(ended.stdout, r"\n\| 8 \| [\d,.]+ \| [\d,.]+ \|\n")
+        self.assertIn("5 of 8 B, 2 in flight", (self.folder / "sizes.html").read_text())
+        plans = [self.call(WAVETANK, "bench", "cluster", "--dry-run", "--time-limit", "5s", *words)
+                 for words in (["--by-servers"], ["--plan", BENCH / "plans/tables.textproto"])]
+        self.assertEqual(plans[0].stdout, plans[1].stdout)
+
+    def test_a_loss_fails_a_job(self):
+        self.measure(*ONE_CELL[:-1], "2", "--messages", "5", "--warmup-messages", "1")
+        for name, time, verdict, code in [("old", "1000 + repeat", "PASS", 0),
+                                          ("slow", "2000 + repeat", "FAIL", 1),
+                                          ("noisy", "1000 * repeat", "UNKNOWN", 2)]:
+            with sqlite3.connect(shutil.copy(self.file, self.folder / name)) as database:
+                database.execute(f"UPDATE sample SET elapsed_ns = {time}")
+            ended = self.call(WAVETANK, "bench", "show", "old", name, "--loss-max", "10%",
+                              code=code)
+            self.assertIn(f"\n{verdict}  1 of 1 cells", ended.stdout)
+        self.assertIn("-50.0 %", self.call(WAVETANK, "bench", "show", "old", "slow").stdout)
+        self.call(WAVETANK, "bench", "show", "old", "--loss-max", "10", code=64)
 
     def test_each_number_of_messages_is_measured(self):
         ended = self.measure(*ONE_CELL, "--messages", "1,30", "--warmup-messages", "5")
@@ -127,8 +159,9 @@ class Bench(unittest.TestCase):
                           "3", "--concurrency", "5", "--threads", "2", "--lanes", "2")
         self.assertRegex(ended.stdout, r"^payload 3 concurrency 5: \d+ messages/s, 0 errors; ")
         # Each thread numbers its keys from zero. The second has 2 + 21 messages.
-        self.assertIn("vvv", self.call(WAVETANK, "client", *cluster, "get", "~wavetank-bench-7c1e/22").stdout)
-        missing = subprocess.run([WAVETANK, "client", *cluster, "get", "~wavetank-bench-7c1e/23"], cwd=self.folder,
+        key = "~wavetank-bench-7c1e/{}".format
+        self.assertIn("vvv", self.call(WAVETANK, "client", *cluster, "get", key(22)).stdout)
+        missing = subprocess.run([WAVETANK, "client", *cluster, "get", key(23)], cwd=self.folder,
                                  capture_output=True, text=True)
         self.assertNotIn("vvv", missing.stdout)
         refused = self.call(CLUSTER_LOAD, *cluster, "--threads", "65", code=64)

@@ -74,7 +74,7 @@ std::string remark_of(const Samples& all, const Samples& measured) {
         failed += sample->failed;
         unsent += sample->unsent;
     }
-    if (refused > 0) {
+    if (refused > 0 && remark != kAllRefused) {
         add(fmt::format("the application refused {:.0f} % of the messages",
                         100.0 * static_cast<double>(refused) / static_cast<double>(messages)));
     }
@@ -102,12 +102,21 @@ void fill_costs(const ThroughputSample& sample, ThroughputRow& row) {
         row.messages_per_commit = messages / static_cast<double>(*sample.commits);
     }
     if (sample.server_cpu) {
-        row.cpu_per_message = *sample.server_cpu / static_cast<int64_t>(sample.messages);
+        row.cpu_per_message = (*sample.server_cpu + sample.kernel_cpu.value_or(Duration{})) /
+                              static_cast<int64_t>(sample.messages);
     }
     row.memory_peak_bytes = sample.memory_peak_bytes;
 }
 
-ThroughputRow row_of(const Samples& all) {
+// Files of earlier releases lack the bytes. They follow from the payload only for puts.
+bool has_only_puts(const ThroughputSession& session) {
+    return std::ranges::none_of(session.conditions, [](const auto& condition) {
+        return condition.first.ends_with("reads") ||
+               condition.second.find("example") != std::string::npos;
+    });
+}
+
+ThroughputRow row_of(const Samples& all, bool only_puts) {
     ThroughputRow row{.system = all.front()->system, .cell = all.front()->cell};
     Samples measured;
     for (const ThroughputSample* sample : all) {
@@ -123,8 +132,11 @@ ThroughputRow row_of(const Samples& all) {
         row.slowest = std::min(row.slowest, messages_per_second(*sample));
         row.fastest = std::max(row.fastest, messages_per_second(*sample));
     }
-    row.megabytes_per_second =
-        row.messages_per_second * static_cast<double>(row.cell.payload_bytes) / 1e6;
+    const uint64_t bytes =
+        shown.bytes.value_or(only_puts ? shown.messages * row.cell.payload_bytes : 0);
+    row.megabytes_per_second = row.messages_per_second *
+                               (static_cast<double>(bytes) / static_cast<double>(shown.messages)) /
+                               1e6;
     row.p50 = shown.p50;
     row.p99 = shown.p99;
     row.max = shown.max;
@@ -164,7 +176,7 @@ std::vector<ThroughputRow> rows_of(const ThroughputSession& session) {
             for (const ThroughputSample& sample : session.samples) {
                 if (sample.cell == cell && sample.system == system) samples.push_back(&sample);
             }
-            if (!samples.empty()) rows.push_back(row_of(samples));
+            if (!samples.empty()) rows.push_back(row_of(samples, has_only_puts(session)));
         }
     }
     return rows;

@@ -28,6 +28,8 @@ struct ThroughputCell {
 // The system of the samples that the simulator has predicted.
 inline constexpr const char* kSimulatedSystem = "simulated";
 
+inline constexpr const char* kAllRefused = "the application refused all messages";
+
 struct ThroughputSample {
     std::string system;
     ThroughputCell cell;
@@ -50,6 +52,9 @@ struct ThroughputSample {
     // How much of their working time the host of this virtual machine has stopped the processors.
     std::optional<uint64_t> steal_percent;
     std::string problem;  // why nothing was measured; empty on success
+    // Of user data: values that were put or got; for an application, commands and answers.
+    std::optional<uint64_t> bytes;
+    std::optional<Duration> kernel_cpu;  // of the kernel's worker threads, for local servers
     friend bool operator==(const ThroughputSample&, const ThroughputSample&) = default;
 };
 
@@ -92,7 +97,7 @@ struct ThroughputRow {
     bool too_slow = false;  // see is_too_slow()
     double messages_per_second = 0;
     double slowest = 0, fastest = 0;  // messages/s of the slowest and the fastest repeat
-    double megabytes_per_second = 0;  // payload only; 1 MB is 10^6 bytes
+    double megabytes_per_second = 0;  // of user data; 1 MB is 10^6 bytes; zero if unknown
     Duration p50, p99, max;
     std::optional<Duration> p999;  // only if there were enough messages
     struct Range {
@@ -101,7 +106,7 @@ struct ThroughputRow {
     Range p50_range, p99_range;
     std::optional<double> syncs_per_message;
     std::optional<double> messages_per_commit;
-    std::optional<Duration> cpu_per_message;  // of all servers
+    std::optional<Duration> cpu_per_message;  // of all servers, and of the kernel's workers
     std::optional<uint64_t> memory_peak_bytes;
     std::string remark;  // problems, and messages that failed or were not sent
 };

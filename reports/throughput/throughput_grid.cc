@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <set>
+#include <utility>
 
 #include "reports/throughput/throughput_comparison.h"
 #include "reports/throughput/throughput_table.h"
@@ -45,7 +47,7 @@ struct Dimension {
 };
 const Dimension kDimensions[] = {
     {"servers", [](uint64_t n) { return fmt::format("{} server{}", n, n == 1 ? "" : "s"); },
-     [](const ThroughputCell& cell) { return static_cast<uint64_t>(cell.servers); }},
+     [](const ThroughputCell& cell) { return static_cast<uint64_t>(cell.servers); }, true},
     {"messages", [](uint64_t n) { return whole_text(n) + (n == 1 ? " message" : " messages"); },
      [](const ThroughputCell& cell) { return cell.messages; }, true},
     {"bytes", [](uint64_t n) { return "payload " + whole_text(n) + " B"; },
@@ -115,7 +117,9 @@ void add_figures(std::vector<Column<Row>>* columns) {
     add("p99.9", [](const Row& row) { return row.p999 ? span_text(*row.p999) : std::string(); });
     columns->push_back(latency("max", &Row::max));
     add("repeats", repeats_text);
-    add("MB/s", [](const Row& row) { return figure_text(row.megabytes_per_second); });
+    add("MB/s", [](const Row& row) {
+        return row.megabytes_per_second > 0 ? figure_text(row.megabytes_per_second) : "";
+    });
 }
 
 void add_costs(std::vector<Column<Row>>* columns) {
@@ -265,7 +269,101 @@ ThroughputGrid prediction_grid(const ThroughputSession& session) {
     return grid;
 }
 
+// The rows of a system that differ only in the number of servers.
+struct Sizes {
+    ThroughputCell cell;  // with no servers
+    std::string system;
+    std::map<uint32_t, Row> rows;
+
+    std::string figure_at(uint32_t servers) const {
+        if (!rows.contains(servers)) return "";
+        const Row& row = rows.at(servers);
+        if (row.measured == 0) return "failed";
+        return cell.rate > 0 ? span_text(row.p99) : figure_text(row.messages_per_second);
+    }
+    std::string remarks() const {
+        std::string text;
+        for (const auto& [servers, row] : rows) {
+            if (row.remark.empty()) continue;
+            text +=
+                (text.empty() ? "" : "; ") + kDimensions[0].caption(servers) + ": " + row.remark;
+        }
+        return text;
+    }
+};
+
+ThroughputGrid grid_by_servers(const ThroughputSession& session, const std::string& table) {
+    std::vector<Sizes> lines;
+    std::set<uint32_t> sizes;
+    for (const Row& row : rows_of(session)) {
+        if (row.cell.table != table) continue;
+        ThroughputCell load = row.cell;
+        sizes.insert(std::exchange(load.servers, 0));
+        auto line = std::ranges::find_if(lines, [&](const Sizes& each) {
+            return each.cell == load && each.system == row.system;
+        });
+        if (line == lines.end()) line = lines.insert(line, {load, row.system});
+        line->rows[row.cell.servers] = row;
+    }
+    std::ranges::stable_sort(lines, {}, [](const Sizes& line) { return line.cell.concurrency; });
+    std::vector<Column<Sizes>> columns;
+    const std::string common = split_dimensions(lines, &columns);
+    if (systems_of(session).size() > 1) columns.push_back({"system", &Sizes::system});
+    for (const uint32_t size : sizes) {
+        columns.push_back({kDimensions[0].caption(size),
+                           [size](const Sizes& line) { return line.figure_at(size); }});
+    }
+    columns.push_back({kRemarkColumn, &Sizes::remarks});
+    ThroughputGrid grid = fill(lines, columns);
+    grid.title = table;
+    grid.caption = fmt::format("{}{}{}", lines[0].cell.rate > 0 ? "p99" : "messages/s",
+                               common.empty() ? "" : "; ", common);
+    return grid;
+}
+
+std::string gain_text(double ratio) {
+    return fmt::format("{:+.1f} %", (ratio - 1) * 100);
+}
+
 }  // namespace
+
+std::vector<ThroughputGrid> grids_by_servers(const ThroughputSession& session) {
+    std::vector<ThroughputGrid> grids;
+    for (const std::string& table : tables_of(session))
+        grids.push_back(grid_by_servers(session, table));
+    return grids;
+}
+
+ThroughputGrid change_grid(const std::vector<ThroughputChange>& changes,
+                           std::optional<double> loss_max) {
+    using Line = ThroughputChange;
+    std::vector<Column<Line>> columns;
+    std::string caption = split_dimensions(changes, &columns);
+    if (std::ranges::any_of(changes,
+                            [&](const Line& line) { return line.system != changes[0].system; })) {
+        columns.push_back({"system", &Line::system});
+    }
+    columns.push_back(
+        {"of", [](const Line& line) { return line.cell.rate > 0 ? "1/p99" : "messages/s"; }});
+    columns.push_back(
+        {"change", [](const Line& line) { return line.ratio ? gain_text(*line.ratio) : ""; }});
+    columns.push_back({"95 % confidence", [](const Line& line) {
+                           return line.alone ? gain_text(line.alone->least) + " to " +
+                                                   gain_text(line.alone->most)
+                                             : "";
+                       }});
+    columns.push_back({kRemarkColumn, [loss_max](const Line& line) -> std::string {
+                           if (!loss_max || !line.alone || loss_of(line, *loss_max) == Loss::Within)
+                               return line.doubt;
+                           return loss_of(line, *loss_max) == Loss::Beyond
+                                      ? "the loss is too large"
+                                      : "the loss may be too large; more repeats would tell";
+                       }});
+    ThroughputGrid grid = fill(changes, columns);
+    grid.title = "Change from the first file to the second";
+    grid.caption = std::move(caption);
+    return grid;
+}
 
 std::vector<ThroughputGrid> grids_of(const ThroughputSession& session) {
     std::vector<ThroughputGrid> grids;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "reports/throughput/throughput.h"
+#include "reports/throughput/throughput_change.h"
 
 namespace wavetank {
 
@@ -20,5 +21,11 @@ struct ThroughputGrid {
 
 // One grid per table. If there are several systems, a last grid compares them.
 std::vector<ThroughputGrid> grids_of(const ThroughputSession& session);
+// One grid per table, with a line for each load and a column for each size of cluster. It has
+// messages/s, or with a rate p99.
+std::vector<ThroughputGrid> grids_by_servers(const ThroughputSession& session);
+// With `loss_max`, it marks the cells that are not surely within it.
+ThroughputGrid change_grid(const std::vector<ThroughputChange>& changes,
+                           std::optional<double> loss_max);
 
 }  // namespace wavetank

@@ -43,9 +43,15 @@ void add_table(pugi::xml_node body, const ThroughputGrid& grid) {
 }  // namespace
 
 Result<std::string> throughput_page(const ThroughputSession& session, const std::string& figure) {
+    return grids_as_page(session, grids_of(session), figure);
+}
+
+Result<std::string> grids_as_page(const ThroughputSession& session,
+                                  const std::vector<ThroughputGrid>& grids,
+                                  const std::string& figure) {
     ResultsPage results{.title = "Throughput and latency",
                         .warnings = warnings_of(session),
-                        .grids = grids_of(session),
+                        .grids = grids,
                         .conditions = conditions_of(session)};
     results.conditions.insert(results.conditions.begin(), {"measured", session.started});
     return results_page(results, figure);

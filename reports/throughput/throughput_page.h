@@ -12,6 +12,9 @@ namespace wavetank {
 
 // `figure` is an SVG document, made with throughput_plot.
 Result<std::string> throughput_page(const ThroughputSession& session, const std::string& figure);
+Result<std::string> grids_as_page(const ThroughputSession& session,
+                                  const std::vector<ThroughputGrid>& grids,
+                                  const std::string& figure);
 
 // The same for other results.
 struct ResultsPage {

@@ -5,7 +5,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
+#include <map>
 #include <set>
 
 #include "core/base/text.h"
@@ -243,17 +245,25 @@ struct Layout {
     double screen(int points) const { return static_cast<double>(points) / height(); }
 };
 
-std::string frame(const Layout& layout, const std::vector<std::string>& notes, std::size_t rows) {
+// `panels` has their numbers, and the left and right margins.
+std::string notes_and_panels(const Layout& layout, const std::vector<std::string>& notes,
+                             const std::string& panels) {
     std::string out;
     for (std::size_t i = 0; i < notes.size(); ++i) {
         const int y = layout.notes - kNoteLineHeight * static_cast<int>(i) - 6;
         out += fmt::format("set label {} at screen 0.01, screen {:.4f} font ',6'\n",
                            literal(notes[i]), layout.screen(y));
     }
-    out += fmt::format("set multiplot layout {},2 margins screen 0.075,0.975,{:.4f},{:.4f} ", rows,
+    out += fmt::format("set multiplot layout {},{:.4f},{:.4f} ", panels,
                        layout.screen(layout.notes + kAxisHeight),
                        layout.screen(layout.notes + layout.panels - kTitleHeight));
     out += fmt::format("spacing screen 0.085,{:.4f}\n", layout.screen(kTitleHeight + kAxisHeight));
+    return out;
+}
+
+std::string frame(const Layout& layout, const std::vector<std::string>& notes, std::size_t rows) {
+    std::string out =
+        notes_and_panels(layout, notes, fmt::format("{},2 margins screen 0.075,0.975", rows));
     out += fmt::format("set key at screen 0.5, screen {:.4f} center top vertical maxrows {} ",
                        layout.screen(layout.height() - 2), layout.key_lines);
     return out + "reverse Left samplen 3\n" + gnuplot::kAxesStyle +
@@ -261,7 +271,73 @@ std::string frame(const Layout& layout, const std::vector<std::string>& notes, s
            "set xlabel 'Throughput (1,000 messages/s)' offset 0,0.6\n";
 }
 
+std::string load_text(const ThroughputRow& row, bool with_system) {
+    const ThroughputCell& cell = row.cell;
+    return fmt::format("{}{}{} B, {}", with_system ? row.system + ", " : "",
+                       cell.messages > 0 ? whole_text(cell.messages) + " of " : "",
+                       whole_text(cell.payload_bytes),
+                       whole_text(cell.concurrency) + " in flight" +
+                           (cell.rate > 0 ? ", " + whole_text(cell.rate) + "/s" : ""));
+}
+
+// `rows` are those of one table, all with a rate or all without.
+std::string panel_by_servers(std::vector<ThroughputRow> rows, bool with_system) {
+    std::ranges::stable_sort(rows, {}, [](const ThroughputRow& row) { return row.cell.servers; });
+    const bool has_rate = rows[0].cell.rate > 0;
+    std::set<uint32_t> sizes;
+    std::vector<std::string> names, parts;
+    std::map<std::string, std::string> points;
+    for (const ThroughputRow& row : rows) {
+        const std::string name = load_text(row, with_system);
+        if (!points.contains(name)) names.push_back(name);
+        sizes.insert(row.cell.servers);
+        const auto values = has_rate
+                                ? std::array{millis(row.p99), millis(row.p99_range.least),
+                                             millis(row.p99_range.most)}
+                                : std::array{row.messages_per_second, row.slowest, row.fastest};
+        points[name] += fmt::format("{} {:.6g}\n", row.cell.servers, fmt::join(values, " "));
+    }
+    std::string data;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        data += fmt::format("$line{} << END\n{}END\n", i, points[names[i]]);
+        parts.push_back(fmt::format("$line{} with yerrorbars lc rgb '{}' pt 0 lw 0.6 notitle", i,
+                                    gnuplot::style_of(i).colour));
+        parts.push_back(
+            fmt::format("$line{} with {} title {}", i, line_style(i), literal(names[i])));
+    }
+    return fmt::format("{}set title {}\nset xrange [{}:{}]\nset xtics ({})\nplot {}\nunset label\n",
+                       data,
+                       literal(rows[0].cell.table + (has_rate ? " (p99, ms)" : " (messages/s)")),
+                       *sizes.begin() - 0.5, *sizes.rbegin() + 0.5, fmt::join(sizes, ","),
+                       fmt::join(parts, ", \\\n    "));
+}
+
 }  // namespace
+
+Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file) {
+    std::map<std::pair<std::string, bool>, std::vector<ThroughputRow>> tables;
+    for (const ThroughputRow& row : rows_of(session)) {
+        if (row.measured > 0) tables[{row.cell.table, row.cell.rate > 0}].push_back(row);
+    }
+    if (tables.empty()) return Error{"there is nothing to draw: no measurement succeeded"};
+    const std::vector<std::string> notes = notes_of(session, "");
+    const Layout layout(std::vector<Group>(tables.size()), notes.size());
+    const Result<std::string> terminal = gnuplot::terminal_for(file, layout.height());
+    if (!terminal.ok()) return terminal.error();
+    std::string out = fmt::format(
+        "# By `wavetank bench --by-servers`. Draw it with gnuplot 5.4.\nset terminal {}\nset "
+        "output {}\n",
+        terminal.value(), literal(file));
+    out +=
+        notes_and_panels(layout, notes, fmt::format("{},1 margins screen 0.1,0.6", tables.size()));
+    out += gnuplot::kAxesStyle;
+    out +=
+        "set logscale y\nset xlabel 'Servers' offset 0,0.6\nset key at graph 1.02, graph 1 left "
+        "top reverse Left samplen 3\n";
+    for (const auto& [title, rows] : tables)
+        out += panel_by_servers(rows, systems_of(session).size() > 1);
+    return out + "unset multiplot\n";
+}
 
 Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file) {
     std::vector<ThroughputRow> rows = rows_of(session);

@@ -13,5 +13,7 @@ namespace wavetank {
 // and configuration, with a point for each load. Two panels show the median and the 99th
 // percentile. If several systems got several payload sizes, there is a row of panels for each size.
 Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file);
+// A panel for each table, with the figures of grids_by_servers.
+Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file);
 
 }  // namespace wavetank

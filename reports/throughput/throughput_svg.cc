@@ -40,6 +40,7 @@ constexpr Axis kAxes[] = {
      [](const ThroughputCell& cell) { return uint64_t{cell.concurrency}; }},
     {"messages/s sent", "sent/s", true, [](const ThroughputCell& cell) { return cell.rate; }},
 };
+constexpr const Axis* kServersAxis = &kAxes[2];
 
 struct Panel {
     std::string title;
@@ -72,7 +73,7 @@ std::string with_numbers(std::string text, const ThroughputCell& cell, const Axi
     return text;
 }
 
-std::vector<Panel> panels_of(const ThroughputSession& session) {
+std::vector<Panel> panels_of(const ThroughputSession& session, const Axis* wanted = nullptr) {
     std::map<std::string, std::vector<ThroughputRow>> by_table;
     for (ThroughputRow& row : rows_of(session)) {
         if (row.measured > 0) by_table[row.cell.table].push_back(std::move(row));
@@ -80,7 +81,7 @@ std::vector<Panel> panels_of(const ThroughputSession& session) {
     std::vector<Panel> panels;
     for (const std::string& table : tables_of(session)) {
         const std::vector<ThroughputRow>& rows = by_table[table];
-        const Axis* axis = axis_of(rows);
+        const Axis* axis = wanted != nullptr ? wanted : axis_of(rows);
         for (const ThroughputRow& row : rows) {
             const std::string title = with_numbers(table, row.cell, axis, false);
             auto panel = std::find_if(panels.begin(), panels.end(),
@@ -255,6 +256,10 @@ std::string document_of(const std::vector<Panel>& panels) {
 
 std::string throughput_svg(const ThroughputSession& session) {
     return picture::document_of(picture::panels_of(session));
+}
+
+std::string svg_by_servers(const ThroughputSession& session) {
+    return picture::document_of(picture::panels_of(session, picture::kServersAxis));
 }
 
 }  // namespace wavetank

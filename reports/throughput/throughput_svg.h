@@ -12,5 +12,7 @@ namespace wavetank {
 
 // A complete document in UTF-8. If nothing was measured, the picture says so.
 std::string throughput_svg(const ThroughputSession& session);
+// The same over the number of servers.
+std::string svg_by_servers(const ThroughputSession& session);
 
 }  // namespace wavetank

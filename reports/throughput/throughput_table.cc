@@ -67,11 +67,6 @@ bool is_number(const std::string& word) {
     return word.front() >= '0' && word.front() <= '9';
 }
 
-template <class Value>
-std::string told(const std::optional<Value>& value) {
-    return value ? fmt::format("{}", *value) : std::string();
-}
-
 }  // namespace
 
 std::string markdown_grid(const ThroughputGrid& grid) {
@@ -114,13 +109,18 @@ std::string span_text(Duration span) {
 }
 
 std::string throughput_text(const ThroughputSession& session) {
+    return grids_as_text(session, grids_of(session));
+}
+
+std::string grids_as_text(const ThroughputSession& session,
+                          const std::vector<ThroughputGrid>& grids) {
     std::string out;
     const auto add = [&](const std::string& name, const std::string& text) {
         const auto lines =
             wrapped(single_line(name) + ": " + single_line(text), kScreenColumns - 2);
         for (std::size_t i = 0; i < lines.size(); ++i) out += (i > 0 ? "  " : "") + lines[i] + "\n";
     };
-    for (const ThroughputGrid& grid : grids_of(session)) out += text_grid(grid) + "\n";
+    for (const ThroughputGrid& grid : grids) out += text_grid(grid) + "\n";
     for (const std::string& warning : warnings_of(session)) add("warning", warning);
     out += fmt::format("measured {}\n", single_line(session.started));
     for (const auto& [name, text] : conditions_of(session)) add(name, text);
@@ -128,36 +128,19 @@ std::string throughput_text(const ThroughputSession& session) {
 }
 
 std::string throughput_markdown(const ThroughputSession& session) {
+    return grids_as_markdown(session, grids_of(session));
+}
+
+std::string grids_as_markdown(const ThroughputSession& session,
+                              const std::vector<ThroughputGrid>& grids) {
     std::string out;
-    for (const ThroughputGrid& grid : grids_of(session)) out += markdown_grid(grid) + "\n";
+    for (const ThroughputGrid& grid : grids) out += markdown_grid(grid) + "\n";
     for (const std::string& warning : warnings_of(session)) {
         out += fmt::format("**Warning: {}.**\n\n", markdown_word(warning));
     }
     out += fmt::format("Measured {}.\n\n", markdown_word(session.started));
     for (const auto& [name, text] : conditions_of(session)) {
         out += fmt::format("- {}: {}\n", markdown_word(name), markdown_word(text));
-    }
-    return out;
-}
-
-std::string throughput_csv(const ThroughputSession& session) {
-    std::string out =
-        "table,system,servers,payload_bytes,concurrency,rate,repeat,acknowledged,refused,failed,"
-        "unsent,elapsed_ns,p50_ns,p99_ns,p999_ns,max_ns,syncs,commits,server_cpu_ns,client_cpu_ns,"
-        "memory_peak_bytes,others_percent,steal_percent,problem,messages\n";
-    for (const ThroughputSample& sample : session.samples) {
-        const ThroughputCell& cell = sample.cell;
-        std::optional<int64_t> server_cpu;
-        if (sample.server_cpu) server_cpu = sample.server_cpu->nanos;
-        out += fmt::format(
-            "{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\n",
-            csv_word(cell.table), csv_word(sample.system), cell.servers, cell.payload_bytes,
-            cell.concurrency, cell.rate, sample.repeat, sample.messages, sample.refused,
-            sample.failed, sample.unsent, sample.elapsed.nanos, sample.p50.nanos, sample.p99.nanos,
-            sample.p999.nanos, sample.max.nanos, told(sample.syncs), told(sample.commits),
-            told(server_cpu), sample.client_cpu.nanos, told(sample.memory_peak_bytes),
-            told(sample.others_percent), told(sample.steal_percent), csv_word(sample.problem),
-            cell.messages);
     }
     return out;
 }

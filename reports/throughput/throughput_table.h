@@ -13,10 +13,18 @@ namespace wavetank {
 
 std::string throughput_text(const ThroughputSession& session);
 std::string throughput_markdown(const ThroughputSession& session);
+// The same with other grids than grids_of(session).
+std::string grids_as_text(const ThroughputSession& session,
+                          const std::vector<ThroughputGrid>& grids);
+std::string grids_as_markdown(const ThroughputSession& session,
+                              const std::vector<ThroughputGrid>& grids);
 
 // RFC 4180, but with "\n" as line end. The first line has the names of the columns. A field is
 // empty if the system does not report the value. Times are in nanoseconds, and sizes in bytes.
 std::string throughput_csv(const ThroughputSession& session);
+// The samples with the names of the CSV, the median row of each cell, and the conditions.
+std::string throughput_json(const ThroughputSession& session,
+                            const std::vector<ThroughputChange>& changes = {});
 
 // A part of the Markdown, also for other results.
 std::string markdown_grid(const ThroughputGrid& grid);

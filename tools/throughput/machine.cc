@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <thread>
 
@@ -114,6 +115,32 @@ std::optional<ProcessorTimes> processor_times() {
     if (!file || name != "cpu" || per_second <= 0) return std::nullopt;
     return ProcessorTimes{.busy = seconds(ticks[0] + ticks[1] + ticks[2]) / per_second,
                           .stolen = seconds(ticks[7]) / per_second};
+}
+
+KernelWork kernel_work(const std::string& processes) {
+    KernelWork work;
+    std::error_code unreadable;
+    for (const auto& process : std::filesystem::directory_iterator(processes, unreadable)) {
+        std::string name;
+        std::ifstream(process.path() / "comm") >> name;
+        const bool works =
+            std::ranges::any_of(std::array{"kworker/", "ksoftirqd/", "jbd2/", "xfsaild/"},
+                                [&](const char* kind) { return name.starts_with(kind); });
+        if (int64_t nanos = 0; works && std::ifstream(process.path() / "schedstat") >> nanos) {
+            work[process.path().filename()] = nanoseconds(nanos);
+        }
+    }
+    return work;
+}
+
+std::optional<Duration> work_between(const KernelWork& before, const KernelWork& after) {
+    if (before.empty()) return std::nullopt;
+    Duration sum;
+    for (const auto& [thread, time] : after) {
+        const auto known = before.find(thread);
+        sum = sum + (known == before.end() || known->second > time ? time : time - known->second);
+    }
+    return sum;
 }
 
 uint64_t steal_percent(const ProcessorTimes& during, Duration span) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -27,6 +28,13 @@ std::optional<ProcessorTimes> processor_times();
 // The stolen part of the time in which processors had work, rounded down. `during` has the times of
 // `span`. At least one processor counts as having work, so an idle machine does not magnify a tick.
 uint64_t steal_percent(const ProcessorTimes& during, Duration span);
+
+// The processor time of the kernel's threads for disks and networks, by their ids. Empty where they
+// cannot be seen, as in a container.
+using KernelWork = std::map<std::string, Duration>;
+KernelWork kernel_work(const std::string& processes = "/proc");
+// Such threads come and go. One ends only after minutes without work.
+std::optional<Duration> work_between(const KernelWork& before, const KernelWork& after);
 
 struct SyncLatency {
     Duration append_p50, append_p99;        // write 4 KiB at the end of a file, then fdatasync

@@ -75,6 +75,7 @@ void read_table(const Block& block, Plan* plan) {
             fmt::format("two tables have the title \"{}\"; give each its own", table.title));
         break;
     }
+    if (block.has("warmup")) block.read("warmup", &table.warmup.emplace());
     using Limits = PlanLimits;
     read_list(block, {"servers", Limits::kServers}, &table.servers);
     read_list(block, {"payload_bytes", Limits::kPayloadBytes}, &table.payload_bytes);

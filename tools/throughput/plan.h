@@ -22,6 +22,7 @@ struct PlanTable {
     std::vector<uint64_t> concurrency;
     std::vector<uint64_t> rate;      // empty: a closed loop
     std::vector<uint64_t> messages;  // empty: measured for Plan::duration; otherwise without a rate
+    std::optional<Duration> warmup;  // instead of that of the plan
 };
 
 struct Plan {

@@ -9,7 +9,7 @@ namespace wavetank::bench {
 namespace {
 
 constexpr int64_t kApplicationId = 0x57544254;
-constexpr uint64_t kForm = 5;
+constexpr uint64_t kForm = 6;
 
 // The forms that can be read. For a column that a form lacks, there is the value that stands for
 // it.
@@ -31,6 +31,7 @@ constexpr Form kForms[] = {
      .steal_percent = "NULL"},
     {.number = 3, .steal_percent = "NULL", .messages = "0"},
     {.number = 4, .messages = "0"},
+    {.number = 5},
     {.number = kForm},
 };
 
@@ -48,16 +49,17 @@ CREATE TABLE sample(place INTEGER PRIMARY KEY, table_title TEXT NOT NULL, system
     elapsed_ns INTEGER NOT NULL, p50_ns INTEGER NOT NULL, p99_ns INTEGER NOT NULL, p999_ns INTEGER NOT NULL,
     max_ns INTEGER NOT NULL, syncs INTEGER, commits INTEGER, server_cpu_ns INTEGER,
     client_cpu_ns INTEGER NOT NULL, memory_peak_bytes INTEGER, others_percent INTEGER,
-    problem TEXT NOT NULL, steal_percent INTEGER, messages INTEGER NOT NULL) STRICT;
+    problem TEXT NOT NULL, steal_percent INTEGER, messages INTEGER NOT NULL,
+    bytes INTEGER, kernel_cpu_ns INTEGER) STRICT;
 )";
 
 std::string sample_columns(const Form& form) {
     return fmt::format(
         "table_title, system, servers, payload_bytes, concurrency, {}, repeat, acknowledged, {}, "
         "failed, {}, elapsed_ns, p50_ns, p99_ns, p999_ns, max_ns, syncs, commits, server_cpu_ns, "
-        "client_cpu_ns, memory_peak_bytes, {}, problem, {}, {}",
+        "client_cpu_ns, memory_peak_bytes, {}, problem, {}, {}, {}",
         form.rate, form.refused, form.unsent, form.others_percent, form.steal_percent,
-        form.messages);
+        form.messages, form.number >= 6 ? "bytes, kernel_cpu_ns" : "NULL, NULL");
 }
 
 // Binds values to the parameters of a statement, in order.
@@ -196,6 +198,12 @@ ThroughputSample read_sample(Row& row) {
     sample.others_percent = row.optional_number(21);
     sample.problem = row.text(22);
     sample.steal_percent = row.optional_number(23);
+    sample.bytes = row.optional_number(25);
+    if (const auto cpu = row.optional_number(26)) sample.kernel_cpu = span_of(*cpu);
+    // Earlier releases took that for a result.
+    if (sample.problem.empty() && sample.refused > 0 && sample.refused == sample.messages) {
+        sample.problem = kAllRefused;
+    }
     return sample;
 }
 
@@ -265,10 +273,10 @@ Result<ResultFile> ResultFile::create(const std::string& path, const ThroughputS
         SqliteDatabase::open({path, ""}, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
     if (!database.ok()) return database.error();
     if (auto error = write_head(database.value(), session)) return *error;
-    Result<SqliteStatement> insert = database.value().prepare(
-        fmt::format("INSERT INTO sample({}) VALUES "
-                    "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                    sample_columns({.number = kForm})));
+    Result<SqliteStatement> insert = database.value().prepare(fmt::format(
+        "INSERT INTO sample({}) VALUES "
+        "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        sample_columns({.number = kForm})));
     if (!insert.ok()) return insert.error();
     ResultFile file(std::move(database.value()), std::move(insert.value()));
     for (const ThroughputSample& sample : session.samples) {
@@ -285,7 +293,7 @@ std::optional<Error> ResultFile::add(const ThroughputSample& sample) {
                     << sample.elapsed << sample.p50 << sample.p99 << sample.p999 << sample.max
                     << sample.syncs << sample.commits << sample.server_cpu << sample.client_cpu
                     << sample.memory_peak_bytes << sample.others_percent << sample.problem
-                    << sample.steal_percent << cell.messages;
+                    << sample.steal_percent << cell.messages << sample.bytes << sample.kernel_cpu;
     if (insert_.run()) return std::nullopt;
     return database_.error("write to");
 }

@@ -1,13 +1,13 @@
 // The results of a benchmark run as a SQLite file. Each sample is written as soon as it is
-// measured, so an interrupted run leaves a readable file. Form 5 has `application_id`
-// 0x57544254 ("WTBT") and `user_version` 5:
+// measured, so an interrupted run leaves a readable file. Form 6 has `application_id`
+// 0x57544254 ("WTBT") and `user_version` 6:
 //   session(started)                                    one row
 //   condition(place, name, text)                        in the order of printing
 //   reference(table_title, system, payload_bytes, figure, messages)
 //   bar(against, concurrency, percent_min)
 //   sample(...)                                         the fields of ThroughputSample
 // Times are in nanoseconds. A value that a system does not report is NULL.
-// The forms 1, 3 and 4 of earlier releases lack some columns. They are read, and never changed.
+// The forms 1, 3, 4 and 5 of earlier releases lack some columns. They are read, and never changed.
 #pragma once
 
 #include <string>

@@ -40,6 +40,7 @@ std::optional<Value> difference(const std::optional<Value>& after,
 void take_outcome(const LoadOutcome& outcome, ThroughputSample* sample) {
     sample->messages = outcome.acknowledged;
     sample->refused = outcome.refused;
+    sample->bytes = outcome.bytes;
     sample->failed = outcome.failed;
     sample->unsent = outcome.unsent;
     sample->p50 = outcome.latencies.at_most(500'000);
@@ -53,6 +54,7 @@ struct Consumption {
     Clock::time_point time = Clock::now();
     Duration client_cpu_before_asking = own_cpu();
     Usage servers;
+    KernelWork kernel = kernel_work();
     Duration client_cpu;
     std::optional<ProcessorTimes> machine;
 
@@ -65,6 +67,9 @@ void take_usage(const Consumption& before, const Consumption& after, ThroughputS
     sample->syncs = difference(after.servers.syncs, before.servers.syncs);
     sample->commits = difference(after.servers.commits, before.servers.commits);
     sample->server_cpu = difference(after.servers.server_cpu, before.servers.server_cpu);
+    if (sample->server_cpu && !after.servers.elsewhere) {
+        sample->kernel_cpu = work_between(before.kernel, after.kernel);
+    }
     sample->memory_peak_bytes = after.servers.memory_peak_bytes;
     sample->client_cpu = std::max(after.client_cpu_before_asking - before.client_cpu, Duration{});
     const auto span = std::chrono::nanoseconds(after.time - before.time).count();
@@ -78,7 +83,8 @@ void take_usage(const Consumption& before, const Consumption& after, ThroughputS
                                 .stolen = after.machine->stolen - before.machine->stolen};
     sample->steal_percent = steal_percent(during, nanoseconds(span));
     if (!sample->server_cpu || after.servers.elsewhere) return;
-    const Duration others = during.busy - *sample->server_cpu - sample->client_cpu;
+    const Duration others = during.busy - *sample->server_cpu - sample->client_cpu -
+                            sample->kernel_cpu.value_or(Duration{});
     // Ticks are coarse, so the sum may be a little above what there is.
     const int64_t percent = std::clamp<int64_t>(others.nanos * 100 / available, 0, 100);
     sample->others_percent = static_cast<uint64_t>(percent);
@@ -89,13 +95,14 @@ void take_usage(const Consumption& before, const Consumption& after, ThroughputS
 std::optional<Error> load_cluster(const Plan& plan, SystemUnderLoad& system,
                                   ThroughputSample* sample) {
     const ThroughputCell& cell = sample->cell;
+    const auto own_warmup = std::ranges::find(plan.tables, cell.table, &PlanTable::title)->warmup;
     const Load load{.payload_bytes = cell.payload_bytes,
                     .concurrency = cell.concurrency,
                     .rate = cell.rate,
-                    .warmup = plan.warmup,
+                    .warmup = own_warmup.value_or(plan.warmup),
                     .duration = plan.duration,
                     .messages = cell.messages,
-                    .warmup_messages = plan.warmup_messages,
+                    .warmup_messages = own_warmup ? std::nullopt : plan.warmup_messages,
                     .time_limit = plan.time_limit,
                     .reads_percent = plan.reads_percent};
     // Asking the servers takes a few milliseconds. A load with a duration must not wait for that. A
@@ -112,6 +119,7 @@ std::optional<Error> load_cluster(const Plan& plan, SystemUnderLoad& system,
     const Consumption before = edges[0].get();
     take_usage(before, edges[1].get(), sample);
     if (sample->messages == 0) return Error{"no message was acknowledged in the measured time"};
+    if (sample->refused == sample->messages) return Error{kAllRefused};
     return std::nullopt;
 }
 

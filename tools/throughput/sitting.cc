@@ -38,6 +38,15 @@ std::string lengths_text(const Plan& plan) {
     return has_timed_table(plan) ? counted + "; in tables without a number, " + timed : counted;
 }
 
+std::string own_warmups_text(const Plan& plan) {
+    std::string text;
+    for (const PlanTable& table : plan.tables) {
+        if (table.warmup)
+            text += fmt::format("; {} of warm-up in \"{}\"", to_string(*table.warmup), table.title);
+    }
+    return text;
+}
+
 std::string place_text(const SittingSetup& setup) {
     if (setup.local) return "processes of this machine, over loopback";
     if (setup.hosts.empty()) return "on other machines, or started before";
@@ -65,7 +74,7 @@ Result<ThroughputSession> head_of(const SittingSetup& setup) {
     session.conditions.emplace_back("servers", place_text(setup));
     session.conditions.emplace_back(
         "method",
-        fmt::format("{}; latencies from {}", lengths_text(plan),
+        fmt::format("{}; latencies from {}", lengths_text(plan) + own_warmups_text(plan),
                     open_loop ? "the intended time of sending" : "the request to the answer"));
     if (plan.reads_percent > 0) {
         session.conditions.emplace_back(

@@ -26,13 +26,13 @@ uint64_t LatencyHistogram::end_of(std::size_t bucket) {
     return ((bucket % kExact + kExact + 1) << shift) - 1;
 }
 
-void LatencyHistogram::record(Duration latency) {
+void LatencyHistogram::record(Duration latency, uint64_t times) {
     const auto nanos = static_cast<uint64_t>(std::max<int64_t>(latency.nanos, 0));
     const std::size_t bucket = bucket_of(nanos);
     if (bucket >= buckets_.size()) buckets_.resize(bucket + 1);
-    ++buckets_[bucket];
-    ++count_;
-    sum_nanos_ += nanos;
+    buckets_[bucket] += times;
+    count_ += times;
+    sum_nanos_ += nanos * times;
     max_ = std::max(max_, Duration{static_cast<int64_t>(nanos)});
 }
 

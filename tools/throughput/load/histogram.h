@@ -12,7 +12,7 @@ namespace wavetank {
 
 class LatencyHistogram {
  public:
-    void record(Duration latency);
+    void record(Duration latency, uint64_t times = 1);
     void add(const LatencyHistogram& other);
 
     uint64_t count() const { return count_; }

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <vector>
 
@@ -20,7 +21,14 @@
 namespace wavetank {
 namespace {
 
-constexpr Duration kGiveUp = seconds(10);  // a message without an answer then counts as failed
+constexpr Duration kGiveUp = seconds(10);     // a message without an answer then counts as failed
+constexpr uint64_t kReadBytesMax = 64 << 20;  // of all values that gets ask for
+constexpr uint32_t kPreparingLanes = 16;
+
+uint64_t keys_to_read(const Load& load) {
+    return std::clamp<uint64_t>(kReadBytesMax / std::max<uint64_t>(load.payload_bytes, 1), 1,
+                                Puts::kKeys);
+}
 
 class Lanes {
  public:
@@ -29,6 +37,7 @@ class Lanes {
         : workload_{.commands = target.examples,
                     .value_bytes = static_cast<uint32_t>(load.payload_bytes)},
           reads_percent_(load.reads_percent),
+          keys_to_read_(keys_to_read(load)),
           puts_(load.payload_bytes, target.key_prefix),
           measurement_(load, edge),
           loop_(ClientLoop::make({.cluster = target.cluster,
@@ -65,12 +74,17 @@ class Lanes {
             examples.emplace(workload_, chance_, static_cast<uint32_t>(lane.id().value()));
         }
         while (!no_session_) {
-            const auto message = measurement_.next();
+            auto message = measurement_.next();
             if (!message) break;
             wait_until(lane, message->due);
             const Call call = examples ? examples->next() : put(message->number);
             const std::optional<std::string> reply = session.call(call.read_only(), call.body);
-            if (reply && examples) examples->heard(*reply);
+            if (reply && examples) {
+                examples->heard(*reply);
+                message->bytes = call.body.size() + reply->size();
+            } else if (reply && call.read_only()) {
+                message->bytes = decode_kv_result(*reply).value_or(KvResult()).value.size();
+            }
             measurement_.done(*message, reply.has_value(), reply && refusal_in(*reply));
         }
         session.close();
@@ -78,7 +92,8 @@ class Lanes {
 
     Call put(uint64_t number) {
         if (below(chance_.draw(ChanceKind::ClientChoice, 0, number), 100) < reads_percent_) {
-            const KvCommand get{.function = KvFunction::Get, .key = puts_.key_of(number)};
+            const KvCommand get{.function = KvFunction::Get,
+                                .key = puts_.key_of(number % keys_to_read_)};
             return {.kind = Call::Kind::Query, .body = encode(get)};
         }
         return {.body = std::string(puts_.command_of(number).bytes())};
@@ -98,6 +113,7 @@ class Lanes {
     const WorkloadSetup workload_;
     const Chance chance_{1};
     const uint32_t reads_percent_;
+    const uint64_t keys_to_read_;
     Puts puts_;
     LoadMeasurement measurement_;
     std::unique_ptr<ClientLoop> loop_;
@@ -111,6 +127,17 @@ Result<LoadOutcome> run_load(const LoadTarget& target, const Load& load, const O
                              const std::function<void()>& edge) {
     CHECK(!target.servers.empty());
     CHECK(target.lanes_per_session > 0);
+    if (load.reads_percent > 0 && target.examples.empty()) {
+        const Load puts{.payload_bytes = load.payload_bytes,
+                        .concurrency = kPreparingLanes,
+                        .messages = keys_to_read(load),
+                        .warmup_messages = 0};
+        Result<LoadOutcome> written = Lanes(target, puts, log, [] {}).run();
+        if (!written.ok()) return written;
+        if (written.value().acknowledged - written.value().refused < puts.messages) {
+            return Error{"the keys for the gets could not be written"};
+        }
+    }
     return Lanes(target, load, log, edge).run();
 }
 

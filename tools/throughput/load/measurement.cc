@@ -22,9 +22,9 @@ uint64_t LoadMeasurement::planned(Duration span) const {
     return static_cast<uint64_t>((nanos * load_.rate + kNanos - 1) / kNanos);
 }
 
-Instant LoadMeasurement::due() const {
-    return *started_ + seconds(static_cast<int64_t>(number_ / load_.rate)) +
-           nanoseconds(static_cast<int64_t>(number_ % load_.rate * kNanos / load_.rate));
+Instant LoadMeasurement::due(uint64_t number) const {
+    return *started_ + seconds(static_cast<int64_t>(number / load_.rate)) +
+           nanoseconds(static_cast<int64_t>(number % load_.rate * kNanos / load_.rate));
 }
 
 void LoadMeasurement::pass_edges(Instant now) {
@@ -56,13 +56,39 @@ std::optional<LoadMeasurement::Message> LoadMeasurement::next_counted() {
     return Message{.number = number_++, .due = now, .measured = true};
 }
 
+void LoadMeasurement::count_answer(const Message& message, bool refused) {
+    ++outcome_.acknowledged;
+    if (refused) {
+        ++outcome_.refused;
+    } else {
+        outcome_.bytes += message.bytes.value_or(load_.payload_bytes);
+    }
+}
+
+// They are the last ones, and have waited until now. There may be billions, so they count in
+// groups.
+void LoadMeasurement::count_unsent() {
+    constexpr uint64_t kGroups = 10'000;
+    const uint64_t end = planned(load_.warmup + load_.duration);
+    const uint64_t first = std::min(end, planned(load_.warmup) + measured_);
+    outcome_.unsent = end - first;
+    const uint64_t group = outcome_.unsent / kGroups + 1;
+    const Instant now = now_();
+    for (uint64_t number = first; number < end; number += group) {
+        outcome_.latencies.record(now - due(number), std::min(group, end - number));
+    }
+}
+
 void LoadMeasurement::done_counted(const Message& message, bool answered, bool refused) {
     if (!message.measured) return;
     end_ = now_();
     outcome_.elapsed = end_ - from_;
     outcome_.latencies.record(end_ - message.due);
-    ++(answered ? outcome_.acknowledged : outcome_.failed);
-    if (refused) ++outcome_.refused;
+    if (answered) {
+        count_answer(message, refused);
+    } else {
+        ++outcome_.failed;
+    }
     if (all_sent(end_) && outcome_.latencies.count() == measured_) pass_edges(end_);
 }
 
@@ -78,7 +104,7 @@ std::optional<LoadMeasurement::Message> LoadMeasurement::next() {
     // Messages of the warm-up that are late are left out. Otherwise a cluster that is much too slow
     // would get no others.
     if (load_.rate > 0 && now >= from_) number_ = std::max(number_, planned(load_.warmup));
-    const Instant due_at = load_.rate == 0 ? now : due();
+    const Instant due_at = load_.rate == 0 ? now : due(number_);
     const bool over = due_at >= end_ || now >= end_ + load_.duration;
     if (over && measured_ > 0) return std::nullopt;
     const bool measured = due_at >= from_;
@@ -95,18 +121,14 @@ void LoadMeasurement::done(const Message& message, bool answered, bool refused) 
     if (!answered) {
         ++outcome_.failed;
     } else if (now <= end_) {
-        ++outcome_.acknowledged;
-        if (refused) ++outcome_.refused;
+        count_answer(message, refused);
     }
 }
 
 LoadOutcome LoadMeasurement::outcome() {
     if (!started_) return outcome_;
     pass_edges(end_);  // with a low rate, the last message is done earlier
-    if (load_.rate > 0) {
-        const uint64_t due = planned(load_.warmup + load_.duration) - planned(load_.warmup);
-        outcome_.unsent = due - std::min(due, measured_);
-    }
+    if (load_.rate > 0) count_unsent();
     return outcome_;
 }
 

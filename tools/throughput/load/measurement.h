@@ -48,10 +48,11 @@ struct Load {
 struct LoadOutcome {
     uint64_t acknowledged = 0;  // messages whose answers arrived in the measured time
     uint64_t refused = 0;       // those of them that the application refused (refuse.h)
+    uint64_t bytes = 0;         // of user data in those that it did not refuse
     uint64_t failed = 0;        // not answered in time; since the end of the warm-up
     uint64_t unsent = 0;        // with a rate: they were due, but the cluster was too slow
     // Of the messages that were due in the measured time. A message that failed counts with the
-    // time until then, because its answer would have taken longer.
+    // time until then, because its answer would have taken longer. So does one that was never sent.
     LatencyHistogram latencies;
     Duration elapsed;  // with Load::messages: the measured time
 };
@@ -65,6 +66,7 @@ class LoadMeasurement {
         uint64_t number = 0;  // from 0, including the warm-up
         Instant due;          // it must not be sent earlier
         bool measured = false;
+        std::optional<uint64_t> bytes;  // of user data that it moved, if that is not the payload
     };
 
     // `edge` is called at the start and at the end of the measured time, or a little later, when
@@ -84,8 +86,10 @@ class LoadMeasurement {
  private:
     // With a rate: how many messages are due in the first `span` of the load.
     uint64_t planned(Duration span) const;
-    // With a rate: the time at which message `number_` is due.
-    Instant due() const;
+    // With a rate: the time at which this message is due.
+    Instant due(uint64_t number) const;
+    void count_answer(const Message& message, bool refused);
+    void count_unsent();
     void pass_edges(Instant now);
     // With a number of messages: next() and done(), and whether no more messages are sent.
     std::optional<Message> next_counted();

@@ -50,6 +50,23 @@ TEST(Runner, EveryMeasurementIsOfANewClusterAfterAWarmUp) {
                             "first drive 10s after 7ms: 200 B, 4 in flight, 1000/s", "first stop"));
 }
 
+TEST(Runner, ATableMayHaveItsOwnWarmUp) {
+    Sitting sitting;
+    const Result<Plan> plan =
+        parse_plan("repeats: 1 table { warmup: '6s' payload_bytes: 4 concurrency: 1 }", "plan");
+    EXPECT_FALSE(sitting.run(plan.value(), false));
+    EXPECT_THAT(sitting.calls[1], testing::HasSubstr("after 6s"));
+}
+
+TEST(Runner, ACellWithOnlyRefusalsHasFailed) {
+    Sitting sitting;
+    sitting.first.refused = ScriptedSystem::kMessages;
+    sitting.second.refused = ScriptedSystem::kMessages - 1;
+    EXPECT_FALSE(sitting.run(plan_of({3}, {200}), true));
+    EXPECT_EQ(sitting.samples.at(0).problem, kAllRefused);
+    EXPECT_EQ(sitting.samples.at(1).problem, "");
+}
+
 TEST(Runner, OnlyTheMeasuredTimeIsCounted) {
     Sitting sitting;
     EXPECT_FALSE(sitting.run(plan_of({3}, {200}), false));

@@ -40,7 +40,8 @@ class ScriptedSystem : public SystemUnderLoad {
         use(kMessages);
         pass(edge);
         use(3);
-        LoadOutcome outcome{.acknowledged = kMessages, .elapsed = milliseconds(2)};
+        LoadOutcome outcome{
+            .acknowledged = kMessages, .refused = refused, .elapsed = milliseconds(2)};
         for (uint64_t i = 0; i < kMessages; ++i) outcome.latencies.record(microseconds(40));
         return outcome;
     }
@@ -53,6 +54,7 @@ class ScriptedSystem : public SystemUnderLoad {
     void stop() override { calls_->push_back(name_ + " stop"); }
 
     bool elsewhere = false;
+    uint64_t refused = 0;
     uint32_t refused_size = 0;
     uint64_t broken_payload = 0;
 

@@ -92,13 +92,17 @@ bench::Plan count_and_payload_plan() {
 Result<bench::Plan> plan_before_options(const Arguments& arguments) {
     if (option::kPlan.in(arguments)) return bench::load_plan(option::kPlan.text(arguments));
     bench::Plan plan = default_plan(option::kRate.in(arguments));
-    if (!option::kHosts.in(arguments)) return plan;
+    if (!option::kHosts.in(arguments) && !option::kByServers.in(arguments)) return plan;
     const auto given = [&](const Option* each) { return each->in(arguments); };
     if (std::ranges::none_of(
             std::array<const Option*, 4>{&option::kPayload, &option::kRate, &option::kDuration,
                                          &option::kMessageCounts},
             given)) {
         plan = count_and_payload_plan();
+    }
+    if (!option::kHosts.in(arguments)) {
+        for (bench::PlanTable& table : plan.tables) table.servers = {3, 5, 7, 13};
+        return plan;
     }
     const Result<std::vector<std::string>> hosts = read_hosts(option::kHosts.text(arguments));
     if (!hosts.ok()) return hosts.error();
@@ -144,6 +148,9 @@ bool warmup_counts_messages(const Arguments& arguments, const bench::Plan& plan)
 
 std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) {
     const bool counts = warmup_counts_messages(arguments, *plan);
+    if (option::kWarmup.in(arguments) || option::kWarmupMessages.in(arguments)) {
+        for (bench::PlanTable& table : plan->tables) table.warmup.reset();
+    }
     if (option::kWarmup.in(arguments)) plan->warmup_messages.reset();
     if (const std::string name = counts ? option::kWarmup.name : option::kWarmupMessages.name;
         arguments.has(name)) {
@@ -178,9 +185,7 @@ std::optional<Error> read_numbers(const Arguments& arguments, bench::Plan* plan)
     option::kRepeats.read(arguments, &plan->repeats);
     if (auto error = read_warmup(arguments, plan)) return error;
     if (option::kReads.in(arguments)) {
-        std::string text = option::kReads.text(arguments);
-        if (text.ends_with('%')) text.pop_back();
-        const Result<uint64_t> percent = read_number("--reads", text, {.max = 100});
+        const Result<uint64_t> percent = read_percent("--reads", option::kReads.text(arguments));
         if (!percent.ok()) return percent.error();
         plan->reads_percent = static_cast<uint32_t>(percent.value());
     }
@@ -465,7 +470,10 @@ Result<int> bench_show(const Program& program, const Arguments& arguments) {
             {.name = is_used ? file : short_name, .session = std::move(session.value())});
     }
     if (sessions.size() == 1) return report_bench(program, sessions[0].session, output.value());
-    return report_bench(program, side_by_side(sessions), output.value());
+    return report_bench(program, side_by_side(sessions), output.value(),
+                        sessions.size() == 2
+                            ? changes_between(sessions[0].session, sessions[1].session)
+                            : std::vector<ThroughputChange>());
 }
 
 int bench_hardware(const Program& program, const Arguments& arguments) {
@@ -527,6 +535,13 @@ examples:
                 "data, which they may change"),
     row::option(option::kServerCounts, "LIST",
                 "sizes of the cluster; default 3, or the number of hosts"),
+    row::option(
+        option::kByServers, "",
+        "tables and plots have a column or point for each size of cluster. The default then is the "
+        "message-count table and the payload table, for 3, 5, 7 and 13 servers"),
+    row::option(option::kLossMax, "PERCENT",
+                "with `show BEFORE AFTER`: FAIL (exit code 1) if a cell has lost more than this, "
+                "and UNKNOWN (2) if the repeats cannot tell"),
     row::option(option::kHosts, "LIST",
                 "start the servers on these hosts, as 'wavetank cluster start' does, with TLS; the "
                 "load comes from this machine"),
@@ -570,7 +585,7 @@ examples:
                 "servers, and one called client that may write. With --cluster, the default is the "
                 "folder that FILE names, if any"),
     row::option(option::kFormat, "FORMAT",
-                "print the result as text (default), markdown, csv, or svg (a picture of "
+                "print the result as text (default), markdown, csv, json, or svg (a picture of "
                 "messages/s, which needs no gnuplot)"),
     row::text(R"(
 Without --rate, the next message is sent when an answer arrives (closed loop).

@@ -2,6 +2,7 @@
 #include "tools/wavetank/load/bench_output.h"
 
 #include <fmt/format.h>
+#include <map>
 
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_plot.h"
@@ -13,26 +14,68 @@
 namespace wavetank {
 namespace {
 
-struct Format {
-    const char* name;
-    std::string (*render)(const ThroughputSession&);
+struct Shown {
+    const ThroughputSession& session;
+    const std::vector<ThroughputChange>& changes;
+    bool by_servers;
+    std::vector<ThroughputGrid> grids;
 };
-constexpr Format kFormats[] = {{.name = "text", .render = throughput_text},
-                               {.name = "markdown", .render = throughput_markdown},
-                               {.name = "csv", .render = throughput_csv},
-                               {.name = "svg", .render = throughput_svg}};
+const std::map<std::string, std::string (*)(const Shown&)> kFormats = {
+    {"text", [](const Shown& it) { return grids_as_text(it.session, it.grids); }},
+    {"markdown", [](const Shown& it) { return grids_as_markdown(it.session, it.grids); }},
+    {"csv", [](const Shown& it) { return throughput_csv(it.session); }},
+    {"json", [](const Shown& it) { return throughput_json(it.session, it.changes); }},
+    {"svg", [](const Shown& it) {
+         return it.by_servers ? svg_by_servers(it.session) : throughput_svg(it.session);
+     }}};
+
+int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes, double most) {
+    std::map<Loss, std::size_t> cells;
+    for (const ThroughputChange& change : changes) ++cells[loss_of(change, most)];
+    const auto say = [&](const char* verdict, Loss loss, const char* words) {
+        out << fmt::format("{}  {} of {} cells {} {:g} %\n", verdict, cells[loss], changes.size(),
+                           words, most * 100);
+    };
+    if (cells[Loss::Beyond] > 0) {
+        say("FAIL", Loss::Beyond, "lost more than");
+        return kExitFailed;
+    }
+    if (changes.empty()) {
+        out << "UNKNOWN  the first file has no measurements\n";
+        return kExitUnknown;
+    }
+    if (cells[Loss::Uncertain] > 0) {
+        say("UNKNOWN", Loss::Uncertain, "may have lost more than");
+        return kExitUnknown;
+    }
+    say("PASS", Loss::Within, "lost at most");
+    return kExitPassed;
+}
 
 }  // namespace
 
+Result<uint64_t> read_percent(const std::string& name, std::string text) {
+    if (text.ends_with('%')) text.pop_back();
+    return read_number(name, text, {.max = 100});
+}
+
 Result<BenchOutput> bench_output(const Arguments& arguments) {
-    BenchOutput output{.plot = option::kPlot.text(arguments)};
-    const std::string name =
-        option::kFormat.in(arguments) ? option::kFormat.text(arguments) : "text";
-    for (const Format& format : kFormats) {
-        if (name == format.name) output.render = format.render;
+    BenchOutput output{
+        .format = option::kFormat.in(arguments) ? option::kFormat.text(arguments) : "text",
+        .plot = option::kPlot.text(arguments),
+        .by_servers = option::kByServers.in(arguments)};
+    if (!kFormats.contains(output.format)) {
+        return Error{fmt::format("--format is '{}'; it can be text, markdown, csv, json or svg",
+                                 output.format)};
     }
-    if (output.render == nullptr) {
-        return Error{fmt::format("--format is '{}'; it can be text, markdown, csv or svg", name)};
+    if (option::kLossMax.in(arguments)) {
+        if (arguments.words.size() != 3 || arguments.words[0] != "show") {
+            return Error{"--loss-max compares two files: bench show BEFORE AFTER --loss-max 10"};
+        }
+        const Result<uint64_t> percent =
+            read_percent("--loss-max", option::kLossMax.text(arguments));
+        if (!percent.ok()) return percent.error();
+        output.loss_max = static_cast<double>(percent.value()) / 100;
     }
     if (!option::kPlot.in(arguments)) return output;
     if (auto error = check_plot_file(output.plot)) return *error;
@@ -40,13 +83,26 @@ Result<BenchOutput> bench_output(const Arguments& arguments) {
 }
 
 Result<int> report_bench(const Program& program, const ThroughputSession& session,
-                         const BenchOutput& output) {
-    program.out << output.render(session);
+                         const BenchOutput& output, const std::vector<ThroughputChange>& changes) {
+    Shown shown{session, changes, output.by_servers,
+                output.by_servers ? grids_by_servers(session) : grids_of(session)};
+    if (!changes.empty()) shown.grids.push_back(change_grid(changes, output.loss_max));
+    program.out << kFormats.at(output.format)(shown);
     if (!output.plot.empty()) {
-        const PlotSource source{
-            .script = [&](const std::string& name) { return throughput_plot(session, name); },
-            .page = [&](const std::string& figure) { return throughput_page(session, figure); }};
+        const PlotSource source{.script =
+                                    [&](const std::string& name) {
+                                        return output.by_servers ? plot_by_servers(session, name)
+                                                                 : throughput_plot(session, name);
+                                    },
+                                .page =
+                                    [&](const std::string& figure) {
+                                        return grids_as_page(session, shown.grids, figure);
+                                    }};
         if (auto error = draw_plot(program, output.plot, source)) return *error;
+    }
+    if (output.loss_max) {
+        return judge_losses(output.format == "text" ? program.out : program.err, changes,
+                            *output.loss_max);
     }
     for (const ThroughputSample& sample : session.samples) {
         if (!sample.problem.empty() || sample.failed > 0) return kExitFailed;

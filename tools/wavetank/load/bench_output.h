@@ -4,22 +4,29 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "reports/throughput/throughput.h"
+#include "reports/throughput/throughput_change.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {
 
 struct BenchOutput {
-    std::string (*render)(const ThroughputSession&) = nullptr;
+    std::string format;
     std::string plot;  // the file to draw; empty: none
+    bool by_servers = false;
+    std::optional<double> loss_max;  // from 0 to 1
 };
 
-// Reads --format and --plot. An error if the plot could not be drawn, so that nobody learns this
+// Reads "5" or "5%".
+Result<uint64_t> read_percent(const std::string& name, std::string text);
+
+// Reads the options for these. An error if the plot could not be drawn, so that nobody learns this
 // after a long measurement.
 Result<BenchOutput> bench_output(const Arguments& arguments);
 
 // Prints and draws the results. Returns the exit code: 1 if something could not be measured.
+// With `loss_max` it is the verdict on the changes.
 Result<int> report_bench(const Program& program, const ThroughputSession& session,
-                         const BenchOutput& output);
+                         const BenchOutput& output,
+                         const std::vector<ThroughputChange>& changes = {});
 
 }  // namespace wavetank

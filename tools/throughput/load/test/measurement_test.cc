@@ -160,7 +160,8 @@ TEST(LoadMeasurement, RateAboveWhatTheServerCan) {
         const LoadOutcome outcome =
             simulation.run({.rate = 5'000, .warmup = warmup, .duration = seconds(1)});
         EXPECT_EQ(outcome.acknowledged, 1'000u);
-        EXPECT_EQ(outcome.latencies.count(), 2'000u);
+        EXPECT_EQ(outcome.latencies.count(), 5'000u);
+        EXPECT_GE(outcome.latencies.at_most(500'000), seconds(1)) << "the unsent ones have waited";
         EXPECT_EQ(outcome.unsent, 3'000u);
         EXPECT_GE(outcome.latencies.max(), milliseconds(1'600));
     }

@@ -1,0 +1,69 @@
+// Intervals against the tables of Student's distribution, and the verdicts that follow from them.
+#include "reports/throughput/throughput_change.h"
+
+#include <gtest/gtest.h>
+
+#include <cmath>
+
+namespace wavetank {
+namespace {
+
+ThroughputSession with_repeats(const std::vector<uint64_t>& rates, uint32_t cells = 1) {
+    ThroughputSession session;
+    for (uint32_t servers = 1; servers <= cells; ++servers) {
+        for (const uint64_t rate : rates) {
+            session.samples.push_back({.cell = {.servers = servers},
+                                       .messages = rate,
+                                       .elapsed = seconds(1),
+                                       .p99 = microseconds(static_cast<int64_t>(rate))});
+        }
+    }
+    return session;
+}
+
+TEST(ThroughputChange, HasTheIntervalOfWelch) {
+    const auto change =
+        changes_between(with_repeats({100, 200, 400}), with_repeats({50, 100, 200})).at(0);
+    const double factor = std::exp(2.7764 * std::log(2) * std::sqrt(2.0 / 3));
+    EXPECT_NEAR(change.ratio.value(), 0.5, 1e-9);
+    EXPECT_NEAR(change.alone.value().least, 0.5 / factor, 1e-3);
+    EXPECT_NEAR(change.alone.value().most, 0.5 * factor, 1e-3);
+    EXPECT_EQ(loss_of(change, 0.1), Loss::Uncertain);
+    EXPECT_EQ(loss_of(change, 0.9), Loss::Within);
+}
+
+TEST(ThroughputChange, ManyCellsNeedMoreProofForAnAlarm) {
+    const auto loss = [](uint32_t cells) {
+        return loss_of(
+            changes_between(with_repeats({96, 100, 104}, cells), with_repeats({77, 80, 83}, cells))
+                .at(0),
+            0.1);
+    };
+    EXPECT_EQ(loss(1), Loss::Beyond);
+    EXPECT_EQ(loss(20), Loss::Uncertain);
+}
+
+TEST(ThroughputChange, AtARateALongerLatencyIsALoss) {
+    std::vector sessions = {with_repeats({100, 100}), with_repeats({200, 200})};
+    for (ThroughputSession& session : sessions) {
+        for (ThroughputSample& sample : session.samples) sample.cell.rate = 100;
+    }
+    EXPECT_EQ(loss_of(changes_between(sessions[0], sessions[1]).at(0), 0.1), Loss::Beyond);
+}
+
+TEST(ThroughputChange, WhatCannotBeComparedNeverPasses) {
+    const ThroughputSession good = with_repeats({100, 100, 100});
+    EXPECT_EQ(loss_of(changes_between(good, good).at(0), 0), Loss::Within);
+    std::vector others = {good, good, good, with_repeats({100}), with_repeats({})};
+    others[0].samples[1].problem = "no leader";
+    others[1].samples[1].failed = 1;
+    others[2].conditions = {{"reads", "50 % of the messages are gets"}};
+    for (const ThroughputSession& other : others) {
+        const ThroughputChange change = changes_between(good, other).at(0);
+        EXPECT_EQ(loss_of(change, 1), Loss::Uncertain);
+        EXPECT_NE(change.doubt, "");
+    }
+}
+
+}  // namespace
+}  // namespace wavetank

@@ -1,0 +1,98 @@
+// Welch's interval for the difference of the logarithms, and Bonferroni's correction.
+#include "reports/throughput/throughput_change.h"
+
+#include <algorithm>
+#include <boost/math/distributions/students_t.hpp>
+#include <cmath>
+#include <numeric>
+
+namespace wavetank {
+namespace {
+
+constexpr double kRisk = 0.05;
+
+// The logarithms of the repeats of a row.
+struct Logarithms {
+    double count = 0, mean = 0;
+    double variance = 0;  // of the mean
+    bool complete = true;
+};
+
+Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& row) {
+    Logarithms out;
+    std::vector<double> values;
+    for (const ThroughputSample& sample : session.samples) {
+        if (sample.system != row.system || sample.cell != row.cell) continue;
+        const double value = row.cell.rate > 0 ? -std::log(static_cast<double>(sample.p99.nanos))
+                                               : std::log(messages_per_second(sample));
+        const bool measured = sample.problem.empty() && std::isfinite(value);
+        if (measured) values.push_back(value);
+        out.complete = out.complete && measured && sample.failed == 0;
+    }
+    if (values.empty()) return out;
+    out.count = static_cast<double>(values.size());
+    out.mean = std::accumulate(values.begin(), values.end(), 0.0) / out.count;
+    if (values.size() == 1) return out;
+    for (const double value : values) out.variance += std::pow(value - out.mean, 2);
+    out.variance /= out.count * (out.count - 1);
+    return out;
+}
+
+ThroughputChange::Interval interval_of(const Logarithms& before, const Logarithms& after,
+                                       double risk) {
+    const double variance = before.variance + after.variance;
+    double radius = 0;
+    if (variance > 0) {
+        const auto part = [variance](const Logarithms& side) {
+            return std::pow(side.variance / variance, 2) / (side.count - 1);
+        };
+        const boost::math::students_t errors(1 / (part(before) + part(after)));
+        radius = quantile(errors, 1 - risk / 2) * std::sqrt(variance);
+    }
+    return {std::exp(after.mean - before.mean - radius),
+            std::exp(after.mean - before.mean + radius)};
+}
+
+// The share of gets is no part of a cell.
+std::string reads_of(const ThroughputSession& session) {
+    for (const auto& [name, text] : session.conditions) {
+        if (name == "reads") return text;
+    }
+    return "";
+}
+
+}  // namespace
+
+std::vector<ThroughputChange> changes_between(const ThroughputSession& before,
+                                              const ThroughputSession& after) {
+    std::vector<ThroughputRow> rows = rows_of(before);
+    std::erase_if(rows, [](const ThroughputRow& row) { return row.system == kSimulatedSystem; });
+    std::vector<ThroughputChange> changes;
+    for (const ThroughputRow& row : rows) {
+        const Logarithms old = logarithms_of(before, row), now = logarithms_of(after, row);
+        ThroughputChange change{.system = row.system, .cell = row.cell};
+        if (old.count > 0 && now.count > 0) change.ratio = std::exp(now.mean - old.mean);
+        if (!old.complete || !now.complete) {
+            change.doubt = "a measurement failed";
+        } else if (!change.ratio) {
+            change.doubt = "only the first file has this cell";
+        } else if (reads_of(before) != reads_of(after)) {
+            change.doubt = "the files have different shares of gets";
+        } else if (std::min(old.count, now.count) < 2) {
+            change.doubt = "each file needs two repeats or more";
+        } else {
+            change.alone = interval_of(old, now, kRisk);
+            change.among_all = interval_of(old, now, kRisk / static_cast<double>(rows.size()));
+        }
+        changes.push_back(std::move(change));
+    }
+    return changes;
+}
+
+// One cell is enough for an alarm, so it must hold among all. To pass, each cell must pass anyway.
+Loss loss_of(const ThroughputChange& change, double share_max) {
+    if (change.among_all && change.among_all->most < 1 - share_max) return Loss::Beyond;
+    return change.alone && change.alone->least >= 1 - share_max ? Loss::Within : Loss::Uncertain;
+}
+
+}  // namespace wavetank
