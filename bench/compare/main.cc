@@ -1,6 +1,7 @@
 // wavetank_compare: measures several systems in turns with one plan. --help shows the options.
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <iostream>
 #include <memory>
@@ -27,7 +28,8 @@ Measures several systems in one sitting: at each cell of the plan (tools/through
 take turns. The first system is compared with each of the others.
 
   --plan FILE      the plan
-  --systems LIST   of wavetank, etcd, libraft, libraft-counter, skeleton; default all, in this order
+  --systems LIST   of wavetank, etcd, libraft, libraft-counter, skeleton; default all, in this order.
+                   NAME=PROGRAM is another build of Wavetank
   --page-bytes N   the page size of Wavetank's databases; default 8192
   --data DIR       the servers' data go into a folder there; default .
   --out FILE       the results, a SQLite file; must not exist; default compare.sqlite
@@ -86,6 +88,13 @@ Result<std::unique_ptr<SystemUnderLoad>> make_system(const std::string& name,
             new PipelinedWavetank({.program = program_beside("wavetank"),
                                    .directory = directory,
                                    .page_bytes = page_bytes}));
+    }
+    if (const auto equals = std::ranges::find(name, '='); equals != name.end()) {
+        return std::unique_ptr<SystemUnderLoad>(new PipelinedWavetank(
+            {.program = std::filesystem::absolute(std::string(equals + 1, name.end())),
+             .directory = directory,
+             .page_bytes = page_bytes},
+            std::string(name.begin(), equals)));
     }
     if (name == "etcd") return std::unique_ptr<SystemUnderLoad>(new EtcdSystem(directory));
     using Kind = LibraftSystem::Kind;

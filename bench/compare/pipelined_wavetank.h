@@ -11,10 +11,15 @@ namespace wavetank::bench {
 
 class PipelinedWavetank final : public LocalWavetank {
  public:
-    using LocalWavetank::LocalWavetank;
+    explicit PipelinedWavetank(Setup setup, std::string name = "wavetank")
+        : LocalWavetank(std::move(setup)), name_(std::move(name)) {}
 
+    std::string name() const override { return name_; }
     std::string description() const override;
     Result<LoadOutcome> drive(const Load& load, const std::function<void()>& edge) override;
+
+ private:
+    const std::string name_;
 };
 
 }  // namespace wavetank::bench

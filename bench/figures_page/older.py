@@ -3,6 +3,7 @@
 import csv
 import json
 import pathlib
+import resource
 import shlex
 import subprocess
 import sys
@@ -10,6 +11,7 @@ import tempfile
 from collections.abc import Sequence
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+SCENARIOS = 500
 CASES = "^simulation/servers:5/"
 
 
@@ -41,6 +43,24 @@ def deliveries(program: pathlib.Path) -> dict[str, float]:
     runs = json.loads(told[told.index("{"):])["benchmarks"]
     return {run["name"].split("/", 1)[1].removesuffix("/manual_time"):
             run["deliveries/cpu_s" if "/load:1/" in run["name"] else "sim_s/cpu_s"] for run in runs}
+
+
+def printed_scenarios(build_folder: pathlib.Path) -> pathlib.Path:
+    """A folder with scenarios of that build's swarm, so that all builds get the same work."""
+    folder = build_folder / "printed"
+    folder.mkdir(exist_ok=True)
+    for seed in range(1, SCENARIOS + 1):
+        (folder / f"{seed}.textproto").write_text(output_of(
+            [build_folder / "wavetank", "run", "--swarm", "--seed", str(seed), "--print-scenario"]))
+    return folder
+
+
+def scenarios_per_second(program: pathlib.Path, folder: pathlib.Path) -> dict[str, float]:
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    output_of([program, "run", folder, "--jobs", "1", "--quiet"])
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    seconds = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    return {f"{SCENARIOS} scenarios": SCENARIOS / seconds}
 
 
 def throughput(program: pathlib.Path, seconds: int, payloads: str = "4,640,4096",

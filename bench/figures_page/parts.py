@@ -11,13 +11,14 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
-from . import gains, results, sections
+from . import gains, older, results, sections
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/figures.md"
 PROGRAMS = ROOT / "build/release"
 QUICK_PLAN = "bench/figures_page/quick.textproto"
+RELEASE, RELEASE_COMMIT = "0.2.0", "819af107"
 QUICK_BUG = "C01"
 
 Command = Sequence[str | pathlib.Path]
@@ -87,8 +88,15 @@ def cluster(run: Run) -> Section:
 def compare(run: Run) -> Section:
     etcd = call(["etcd", "--version"]).splitlines()[0].split()[-1]
     versions = f"; etcd {etcd}{libraft_version()}"
-    measured = throughput([PROGRAMS / "wavetank_compare"], "bench/compare/figures.textproto", run,
-                          "compare")
+    systems = "wavetank,libraft"
+    if not run.quick:
+        try:
+            release = older.build(older.checkout(RELEASE_COMMIT), "wavetank")
+        except subprocess.CalledProcessError as error:
+            raise Failed(f"release {RELEASE} cannot be built from the history: {error}") from error
+        systems += f",{RELEASE}={release / 'wavetank'}"
+    measured = throughput([PROGRAMS / "wavetank_compare", "--systems", f"{systems},etcd"],
+                          "bench/compare/figures.textproto", run, "compare")
     return sections.compare(measured, origin("compare", run, versions))
 
 

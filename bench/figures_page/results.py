@@ -25,6 +25,7 @@ class Repeats:
     """All measurements of one cell with one system."""
 
     rates: list[float] = dataclasses.field(default_factory=list)  # messages/s
+    by_round: dict[int, float] = dataclasses.field(default_factory=dict)  # the same
     cpu_us: list[float] = dataclasses.field(default_factory=list)  # of the servers, per message
     problems: list[str] = dataclasses.field(default_factory=list)
     cut_short: bool = False  # the time limit ended a measurement
@@ -56,8 +57,10 @@ def add_sample(results: Throughput, row: sqlite3.Row) -> None:
     if row["failed"]:
         repeats.problems.append(f"{row['failed']} messages failed")
     repeats.rates.append(row["acknowledged"] * 1e9 / row["elapsed_ns"])
+    repeats.by_round[row["repeat"]] = repeats.rates[-1]
     if row["server_cpu_ns"] and row["acknowledged"]:
-        repeats.cpu_us.append(row["server_cpu_ns"] / 1e3 / row["acknowledged"])
+        kernel = dict(row).get("kernel_cpu_ns") or 0
+        repeats.cpu_us.append((row["server_cpu_ns"] + kernel) / 1e3 / row["acknowledged"])
     repeats.cut_short |= row["acknowledged"] + row["failed"] < cell.messages
     if row["others_percent"] is not None:
         results.others_percent.append(row["others_percent"])

@@ -132,8 +132,10 @@ def cluster(results: Throughput, origin: str) -> Section:
 
 
 def ratio_of(systems: dict[str, Repeats], other: str) -> float | None:
-    ours, theirs = systems[OURS].median(), systems[other].median()
-    return ours / theirs if ours and theirs else None
+    """The speed of a machine changes within minutes, so only turns of one round are compared."""
+    ours, theirs = systems[OURS].by_round, systems[other].by_round
+    ratios = [rate / theirs[number] for number, rate in ours.items() if theirs.get(number)]
+    return statistics.median(ratios) if ratios else None
 
 
 def score(results: Throughput, other: str) -> str:
@@ -159,7 +161,8 @@ def processor_times(results: Throughput, cells: Sequence[Cell], others: Sequence
     def text(repeats: Repeats) -> str:
         return figure(statistics.median(repeats.cpu_us)) if repeats.cpu_us else ""
 
-    return [f"**{cells[0].table}** (processor time of all servers for each message, in µs)",
+    return [f"**{cells[0].table}** (processor time for each message, in µs: all servers, and the "
+            "kernel's worker threads)",
             table(["bytes", "in flight", "Wavetank", *others],
                   [[f"{cell.payload_bytes:,}", f"{cell.concurrency:,}",
                     *(text(results.cells[cell][name]) for name in [OURS, *others])]
@@ -174,10 +177,14 @@ def compare(results: Throughput, origin: str) -> Section:
         "the same work: the same keys and sessions, snapshots at the same sizes, and a bare socket "
         "as the client. Only Wavetank has a request and a reply for each message, and a checksum "
         "of each command from end to end. etcd speaks gRPC, and keeps every revision in a "
-        "database. The skeleton is the limit of this machine."]
+        "database. A ratio is the median of the ratios within each round.",
+        "libraft 0.15 computes its checksums one byte at a time. That is the likely cause of "
+        "Wavetank's lead with large messages. With one message in flight, a round is mostly system "
+        "calls: a sync puts Wavetank's thread to sleep twice, while libraft leaves it to the "
+        "kernel's asynchronous writes. That costs most when many servers share few processors."]
     for cells in tables_of(results):
         blocks += [caption(cells), by_system(results, cells, others)]
-    blocks += processor_times(results, tables_of(results)[-1], others)
+    blocks += processor_times(results, max(tables_of(results), key=len), others)
     blocks.append("\n".join(f"- {other}: {results.conditions[other]}." for other in others))
     return with_method(blocks, results, origin)
 
