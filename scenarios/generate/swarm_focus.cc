@@ -164,11 +164,6 @@ void draw_lossy_compaction(Draws& draws, Setup* setup) {
     nemesis.interval = uniform(seconds(1), seconds(2));
     nemesis.pause = 1;
     nemesis.clock_freeze = draws.happens("lossy_compaction.clock_freeze", 30) ? 1 : 0;
-    // Followers load snapshots all the time here, so a short error of reading meets one.
-    if (draws.happens("lossy_compaction.fail_disk", 40)) {
-        nemesis.fail_disk = 8;
-        nemesis.interval = nemesis.duration = uniform(milliseconds(100), milliseconds(200));
-    }
     setup->nemesis = nemesis;
     setup->duration = seconds(2);
 }

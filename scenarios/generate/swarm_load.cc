@@ -245,7 +245,13 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
     nemesis.duration = uniform(milliseconds(600), milliseconds(draws.dense() ? 900 : 1500));
     setup->duration = std::max(setup->duration, seconds(3));
     nemesis.pause = nemesis.one_way = 4;
-    nemesis.fail_disk = draws.happens("snapshots.interrupted.fail_disk", 25) ? 3 : 0;
+    // After short faults, whole snapshots arrive often, so that an error of reading meets one.
+    if (draws.happens("snapshots.interrupted.short", 12)) {
+        options.snapshot_piece_bytes = 8192;
+        nemesis.fail_disk = 8;
+        nemesis.interval = uniform({}, milliseconds(100));
+        nemesis.duration = uniform(milliseconds(50), milliseconds(200));
+    }
     nemesis.isolate_leader = 2;
     nemesis.crash_at_writes = 2;
     nemesis.keep_majority_running = true;
