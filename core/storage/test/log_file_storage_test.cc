@@ -85,6 +85,25 @@ void expect_equal(const Recovered& a, const Recovered& b) {
     EXPECT_EQ(a.partial, b.partial);
 }
 
+TEST_F(LogFileStorageTest, ZerosGoOnlyAsFarAsTheNextBatchesNeedThem) {
+    // Its new files show where nothing was written.
+    struct Marked : SystemDirectory {
+        explicit Marked(const TestDirectory& in) : SystemDirectory(in.path()), place(in) {}
+        void fill(const std::string& name, uint64_t bytes, Zeros zeros) override {
+            EXPECT_EQ(zeros, Zeros::Reserved);
+            if (place.read(name).empty()) place.write(name, std::string(bytes, '~'));
+        }
+        const TestDirectory& place;
+    };
+    auto opened = LogFileStorage::open({.database = setup_,
+                                        .directory = std::make_shared<Marked>(directory_),
+                                        .file_bytes = 16 << 20});
+    storage_ = std::move(opened.value());
+    ASSERT_TRUE(storage_->recover().ok());
+    commit({append(1, 1, {command(1, "xxx")})});
+    EXPECT_EQ(directory_.read(newest_log_file()).rfind('\0') + 1, 256U << 10);
+}
+
 TEST_F(LogFileStorageTest, TakesTheLogOutOfADatabase) {
     const Recovered before = make_database();
     ASSERT_NO_FATAL_FAILURE(open());
