@@ -141,6 +141,11 @@ run_steps() {
     local name
     mkdir -p "$logs"
     for name in "$@"; do run_step "$name"; done
+    summaries "$@"
+}
+
+summaries() {
+    local name
     say_when "passed: $*"
     for name in "$@"; do [[ $name == release ]] || summary "$name"; done
     [[ " $* " != *" release "* ]] || summary release
