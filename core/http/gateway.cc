@@ -39,8 +39,10 @@ void fit_into_file_limit(HttpLimits& limits, const OperatorLog& log) {
     const DescriptorBudget budget = descriptor_budget();
     const std::size_t room = budget.http - surplus_max();
     if (limits.connections_max <= room) return;
+    // A limit of streams that leaves half of the room to others stays as it is.
     limits.streams_max =
-        std::max<std::size_t>(1, limits.streams_max * room / limits.connections_max);
+        std::max<std::size_t>({1, std::min(limits.streams_max, room / 2),
+                               limits.streams_max * room / limits.connections_max});
     log(fmt::format(
         "the HTTP gateway takes only {} of {} connections, and {} streams, because the process may "
         "open only {} files; raise that limit (ulimit -n, LimitNOFILE)",
