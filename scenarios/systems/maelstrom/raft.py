@@ -103,7 +103,7 @@ class Raft:
         if self.role != "leader" or body["term"] != self.term:
             return
         if not body["success"]:
-            self.next[sender] = max(1, min(self.next[sender] - 1, body["index"]))
+            self.next[sender] = max(self.match[sender] + 1, min(self.next[sender] - 1, body["index"]))
         elif body["index"] > self.match[sender]:
             self.match[sender] = body["index"]
             self.next[sender] = body["index"] + 1
