@@ -168,12 +168,15 @@ void ReadOracle::judge_lease(const ServerShadow& leader, const Answer& answer) {
                          "server {}, leader of term {}, answers a read under a lease, but has none",
                          leader.id, leader.memory.term);
     } else if (leader.memory.lease.term != leader.memory.term || !clock.bounded()) {
+        const char* why =
+            leader.memory.jumped_in == leader.memory.term
+                ? "its clock has jumped, and no entry from after that gives it a new lease"
+                : "none of its committed entries gives it a lease";
         findings_.report(kLeaseExclusivity,
                          "server {}, leader of term {}, answers a read under its lease with index "
                          "{}, but {}",
                          leader.id, leader.memory.term, answer.index,
-                         clock.bounded() ? "none of its committed entries gives it a lease"
-                                         : "the error of its clock is unknown");
+                         clock.bounded() ? why : "the error of its clock is unknown");
     } else if (clock.latest() >= leader.memory.lease.until) {
         const Duration lease = leader.options.lease_duration;
         findings_.report(kLeaseExclusivity,
