@@ -3,6 +3,8 @@
 
 #include <bit>
 #include <cstring>
+#include <optional>
+#include <utility>
 
 #include "client.pb.h"
 #include "core/base/bytes.h"
@@ -161,21 +163,32 @@ static_assert(wire::ENTRY_KIND_EMPTY == 1 + static_cast<int>(EntryKind::Empty));
 static_assert(wire::ENTRY_KIND_COMMAND == 1 + static_cast<int>(EntryKind::Command));
 static_assert(wire::ENTRY_KIND_CONFIGURATION == 1 + static_cast<int>(EntryKind::Configuration));
 
+struct ListBytes {
+    std::size_t terms = 0, errors = 0, sizes = 0, payloads = 0;
+};
+// Nothing if a payload is only on the disk.
+std::optional<ListBytes> list_bytes_of(const EntryRange& entries) {
+    ListBytes bytes;
+    for (uint32_t i = 0; i < entries.size(); ++i) {
+        const Entry& entry = entries[i];
+        if (entry.payload.is_absent()) return std::nullopt;
+        bytes.terms += varint_bytes(entry.term.value());
+        bytes.errors += varint_bytes(zigzag(entry.error.nanos));
+        bytes.sizes += varint_bytes(entry.payload.size());
+        bytes.payloads += entry.payload.size();
+    }
+    return bytes;
+}
+
 bool encode_append(const AppendEntries& message, std::size_t gap, std::string& out) {
     using Head = wire::AppendEntries;
     using Range = wire::EntryRange;
     const auto& [term, prev_log_index, prev_log_term, leader_commit, round, entries, epoch,
                  prev_chain, acknowledged, gives_vote, time] = message;
     const std::size_t count = entries.size();
-    std::size_t terms_bytes = 0, errors_bytes = 0, sizes_bytes = 0, payload_bytes = 0;
-    for (uint32_t i = 0; i < count; ++i) {
-        const Entry& entry = entries[i];
-        if (entry.payload.is_absent()) return false;
-        terms_bytes += varint_bytes(entry.term.value());
-        errors_bytes += varint_bytes(zigzag(entry.error.nanos));
-        sizes_bytes += varint_bytes(entry.payload.size());
-        payload_bytes += entry.payload.size();
-    }
+    const std::optional<ListBytes> lists = list_bytes_of(entries);
+    if (!lists) return false;
+    const auto [terms_bytes, errors_bytes, sizes_bytes, payload_bytes] = *lists;
     if (payload_bytes > kServerLimits.payload_bytes_max) return false;
 
     char numbers[10 * kFieldBytesMax];
