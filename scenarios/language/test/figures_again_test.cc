@@ -97,6 +97,10 @@ TEST(FiguresAgain, AgreeWithRunAndMeasure) {
         wavetank::Setup setup = draw_swarm(seed);
         if (setup.beyond_limit || !setup.liveness.owed) continue;  // operations may stay open
         setup.workload.watches = {};  // the history does not tell their waits from reads
+        // Nor does it tell when a step stops the clients, which ends an outage.
+        std::erase_if(setup.timeline, [](const Step& step) {
+            return std::holds_alternative<RunClients>(step.action);
+        });
         Leadership seen;
         FigureValues figures;
         Simulation simulation(setup, seed, {.trace = &seen, .figures = &figures});

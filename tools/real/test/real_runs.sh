@@ -120,6 +120,8 @@ verdicts() {
     # After a late step, a missed expectation is no failure.
     scenario late 'servers: 1' 'step { when { operations_ok: 20 } within: "1ms" }' \
         'step { expect { metric: OPERATIONS_OK max: 0 } }'
+    # The run waits for two seconds, so the election must be over well before.
+    sed -i 's/"1500ms"/"200ms"/; s/"2s"/"300ms"/' late.textproto
     ends 2 late.textproto
     says 'too slow or too busy'
     scenario few 'servers: 1' 'clients { count: 1 operations_max: 5 }' \

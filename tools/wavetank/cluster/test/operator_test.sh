@@ -330,7 +330,8 @@ torture() {
     ends 0 cluster start --dir disk/c --cuttable
     ends 0 client --cluster disk/c put k1 precious
     ends 64 torture --dir disk/c --disasters
-    timeout -s INT 3 "$program" torture --dir disk/c --lanes 1 >out 2>err || says interrupted
+    # Without --foreground it would get a second signal, which ends it at once.
+    timeout --foreground -s INT 3 "$program" torture --dir disk/c --lanes 1 >out 2>err || says interrupted
     ends 0 cluster stop --dir disk/c
     fill 0
     ends 64 torture --dir disk/c --seconds 1
