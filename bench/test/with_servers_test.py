@@ -28,6 +28,7 @@ COLUMNS_OF_B4C874CA = (
     "table,system,servers,payload_bytes,concurrency,rate,repeat,acknowledged,refused,failed,unsent,"
     "elapsed_ns,p50_ns,p99_ns,p999_ns,max_ns,syncs,commits,server_cpu_ns,client_cpu_ns,"
     "memory_peak_bytes,others_percent,steal_percent,problem")
+LATER_COLUMNS = ",messages,messages_per_second,bytes,kernel_cpu_ns"
 
 
 class Bench(unittest.TestCase):
@@ -72,7 +73,8 @@ class Bench(unittest.TestCase):
 
     def test_a_loss_fails_a_job(self):
         self.measure(*ONE_CELL[:-1], "2", "--messages", "5", "--warmup-messages", "1")
-        for name, time, verdict, code in [("old", "1000 + repeat", "PASS", 0),
+        for name, time, verdict, code in [("old", "1000 + repeat", "UNKNOWN", 2),
+                                          ("same", "1001 + repeat", "PASS", 0),
                                           ("slow", "2000 + repeat", "FAIL", 1),
                                           ("noisy", "1000 * repeat", "UNKNOWN", 2)]:
             with sqlite3.connect(shutil.copy(self.file, self.folder / name)) as database:
@@ -145,7 +147,8 @@ class Bench(unittest.TestCase):
             stored = RELEASES / release / "bench.sqlite"
             shutil.copyfile(stored, self.file)
             self.assertEqual(self.columns("messages", "acknowledged", "p50_ns", "syncs"), expected)
-            self.assertEqual(self.show("csv").splitlines()[0], COLUMNS_OF_B4C874CA + ",messages")
+            self.assertEqual(self.show("csv").splitlines()[0],
+                             COLUMNS_OF_B4C874CA + LATER_COLUMNS)
             self.assertIn(f"commit {release}", self.show("markdown"))
             dots = ElementTree.fromstring(self.show("svg")).findall(".//{*}circle")
             self.assertEqual(len(dots), 2)

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <boost/math/distributions/students_t.hpp>
 #include <cmath>
+#include <map>
 #include <numeric>
 
 namespace wavetank {
@@ -16,6 +17,7 @@ struct Logarithms {
     double count = 0, mean = 0;
     double variance = 0;  // of the mean
     bool complete = true;
+    bool too_slow = false;  // then p99 mostly shows how long the measurement was
 };
 
 Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& row) {
@@ -27,6 +29,7 @@ Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& 
                                                : std::log(messages_per_second(sample));
         const bool measured = sample.problem.empty() && std::isfinite(value);
         if (measured) values.push_back(value);
+        out.too_slow = out.too_slow || is_too_slow(sample);
         out.complete = out.complete && measured && sample.failed == 0;
     }
     if (values.empty()) return out;
@@ -53,10 +56,14 @@ ThroughputChange::Interval interval_of(const Logarithms& before, const Logarithm
             std::exp(after.mean - before.mean + radius)};
 }
 
-// The share of gets is no part of a cell.
-std::string reads_of(const ThroughputSession& session) {
-    for (const auto& [name, text] : session.conditions) {
-        if (name == "reads") return text;
+// What determines the work, but is no part of a cell: gets, delay, TLS, warm-up and so on.
+std::string other_condition(const ThroughputSession& before, const ThroughputSession& after,
+                            const std::string& system) {
+    using Conditions = std::map<std::string, std::string>;
+    Conditions old(before.conditions.begin(), before.conditions.end());
+    Conditions now(after.conditions.begin(), after.conditions.end());
+    for (const char* name : {"reads", "method", "servers", "processor", system.c_str()}) {
+        if (old[name] != now[name]) return name;
     }
     return "";
 }
@@ -76,12 +83,18 @@ std::vector<ThroughputChange> changes_between(const ThroughputSession& before,
             change.doubt = "a measurement failed";
         } else if (!change.ratio) {
             change.doubt = "only the first file has this cell";
-        } else if (reads_of(before) != reads_of(after)) {
-            change.doubt = "the files have different shares of gets";
+        } else if (before == after) {
+            change.doubt = "both files have the same measurement";
+        } else if (const auto name = other_condition(before, after, row.system); !name.empty()) {
+            change.doubt = "the files differ in the condition '" + name + "'";
+        } else if (old.too_slow) {
+            change.doubt = "the cluster of the first file was too slow for this rate";
         } else if (std::min(old.count, now.count) < 2) {
             change.doubt = "each file needs two repeats or more";
         } else {
-            change.alone = interval_of(old, now, kRisk);
+            if (now.too_slow)
+                change.doubt = "the cluster of the second file was too slow for this rate";
+            if (!now.too_slow) change.alone = interval_of(old, now, kRisk);
             change.among_all = interval_of(old, now, kRisk / static_cast<double>(rows.size()));
         }
         changes.push_back(std::move(change));

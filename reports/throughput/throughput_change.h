@@ -21,7 +21,7 @@ struct ThroughputChange {
     std::optional<double> ratio;
     // Each holds the true ratio with 95 % confidence: for this cell, and for all cells at once.
     std::optional<Interval> alone, among_all;
-    std::string doubt;  // why there are no intervals
+    std::string doubt;  // why there is no interval `alone`
 };
 
 // For each row of `before` that was not simulated.

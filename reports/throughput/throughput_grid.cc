@@ -360,7 +360,7 @@ ThroughputGrid change_grid(const std::vector<ThroughputChange>& changes,
                                       : "the loss may be too large; more repeats would tell";
                        }});
     ThroughputGrid grid = fill(changes, columns);
-    grid.title = "Change from the first file to the second";
+    grid.title = "Change from the first file to the second (geometric means)";
     grid.caption = std::move(caption);
     return grid;
 }

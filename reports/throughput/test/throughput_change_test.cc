@@ -12,7 +12,8 @@ ThroughputSession with_repeats(const std::vector<uint64_t>& rates, uint32_t cell
     ThroughputSession session;
     for (uint32_t servers = 1; servers <= cells; ++servers) {
         for (const uint64_t rate : rates) {
-            session.samples.push_back({.cell = {.servers = servers},
+            session.samples.push_back({.system = "wavetank",
+                                       .cell = {.servers = servers},
                                        .messages = rate,
                                        .elapsed = seconds(1),
                                        .p99 = microseconds(static_cast<int64_t>(rate))});
@@ -51,13 +52,23 @@ TEST(ThroughputChange, AtARateALongerLatencyIsALoss) {
     EXPECT_EQ(loss_of(changes_between(sessions[0], sessions[1]).at(0), 0.1), Loss::Beyond);
 }
 
+TEST(ThroughputChange, TheLatencyOfAnOverloadedClusterProvesNothing) {
+    std::vector sessions = {with_repeats({100, 100}), with_repeats({20, 20})};
+    for (ThroughputSession& session : sessions) {
+        for (ThroughputSample& sample : session.samples) sample.cell.rate = 100;
+    }
+    EXPECT_EQ(loss_of(changes_between(sessions[0], sessions[1]).at(0), 0.1), Loss::Uncertain);
+    EXPECT_EQ(loss_of(changes_between(sessions[1], sessions[0]).at(0), 0.1), Loss::Uncertain);
+}
+
 TEST(ThroughputChange, WhatCannotBeComparedNeverPasses) {
     const ThroughputSession good = with_repeats({100, 100, 100});
-    EXPECT_EQ(loss_of(changes_between(good, good).at(0), 0), Loss::Within);
-    std::vector others = {good, good, good, with_repeats({100}), with_repeats({})};
+    EXPECT_EQ(loss_of(changes_between(good, with_repeats({101, 101})).at(0), 0), Loss::Within);
+    std::vector others = {good, good, good, good, good, with_repeats({100}), with_repeats({})};
     others[0].samples[1].problem = "no leader";
     others[1].samples[1].failed = 1;
     others[2].conditions = {{"reads", "50 % of the messages are gets"}};
+    others[3].conditions = {{"wavetank", "a delay of 20ms"}};
     for (const ThroughputSession& other : others) {
         const ThroughputChange change = changes_between(good, other).at(0);
         EXPECT_EQ(loss_of(change, 1), Loss::Uncertain);

@@ -297,9 +297,10 @@ TEST(ThroughputTable, CsvHoldsEverySample) {
     session.samples[1].problem = "said \"no\", and ended";
     const std::string csv = throughput_csv(session);
     EXPECT_EQ(std::count(csv.begin(), csv.end(), '\n'), 5);
-    EXPECT_THAT(csv, HasSubstr("Payload size,wavetank,3,4,64,0,1,1000,0,0,0,100000000,800000,"
-                               "1500000,12000000,13000000,30,10,25000000,0,52000000,,,,0\n"));
-    EXPECT_THAT(csv, HasSubstr(",,,,0,,,,\"said \"\"no\"\", and ended\",0\n"));
+    EXPECT_THAT(csv,
+                HasSubstr("Payload size,wavetank,3,4,64,0,1,1000,0,0,0,100000000,800000,"
+                          "1500000,12000000,13000000,30,10,25000000,0,52000000,,,,0,10000.0,,\n"));
+    EXPECT_THAT(csv, HasSubstr(",,,,0,,,,\"said \"\"no\"\", and ended\",0,,,\n"));
 }
 
 TEST(ThroughputTable, FiguresKeepThreeDigits) {
@@ -336,7 +337,7 @@ TEST(ThroughputTable, NumbersOfMessagesAreRowsWithTheirOwnReferences) {
     EXPECT_THAT(text, HasSubstr("| messages | messages/s |"));
     EXPECT_THAT(text, HasSubstr("| 0.04 |  |  |\n| 2,000 | 10,000 |"));
     EXPECT_THAT(text, HasSubstr("| time limit after 1000 messages | 7.5 |\n"));
-    EXPECT_THAT(throughput_csv(session), HasSubstr(",2000\n"));
+    EXPECT_THAT(throughput_csv(session), HasSubstr(",,2000,"));
     EXPECT_THAT(throughput_markdown(one_system()), Not(HasSubstr("0 messages")));
 }
 

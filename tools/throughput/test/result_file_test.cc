@@ -164,9 +164,9 @@ TEST_F(ResultFileTest, RefusesANewerFormAndWrongNumbers) {
                 HasSubstr("column elapsed_ns holds '-5', which is no number from 0 on"));
     alter("PRAGMA user_version = 2");
     EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))), HasSubstr("no release has written"));
-    alter("PRAGMA user_version = 6");
+    alter("PRAGMA user_version = 7");
     EXPECT_THAT(error_of(read_result_file(path("r.sqlite"))),
-                HasSubstr("its form is 6, so a newer wavetank wrote it"));
+                HasSubstr("its form is 7, so a newer wavetank wrote it"));
 }
 
 }  // namespace

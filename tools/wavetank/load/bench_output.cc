@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include <map>
+#include <set>
 
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_plot.h"
@@ -45,7 +46,13 @@ int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes
         return kExitUnknown;
     }
     if (cells[Loss::Uncertain] > 0) {
-        say("UNKNOWN", Loss::Uncertain, "may have lost more than");
+        say("UNKNOWN", Loss::Uncertain, "could not be shown to lose at most");
+        std::set<std::string> reasons;
+        for (const ThroughputChange& change : changes) {
+            if (loss_of(change, most) != Loss::Uncertain) continue;
+            reasons.insert(change.doubt.empty() ? "the repeats differ too much" : change.doubt);
+        }
+        for (const std::string& reason : reasons) out << "      " << reason << "\n";
         return kExitUnknown;
     }
     say("PASS", Loss::Within, "lost at most");

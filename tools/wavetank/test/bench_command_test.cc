@@ -44,7 +44,7 @@ TEST(BenchCommand, WrongUsageIs64AndSaysWhatIsRight) {
         {{"cluster", "--repeats", "0"}, "--repeats must be a whole number from 1 to 100"},
         {{"cluster", "--duration", "soon"}, "--duration must be a time such as"},
         {{"cluster", "--plot", "a.doc"}, "it must end in .svg, .pdf, .png or .html"},
-        {{"cluster", "--format", "html"}, "text, markdown, csv or svg"},
+        {{"cluster", "--format", "html"}, "text, markdown, csv, json or svg"},
         {{"cluster", "--page-bytes", "5000"}, "must be a power of two"},
         {{"cluster", "--plan", "nowhere.textproto"}, "cannot read a plan from 'nowhere.textproto'"},
         {{"cluster", "--data", "no/such/folder"}, "cannot make a folder in 'no/such/folder'"},
