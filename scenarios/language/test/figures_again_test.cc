@@ -99,7 +99,7 @@ TEST(FiguresAgain, AgreeWithRunAndMeasure) {
         setup.workload.watches = {};  // the history does not tell their waits from reads
         // Nor does it tell when a step stops the clients, which ends an outage.
         std::erase_if(setup.timeline, [](const Step& step) {
-            return std::holds_alternative<RunClients>(step.action);
+            return step.action && std::holds_alternative<RunClients>(*step.action);
         });
         Leadership seen;
         FigureValues figures;
