@@ -38,7 +38,7 @@ set(bugs forgotten_term power_cut earlier_term old_reply truncation stuck_follow
 pysyncobj_system(pysyncobj power_cut)  # this correction changes nothing inside the library
 pysyncobj_system(pysyncobj_corrected ${bugs})
 
-# Version 0.3.11 has the bugs that docs/pysyncobj.md describes. The scenario must fail in the unchanged
+# Version 0.3.11 has the bugs that docs/bugs-found.md describes. The scenario must fail in the unchanged
 # library, and with all other corrections. With all corrections it must pass.
 function(pysyncobj_bug bug seeds finding)
     set(others ${bugs})

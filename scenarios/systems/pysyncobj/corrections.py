@@ -1,4 +1,4 @@
-"""A correction for each bug of docs/pysyncobj.md, under the name of that bug.
+"""A correction for each bug of docs/bugs-found.md, under the name of that bug.
 
 Each one wraps methods of one SyncObj before its first tick. They show that a failure is the
 library's: the same run passes with the correction. They are not meant for production.
