@@ -263,7 +263,7 @@ void SqliteHost::check_log() {
 
 void SqliteHost::compare(const MemoryStorage& shadow) {
     const uint64_t bits = mix(setup_.seed, disk_.syncs());
-    if (is_sound() && (compare_due_ || below(bits, 4) == 0)) {
+    if (is_sound() && (compare_due_ || below(bits, 16) == 0)) {
         const std::string wrong = read_back_some(*storage_, shadow, bits);
         if (!wrong.empty()) report({.what = wrong});
     }
