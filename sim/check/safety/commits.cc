@@ -233,6 +233,10 @@ void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& ser
     // last one has the fewest copies.
     const EntryId lost = shadow.chosen.at(held_before);
     const auto holds = [&](const ServerShadow& other) {
+        // A disk is seen only when its server starts. Until then, it has what the cluster began
+        // with.
+        const bool unseen = !other.disk.used && !other.disk.chosen_when_new;
+        if (unseen && lost == EntryTree::kPast) return true;
         return other.emptied || other.disk.log.has(held_before, lost);
     };
     const Configuration& configuration = shadow.choosing_configuration();
