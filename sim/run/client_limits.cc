@@ -141,4 +141,13 @@ ClientRules::Setup client_rules_of(const Setup& setup) {
             .pause_max = std::max(largest_latency(setup.workload.backoff), kBackoffMin)};
 }
 
+bool gives_up_too_early(const Setup& setup) {
+    const Duration there = largest_latency(setup.client_network.latency) +
+                           largest_latency(setup.network.latency) + setup.regions.farthest() * 2;
+    const Duration command =
+        there * 2 + largest_latency(setup.disk.write) + turns_of_exchange(setup);
+    return setup.workload.operation_timeout <
+           std::min(command * 2, WorkloadSetup().operation_timeout);
+}
+
 }  // namespace wavetank

@@ -20,4 +20,8 @@ ServiceJudge::Setup service_of(const Setup& setup);
 ClientRules::Setup client_rules_of(const Setup& setup);
 ClientDuties::Setup client_duties_of(const Setup& setup);
 
+// True if the scenario has shortened operation_timeout so far that a new client may never be able
+// to open its session and get an answer.
+bool gives_up_too_early(const Setup& setup);
+
 }  // namespace wavetank

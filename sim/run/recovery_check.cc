@@ -128,7 +128,11 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
                            to_string(owed.caught_up_within), questions_.unrest(),
                            faults_.replacing() ? "; the operator still replaces a server" : "");
     }
-    return {std::move(what), std::move(subject)};
+    const bool client_waits =
+        phase_ == Phase::ReadBack || (phase_ == Phase::Commit && !clients_.probe_answered());
+    const bool too_impatient = client_waits && gives_up_too_early(setup_);
+    return {std::move(what), std::move(subject),
+            too_impatient ? "clients.operation_timeout is too short for these latencies" : ""};
 }
 
 }  // namespace wavetank

@@ -21,6 +21,7 @@ class RecoveryCheck {
     struct Stall {
         std::string what;
         Subject subject;
+        std::string excuse = {};  // why the cluster may not be at fault
     };
     // All must outlive this object.
     struct Parts {

@@ -388,8 +388,8 @@ void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
 }
 
 void Simulation::Impl::fail_liveness(RecoveryCheck::Stall stall) {
-    auto& [what, subject] = stall;
-    const std::string excuse = timing_.excuse("");
+    auto& [what, subject, excuse] = stall;
+    if (excuse.empty()) excuse = timing_.excuse("");
     if (!excuse.empty()) return findings_.unknown(kLivenessRule, what + "; " + excuse);
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());

@@ -284,6 +284,14 @@ TEST(Liveness, NoLeaderIsReported) {
     EXPECT_LT(record.ended, Instant{} + seconds(7));
 }
 
+TEST(Liveness, AClientWithoutPatienceProvesNothing) {
+    wavetank::Setup setup = calm_setup();
+    setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(10)};
+    setup.workload.operation_timeout = milliseconds(40);
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_EQ(record.verdict, Verdict::Unknown) << what_was_found(record);
+}
+
 TEST(Liveness, AnUnansweredOperationIsReported) {
     wavetank::Setup setup = calm_setup();
     setup.workload.clients = 0;
