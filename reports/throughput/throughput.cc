@@ -85,7 +85,8 @@ std::string remark_of(const Samples& all, const Samples& measured) {
                             ? ""
                             : fmt::format(" in {} of {} repeats", too_slow, measured.size())));
     }
-    if (unsent > 0) add(fmt::format("{} messages not sent", unsent));
+    if (unsent > 0)
+        add(fmt::format("{} messages not sent{}", unsent, all.size() > 1 ? " in all repeats" : ""));
     if (const uint64_t sent = fewest_sent(measured); sent < all.front()->cell.messages) {
         add(fmt::format("time limit after {} messages", sent));
     }

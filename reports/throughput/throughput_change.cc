@@ -11,13 +11,19 @@ namespace wavetank {
 namespace {
 
 constexpr double kRisk = 0.05;
+constexpr double kRefusedDifferenceMax = 0.05;  // a refusal is less work
 
 // The logarithms of the repeats of a row.
 struct Logarithms {
     double count = 0, mean = 0;
     double variance = 0;  // of the mean
     bool complete = true;
+    uint64_t answers = 0, refusals = 0;
     bool too_slow = false;  // then p99 mostly shows how long the measurement was
+
+    double refused_share() const {
+        return static_cast<double>(refusals) / static_cast<double>(answers);
+    }
 };
 
 Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& row) {
@@ -29,6 +35,8 @@ Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& 
                                                : std::log(messages_per_second(sample));
         const bool measured = sample.problem.empty() && std::isfinite(value);
         if (measured) values.push_back(value);
+        out.answers += sample.messages;
+        out.refusals += sample.refused;
         out.too_slow = out.too_slow || is_too_slow(sample);
         out.complete = out.complete && measured && sample.failed == 0;
     }
@@ -87,6 +95,8 @@ std::vector<ThroughputChange> changes_between(const ThroughputSession& before,
             change.doubt = "both files have the same measurement";
         } else if (const auto name = other_condition(before, after, row.system); !name.empty()) {
             change.doubt = "the files differ in the condition '" + name + "'";
+        } else if (std::abs(old.refused_share() - now.refused_share()) > kRefusedDifferenceMax) {
+            change.doubt = "the application refused different shares of the messages";
         } else if (old.too_slow) {
             change.doubt = "the cluster of the first file was too slow for this rate";
         } else if (std::min(old.count, now.count) < 2) {

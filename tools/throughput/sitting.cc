@@ -78,7 +78,8 @@ Result<ThroughputSession> head_of(const SittingSetup& setup) {
                     open_loop ? "the intended time of sending" : "the request to the answer"));
     if (plan.reads_percent > 0) {
         session.conditions.emplace_back(
-            "reads", fmt::format("{} % of the messages are gets", plan.reads_percent));
+            "reads",
+            fmt::format("{} % of the messages are gets of existing keys", plan.reads_percent));
     }
     for (const SystemUnderLoad* system : setup.systems) {
         session.conditions.emplace_back(system->name(), system->description());

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/wire/limits.h"
 #include "core/wire/test/properties.h"
 #include "core/wire/test/samples.h"
 
@@ -56,6 +57,19 @@ TEST(QuickCodec, HasTheBytesOfTheGeneralOne) {
         compare(reply, samples, &taken[3]);
     }
     for (const int count : taken) EXPECT_GT(count, 3000);
+}
+
+TEST(QuickCodec, LeavesUnusualMessagesToTheGeneralOne) {
+    for (const Message& reply :
+         {Message(AppendEntriesReply{.success = true, .no_vote = 7}),
+          Message(AppendEntriesReply{.success = true, .never_leads = true})}) {
+        std::string bytes;
+        EXPECT_FALSE(quick::encode(reply, 0, bytes));
+    }
+    const std::vector<Entry> entries = {{Term(kOrdinalMax + 1), EntryKind::Empty}};
+    const std::string bytes =
+        bytes_of(Message(AppendEntries{.entries = EntryRange::of(LogIndex(1), entries)}));
+    EXPECT_FALSE(decode_message(Payload::copy_of(bytes), {0, bytes.size()}).ok());
 }
 
 }  // namespace

@@ -33,6 +33,13 @@ TEST(ThroughputChange, HasTheIntervalOfWelch) {
     EXPECT_EQ(loss_of(change, 0.9), Loss::Within);
 }
 
+TEST(ThroughputChange, EachSideAndSystemHasItsOwnRepeats) {
+    ThroughputSession after = with_repeats({50, 100, 200, 9999});
+    after.samples.back().system = "etcd";
+    const auto change = changes_between(with_repeats({100, 100}), after).at(0);
+    EXPECT_NEAR(change.alone.value().most, std::exp(4.30265 * std::log(2) / std::sqrt(3)), 1e-3);
+}
+
 TEST(ThroughputChange, ManyCellsNeedMoreProofForAnAlarm) {
     const auto loss = [](uint32_t cells) {
         return loss_of(
@@ -64,15 +71,19 @@ TEST(ThroughputChange, TheLatencyOfAnOverloadedClusterProvesNothing) {
 TEST(ThroughputChange, WhatCannotBeComparedNeverPasses) {
     const ThroughputSession good = with_repeats({100, 100, 100});
     EXPECT_EQ(loss_of(changes_between(good, with_repeats({101, 101})).at(0), 0), Loss::Within);
-    std::vector others = {good, good, good, good, good, with_repeats({100}), with_repeats({})};
+    std::vector others = {
+        good, good, good, good, good, good, with_repeats({100}), with_repeats({})};
     others[0].samples[1].problem = "no leader";
     others[1].samples[1].failed = 1;
     others[2].conditions = {{"reads", "50 % of the messages are gets"}};
     others[3].conditions = {{"wavetank", "a delay of 20ms"}};
+    others[4].samples[0].refused = 99;
     for (const ThroughputSession& other : others) {
         const ThroughputChange change = changes_between(good, other).at(0);
         EXPECT_EQ(loss_of(change, 1), Loss::Uncertain);
         EXPECT_NE(change.doubt, "");
+        for (const ThroughputChange& back : changes_between(other, good))
+            EXPECT_EQ(loss_of(back, 1), Loss::Uncertain);
     }
 }
 

@@ -167,6 +167,12 @@ TEST(LoadMeasurement, RateAboveWhatTheServerCan) {
     }
 }
 
+TEST(LoadMeasurement, EachUnsentMessageCountsWithItsOwnWait) {
+    const LoadOutcome outcome = Simulation().run({.rate = 1'000'000, .duration = seconds(1)});
+    EXPECT_EQ(outcome.latencies.count(), 1'000'000U);
+    EXPECT_NEAR(static_cast<double>(outcome.latencies.at_most(500'000).nanos), 1.5e9, 0.03e9);
+}
+
 TEST(LoadMeasurement, SendsAtLeastOneMessage) {
     Simulation simulation;
     const LoadOutcome outcome = simulation.run({.duration = nanoseconds(1)});
