@@ -119,7 +119,8 @@ TEST(Throughput, RemarksSayWhatWentWrong) {
     session.samples[2].problem = "no leader after 10s";
     session.samples[3].unsent = 400;
     const std::vector<ThroughputRow> rows = rows_of(session);
-    EXPECT_EQ(rows[0].remark, "no leader after 10s; 400 messages not sent; 2 of 3 repeats");
+    EXPECT_EQ(rows[0].remark,
+              "no leader after 10s; 400 messages not sent in all repeats; 2 of 3 repeats");
     EXPECT_EQ(rows[1].remark, "server 2 ended with signal 9");
     EXPECT_EQ(rows[1].measured, 0u);
     session.samples[3].unsent = 0;
