@@ -18,3 +18,6 @@ add_test(NAME swarm_coverage COMMAND bash -o pipefail -c [[
         $3 == "%" && $2 < 1 && !/two different histories/ { print; ++rare }
         END { exit rare || !probes }'
 ]] $<TARGET_FILE:wavetank>)
+
+# This seed draws session limits with which the writes that its profile waits for would fail.
+add_test(NAME swarm_large_backups COMMAND wavetank run --swarm --seed 9051811)

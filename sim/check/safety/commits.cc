@@ -227,6 +227,22 @@ void commit_advanced(Shadow& shadow, Findings& findings, ServerShadow& server,
     }
 }
 
+namespace {
+
+// The leader may have counted with a joint configuration that no log has any more.
+const Configuration& configuration_that_remains(Shadow& shadow) {
+    const Configuration& choosing = shadow.choosing_configuration();
+    const auto at = [&](const LogShadow& log) -> const Configuration& {
+        return shadow.tree[shadow.tree[log.last()].configuration].configuration;
+    };
+    const bool is_kept = std::ranges::any_of(shadow.servers(), [&](const ServerShadow& server) {
+        return at(server.disk.log) == choosing || at(server.memory.log) == choosing;
+    });
+    return is_kept || !at(shadow.chosen).two_voters() ? choosing : at(shadow.chosen);
+}
+
+}  // namespace
+
 void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& server,
                      LogIndex held_before) {
     // A server that holds the last of the lost entries also holds all entries before it. So the
@@ -239,8 +255,8 @@ void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& ser
         if (unseen && lost == EntryTree::kPast) return true;
         return other.emptied || other.disk.log.has(held_before, lost);
     };
-    const Configuration& configuration = shadow.choosing_configuration();
-    if (shadow.majority(configuration, holds)) return;
+    if (shadow.majority(shadow.choosing_configuration(), holds)) return;
+    const Configuration& configuration = configuration_that_remains(shadow);
     // One of two voters may lose its disk (core/raft/no_vote.cc).
     const std::vector<ServerShadow>& all = shadow.servers();
     const auto has_lost_disk = [&](const ServerShadow& other) {
