@@ -164,7 +164,8 @@ void draw_server_options(Draws& draws, Setup* setup) {
 }
 
 void draw_server_sessions(Draws& draws, Setup* setup) {
-    if (!draws.happens("server_sessions", 20)) return;
+    // A client with one operation cannot make up for a lost session.
+    if (setup->workload.operations_max == 1 || !draws.happens("server_sessions", 20)) return;
     for (uint32_t server = 1; server <= setup->servers; ++server) {
         Draws own(draws.bits("server_sessions.seed", server));
         SessionLimits limits = setup->sessions;

@@ -64,7 +64,6 @@ void draw_long_log(Draws& draws, Setup* setup) {
 void draw_large_backups(Draws& draws, Setup* setup) {
     setup->options = Options();
     setup->sessions = SessionLimits();
-    setup->server_sessions.clear();
     setup->client_network = LinkQuality();
     WorkloadSetup& workload = setup->workload = WorkloadSetup();
     draw_short_timeouts(draws, setup);
