@@ -11,6 +11,12 @@
 namespace wavetank {
 namespace {
 
+// A server compares logs again as soon as it has its vote back, before its disk shows that.
+bool must_accept_log(const Shadow& shadow, const ServerStep& step, Campaign campaign) {
+    if (step.server.disk.unsynced_count > 0 || step.before.in_turn) campaign.two_voters = false;
+    return oracles::is_up_to_date(shadow, step.server, campaign);
+}
+
 // The last index up to which the log of `server` may agree with a log that has `term` at `index`.
 LogIndex may_agree_up_to(const Shadow& shadow, const ServerShadow& server, LogIndex index,
                          Term term) {
@@ -90,7 +96,7 @@ void AnswerOracle::hear(const ServerStep& step, ServerId from, const PreVote& as
     const ServerShadow& server = step.server;
     if (asked.term <= step.now.current_term || (!may_vote(server) && !asked.two_voters)) return;
     const Campaign campaign{asked.last_log_index, asked.last_log_term, 0, asked.two_voters};
-    if (!oracles::is_up_to_date(shadow_, server, campaign) || hears_leader(step, from)) return;
+    if (!must_accept_log(shadow_, step, campaign) || hears_leader(step, from)) return;
     findings_.report(kRefusals,
                      "server {} (term {}) refuses server {} a pre-vote for term {}, although its "
                      "own log is not more up to date and it hears no leader",
@@ -126,7 +132,8 @@ void AnswerOracle::hear(const ServerStep& step, ServerId from, const RequestVote
         due_[step.server].grant = from;
         return;
     }
-    if (earned && (may_vote(server) || asked.two_voters)) {
+    if (earned && must_accept_log(shadow_, step, campaign) &&
+        (may_vote(server) || asked.two_voters)) {
         findings_.report(kRefusals,
                          "server {} does not vote for server {} in term {}, although it has not "
                          "voted and its own log is not more up to date",

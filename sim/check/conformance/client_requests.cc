@@ -250,6 +250,10 @@ void RequestOracle::finish() {
             // The outcome of a write is known only when the commit index reaches its place again.
             if (shadow_.now - request.arrived <= most || is_write(request.kind)) continue;
             if (request.watches && request.due) continue;
+            // With timers the log never rests, so a slow follower may still be on its way there.
+            const bool is_behind = server.memory.applied < request.latest &&
+                                   request.latest <= shadow_.chosen.last_index();
+            if (request.due && is_behind && shadow_.depends_on_time()) continue;
             findings_.report(kRequests, "server {} ({}, term {}) has not answered {} for {}",
                              server.id, wavetank::name_of(server.memory.role), server.memory.term,
                              name_of(request), rounded(shadow_.now - request.arrived));
