@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <filesystem>
 #include <system_error>
 
@@ -134,7 +135,12 @@ void RecordingFile::leave_note() {
     std::error_code error;
     const std::string note =
         Encoder().u64(head_.id).rest(std::filesystem::absolute(path_, error).string()).take();
-    if (write_file(note_in(setup_.data), note)) forget_last_start(setup_.data);
+    // A server that is killed now must leave the old note or the new one, or the replay has a gap.
+    const std::string draft = note_in(setup_.data) + ".new";
+    if (!write_file(draft, note) && ::rename(draft.c_str(), note_in(setup_.data).c_str()) == 0)
+        return;
+    ::unlink(draft.c_str());
+    forget_last_start(setup_.data);
 }
 
 void RecordingFile::bytes(std::string_view value) {
