@@ -73,6 +73,7 @@ endforeach()
 add_test(NAME bench_with_servers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/with_servers_test.py
     $<TARGET_FILE:wavetank> $<TARGET_FILE:cluster_load>)
 add_test(NAME figures_page COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/figures_page_test.py)
+add_test(NAME headline_figures COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/headline_test.py)
 set_tests_properties(bench_with_servers figures_page PROPERTIES TIMEOUT 300)
 
 add_subdirectory(compare)
