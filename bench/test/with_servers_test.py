@@ -82,6 +82,11 @@ class Bench(unittest.TestCase):
             ended = self.call(WAVETANK, "bench", "show", "old", name, "--loss-max", "10%",
                               code=code)
             self.assertIn(f"\n{verdict}  1 of 1 cells", ended.stdout)
+        with sqlite3.connect(self.folder / "same") as database:
+            database.executescript("""CREATE TEMP TABLE more AS SELECT * FROM sample;
+                UPDATE more SET place = NULL, servers = 5, problem = 'no leader';
+                INSERT INTO sample SELECT * FROM more""")
+        self.call(WAVETANK, "bench", "show", "old", "same", "--loss-max", "10", code=2)
         self.assertIn("-50.0 %", self.call(WAVETANK, "bench", "show", "old", "slow").stdout)
         self.call(WAVETANK, "bench", "show", "old", "--loss-max", "10", code=64)
 

@@ -30,7 +30,8 @@ const std::map<std::string, std::string (*)(const Shown&)> kFormats = {
          return it.by_servers ? svg_by_servers(it.session) : throughput_svg(it.session);
      }}};
 
-int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes, double most) {
+int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes, double most,
+                 bool all_measured) {
     std::map<Loss, std::size_t> cells;
     for (const ThroughputChange& change : changes) ++cells[loss_of(change, most)];
     const auto say = [&](const char* verdict, Loss loss, const char* words) {
@@ -53,6 +54,10 @@ int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes
             reasons.insert(change.doubt.empty() ? "the repeats differ too much" : change.doubt);
         }
         for (const std::string& reason : reasons) out << "      " << reason << "\n";
+        return kExitUnknown;
+    }
+    if (!all_measured) {
+        out << "UNKNOWN  a measurement failed in a cell that was not compared\n";
         return kExitUnknown;
     }
     say("PASS", Loss::Within, "lost at most");
@@ -107,14 +112,15 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
                                     }};
         if (auto error = draw_plot(program, output.plot, source)) return *error;
     }
+    bool all_measured = true;
+    for (const ThroughputSample& each : session.samples) {
+        if (!each.problem.empty() || each.failed > 0) all_measured = false;
+    }
     if (output.loss_max) {
         return judge_losses(output.format == "text" ? program.out : program.err, changes,
-                            *output.loss_max);
+                            *output.loss_max, all_measured);
     }
-    for (const ThroughputSample& sample : session.samples) {
-        if (!sample.problem.empty() || sample.failed > 0) return kExitFailed;
-    }
-    return kExitPassed;
+    return all_measured ? kExitPassed : kExitFailed;
 }
 
 }  // namespace wavetank
