@@ -11,6 +11,7 @@ import tempfile
 from collections.abc import Sequence
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+RELEASE, RELEASE_COMMIT = "0.2.0", "819af107"
 SCENARIOS = 500
 CASES = "^simulation/servers:5/"
 
@@ -45,11 +46,11 @@ def deliveries(program: pathlib.Path) -> dict[str, float]:
             run["deliveries/cpu_s" if "/load:1/" in run["name"] else "sim_s/cpu_s"] for run in runs}
 
 
-def printed_scenarios(build_folder: pathlib.Path) -> pathlib.Path:
+def printed_scenarios(build_folder: pathlib.Path, count: int = SCENARIOS) -> pathlib.Path:
     """A folder with scenarios of that build's swarm, so that all builds get the same work."""
-    folder = build_folder / "printed"
+    folder = build_folder / f"printed-{count}"
     folder.mkdir(exist_ok=True)
-    for seed in range(1, SCENARIOS + 1):
+    for seed in range(1, count + 1):
         (folder / f"{seed}.textproto").write_text(output_of(
             [build_folder / "wavetank", "run", "--swarm", "--seed", str(seed), "--print-scenario"]))
     return folder
@@ -60,13 +61,13 @@ def scenarios_per_second(program: pathlib.Path, folder: pathlib.Path) -> dict[st
     output_of([program, "run", folder, "--jobs", "1", "--quiet"])
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     seconds = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
-    return {f"{SCENARIOS} scenarios": SCENARIOS / seconds}
+    count = len(list(folder.glob("*.textproto")))
+    return {f"{count} scenarios": count / seconds}
 
 
-def throughput(program: pathlib.Path, seconds: int, payloads: str = "4,640,4096",
-               in_flight: str = "1,64,256") -> dict[str, float]:
+def throughput(program: pathlib.Path, seconds: int) -> dict[str, float]:
     """Messages/s, by case. Each build has its own load generator."""
-    options = ["--payload", payloads, "--concurrency", in_flight, "--repeats", "1",
+    options = ["--payload", "4,640,4096", "--concurrency", "1,64,256", "--repeats", "1",
                "--format", "csv"]
     # Older builds end a measurement after a number of messages or a time.
     if "--duration" in output_of([program, "bench", "--help"]):

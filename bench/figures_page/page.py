@@ -7,7 +7,7 @@ TITLES = {
     "cluster": "Throughput of real servers",
     "compare": "Beside etcd and libraft",
     "simulator": "Speed of the simulator",
-    "gains": "Beside release b4c874ca",
+    "gains": "Beside release 0.2.0",
     "bugs": "Known bugs caught",
 }
 

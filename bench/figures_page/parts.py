@@ -12,13 +12,13 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from . import gains, older, results, sections
+from .older import RELEASE, RELEASE_COMMIT
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/figures.md"
 PROGRAMS = ROOT / "build/release"
 QUICK_PLAN = "bench/figures_page/quick.textproto"
-RELEASE, RELEASE_COMMIT = "0.2.0", "819af107"
 QUICK_BUG = "C01"
 
 Command = Sequence[str | pathlib.Path]
@@ -111,7 +111,9 @@ def simulator(run: Run) -> Section:
 
 def beside_release(run: Run) -> Section:
     try:
-        return sections.gains(gains.measure(run.quick), origin("gains", run))
+        return sections.gains(gains.measure(run.quick, run.folder), origin("gains", run))
+    except gains.Incomplete as error:
+        raise Failed(f"the latencies could not be measured: {error}") from error
     except subprocess.CalledProcessError as error:
         raise Failed(f"{error}\n{error.stderr or ''}") from error
 
@@ -133,7 +135,7 @@ PARTS = {
     "cluster": Part(cluster),
     "compare": Part(compare, ["wavetank_compare"], ["bench/compare/packages"]),
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
-    "gains": Part(beside_release),
+    "gains": Part(beside_release, ["wavetank_compare"], ["bench/compare/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),
 }
 

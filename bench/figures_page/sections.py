@@ -5,7 +5,8 @@ import textwrap
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from .gains import CATCHES, FIRST_SEED, HUNT_SECONDS, RELEASE, Gains
+from .gains import Gain
+from .older import RELEASE
 from .results import Bug, Cell, Hunt, Repeats, Speed, Throughput
 
 OURS = "wavetank"
@@ -223,26 +224,18 @@ def simulator(speeds: Sequence[Speed], origin: str) -> Section:
 
 # --- Beside a release ---
 
-def gains(measured: Gains, origin: str) -> Section:
-    rates = {bug: [hunt.per_minute() for hunt in hunts] for bug, hunts in measured.bugs.items()}
-    before, now = (statistics.geometric_mean(each) for each in zip(*rates.values()))
-    rows = [[f"catches per CPU minute, geometric mean of {len(rates)} bugs", figure(before),
-             figure(now), ratio_text(now / before), ""]]
-    for what, (old, new, *tuned) in measured.speeds:
-        rows.append([what, figure(old), figure(new), ratio_text(new / old),
-                     ratio_text(tuned[0] / old) if tuned else ""])
+def gains(measured: Sequence[Gain], origin: str) -> Section:
+    rows = [[gain.what, *(figure(statistics.median(values)) for values in gain.rounds[:2]),
+             ratio_text(gain.ratio(1)), ratio_text(gain.ratio(2)) if gain.rounds[2:] else ""]
+            for gain in measured]
     return section([
-        "The builds take turns. The last column is the build of `tools/tuned`. The cases of "
-        "`wavetank_bench` count deliveries under load, and simulated seconds without. Real servers "
-        "get the load of `wavetank bench cluster` of their own build. Speeds are medians of three.",
-        table(["figure", RELEASE, "now", "ratio", "ratio, tuned"], rows, 1),
-        f"The bugs are those that took {RELEASE} the most seeds. Each build hunts each bug from "
-        f"seed {FIRST_SEED:,} on, until it has {CATCHES} catches or has used {HUNT_SECONDS:g} s. "
-        "The rates count half a catch more. With few catches, the ratio of one bug says little.",
-        table(["bug", f"catches, {RELEASE}", "catches now", f"per CPU minute, {RELEASE}",
-               "per CPU minute now", "ratio"],
-              [[bug, *(str(hunt.catches) for hunt in measured.bugs[bug]), figure(old), figure(new),
-                ratio_text(new / old)] for bug, (old, new) in rates.items()], 1),
+        f"The builds take turns, in {len(measured[0].rounds[0])} rounds. A ratio is the median of "
+        "the ratios within each round. It is above 1 where this version is better, and bold where "
+        "it is worse. The last column is the build of `tools/tuned`, which is in the package.",
+        table(["metric", RELEASE, "this version", "ratio", "ratio, tuned"], rows, 1),
+        f"All builds run the scenario files that the swarm of {RELEASE} prints for its first "
+        "seeds. This version makes more checks in each run. The cases with `servers:5` are those "
+        "of `wavetank_bench`. The real servers of all builds get the same load of 200 B messages.",
         origin], True)
 
 

@@ -117,13 +117,21 @@ class OtherSections(WithFolder):
 
 
 class Gains(unittest.TestCase):
-    def test_the_catches_are_a_geometric_mean_of_rates(self):
-        hunts = {"A1": [gains.Catches(0, 30.0), gains.Catches(1, 10.0)],
-                 "B1": [gains.Catches(4, 3.0), gains.Catches(4, 3.0)]}
-        text = sections.gains(gains.Gains([gains.Gain("seeds", [100, 50, 200])], hunts), "").text
-        for row in ["of 2 bugs | 9.49 | 28.5 | 3.00 |", "| seeds | 100 | 50 | **0.50** | 2.00 |",
-                    "| A1 | 0 | 1 | 1 | 9 | 9.00 |"]:
-            self.assertIn(row, text)
+    HEAD = "system,rate,p99_ns,failed,problem\n"
+
+    def test_a_ratio_compares_the_turns_of_each_round(self):
+        runs = gains.Gain("runs", [[100, 200, 400], [50, 400, 200], [200, 400, 800]])
+        self.assertIn("| runs | 200 | 200 | **0.50** | 2.00 |", sections.gains([runs], "").text)
+
+    def test_a_lower_latency_is_a_gain(self):
+        samples = self.HEAD + "new,1000,2000000,0,\nold,1000,3000000,0,\n"
+        text = sections.gains(gains.latencies_in(samples, ["old", "new"]), "").text
+        self.assertIn("at 1,000 messages/s, p99 in µs | 3,000 | 2,000 | 1.50 |  |", text)
+
+    def test_a_failed_measurement_gives_no_latency(self):
+        for sample in ["new,1000,5,1,", "new,1000,0,0,no leader"]:
+            with self.assertRaises(gains.Incomplete):
+                gains.latencies_in(self.HEAD + sample, ["old", "new"])
 
 
 class Page(WithFolder):
