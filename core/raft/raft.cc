@@ -114,7 +114,7 @@ void Raft::step(ClockReading now, const Input& input) {
          std::holds_alternative<Written>(input) || std::holds_alternative<SnapshotSlice>(input))) {
         return;  // requests are answered with a refusal, everything else is ignored
     }
-    std::visit([this](const auto& what) { on(what); }, input);
+    visit_inline([this](const auto& what) { on(what); }, input);
     check_invariants();
 }
 

@@ -30,6 +30,7 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/inlining.h"
 #include "core/base/ring.h"
 #include "core/quorum/configuration.h"
 #include "core/quorum/majority.h"
@@ -56,7 +57,7 @@ class Raft {
     // Accepts any input in any state. Invalid input is refused with an event and changes nothing.
     void step(ClockReading now, const Input& input);
     // Replaces the content of `output` by everything that must be done since the last drain.
-    void drain(Output& output);
+    WAVETANK_FLATTEN void drain(Output& output);
 
     // --- The present state, for hosts, oracles and tests. ---
     ServerId id() const { return options_.id; }
@@ -186,14 +187,14 @@ class Raft {
     void on(const Recv& recv);
     void on(const Wake&);
     void wake_leader();
-    void on(const Written& written);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void on(const Written& written);
     void on(const WriteFailed& failed);
-    void set_hard_state(Term term, ServerId voted_for);
-    void become_follower(Term term, ServerId leader);
+    WAVETANK_RARE void set_hard_state(Term term, ServerId voted_for);
+    WAVETANK_RARE void become_follower(Term term, ServerId leader);
     void leave_leadership();
-    void step_down(StepDownReason reason, Term new_term);
+    WAVETANK_RARE void step_down(StepDownReason reason, Term new_term);
     void append_own(EntryKind kind, const Payload& payload);
-    void refuse(ServerId from, RefuseReason reason);
+    WAVETANK_RARE void refuse(ServerId from, RefuseReason reason);
     bool adopt_term(Term term);
     Instant next_deadline() const;
     void drain_apply(Output& output);
@@ -218,7 +219,7 @@ class Raft {
     void on_message(ServerId from, const ForwardProposal& request);
     void on_message(ServerId from, const ForwardProposalReply& reply);
     void open_proposal(const OpenProposal& proposal);
-    void settle_proposals();
+    WAVETANK_OUTLINE void settle_proposals();
     std::optional<OutcomeKind> outcome_of(const OpenProposal& proposal) const;
     void give_up_asked(bool everything);
     void give_up_open_proposals();
@@ -233,9 +234,9 @@ class Raft {
     void start_pre_vote();
     void start_campaign(bool by_transfer);
     void become_leader();
-    void count_own_vote();
+    WAVETANK_RARE void count_own_vote();
     void count_vote(ServerId from, quorum::Vote vote);
-    void broadcast_to_voters(const Message& message);
+    WAVETANK_RARE void broadcast_to_voters(const Message& message);
     bool up_to_date(LogIndex last_index, Term last_term) const;
     bool leader_is_alive(ServerId candidate) const;
     void heard_leader();
@@ -243,30 +244,31 @@ class Raft {
     void check_quorum();
 
     // follower.cc
-    void on_message(ServerId from, const AppendEntries& request);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void on_message(ServerId from, const AppendEntries& request);
     bool from_rightful_leader(ServerId from, Term term);
     bool acceptable(ServerId from, const AppendEntries& request);
     bool acceptable_entry(ServerId from, const AppendEntries& request, LogIndex index,
                           const Entry& entry);
     void acknowledge(ServerId leader, LogIndex verified, const AppendEntries& request);
-    void reject_entries(ServerId from, const AppendEntries& request);
+    WAVETANK_RARE void reject_entries(ServerId from, const AppendEntries& request);
     void take_entries(const AppendEntries& request);
     void hear_time(const AppendEntries& request);
 
     // replication.cc
-    void on_message(ServerId from, const AppendEntriesReply& reply);
-    void on_rejection(Progress& progress, const AppendEntriesReply& reply);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void on_message(ServerId from,
+                                                      const AppendEntriesReply& reply);
+    WAVETANK_RARE void on_rejection(Progress& progress, const AppendEntriesReply& reply);
     void moved(const Progress& progress);
-    void send_entries_to_all();
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void send_entries_to_all();
     void send_entries_to(ServerId peer, Progress& progress);
-    void send_old_entries_to(ServerId peer, Progress& progress);
+    WAVETANK_RARE void send_old_entries_to(ServerId peer, Progress& progress);
     void begin_to_catch_up(Progress& progress, Duration patience);
     void continue_to_catch_up(Progress& progress);
     LogIndex compaction_limit() const;
     void send_append(ServerId peer, Progress& progress, EntryRange entries);
     void account_sent(Progress& progress, LogIndex last, uint64_t bytes);
     void send_heartbeat(ServerId peer, Progress& progress);
-    void maybe_commit();
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void maybe_commit();
     void advance_commit(LogIndex index);
 
     // membership.cc
@@ -274,36 +276,36 @@ class Raft {
     ChangeStatus begin_change(const ChangeMembers& change);
     void propose_configuration(const Configuration& next);
     Progress new_member();
-    void configuration_appended(LogIndex index, const Configuration& next);
-    void configuration_changed();
+    WAVETANK_RARE void configuration_appended(LogIndex index, const Configuration& next);
+    WAVETANK_RARE void configuration_changed();
     void rebuild_progress(const Configuration& before);
-    void configuration_committed();
-    void continue_change();
+    WAVETANK_RARE void configuration_committed();
+    WAVETANK_RARE void continue_change();
     bool majority_votes(const Configuration::Members& target) const;
     bool catch_up();
     void end_change(ChangeStatus status);
     void drop_departed();
     bool leader_is_removed() const;
-    void leave_cluster();
+    WAVETANK_RARE void leave_cluster();
 
     // fork.cc
     bool same_history(ServerId leader, const LogBase& there);
     bool same_history(ServerId leader, LogIndex index, const Entry& entry);
-    bool end_by_fork(const HistoryForked& fork);
+    WAVETANK_RARE bool end_by_fork(const HistoryForked& fork);
     void end_service();
     bool ended() const { return write_failed_ || forked_; }
 
     // no_vote.cc
     void look_for_lost_entries(ServerId leader, const AppendEntries& request);
-    void give_up_vote(const EntriesLost& lost);
+    WAVETANK_RARE void give_up_vote(const EntriesLost& lost);
     void ask_known_servers(const PreVote& request);
     void hear_known_server(ServerId from, const PreVoteReply& reply);
     bool all_have_answered() const;
-    void meet_history(ServerId peer);
+    WAVETANK_RARE void meet_history(ServerId peer);
     void take_cluster_for_new();
     void take_vote_back(const AppendEntries& request);
     bool starts_anew(ServerId peer, Progress& known, const AppendEntriesReply& reply);
-    void append_for_vote();
+    WAVETANK_RARE void append_for_vote();
     uint64_t vote_for_peer(const Progress& peer) const;
     // AppendEntriesReply::no_vote
     uint64_t says_no_vote() const {
@@ -331,7 +333,7 @@ class Raft {
     void collect(ServerId from, const InstallSnapshot& request);
     void take_pieces();
     void install(ServerId from, const InstallSnapshot& request);
-    void send_snapshot_to(ServerId peer, Progress& progress);
+    WAVETANK_RARE void send_snapshot_to(ServerId peer, Progress& progress);
     void begin_transfer_to(Progress& progress);
     uint32_t snapshot_transfers() const;
     // A transfer without progress for this time delays neither snapshots nor compactions.
@@ -341,7 +343,7 @@ class Raft {
     }
     uint64_t snapshot_bytes_limit() const;
     bool snapshot_is_due() const;
-    void ask_for_slice(Output& output);
+    WAVETANK_RARE void ask_for_slice(Output& output);
     void count_from_snapshot();
 
     // transfer.cc
@@ -349,7 +351,7 @@ class Raft {
     TransferStatus begin_transfer(const Transfer& transfer);
     bool may_take_over(ServerId id) const;
     ServerId best_target() const;
-    void continue_transfer(bool ask);
+    WAVETANK_RARE void continue_transfer(bool ask);
     void end_transfer(TransferStatus status);
     void on_message(ServerId from, const TimeoutNow& request);
 
@@ -359,8 +361,8 @@ class Raft {
     void on_message(ServerId from, const ReadIndexReply& reply);
     void start_read(WaitingRead read);
     void finish_read(const WaitingRead& read, bool ok, bool by_lease);
-    void release_early_reads();
-    void confirm_reads();
+    WAVETANK_OUTLINE void release_early_reads();
+    WAVETANK_OUTLINE void confirm_reads();
     void fail_reads();
     uint64_t new_context();
 

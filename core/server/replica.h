@@ -20,6 +20,7 @@
 
 #include "core/application/machine.h"
 #include "core/base/bytes_hash.h"
+#include "core/base/inlining.h"
 #include "core/env/administration.h"
 #include "core/env/environment.h"
 #include "core/raft/raft.h"
@@ -111,35 +112,35 @@ class Replica {
         uint64_t bytes = 0;  // so far
     };
 
-    void step(const Input& input);
-    void settle(const Input& input);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void step(const Input& input);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void settle(const Input& input);
     void drain(const Input& input);
     void send(Send& send);
-    bool fetch_entries(Send& send);
-    bool fetch_piece(Send& send);
-    void restore(const SnapshotMeta& meta);
+    WAVETANK_RARE bool fetch_entries(Send& send);
+    WAVETANK_RARE bool fetch_piece(Send& send);
+    WAVETANK_RARE void restore(const SnapshotMeta& meta);
     std::optional<std::string> read_snapshot(const SnapshotMeta& meta);
     void apply(const Entry& entry);
-    void apply_committed();
+    WAVETANK_OUTLINE void apply_committed();
     void set_session_limits();
     Instant time_due() const;
-    void advance_time();
+    WAVETANK_OUTLINE void advance_time();
     bool time_is_old() const;
-    void refresh_time();
+    WAVETANK_OUTLINE void refresh_time();
 
     // replica_clients.cc
     void read(const ClientRequest& request);
     void write(const ClientRequest& request);
     void propose(const ClientRequest& request, SessionCommandKind kind);
-    void take_proposed();
-    void take_outcomes();
-    void take_reads();
+    WAVETANK_OUTLINE void take_proposed();
+    WAVETANK_OUTLINE void take_outcomes();
+    WAVETANK_OUTLINE void take_reads();
     LogIndex index_to_read(const WaitingRead& read, LogIndex confirmed);
     void answer_due_writes(bool just_applied);
     void answer_due_reads();
-    void give_up_reads();
+    WAVETANK_OUTLINE void give_up_reads();
     void watch(WaitingRead read);
-    void answer_watches();
+    WAVETANK_OUTLINE void answer_watches();
     void answer(const WaitingWrite& write, LogIndex index, bool just_applied);
     void answer_command(const WaitingWrite& write, bool just_applied);
     // Replies to a request, or to the stored data of one.
@@ -153,14 +154,14 @@ class Replica {
     // replica_administration.cc
     void change_members(const ClientRequest& request);
     void transfer(const ClientRequest& request);
-    void answer_operators();
+    WAVETANK_OUTLINE void answer_operators();
 
     // replica_snapshots.cc
-    void write_slice();
-    void give_up_snapshot();
+    WAVETANK_RARE void write_slice();
+    WAVETANK_RARE void give_up_snapshot();
     void read_for_backup(const ClientRequest& request);
     void ask_for_snapshot(const ClientRequest& request);
-    void size_slice();
+    WAVETANK_RARE void size_slice();
     void give_up_sizing();
     void begin_asked_snapshot(const ClientRequest& request);
 

@@ -21,20 +21,37 @@ void RaftOracles::on_write(ServerId server, const Write& write) {
 
 void RaftOracles::on_step(const Observation& now) {
     saw_step_ = true;
-    limits_ ? limits_->on_step(now) : safety_.on_step(now);
-    if (required_) required_->on_step(now);
+    ServerShadow& server = safety_.shadow().server(now.server);
+    limits_ ? limits_->on_step(server, now) : safety_.on_step(now);
+    if (required_) required_->on_step(server, now);
 }
 
 void RaftOracles::on_send(ServerId from, const Send& send) {
     safety_.on_send(from, send);
-    if (limits_) limits_->on_send(from, send);
-    if (required_) required_->on_send(from, send);
+    // Conformance checks only the messages of leaders here.
+    const ServerShadow& server = safety_.shadow().server(from);
+    if (server.abandoned || server.memory.role != Role::Leader) return;
+    const ServerShadow* to = safety_.shadow().find_server(send.to);
+    if (to == nullptr) return;
+    if (limits_) limits_->on_send(server, *to, send);
+    if (required_) required_->on_send(server, *to, send);
 }
 
 void RaftOracles::on_match(ServerId leader, ServerId peer, LogIndex match) {
     safety_.on_match(leader, peer, match);
-    if (limits_) limits_->on_match(leader, peer, match);
-    if (required_) required_->on_match(leader, peer, match);
+    const ServerShadow& server = safety_.shadow().server(leader);
+    const ServerShadow* known = safety_.shadow().find_server(peer);
+    if (server.abandoned || known == nullptr) return;
+    if (limits_) limits_->on_match(server, *known, match);
+    if (required_) required_->on_match(server, *known, match);
+}
+
+void RaftOracles::on_apply(ServerId server, const AppliedEntry& application) {
+    safety_.on_apply(server, application);
+}
+
+void RaftOracles::on_durable(ServerId server, WriteId upto) {
+    safety_.on_durable(server, upto);
 }
 
 void RaftOracles::on_request(ServerId server, const ClientRequest& request) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/inlining.h"
 #include "sim/check/clients/acknowledged_writes.h"
 #include "sim/check/conformance/limits.h"
 #include "sim/check/conformance/required_actions.h"
@@ -33,18 +34,16 @@ class RaftOracles final : public OracleGroup {
         if (required_) required_->on_dying(server);
     }
     void on_wiped(ServerId server) override { safety_.on_wiped(server); }
-    void on_write(ServerId server, const Write& write) override;
-    void on_step(const Observation& now) override;
-    void on_send(ServerId from, const Send& send) override;
+    WAVETANK_FLATTEN void on_write(ServerId server, const Write& write) override;
+    WAVETANK_FLATTEN void on_step(const Observation& now) override;
+    WAVETANK_FLATTEN void on_send(ServerId from, const Send& send) override;
     void on_restored(ServerId server, const SnapshotMeta& snapshot,
                      uint64_t machine_digest) override {
         safety_.on_restored(server, snapshot, machine_digest);
     }
-    void on_apply(ServerId server, const AppliedEntry& application) override {
-        safety_.on_apply(server, application);
-    }
-    void on_match(ServerId leader, ServerId peer, LogIndex match) override;
-    void on_durable(ServerId server, WriteId upto) override { safety_.on_durable(server, upto); }
+    WAVETANK_FLATTEN void on_apply(ServerId server, const AppliedEntry& application) override;
+    WAVETANK_FLATTEN void on_match(ServerId leader, ServerId peer, LogIndex match) override;
+    WAVETANK_FLATTEN void on_durable(ServerId server, WriteId upto) override;
     void on_request(ServerId server, const ClientRequest& request) override;
     void on_reply(ServerId server, const ClientReply& reply) override;
 

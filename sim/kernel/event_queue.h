@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/inlining.h"
 #include "core/base/time.h"
 
 namespace wavetank {
@@ -59,7 +60,7 @@ class EventQueue {
     };
     // Requires that `at` is not before zero, and not before the event that was popped last, and
     // that the subject is below 2^28.
-    void push(Instant at, What what) {
+    WAVETANK_OUTLINE void push(Instant at, What what) {
         CHECK(at >= now_);
         CHECK(what.subject <= kSubjectMax);
         const QueuedEvent event{at, what.token, what.subject & kSubjectMax, what.kind};
@@ -116,14 +117,14 @@ class EventQueue {
 
     // Called when so many events were inserted that the run is too long. Moves them back to the
     // buckets.
-    void dissolve_run() {
+    WAVETANK_RARE void dissolve_run() {
         if (base_ > now_.nanos) set_base_back();
         for (; !run_.empty(); run_.pop_back()) put(run_.back());
         run_end_ = Instant{now_.nanos - 1};
     }
 
     // After `first`, the base may be ahead of events that were pushed since.
-    [[gnu::cold]] void set_base_back() {
+    WAVETANK_RARE void set_base_back() {
         Events all;
         for (Events& bucket : buckets_) {
             all.insert(all.end(), bucket.begin(), bucket.end());
@@ -135,7 +136,7 @@ class EventQueue {
     }
 
     // Requires that the run is empty and the queue is not.
-    void refill_run() {
+    WAVETANK_OUTLINE void refill_run() {
         Events* lowest = &take_lowest();
         while (lowest != &buckets_[0] && lowest->size() > kRunMax) {
             deal_out(*lowest);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/inlining.h"
 #include "sim/kernel/chance.h"
 #include "sim/kernel/event_queue.h"
 #include "sim/network/link_quality.h"
@@ -171,7 +172,7 @@ class Network {
         return link.last_arrival;
     }
     Direction direction_of(const MessageFault& fault) const;
-    Arrivals draw(Link& link, uint32_t place, Instant now, uint64_t bytes);
+    WAVETANK_FLATTEN Arrivals draw(Link& link, uint32_t place, Instant now, uint64_t bytes);
     bool happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number);
     bool pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves);
     const LinkProfile* profile_of(const LinkQuality& quality);

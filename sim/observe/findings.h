@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/inlining.h"
 #include "core/base/strong.h"
 #include "core/base/time.h"
 #include "sim/record/known_failure.h"
@@ -52,13 +53,12 @@ template <class... Args>
 using WordsFormat = fmt::format_string<decltype(in_words(std::declval<const Args&>()))...>;
 
 template <class... Args>
-[[gnu::cold]] [[gnu::noinline]] std::string phrase(WordsFormat<Args...> format,
-                                                   const Args&... args) {
+WAVETANK_RARE std::string phrase(WordsFormat<Args...> format, const Args&... args) {
     return fmt::format(format, in_words(args)...);
 }
 
 template <class... Args>
-[[gnu::cold]] [[gnu::noinline]] Subject subject_of(const Args&... args) {
+WAVETANK_RARE Subject subject_of(const Args&... args) {
     Subject subject;
     [[maybe_unused]] const auto add = [&](const auto& arg) {
         if constexpr (requires { subject.add(arg); }) subject.add(arg);
@@ -69,27 +69,27 @@ template <class... Args>
 }
 
 template <class... Args>
-Described described(WordsFormat<Args...> format, const Args&... args) {
+WAVETANK_RARE Described described(WordsFormat<Args...> format, const Args&... args) {
     return {phrase(format, args...), subject_of(args...)};
 }
 
 // "server 3", or `none` for the id zero.
-inline Described server_or(ServerId server, const char* none) {
+WAVETANK_RARE inline Described server_or(ServerId server, const char* none) {
     return server ? described("server {}", server) : Described{none, {}};
 }
 
 // A fact of the present event.
 template <class... Args>
-Fact fact(ServerId server, WordsFormat<Args...> format, const Args&... args) {
+WAVETANK_RARE Fact fact(ServerId server, WordsFormat<Args...> format, const Args&... args) {
     return {phrase("server {}", server), phrase(format, args...), 0, subject_of(server, args...)};
 }
 // For what is true of several servers together.
 template <class... Args>
-Fact cluster_fact(WordsFormat<Args...> format, const Args&... args) {
+WAVETANK_RARE Fact cluster_fact(WordsFormat<Args...> format, const Args&... args) {
     return {"cluster", phrase(format, args...), 0, subject_of(args...)};
 }
 // The same fact, but it is true since an earlier event.
-inline Fact since(uint64_t event, Fact fact) {
+WAVETANK_RARE inline Fact since(uint64_t event, Fact fact) {
     fact.event = event;
     return fact;
 }
@@ -138,22 +138,21 @@ class Findings {
 
     // Reports a violation. `message` says what is wrong, names the servers, terms and indexes, and
     // gives both values.
-    void report(const RuleAt& oracle, std::string message, std::vector<Fact> facts = {},
-                Subject subject = {});
+    WAVETANK_RARE void report(const RuleAt& oracle, std::string message,
+                              std::vector<Fact> facts = {}, Subject subject = {});
 
     // The same, but the message is formatted only if it will be kept.
     template <class First, class... Rest>
-    [[gnu::cold]] [[gnu::noinline]] void report(const RuleAt& oracle,
-                                                WordsFormat<First, Rest...> format,
-                                                const First& first, const Rest&... rest) {
+    WAVETANK_RARE void report(const RuleAt& oracle, WordsFormat<First, Rest...> format,
+                              const First& first, const Rest&... rest) {
         report(oracle, {}, format, first, rest...);
     }
 
     // With the states that contradict each other, the earliest first. The message then only says
     // what is wrong with them.
     template <class... Args>
-    [[gnu::cold]] [[gnu::noinline]] void report(const RuleAt& oracle, std::vector<Fact> facts,
-                                                WordsFormat<Args...> format, const Args&... args) {
+    WAVETANK_RARE void report(const RuleAt& oracle, std::vector<Fact> facts,
+                              WordsFormat<Args...> format, const Args&... args) {
         report(oracle, keeps(oracle.id) ? phrase(format, args...) : "", std::move(facts),
                subject_of(args...));
     }

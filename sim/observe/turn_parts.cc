@@ -45,7 +45,7 @@ const Output& TurnParts::of_drain(const Output& output) {
     open_ = false;
     if (told_.sends.empty() && !told_.any) return output;
     part_ = output;
-    take_new(output.sends, told_.sends, part_.sends);
+    part_.sends.erase(part_.sends.begin(), std::ranges::mismatch(part_.sends, told_.sends).in1);
     if (output.any) take_new(output, told_, part_);
     told_.clear();
     return part_;

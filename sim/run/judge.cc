@@ -143,15 +143,17 @@ void Judge::on_request(ServerId server, const ClientRequest& request) {
 }
 
 void Judge::on_step(const Observation& now) {
-    if (replies_) {
-        Watches& watches = replies_->watches();
-        const ServerId server = now.server;
-        if (const auto* read = std::get_if<Read>(now.input)) watches.on_read(server, read->ticket);
-        for (const ReadDone& read : now.output->reads) {
-            if (read.ok) watches.on_confirmed(server, read.ticket, read.index);
-        }
-    }
+    if (replies_) follow_watches(now);
     servers_->on_step(now);
+}
+
+void Judge::follow_watches(const Observation& now) {
+    Watches& watches = replies_->watches();
+    const ServerId server = now.server;
+    if (const auto* read = std::get_if<Read>(now.input)) watches.on_read(server, read->ticket);
+    for (const ReadDone& read : now.output->reads) {
+        if (read.ok) watches.on_confirmed(server, read.ticket, read.index);
+    }
 }
 
 void Judge::on_reply(ServerId server, const ClientReply& reply) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/clients/availability.h"
 #include "sim/check/clients/backlogs.h"
 #include "sim/check/clients/client_duties.h"
@@ -88,6 +89,7 @@ class Judge final : public Observer, public ClientObserver {
     void on_answer(uint32_t client, const ClientReply& reply) override;
 
  private:
+    WAVETANK_OUTLINE void follow_watches(const Observation& now);
     void judge_service();
     void note_request_id(const AppliedEntry& application);
     void compare_states(const FinalState& state, Checks& checks);

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/inlining.h"
 #include "core/base/sometimes.h"
 #include "sim/check/clients/availability.h"
 #include "sim/fault/fault_log.h"
@@ -98,12 +99,13 @@ class Simulation::Impl {
     bool await_real_event();
     bool real_servers_work();
     void look_at_limits();
-    void cut_short(const std::string& why);
+    WAVETANK_RARE void look_at_load();
+    WAVETANK_RARE void cut_short(const std::string& why);
     void end_of_duration();
     void heal();
     void end_recovery(std::optional<RecoveryCheck::Stall> stall);
     void fail_liveness(RecoveryCheck::Stall stall);
-    void give_up(const std::string& why);
+    WAVETANK_RARE void give_up(const std::string& why);
     void update_health();
     std::vector<Check> judge();
     void list_what_was_tested(Checks& checks) const;
@@ -240,7 +242,7 @@ void Simulation::Impl::apply_link_setups() {
 bool Simulation::Impl::step() {
     if (phase_ == Phase::Over) return false;
     if (world_.counts().events >= setup_.events_max) {
-        give_up(fmt::format("more than {} events; is there a loop?", setup_.events_max));
+        give_up(phrase("more than {} events; is there a loop?", uint64_t{setup_.events_max}));
         return false;
     }
     if (!can_.simulated && !await_real_event()) return false;
@@ -291,14 +293,17 @@ bool Simulation::Impl::real_servers_work() {
     return false;
 }
 
-void Simulation::Impl::look_at_limits() {
+inline void Simulation::Impl::look_at_limits() {
     if (!faults_.unsupported().empty()) {
         return cut_short("the scenario needs what the system does not support: " +
                          faults_.unsupported());
     }
     if (world_.now() > kEndOfTime) return cut_short("the run takes more than 114 years");
+    if (world_.counts().events % StormWatch::kEvery == 0) look_at_load();
+}
+
+void Simulation::Impl::look_at_load() {
     const uint64_t events = world_.counts().events;
-    if (events % StormWatch::kEvery != 0) return;
     // The first fault shows that the nemesis has done something.
     if (options_.faults == nullptr && fault_log_.size() > 0) faults_.log_to(nullptr);
     const Clients::Counts& counts = clients_.counts();

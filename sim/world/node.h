@@ -11,6 +11,7 @@
 
 #include "core/application/application.h"
 #include "core/applications/key_value/kv.h"
+#include "core/base/inlining.h"
 #include "core/server/replica.h"
 #include "core/server/session_limits.h"
 #include "sim/kernel/event_queue.h"
@@ -82,7 +83,7 @@ class Node {
     // For how long it has run, after all its starts together.
     Duration uptime() const;
     // Requires running().
-    void crash();
+    WAVETANK_RARE void crash();
     // The node crashes at its next event, at a point that is drawn from the seed.
     void mark_for_crash() { marked_for_crash_ = true; }
     bool marked_for_crash() const { return marked_for_crash_; }
@@ -158,7 +159,7 @@ class Node {
     };
     template <class Handle>
     void handle_or_die(Handle handle);
-    void crash_in_event();
+    WAVETANK_RARE void crash_in_event();
     // Returns false if `why` is null, and does nothing then.
     bool stop_if(const char* why);
 

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 
+#include "core/base/inlining.h"
 #include "core/env/environment.h"
 #include "core/server/replica.h"
 #include "sim/disk/node_disk.h"
@@ -15,7 +16,7 @@
 
 namespace wavetank {
 
-class OwnServer final : public HostedServer, public Environment {
+class OwnServer final : public Environment, public HostedServer {
  public:
     OwnServer(World& world, Node& node, const Node::Setup& setup);
 
@@ -52,7 +53,7 @@ class OwnServer final : public HostedServer, public Environment {
     // Environment
     ClockReading now() override { return node_.now(); }
     void set_deadline(Instant deadline) override { node_.set_deadline(deadline); }
-    void send(Send& send) override;
+    WAVETANK_FLATTEN void send(Send& send) override;
     void reply(ClientReply reply) override { node_.reply(std::move(reply)); }
     void write(Write& write) override;
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override {
@@ -62,8 +63,9 @@ class OwnServer final : public HostedServer, public Environment {
         return disk_->read_snapshot(index, part);
     }
     uint64_t free_bytes() override { return disk_->is_full() ? 0 : uint64_t{1} << 40; }
-    void stepped(const Raft& raft, const Input& input, const Output& output) override;
-    void held(const Raft& raft, const Input& input) override;
+    WAVETANK_FLATTEN void stepped(const Raft& raft, const Input& input,
+                                  const Output& output) override;
+    WAVETANK_FLATTEN void held(const Raft& raft, const Input& input) override;
     void applied(const Applied& what) override;
     void restored(const SnapshotMeta& snapshot, uint64_t machine_digest) override;
 

@@ -43,12 +43,12 @@ std::optional<Duration> Processor::extend() {
     return take_more();
 }
 
-std::vector<EventQueue::What> Processor::end() {
+const std::vector<EventQueue::What>& Processor::end() {
     bytes_.erase(bytes_.begin(), bytes_.begin() + static_cast<std::ptrdiff_t>(taken_));
     const auto rest = inputs_.begin() + static_cast<std::ptrdiff_t>(std::exchange(taken_, 0));
-    std::vector<EventQueue::What> inputs(inputs_.begin(), rest);
+    ended_.assign(inputs_.begin(), rest);
     inputs_.erase(inputs_.begin(), rest);
-    return inputs;
+    return ended_;
 }
 
 std::vector<EventQueue::What> Processor::end_with_all() {

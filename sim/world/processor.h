@@ -26,8 +26,8 @@ class Processor {
     std::optional<Duration> extend();
     // The number of the turn that is under way, or was last.
     uint32_t turn() const { return turns_; }
-    // Returns the inputs of the turn that is under way.
-    std::vector<EventQueue::What> end();
+    // Returns the inputs of the turn that is under way. They are valid until the next call.
+    const std::vector<EventQueue::What>& end();
     // The same, but with all inputs that wait.
     std::vector<EventQueue::What> end_with_all();
 
@@ -41,9 +41,10 @@ class Processor {
     const Chance& chance_;
     const uint32_t position_;
     std::vector<EventQueue::What> inputs_;
-    std::size_t taken_ = 0;        // the first ones belong to the present turn
-    std::vector<uint64_t> bytes_;  // of each input
-    uint64_t turn_bytes_ = 0;      // of those of the present turn, with their heads
+    std::vector<EventQueue::What> ended_;  // the inputs of the last turn
+    std::size_t taken_ = 0;                // the first ones belong to the present turn
+    std::vector<uint64_t> bytes_;          // of each input
+    uint64_t turn_bytes_ = 0;              // of those of the present turn, with their heads
     uint32_t turns_ = 0;
 };
 

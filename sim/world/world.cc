@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
+#include "core/base/visit.h"
 #include "sim/network/message_digest.h"
 #include "sim/network/payloads.h"
 #include "sim/network/round_trip.h"
@@ -231,12 +232,13 @@ void World::begin_turn(Node& node) {
 void World::take_turn(Node& node, const std::vector<EventQueue::What>& inputs) {
     if (inputs.size() > 1) SOMETIMES("a server handles several inputs in one turn");
     std::size_t done = 0;
-    node.take_turn([&] {
+    const auto next_input = [&] {
         deliver(node, inputs[done]);
         if (++done < inputs.size()) return true;
         give(node, TraceKind::Wake, {}, [] { return kEndsTurn; });
         return false;
-    });
+    };
+    node.take_turn(std::cref(next_input));  // a copy would need memory from the heap
     for (; done < inputs.size(); ++done) lose(inputs[done]);
     if (node.running()) begin_turn(node);
 }
@@ -289,7 +291,7 @@ void World::send(uint32_t from, Send& send) {
         Recv& recv = std::get<Recv>(flight.input);
         recv.from = nodes_[from]->id();
         if (copy == 0) {
-            recv.message = std::move(send.message);
+            visit_inline([&](auto& message) { recv.message = std::move(message); }, send.message);
         } else {
             recv.message = send.message;
         }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/hash.h"
+#include "core/base/inlining.h"
 #include "core/env/client_messages.h"
 #include "core/raft/configurations.h"
 #include "sim/kernel/chance.h"
@@ -60,7 +61,7 @@ class World {
         bool control = false;
         uint32_t subject = 0;
     };
-    Stepped step();
+    WAVETANK_FLATTEN Stepped step();
     // The server to which the next event happens; zero if there is none.
     ServerId server_of_next_event();
     Instant time_of_next_event() { return queue_.empty() ? Instant::never() : queue_.first().at; }
@@ -86,7 +87,7 @@ class World {
     // If the node is marked for crash and still runs, it crashes first. It stays down if its disk
     // prevents the start.
     void start(uint32_t position);
-    void crash(uint32_t position);
+    WAVETANK_RARE void crash(uint32_t position);
     void pause(uint32_t position);
     void resume(uint32_t position);
     void change_clock(uint32_t position, Duration step, const int64_t* drift_ppm);
@@ -157,7 +158,7 @@ class World {
     // To be called when a node has crashed: events that waited for it while it was paused are lost.
     void on_crash(uint32_t position);
     // To be called when a server stops because of its disk, just before it crashes.
-    void on_disk_stop(uint32_t position, const char* why);
+    WAVETANK_RARE void on_disk_stop(uint32_t position, const char* why);
     // To be called when a server with another history has stopped: its configurations no longer
     // count.
     void on_forked();
@@ -181,7 +182,7 @@ class World {
         TraceTopic topic = TraceTopic::None;
         std::string gist = {};
     };
-    void trace(TraceLine line, std::string words);
+    WAVETANK_RARE void trace(TraceLine line, std::string words);
     // The input that a server was given last; only described while tracing.
     const TraceEvent& given_input() const { return given_input_; }
     // A server begins to handle this input.
@@ -219,40 +220,41 @@ class World {
     static constexpr ClientId kOperator{};  // for all operators; clients begin with 1
 
     void handle(const QueuedEvent& event);
-    void deliver_bytes(Node& node, uint32_t number);
-    void deliver_request(Node& node, const ClientRequest& request);
-    void deliver_reply(const QueuedEvent& event);
+    WAVETANK_OUTLINE void deliver_bytes(Node& node, uint32_t number);
+    WAVETANK_OUTLINE void deliver_request(Node& node, const ClientRequest& request);
+    WAVETANK_OUTLINE void deliver_reply(const QueuedEvent& event);
     void answer_operator(uint32_t from, ClientReply reply);
     bool makes_round_trip(uint64_t number) const;
     // Returns true if the event must wait because the link is clogged.
     bool held_by_link(Network::Direction direction, const QueuedEvent& event);
     // Stores an event of a paused node until the node is resumed.
-    void defer(uint32_t position, const QueuedEvent& event);
+    WAVETANK_RARE void defer(uint32_t position, const QueuedEvent& event);
     // A message has come to the end of its link. Its server takes it now or later, or it is lost.
     void arrive(Network::Direction direction, const QueuedEvent& event);
     void at_node(const QueuedEvent& event);
     // The node handles this input now, or in a turn.
     void offer(Node& node, const EventQueue::What& input);
-    void deliver(Node& node, const EventQueue::What& input);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void deliver(Node& node, const EventQueue::What& input);
     // Call this just before the node gets an input. `words` returns them, if they are needed.
     template <class Words>
     void give(const Node& node, TraceKind kind, ServerId from, const Words& words) {
         if (tracing()) describe_input({kind, node.id(), from}, words());
         if (!node.capabilities().queues_inputs) begin_input(given_input_);
     }
-    void describe_input(const TraceLine& line, std::string words);
-    uint64_t payload_of(const EventQueue::What& input);
-    void lose(const EventQueue::What& what);
-    void begin_turn(Node& node);
-    void take_turn(Node& node, const std::vector<EventQueue::What>& inputs);
-    void note_lost(Network::Direction direction, const char* what);
+    WAVETANK_RARE void describe_input(const TraceLine& line, std::string words);
+    WAVETANK_OUTLINE uint64_t payload_of(const EventQueue::What& input);
+    WAVETANK_RARE void lose(const EventQueue::What& what);
+    WAVETANK_OUTLINE void begin_turn(Node& node);
+    WAVETANK_OUTLINE void take_turn(Node& node, const std::vector<EventQueue::What>& inputs);
+    WAVETANK_RARE void note_lost(Network::Direction direction, const char* what);
     void trace_fault(const Node& node, FaultKind kind, const char* what);
     void count_election(ServerId server, Term term);
     void count_news(const News& news);
     void count_step(const Input& input, const Output& output, const Raft& raft);
     // A server has this configuration in force, and knows this commit index.
-    void note_configuration(const ServerFacts& facts);
-    void trace_step(const Raft& raft, const Input& input, const Output& output, StepPart part);
+    WAVETANK_RARE void note_configuration(const ServerFacts& facts);
+    WAVETANK_RARE void trace_step(const Raft& raft, const Input& input, const Output& output,
+                                  StepPart part);
 
     const Chance chance_;
     EventQueue queue_;

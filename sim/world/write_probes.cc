@@ -27,7 +27,10 @@ void WriteProbes::on_write(const Write& write) {
 
 void WriteProbes::on_durable(std::size_t count) {
     waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
-    if (waiting_.empty()) return;
+    const auto is_rare = [](const Parts& write) {
+        return write.hard_state || write.truncation || write.configuration;
+    };
+    if (std::ranges::none_of(waiting_, is_rare)) return;
     if (waiting_with(&Parts::hard_state) > 1)
         SOMETIMES("a write ends while two later terms or votes wait");
     if (waiting_with(&Parts::truncation) > 0)

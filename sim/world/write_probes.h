@@ -3,7 +3,7 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
+#include <vector>
 
 #include "core/raft/durable.h"
 
@@ -26,7 +26,7 @@ class WriteProbes {
     };
     std::ptrdiff_t waiting_with(bool Parts::*part) const;
 
-    std::deque<Parts> waiting_;
+    std::vector<Parts> waiting_;
 };
 
 }  // namespace wavetank

@@ -7,11 +7,14 @@
 # Headers are not listed. A subfolder without a CMakeLists.txt is a part of the layer.
 
 # Layers whose speed nobody notices: they read scenarios and options, or write reports.
-set(WAVETANK_COLD_LAYERS "^(core/(config|discovery|process|service)|reports|scenarios/(hunt|language|measure|recorded|reduce|run)|sim/explain|tools/(cluster|real|relay|throughput$|wavetank))")
+set(WAVETANK_COLD_LAYERS "^(core/(discovery|process|service)|reports|scenarios/(hunt|language|measure|recorded|reduce|run)|sim/explain|tools/(cluster|real|relay|throughput$|wavetank))")
 # Layers whose files include Asio.
 set(WAVETANK_ASIO_LAYERS "^(core/(http|tcp)|tools/(applications/(files/chunks|job_queue/beanstalk)|real|relay|throughput/load))")
 # Layers that work at every event or request.
 set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|library))?|disk|library|network|run|storage|timeline|workload|world))$")
+# The oracles call each other many times at each event. The compiler can inline these calls only if
+# it sees them together, so the files of these layers are compiled with those of sim/check.
+set(WAVETANK_ORACLE_LAYERS sim/check/shadow sim/check/safety sim/check/conformance)
 set(WAVETANK_MUTABLE_LAYERS core/backup core/client core/quorum core/raft core/server core/storage sim/storage)
 
 function(wavetank_layer)
@@ -28,6 +31,16 @@ function(wavetank_layer)
         string(REPLACE "/" "_" dep_id ${dep})
         list(APPEND dep_targets wavetank_${dep_id})
     endforeach()
+
+    if(WAVETANK_UNITY AND ARG_NAME IN_LIST WAVETANK_ORACLE_LAYERS)
+        list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+        set_property(GLOBAL APPEND PROPERTY wavetank_oracle_sources ${ARG_SOURCES})
+        set(ARG_SOURCES)
+        list(APPEND ARG_LIBS wavetank_sim_check)
+    elseif(ARG_NAME STREQUAL sim/check)
+        get_property(oracle_sources GLOBAL PROPERTY wavetank_oracle_sources)
+        list(PREPEND ARG_SOURCES ${oracle_sources})
+    endif()
 
     if(ARG_SOURCES)
         add_library(${target} STATIC ${ARG_SOURCES})

@@ -15,6 +15,7 @@
 
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/leaders.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/since_start.h"
@@ -33,7 +34,7 @@ class AdmissionOracle {
         std::size_t proposals;
         std::size_t reads;  // only used if the step answers reads
     };
-    void on_step(const ServerStep& step, const Waiting& waiting);
+    WAVETANK_OUTLINE void on_step(const ServerStep& step, const Waiting& waiting);
     // False if on_step would do nothing, as for most steps.
     bool has_work(const ServerStep& step) const {
         const Output& output = *step.now.output;
@@ -42,7 +43,7 @@ class AdmissionOracle {
     }
     bool forwards(const ServerShadow& server) const { return !servers_[server].passed_on.empty(); }
     // `ticket` names a proposal that is committed but was not reported; zero if there is none.
-    void judge_overdue(const ServerStep& step, uint64_t ticket);
+    WAVETANK_OUTLINE void judge_overdue(const ServerStep& step, uint64_t ticket);
     // A removed server does not learn the outcome of its `open` proposals, and must say so.
     void follow_removal(const ServerStep& step, std::size_t open) {
         if (step.before.role == Role::Leader) {
@@ -51,10 +52,10 @@ class AdmissionOracle {
         if (open > 0 && step.now.role != Role::Leader) judge_removed(step, open);
     }
     // A server whose disk has failed must not take part in the protocol any more.
-    void judge_failed(const Observation& now);
+    WAVETANK_RARE void judge_failed(const Observation& now);
     // The step has a ReadIndex as its input, after which `waiting` reads are open.
-    void judge_read_of_follower(const ServerStep& step, std::size_t waiting);
-    void report_read(const ServerStep& step, uint64_t ticket);
+    WAVETANK_OUTLINE void judge_read_of_follower(const ServerStep& step, std::size_t waiting);
+    WAVETANK_RARE void report_read(const ServerStep& step, uint64_t ticket);
 
  private:
     // A proposal or read that a follower has forwarded to its leader.
@@ -71,7 +72,7 @@ class AdmissionOracle {
                std::holds_alternative<Read>(*step.now.input);
     }
     // Requires open > 0, and that the server does not lead.
-    void judge_removed(const ServerStep& step, std::size_t open);
+    WAVETANK_RARE void judge_removed(const ServerStep& step, std::size_t open);
     void judge_proposal(const ServerStep& step, const ProposeDone& done, std::size_t open);
     void judge_read(const ServerStep& step, const ReadDone& done, std::size_t waiting);
     struct Server {

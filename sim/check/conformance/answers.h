@@ -30,6 +30,7 @@
 
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/leaders.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/since_start.h"
@@ -63,30 +64,31 @@ class AnswerOracle {
         LogIndex durable_with;  // it is due when the log is durable up to this index
     };
 
-    void hear(const ServerStep& step, ServerId from, const PreVote& asked);
-    void hear(const ServerStep& step, ServerId from, const RequestVote& asked);
+    WAVETANK_RARE void hear(const ServerStep& step, ServerId from, const PreVote& asked);
+    WAVETANK_RARE void hear(const ServerStep& step, ServerId from, const RequestVote& asked);
     void hear(const ServerStep& step, ServerId from, const AppendEntries& request);
-    void hear(const ServerStep& step, ServerId from, const InstallSnapshot& request);
-    void hear(const ServerStep& step, ServerId from, const TimeoutNow& request);
-    void hear(const ServerStep& step, ServerId from, const ForwardProposal& request);
-    void hear(const ServerStep& step, ServerId from, const ReadIndex& request);
+    WAVETANK_RARE void hear(const ServerStep& step, ServerId from, const InstallSnapshot& request);
+    WAVETANK_RARE void hear(const ServerStep& step, ServerId from, const TimeoutNow& request);
+    WAVETANK_RARE void hear(const ServerStep& step, ServerId from, const ForwardProposal& request);
+    WAVETANK_RARE void hear(const ServerStep& step, ServerId from, const ReadIndex& request);
     template <class Other>
     void hear(const ServerStep&, ServerId, const Other&) {}
 
-    void judge_refused(const ServerStep& step);
+    WAVETANK_RARE void judge_refused(const ServerStep& step);
     void judge_claims(const ServerStep& step, const Send& send);
     void judge_pre_vote(const ServerStep& step, ServerId from, const PreVote& asked);
-    void judge_rejection(const ServerStep& step, ServerId from, const AppendEntries& request);
+    WAVETANK_RARE void judge_rejection(const ServerStep& step, ServerId from,
+                                       const AppendEntries& request);
     void judge_taken(const ServerStep& step, ServerId from, const AppendEntries& request);
     void collect_due(const ServerStep& step, Due& due);
-    void collect_vote_requests(const ServerStep& step, Due& due);
+    WAVETANK_RARE void collect_vote_requests(const ServerStep& step, Due& due);
     void judge_disk_at_rest(const ServerStep& step);
-    [[gnu::cold]] void report_unwritten(const ServerStep& step);
+    WAVETANK_RARE void report_unwritten(const ServerStep& step);
     // True if the server hears from a leader, and so refuses its vote to others (thesis 4.2.3).
     bool hears_leader(const ServerStep& step, ServerId candidate) const;
     // The same for certain. A leader whose timer is due must check its majority first.
     bool stands_by_leader(const ServerStep& step, ServerId candidate) const;
-    void unanswered(const ServerStep& step, ServerId from);
+    WAVETANK_RARE void unanswered(const ServerStep& step, ServerId from);
 
     Shadow& shadow_;
     Findings& findings_;

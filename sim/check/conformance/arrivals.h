@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/since_start.h"
 #include "sim/observe/findings.h"
@@ -37,8 +38,9 @@ class ArrivalOracle {
         bool disk_was_free = true;  // after its last step no write had to wait
     };
 
-    static void take(const ServerStep& step, Server& known, const InstallSnapshot& request);
-    void judge_answers(const ServerStep& step, Server& known);
+    WAVETANK_RARE static void take(const ServerStep& step, Server& known,
+                                   const InstallSnapshot& request);
+    WAVETANK_RARE void judge_answers(const ServerStep& step, Server& known);
 
     Findings& findings_;
     SinceStart<Server> servers_;

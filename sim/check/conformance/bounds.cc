@@ -174,11 +174,8 @@ void BoundOracle::snapshot_taken(const ServerShadow& server, const Observation& 
 
 bool BoundOracle::has_snapshot_in_hand(const ServerShadow& server, const Observation& now) {
     const DiskShadow& disk = server.disk;
-    const auto first = disk.unsynced.begin();
     const bool writes =
-        disk.unsynced_count >= server.options.writes_in_flight_max ||
-        std::any_of(first, first + static_cast<std::ptrdiff_t>(disk.unsynced_count),
-                    [](const UnsyncedWrite& write) { return write.rare != nullptr; });
+        disk.unsynced_count >= server.options.writes_in_flight_max || disk.writes_rare_parts();
     const auto& sends = now.output->sends;
     const bool begins_to_send = std::any_of(sends.begin(), sends.end(), [](const Send& send) {
         return std::holds_alternative<InstallSnapshot>(send.message);
@@ -295,11 +292,9 @@ inline void BoundOracle::judge_size(const ServerShadow& from, const Send& send, 
                      uint64_t{options.entries_per_message_max}, options.bytes_per_message_max);
 }
 
-void BoundOracle::on_send(const ServerShadow& from, const Send& send) {
+void BoundOracle::on_send(const ServerShadow& from, const ServerShadow& to, const Send& send) {
     if (const auto* install = std::get_if<InstallSnapshot>(&send.message)) {
-        const ServerShadow* peer = shadow_.find_server(send.to);
-        if (peer == nullptr || from.memory.role != Role::Leader) return;
-        Peer& known = peer_of(from, *peer);
+        Peer& known = peer_of(from, to);
         if (known.snapshot == install->meta.index() && known.epoch == install->epoch) return;
         known.epoch = install->epoch;
         known.snapshot = install->meta.index();
@@ -308,16 +303,14 @@ void BoundOracle::on_send(const ServerShadow& from, const Send& send) {
         return;
     }
     const auto* append = std::get_if<AppendEntries>(&send.message);
-    if (append == nullptr || from.memory.role != Role::Leader || append->term != from.memory.term)
-        return;
+    if (append == nullptr || append->term != from.memory.term) return;
     const uint64_t count = std::max(append->entries.size(), send.entries_to_fetch);
-    const ServerShadow* peer = shadow_.find_server(send.to);
     const LogIndex prev = append->prev_log_index;
     const LogIndex end = prev.plus(count);
-    if (count == 0 || peer == nullptr || end > from.memory.log.last_index()) return;
+    if (count == 0 || end > from.memory.log.last_index()) return;
     judge_size(from, send, prev, count);
 
-    Stream& stream = stream_of(from, *peer);
+    Stream& stream = stream_of(from, to);
     if (stream.term != append->term || stream.epoch != append->epoch) {
         stream = Stream{append->term, append->epoch, prev, prev, LogIndex(), {}, false};
     }

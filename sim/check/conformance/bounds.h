@@ -27,6 +27,7 @@
 
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/fifo.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/check/shadow/since_start.h"
@@ -42,17 +43,18 @@ class BoundOracle {
 
     // Notes replies that a leader receives: after a rejection it may begin a new stream of
     // messages.
-    void before_step(const ServerShadow& server, const Observation& now);
+    WAVETANK_OUTLINE void before_step(const ServerShadow& server, const Observation& now);
     // The step has changed the log or the commit index of a leader. `server` is still as before the
     // step.
-    void leader_moved(const ServerShadow& server, const Observation& now, EntryId last_before);
+    WAVETANK_OUTLINE void leader_moved(const ServerShadow& server, const Observation& now,
+                                       EntryId last_before);
     // The server issues a write with a snapshot or pieces of one. `server` is still as before the
     // step.
-    void snapshot_written(const ServerShadow& server, const Write& write);
+    WAVETANK_RARE void snapshot_written(const ServerShadow& server, const Write& write);
     // The server has a newer snapshot than before the step.
-    void snapshot_taken(const ServerShadow& server, const Observation& now);
+    WAVETANK_RARE void snapshot_taken(const ServerShadow& server, const Observation& now);
     // Called after a step that applied entries or began a snapshot.
-    void judge_snapshots(const ServerShadow& server, const Observation& now);
+    WAVETANK_OUTLINE void judge_snapshots(const ServerShadow& server, const Observation& now);
     // Called only if the step applied entries.
     void judge_memory(const ServerShadow& server, const Observation& now);
     struct Open {
@@ -61,7 +63,8 @@ class BoundOracle {
     };
     void after_step(const ServerShadow& server, const Observation& now, const Open& open);
     void disk_moved(const ServerShadow& server, const Observation& now);
-    void on_send(const ServerShadow& from, const Send& send);
+    // Requires that `from` leads.
+    void on_send(const ServerShadow& from, const ServerShadow& to, const Send& send);
     void on_match(const ServerShadow& leader, const ServerShadow& peer, LogIndex match);
 
  private:
@@ -108,8 +111,8 @@ class BoundOracle {
     uint64_t bytes_up_to(const ServerShadow& server, LogIndex index) const {
         return shadow_.tree[server.memory.log.find(index)].bytes;
     }
-    void on_snapshot_reply(const ServerShadow& leader, ServerId from,
-                           const InstallSnapshotReply& reply);
+    WAVETANK_RARE void on_snapshot_reply(const ServerShadow& leader, ServerId from,
+                                         const InstallSnapshotReply& reply);
     // True if `when` is at most `timeouts` maximum election timeouts ago.
     bool lately(const ServerShadow& server, const Moment& when, int64_t timeouts) const;
     bool sends_snapshot(const ServerShadow& server);
@@ -120,8 +123,8 @@ class BoundOracle {
     // The step has begun to take a snapshot.
     void judge_cause(const ServerShadow& server, const Observation& now, const Policy& policy);
     bool is_due(const ServerShadow& server, const Observation& now, LogIndex from) const;
-    void report_excess(const ServerShadow& server, uint64_t count, uint64_t limit,
-                       const char* what);
+    WAVETANK_RARE void report_excess(const ServerShadow& server, uint64_t count, uint64_t limit,
+                                     const char* what);
     void judge_size(const ServerShadow& from, const Send& send, LogIndex prev, uint64_t count);
 
     Shadow& shadow_;

@@ -9,6 +9,7 @@
 //     for which somebody waits, or a vote that is given back. A message with entries replaces it.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/leaders.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/since_start.h"
@@ -39,7 +40,8 @@ class BroadcastOracle {
     };
 
     void take_commit(const ServerStep& step, Leader& leader);
-    void take_read(const ServerStep& step, Leader& leader, bool by_lease, bool refused);
+    WAVETANK_OUTLINE void take_read(const ServerStep& step, Leader& leader, bool by_lease,
+                                    bool refused);
     void judge_lease(const ServerStep& step, const Leader& leader, bool by_lease);
     void judge_messages(const ServerStep& step, Leader& leader);
     bool has_committed(const ServerStep& step, LogIndex commit) const;

@@ -20,6 +20,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "core/env/client_messages.h"
 #include "sim/check/safety/exactly_once.h"
 #include "sim/check/shadow/shadow.h"
@@ -85,7 +86,8 @@ class RequestOracle {
                           const Request& request, ReplyStatus status) const;
 
     Requests& at(ServerId id) { return servers_[shadow_.server(id)]; }
-    void follow(const ServerShadow& server, Requests& requests, const Observation& now);
+    WAVETANK_OUTLINE void follow(const ServerShadow& server, Requests& requests,
+                                 const Observation& now);
     // Requires requests.handled.
     void pass_on(const ServerShadow& server, Requests& requests, const Observation& now);
     void judge_passed_on(const ServerShadow& server, const Request& request,

@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/piece_flow.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/fifo.h"
@@ -61,18 +62,21 @@ class FlowOracle {
         bool all_moved = false;
     };
 
-    void begin_term(const ServerStep& step, Leader& leader);
-    void take_members(const ServerStep& step, Leader& leader, ConfigurationId in_force);
-    static void begin_anew(const ServerStep& step, Peer& peer, LogIndex next);
+    WAVETANK_RARE void begin_term(const ServerStep& step, Leader& leader);
+    WAVETANK_RARE void take_members(const ServerStep& step, Leader& leader,
+                                    ConfigurationId in_force);
+    WAVETANK_RARE static void begin_anew(const ServerStep& step, Peer& peer, LogIndex next);
     void take_answer(const ServerStep& step, Leader& leader);
     void take_reply(const ServerStep& step, Peer& peer, const AppendEntriesReply& reply);
-    void take_rejection(const ServerStep& step, Peer& peer, const AppendEntriesReply& reply);
+    WAVETANK_RARE void take_rejection(const ServerStep& step, Peer& peer,
+                                      const AppendEntriesReply& reply);
     void judge_append(const ServerStep& step, Peer& peer, const Send& send);
     void judge_size(const ServerStep& step, const Send& send, LogIndex prev, uint64_t count);
-    void judge_install(const ServerStep& step, Peer& peer, const Send& send);
+    WAVETANK_RARE void judge_install(const ServerStep& step, Peer& peer, const Send& send);
     void judge_rest(const ServerStep& step, const Leader& leader, std::size_t position, bool saves);
     bool may_send_entries(const ServerShadow& server, const Peer& peer) const;
-    bool may_begin_transfer(const ServerStep& step, const Leader& leader, const Peer& peer) const;
+    WAVETANK_RARE bool may_begin_transfer(const ServerStep& step, const Leader& leader,
+                                          const Peer& peer) const;
     uint64_t bytes_between(const ServerShadow& server, LogIndex after, LogIndex last) const;
 
     Shadow& shadow_;

@@ -71,15 +71,14 @@ bool LeaderOracle::may_refuse_commands(const ServerStep& step, uint64_t bytes) c
            (uncommitted > 0 && uncommitted + bytes > step.server.options.uncommitted_bytes_max);
 }
 
-void LeaderOracle::on_send(const ServerShadow& from, const Send& send) {
+void LeaderOracle::on_send(const ServerShadow& from, const ServerShadow& to, const Send& send) {
     Leader& leader = leaders_[from];
-    const ServerShadow* to = shadow_.find_server(send.to);
-    if (!leader.term || to == nullptr) return;
-    Peer& peer = leader.peers[to->position];
+    if (!leader.term) return;
+    Peer& peer = leader.peers[to.position];
     if (const auto* append = std::get_if<AppendEntries>(&send.message)) {
         const uint64_t count = std::max(append->entries.size(), send.entries_to_fetch);
         judge_recipient(from, leader, send.to);
-        if (append->gives_vote != 0) judge_returned_vote(from, leader, *to);
+        if (append->gives_vote != 0) judge_returned_vote(from, leader, to);
         if (peer.goes_back && append->prev_log_index > peer.agrees_to) {
             findings_.report(kLeaderWork,
                              "server {}, leader of term {}, sends server {} entries after index "
@@ -108,24 +107,24 @@ void LeaderOracle::judge_recipient(const ServerShadow& from, const Leader& leade
         from.id, leader.term, to, rounded(since));
 }
 
-void LeaderOracle::on_match(const ServerShadow& server, ServerId id, LogIndex match) {
+void LeaderOracle::on_match(const ServerShadow& server, const ServerShadow& known, LogIndex match) {
     Leader& leader = leaders_[server];
-    const ServerShadow* known = shadow_.find_server(id);
-    if (!leader.term || known == nullptr) return;
-    const Peer& peer = leader.peers[known->position];
+    if (!leader.term) return;
+    const Peer& peer = leader.peers[known.position];
     // It begins anew with a peer that has no vote, or had none when it answered.
     const bool begins_anew =
-        !match && (!known->disk.hard_state.joined || known->disk.hard_state.unproven ||
-                   known->lost_acknowledged(leader.term, peer.match));
+        !match && (!known.disk.hard_state.joined || known.disk.hard_state.unproven ||
+                   known.lost_acknowledged(leader.term, peer.match));
     // A removed peer may have been added again in this turn, whose write is not known yet.
-    const bool removed = !shadow_.tree[leader.configuration].configuration.contains(id);
-    if (match < peer.match && !begins_anew && !(removed && !match)) {
+    const bool removed =
+        !match && !shadow_.tree[leader.configuration].configuration.contains(known.id);
+    if (match < peer.match && !begins_anew && !removed) {
         findings_.report(
             kLeaderWork,
             "server {}, leader of term {}, lowers the match index of server {} from {} to {}",
-            server.id, leader.term, id, peer.match, match);
+            server.id, leader.term, known.id, peer.match, match);
     }
-    leader.match = Match{id, match};
+    leader.match = Match{known.position, match};
 }
 
 void LeaderOracle::begin_term(const ServerStep& step, Leader& leader) {
@@ -256,16 +255,19 @@ void LeaderOracle::judge_commit(const ServerStep& step, const Leader& leader) {
     const bool may_advance = leader.news && commit < server.memory.log.last_index();
     // Count first, and sort only if the commit index may be wrong.
     const Configuration& members = shadow_.tree[leader.configuration].configuration;
+    const LogIndex own = durable_end(server);
+    const auto end_at = [&](const ServerShadow& voter) {
+        return voter.id == server.id ? own : held_by(server, leader, voter);
+    };
     const auto majority_holds = [&](LogIndex index) {
-        return shadow_.majority(members, [&](const ServerShadow& voter) {
-            return held_by(server, leader, voter) >= index;
-        });
+        return shadow_.majority(members,
+                                [&](const ServerShadow& voter) { return end_at(voter) >= index; });
     };
     const bool too_high = advances && !majority_holds(commit);
     if (!too_high && !(may_advance && majority_holds(commit.next()))) return;
-    const LogIndex held = reached_by_majority(
-        members, server.memory.log.last_index(),
-        [&](ServerId id) { return held_by(server, leader, shadow_.server(id)); });
+    const LogIndex held =
+        reached_by_majority(members, server.memory.log.last_index(),
+                            [&](ServerId id) { return end_at(shadow_.server(id)); });
     if (advances && commit > held) {
         findings_.report(kCommitRule,
                          "server {}, leader of term {}, commits its log up to index {}, but a "
@@ -406,7 +408,7 @@ inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
     if (leader.leases_end && has_committed(step, leader)) leader.leases_end.reset();
     if (leader.leases_end && step.woken()) leader.news = true;
     if (const std::optional<Match> match = std::exchange(leader.match, std::nullopt)) {
-        const std::size_t position = shadow_.server(match->peer).position;
+        const std::size_t position = match->position;
         Peer& peer = leader.peers[position];
         if (match->index != peer.match) {
             leader.may_be_idle = leader.may_be_idle.empty() ? Positions{position, position + 1}

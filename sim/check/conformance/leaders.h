@@ -29,6 +29,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/since_start.h"
 #include "sim/observe/findings.h"
@@ -45,16 +46,17 @@ class LeaderOracle {
         Leader& leader = leaders_[step.server];
         if (leader.term || step.now.role == Role::Leader) follow(step, leader);
     }
-    void on_send(const ServerShadow& from, const Send& send);
-    void on_match(const ServerShadow& leader, ServerId peer, LogIndex match);
+    // Requires that `from` leads.
+    void on_send(const ServerShadow& from, const ServerShadow& to, const Send& send);
+    void on_match(const ServerShadow& server, const ServerShadow& known, LogIndex match);
 
     // The time from which `leader` may lead for another election timeout, by its own clock. It is
     // the last time at which a majority of each half (the leader included) had answered, or at
     // which the configuration changed. Requires that `leader` leads.
-    Instant majority_heard(const ServerShadow& leader) const;
+    WAVETANK_RARE Instant majority_heard(const ServerShadow& leader) const;
     // True if a majority of each half has confirmed ReadIndex round `round` or a later one.
     // Requires that `leader` leads.
-    bool is_confirmed(const ServerShadow& leader, uint64_t round) const;
+    WAVETANK_OUTLINE bool is_confirmed(const ServerShadow& leader, uint64_t round) const;
     // The last index that `peer` has acknowledged to `leader`. Requires that `leader` leads.
     LogIndex match_of(const ServerShadow& leader, ServerId id) const {
         return peer(leaders_[leader], id).match;
@@ -108,7 +110,7 @@ class LeaderOracle {
     };
     // A match_index that changed in the present step.
     struct Match {
-        ServerId peer;
+        std::size_t position = 0;  // of the peer
         LogIndex index;
     };
     struct Positions {
@@ -150,9 +152,10 @@ class LeaderOracle {
     void judge_recipient(const ServerShadow& from, const Leader& leader, ServerId to);
     // The server leads before the step or after it.
     void follow(const ServerStep& step, Leader& leader);
-    void begin_term(const ServerStep& step, Leader& leader);
+    WAVETANK_RARE void begin_term(const ServerStep& step, Leader& leader);
     // Requires that `in_force` is not the configuration of `leader` yet.
-    void take_configuration(const ServerStep& step, Leader& leader, ConfigurationId in_force);
+    WAVETANK_RARE void take_configuration(const ServerStep& step, Leader& leader,
+                                          ConfigurationId in_force);
     void judge_idle_peers(const ServerStep& step, Leader& leader);
     // An answer of the present replication epoch.
     struct Answer {
@@ -163,23 +166,25 @@ class LeaderOracle {
         bool only_term;  // to a message of an earlier term: the peer has no later term
     };
     bool take_vote(const ServerStep& step, Leader& leader, const AppendEntriesReply& reply);
-    void judge_returned_vote(const ServerShadow& server, const Leader& leader,
-                             const ServerShadow& to);
+    WAVETANK_RARE void judge_returned_vote(const ServerShadow& server, const Leader& leader,
+                                           const ServerShadow& to);
     void take_answers(const ServerStep& step, Leader& leader);
-    void take_rejection(const ServerStep& step, Leader& leader, const AppendEntriesReply& reply);
+    WAVETANK_RARE void take_rejection(const ServerStep& step, Leader& leader,
+                                      const AppendEntriesReply& reply);
     void take_answer(const ServerStep& step, Leader& leader, const Answer& answer);
     // The end of the log that `voter` holds durably, as the leader `server` knows; zero without a
     // vote.
     LogIndex held_by(const ServerShadow& server, const Leader& leader,
                      const ServerShadow& voter) const;
-    void judge_commit(const ServerStep& step, const Leader& leader);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void judge_commit(const ServerStep& step,
+                                                        const Leader& leader);
     // Requires that the end of the log has moved in this step.
     void judge_empty_entry(const ServerStep& step, const Leader& leader);
     void judge_membership(const ServerStep& step);
     // Requires that the server was woken, and still leads the same term.
-    void judge_quorum(const ServerStep& step, const Leader& leader);
-    void judge_end(const ServerStep& step, const Leader& leader);
-    void judge_told(const ServerStep& step, Leader& leader);
+    WAVETANK_OUTLINE void judge_quorum(const ServerStep& step, const Leader& leader);
+    WAVETANK_RARE void judge_end(const ServerStep& step, const Leader& leader);
+    WAVETANK_OUTLINE void judge_told(const ServerStep& step, Leader& leader);
     static Request request_of(const Transfer& asked, Instant now);
     static Request request_of(const ChangeMembers& asked, Instant now);
     template <typename Asked, typename Done>
@@ -187,14 +192,14 @@ class LeaderOracle {
                          const std::vector<Done>& ends);
     // True if a transfer or a membership change is open, or is requested or ends in this step.
     static bool has_requests(const ServerStep& step, const Leader& leader);
-    void judge_transfer(const ServerStep& step, Leader& leader);
+    WAVETANK_RARE void judge_transfer(const ServerStep& step, Leader& leader);
     // `status` ends the open request, or refuses the one that came in this step.
     void judge_answer(const ServerStep& step, const Leader& leader, TransferStatus status);
     void judge_answer(const ServerStep& step, const Leader& leader, ChangeStatus status);
     void judge_second(const ServerStep& step, const Leader& leader);
     void judge_asked_target(const ServerStep& step, Leader& leader);
     void judge_choice(const ServerStep& step, const Leader& leader);
-    void judge_change(const ServerStep& step, Leader& leader);
+    WAVETANK_RARE void judge_change(const ServerStep& step, Leader& leader);
     void judge_patience(const ServerStep& step, Leader& leader);
     void judge_promotion(const ServerStep& step, Leader& leader);
     void judge_new_voters(const ServerStep& step, const Leader& leader, const Configuration& next);

@@ -29,17 +29,16 @@ inline void Limits::on_followed(const ServerShadow& server, const Observation& n
     if (applies || now.output->slice_wanted) bounds_.judge_snapshots(server, now);
 }
 
-void Limits::on_step(const Observation& now) {
-    if (!safety_.note_input(now)) return;
-    const ServerShadow& server = shadow_.server(now.server);
+void Limits::on_step(ServerShadow& server, const Observation& now) {
+    if (!safety_.note_input(server, now)) return;
     if (asks_for_something(now)) {
         bounds_.before_step(server, now);
         repetition_.before_step(server, now);
         transfers_.before_step(server, now);
     }
-    if (!safety_.follow(now)) return;
-    on_followed(server, now);
-    safety_.take_over(now);
+    if (!safety_.follow(server, now)) return;
+    if (server.memory.changed || now.output->slice_wanted) on_followed(server, now);
+    safety_.take_over(server, now);
     if (std::holds_alternative<Written>(*now.input) || now.part == StepPart::Drain) {
         if (now.drained()) bounds_.disk_moved(server, now);
     }
@@ -52,20 +51,15 @@ void Limits::on_write(ServerId id, const Write& write) {
         bounds_.snapshot_written(shadow_.server(id), write);
 }
 
-void Limits::on_send(ServerId from, const Send& send) {
-    const ServerShadow& server = shadow_.server(from);
-    if (server.abandoned || server.memory.role != Role::Leader) return;
-    bounds_.on_send(server, send);
-    repetition_.on_send(server, send);
-    transfers_.on_send(server, send);
+void Limits::on_send(const ServerShadow& from, const ServerShadow& to, const Send& send) {
+    bounds_.on_send(from, to, send);
+    repetition_.on_send(from, to, send);
+    transfers_.on_send(from, to, send);
 }
 
-void Limits::on_match(ServerId leader, ServerId peer, LogIndex match) {
-    const ServerShadow& server = shadow_.server(leader);
-    const ServerShadow* known = shadow_.find_server(peer);
-    if (server.abandoned || known == nullptr) return;
-    bounds_.on_match(server, *known, match);
-    transfers_.on_match(server, *known, match);
+void Limits::on_match(const ServerShadow& leader, const ServerShadow& peer, LogIndex match) {
+    bounds_.on_match(leader, peer, match);
+    transfers_.on_match(leader, peer, match);
 }
 
 }  // namespace wavetank

@@ -15,11 +15,12 @@ class Limits {
     Limits(SafetyOracles& safety, Findings& findings);
 
     // Instead of SafetyOracles::on_step, whose parts it calls.
-    void on_step(const Observation& now);
+    void on_step(ServerShadow& server, const Observation& now);
     // These come after the same calls of SafetyOracles.
     void on_write(ServerId id, const Write& write);
-    void on_send(ServerId from, const Send& send);
-    void on_match(ServerId leader, ServerId peer, LogIndex match);
+    // These two require a server that is not abandoned; on_send, that it leads.
+    void on_send(const ServerShadow& from, const ServerShadow& to, const Send& send);
+    void on_match(const ServerShadow& leader, const ServerShadow& peer, LogIndex match);
 
  private:
     void on_followed(const ServerShadow& server, const Observation& now);

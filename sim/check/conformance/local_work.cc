@@ -161,10 +161,7 @@ void LocalWorkOracle::judge_slices(const ServerStep& step, Server& known) {
         known.saves = known.waits_for_slice = true;
     }
     if (!known.saves || known.waits_for_slice || known.may_be_cancelled) return;
-    const auto first = server.disk.unsynced.begin();
-    const bool writes_slice =
-        std::any_of(first, first + static_cast<std::ptrdiff_t>(server.disk.unsynced_count),
-                    [](const UnsyncedWrite& write) { return write.rare != nullptr; });
+    const bool writes_slice = server.disk.writes_rare_parts();
     if (writes_slice || !has_room_to_write(server) || output.more_to_apply || !step.now.drained())
         return;
     findings_.report(kDiskWork,
@@ -177,6 +174,8 @@ void LocalWorkOracle::on_step(const ServerStep& step) {
     const ServerShadow& server = step.server;
     const Output& output = *step.now.output;
     Server& known = servers_[server];
+    const bool same_memory = step.now.log->in_memory_from() == known.in_memory_from;
+    if (known.rests && !server.memory.changed && same_memory && !output.slice_wanted) return;
     if (!known.running) {
         known = {.running = true,
                  .written = server.disk.hard_state,
@@ -188,16 +187,20 @@ void LocalWorkOracle::on_step(const ServerStep& step) {
     if (log.last() != step.before.last) {
         known.has_removed |= !log.has(shadow_.tree[step.before.last].index, step.before.last);
     }
-    if (server.memory.base != known.base ||
-        step.now.log->in_memory_from() != known.in_memory_from) {
-        judge_log(step, known);
-    }
+    if (server.memory.base != known.base || !same_memory) judge_log(step, known);
     if (known.saves || output.slice_wanted) judge_slices(step, known);
     known.snapshot = step.now.snapshot;
+    known.rests = false;
     if (!step.now.drained()) return;
     if (output.write.id) judge_write(step, known);
-    judge_unwritten(step, known);
-    if (step.now.last_applied < step.now.commit_index) judge_applying(step, known);
+    const bool has_issued_all = known.written.current_term == step.now.current_term &&
+                                known.written.voted_for == step.now.voted_for &&
+                                known.issued == log.last_index() && !known.has_removed &&
+                                server.disk.issued_snapshot() == step.now.snapshot;
+    const bool has_applied_all = step.now.last_applied >= step.now.commit_index;
+    if (!has_issued_all) judge_unwritten(step, known);
+    if (!has_applied_all) judge_applying(step, known);
+    known.rests = has_issued_all && has_applied_all && !known.saves;
 }
 
 }  // namespace wavetank

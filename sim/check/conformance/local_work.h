@@ -10,6 +10,7 @@
 //   - The log keeps snapshot_trailing_entries before a snapshot, and log_memory_entries in memory.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/since_start.h"
 #include "sim/observe/findings.h"
@@ -29,8 +30,9 @@ class LocalWorkOracle {
  private:
     struct Server {
         bool running = false;
-        HardState written;  // by its last write
-        LogIndex issued;    // the end of the log that its writes have
+        bool rests = false;  // it has no work left, until a step changes its state
+        HardState written;   // by its last write
+        LogIndex issued;     // the end of the log that its writes have
         // Entries have left its log since its last write. The same ones may have come again.
         bool has_removed = false;
         LogIndex base;
@@ -43,10 +45,10 @@ class LocalWorkOracle {
     };
 
     void judge_write(const ServerStep& step, Server& known);
-    void judge_unwritten(const ServerStep& step, Server& known);
+    WAVETANK_OUTLINE void judge_unwritten(const ServerStep& step, Server& known);
     void judge_applying(const ServerStep& step, const Server& known);
-    void judge_log(const ServerStep& step, Server& known);
-    void judge_slices(const ServerStep& step, Server& known);
+    WAVETANK_RARE void judge_log(const ServerStep& step, Server& known);
+    WAVETANK_RARE void judge_slices(const ServerStep& step, Server& known);
 
     Shadow& shadow_;
     Findings& findings_;

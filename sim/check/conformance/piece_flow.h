@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <string>
 
+#include "core/base/inlining.h"
 #include "core/raft/options.h"
 #include "core/raft/output.h"
 
@@ -26,11 +27,12 @@ class PieceFlow {
     uint64_t next() const { return next_; }
     Instant moved_at() const { return moved_at_; }
     // The size of the piece that is due now; zero if none is.
-    uint64_t next_piece(const Options& options) const;
+    WAVETANK_RARE uint64_t next_piece(const Options& options) const;
     // Describes the message if it is not the one that is due; otherwise empty.
     std::string on_send(const Send& send, const Options& options, Instant now);
     // False if the answer says nothing new.
-    bool on_answer(const InstallSnapshotReply& reply, const Options& options, Instant now);
+    WAVETANK_RARE bool on_answer(const InstallSnapshotReply& reply, const Options& options,
+                                 Instant now);
 
  private:
     LogIndex index_;

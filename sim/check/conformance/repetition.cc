@@ -17,15 +17,13 @@ void RepetitionOracle::before_step(const ServerShadow& server, const Observation
     }
 }
 
-void RepetitionOracle::on_send(const ServerShadow& from, const Send& send) {
+void RepetitionOracle::on_send(const ServerShadow& from, const ServerShadow& to, const Send& send) {
     const auto* append = std::get_if<AppendEntries>(&send.message);
     const uint64_t count =
         append == nullptr ? 0 : std::max(append->entries.size(), send.entries_to_fetch);
     const bool snapshot = std::holds_alternative<InstallSnapshot>(send.message);
-    if ((count == 0 && !snapshot) || from.memory.role != Role::Leader) return;
-    const ServerShadow* peer = shadow_.find_server(send.to);
-    if (peer == nullptr) return;
-    Stream& stream = stream_of(from, *peer);
+    if (count == 0 && !snapshot) return;
+    Stream& stream = stream_of(from, to);
     if (snapshot) {
         stream.next = std::min(stream.next, Next::First);
         return;

@@ -28,7 +28,8 @@ class RepetitionOracle {
 
     // Notes a rejection in the step's input. `server` is still as before the step.
     void before_step(const ServerShadow& server, const Observation& now);
-    void on_send(const ServerShadow& from, const Send& send);
+    // Requires that `from` leads.
+    void on_send(const ServerShadow& from, const ServerShadow& to, const Send& send);
 
  private:
     // The kind of the next message with entries.

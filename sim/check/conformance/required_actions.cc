@@ -17,8 +17,7 @@ RequiredActions::RequiredActions(SafetyOracles& oracles, Findings& findings)
       local_work_(shadow_, findings),
       arrivals_(shadow_, findings) {}
 
-void RequiredActions::on_step(const Observation& now) {
-    const ServerShadow& server = shadow_.server(now.server);
+void RequiredActions::on_step(const ServerShadow& server, const Observation& now) {
     // A server that crashes in this step completes only a part of it.
     dying_ = now.dies ? now.server : ServerId();
     if (now.dies) {
@@ -77,15 +76,13 @@ void RequiredActions::judge_reads(const ServerStep& step) {
     if (ticket != 0) admission_.report_read(step, ticket);
 }
 
-void RequiredActions::on_send(ServerId from, const Send& send) {
-    const ServerShadow& server = shadow_.server(from);
-    if (from == dying_ || server.memory.role != Role::Leader || server.abandoned) return;
-    leaders_.on_send(server, send);
+void RequiredActions::on_send(const ServerShadow& from, const ServerShadow& to, const Send& send) {
+    if (from.id != dying_) leaders_.on_send(from, to, send);
 }
 
-void RequiredActions::on_match(ServerId leader, ServerId peer, LogIndex match) {
-    const ServerShadow& server = shadow_.server(leader);
-    if (!server.abandoned) leaders_.on_match(server, peer, match);
+void RequiredActions::on_match(const ServerShadow& leader, const ServerShadow& peer,
+                               LogIndex match) {
+    leaders_.on_match(leader, peer, match);
 }
 
 }  // namespace wavetank

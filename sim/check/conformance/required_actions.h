@@ -7,6 +7,7 @@
 // arrivals.h).
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/admission.h"
 #include "sim/check/conformance/answers.h"
 #include "sim/check/conformance/arrivals.h"
@@ -26,9 +27,10 @@ class RequiredActions {
     // Both outlive this. `oracles` must receive every observation first.
     RequiredActions(SafetyOracles& oracles, Findings& findings);
 
-    void on_step(const Observation& now);
-    void on_send(ServerId from, const Send& send);
-    void on_match(ServerId leader, ServerId peer, LogIndex match);
+    void on_step(const ServerShadow& server, const Observation& now);
+    // These two require a server that is not abandoned; on_send, that it leads.
+    void on_send(const ServerShadow& from, const ServerShadow& to, const Send& send);
+    void on_match(const ServerShadow& leader, const ServerShadow& peer, LogIndex match);
     void on_request(ServerId server, const ClientRequest& request) {
         requests_.on_request(server, request);
         status_.on_request(server, request);
@@ -42,7 +44,7 @@ class RequiredActions {
     void finish() { requests_.finish(); }
 
  private:
-    void judge_reads(const ServerStep& step);
+    WAVETANK_OUTLINE void judge_reads(const ServerStep& step);
 
     SafetyOracles& oracles_;
     Shadow& shadow_;

@@ -60,7 +60,7 @@ inline bool knows_durable(const ServerShadow& server, LogIndex upto) {
     // If fewer writes are in flight than allowed, the server holds back no further write.
     if (disk.unsynced_count >= server.options.writes_in_flight_max) return false;
     for (std::size_t i = 0; i < disk.unsynced_count; ++i) {
-        const UnsyncedWrite& write = disk.unsynced[i];
+        const UnsyncedWrite& write = *disk.unsynced[i];
         if (write.has_hard_state || (write.rare && write.rare->whole_log)) return false;
         if (write.truncate_from && write.truncate_from <= upto) return false;
         if (!write.entries.empty() && write.first <= upto) return false;
@@ -73,7 +73,7 @@ inline LogIndex durable_end(const ServerShadow& server) {
     const DiskShadow& disk = server.disk;
     LogIndex end = std::min(disk.log.last_index(), server.memory.log.last_index());
     for (std::size_t i = 0; i < disk.unsynced_count; ++i) {
-        const UnsyncedWrite& write = disk.unsynced[i];
+        const UnsyncedWrite& write = *disk.unsynced[i];
         if (write.rare && write.rare->whole_log) return LogIndex();
         if (write.truncate_from) end = std::min(end, write.truncate_from.previous());
         if (!write.entries.empty()) end = std::min(end, write.first.previous());

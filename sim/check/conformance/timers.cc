@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/inlining.h"
 #include "core/base/text.h"
 #include "sim/check/safety/elections.h"
 #include "sim/record/oracles.h"
@@ -20,7 +21,7 @@ constexpr uint32_t kManyDraws = 100;
 constexpr uint32_t kSeriesMin = 5;
 constexpr Duration kWideEnough = milliseconds(1);
 
-std::string timer_of(const ServerStep& step) {
+WAVETANK_RARE std::string timer_of(const ServerStep& step) {
     if (step.deadline == Instant::never()) return "not set";
     return "set to " + rounded(step.deadline - step.server.memory.local_time);
 }

@@ -26,6 +26,7 @@
 
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/conformance/server_step.h"
 #include "sim/check/shadow/since_start.h"
 #include "sim/observe/findings.h"
@@ -63,17 +64,17 @@ class TimerOracle {
 
     void begin_timeout(const ServerStep& step, Timers& timers, const char* with);
     bool restarts_timeout(const ServerStep& step) const;
-    void follow_events(const ServerStep& step, Timers& timers);
+    WAVETANK_RARE void follow_events(const ServerStep& step, Timers& timers);
     // Requires that the server was a candidate or pre-candidate before the step.
-    void count_votes(const ServerStep& step, Timers& timers);
+    WAVETANK_RARE void count_votes(const ServerStep& step, Timers& timers);
     void judge_follower(const ServerStep& step, Timers& timers, bool forwards);
-    void judge_without_leader(const ServerStep& step);
+    WAVETANK_RARE void judge_without_leader(const ServerStep& step);
     void judge_randomness(const ServerStep& step, Timers& timers);
     void judge_leader(const ServerStep& step, Timers& timers);
-    void judge_heartbeat(const ServerStep& step);
-    void judge_disk(const ServerStep& step, const Timers& timers);
+    WAVETANK_OUTLINE void judge_heartbeat(const ServerStep& step);
+    WAVETANK_OUTLINE void judge_disk(const ServerStep& step, const Timers& timers);
     // True for a voter that may lead.
-    bool must_campaign(const ServerShadow& server) const;
+    WAVETANK_RARE bool must_campaign(const ServerShadow& server) const;
 
     Shadow& shadow_;
     Findings& findings_;

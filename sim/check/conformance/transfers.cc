@@ -25,13 +25,11 @@ constexpr int64_t kPatienceMax = 34;
 
 }  // namespace
 
-void TransferOracle::on_send(const ServerShadow& from, const Send& send) {
+void TransferOracle::on_send(const ServerShadow& from, const ServerShadow& to, const Send& send) {
     const auto* install = std::get_if<InstallSnapshot>(&send.message);
     const auto* append = std::get_if<AppendEntries>(&send.message);
-    if ((install == nullptr && append == nullptr) || from.memory.role != Role::Leader) return;
-    const ServerShadow* peer = shadow_.find_server(send.to);
-    if (peer == nullptr) return;
-    Transfer& known = transfer(from, *peer);
+    if (install == nullptr && append == nullptr) return;
+    Transfer& known = transfer(from, to);
     const uint64_t epoch = install != nullptr ? install->epoch : append->epoch;
     if (known.term != from.memory.term || known.epoch != epoch) {
         known = Transfer{.term = from.memory.term, .epoch = epoch};

@@ -17,6 +17,7 @@
 
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -32,13 +33,14 @@ class TransferOracle {
           transfers_(shadow.servers().size() * shadow.servers().size()) {}
 
     // Notes an answer of a follower in the step's input. `server` is still as before the step.
-    void before_step(const ServerShadow& server, const Observation& now);
-    void on_send(const ServerShadow& from, const Send& send);
+    WAVETANK_OUTLINE void before_step(const ServerShadow& server, const Observation& now);
+    // Requires that `from` leads.
+    void on_send(const ServerShadow& from, const ServerShadow& to, const Send& send);
     void on_match(const ServerShadow& leader, const ServerShadow& peer, LogIndex match);
     // Another configuration is in force on the leader since this step.
-    void members_changed(const ServerShadow& leader);
+    WAVETANK_RARE void members_changed(const ServerShadow& leader);
     // The server has a newer snapshot than before the step. `server` is still as before the step.
-    void snapshot_taken(const ServerShadow& server, const Observation& now);
+    WAVETANK_RARE void snapshot_taken(const ServerShadow& server, const Observation& now);
 
  private:
     // A transfer from one leader to one follower. Times are by the leader's clock.
@@ -62,9 +64,9 @@ class TransferOracle {
         return transfers_[row + peer.position];
     }
 
-    void judge_message(const ServerShadow& from, const Send& send, const InstallSnapshot& install,
-                       const Transfer& known);
-    void judge_patience(const ServerShadow& from, const Send& send, Transfer& known);
+    WAVETANK_RARE void judge_message(const ServerShadow& from, const Send& send,
+                                     const InstallSnapshot& install, const Transfer& known);
+    WAVETANK_RARE void judge_patience(const ServerShadow& from, const Send& send, Transfer& known);
     void judge_count(const ServerShadow& leader);
 
     Shadow& shadow_;

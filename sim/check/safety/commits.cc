@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/inlining.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank::oracles {
@@ -132,7 +133,7 @@ void other_commits(Shadow& shadow, Findings& findings, const ServerShadow& serve
 
 // All servers must apply the same entry at an index, with the same result; `now` is not like
 // `first`.
-[[gnu::cold]] void report_other_result(const Shadow& shadow, Findings& findings,
+WAVETANK_RARE void report_other_result(const Shadow& shadow, Findings& findings,
                                        const Applied& first, const Applied& now) {
     const Described entry = shadow.tree.describe(now.entry);
     const auto report = [&](const Described& before, const Described& after, std::string message) {

@@ -1,6 +1,7 @@
 // Oracles of the commit index and of the applied entries.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -19,7 +20,8 @@ inline bool is_monotonic(const ServerShadow& before, const Observation& now) {
            now.snapshot >= before.memory.snapshot;
 }
 // Reports which of these conditions is violated.
-void report_not_monotonic(Findings& findings, const ServerShadow& before, const Observation& now);
+WAVETANK_RARE void report_not_monotonic(Findings& findings, const ServerShadow& before,
+                                        const Observation& now);
 
 // --- Durable quorum (paper 5.3, 5.4.2) ---
 //
@@ -38,8 +40,9 @@ void report_not_monotonic(Findings& findings, const ServerShadow& before, const 
 //
 // Called when the shadow of `server`'s log is as in `now`, while `server.commit` is still the one
 // before the step.
-void commit_advanced(Shadow& shadow, Findings& findings, ServerShadow& server,
-                     const Observation& now);
+WAVETANK_OUTLINE WAVETANK_FLATTEN void commit_advanced(Shadow& shadow, Findings& findings,
+                                                       ServerShadow& server,
+                                                       const Observation& now);
 
 // Notes how far the received message verifies the log of `server`. The shadow of that log must
 // already be as after the step. Requires: the input of `now` is a Recv.
@@ -50,8 +53,8 @@ void note_verified(const Shadow& shadow, ServerShadow& server, const Observation
 // entries; before, it agreed with the chosen log up to `held_before`. A single server may lose such
 // an entry: it can hold an entry of an old leader, lose it to a later leader, and get it back after
 // others have chosen it.
-void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& server,
-                     LogIndex held_before);
+WAVETANK_RARE void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& server,
+                                   LogIndex held_before);
 
 // --- State machine safety (paper 5.4.3) ---
 //

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "core/base/inlining.h"
 #include "core/base/text.h"
 #include "sim/check/safety/commits.h"
 #include "sim/check/safety/elections.h"
@@ -70,7 +71,8 @@ std::string describe(const Shadow& shadow, const Image& image) {
     return words;
 }
 
-void sync_hard_state(Findings& findings, ServerShadow& server, const HardState& next) {
+WAVETANK_RARE void sync_hard_state(Findings& findings, ServerShadow& server,
+                                   const HardState& next) {
     HardState& durable = server.disk.hard_state;
     if (next.current_term < durable.current_term) {
         findings.report(kMonotonic, "the term on the disk of server {} fell from {} to {}",
@@ -93,7 +95,7 @@ void sync_hard_state(Findings& findings, ServerShadow& server, const HardState& 
 }
 
 // Remembers, for each snapshot, the largest number of bytes that was durable.
-void note_pieces(DiskShadow& disk) {
+WAVETANK_RARE void note_pieces(DiskShadow& disk) {
     const auto& partial = disk.partial;
     if (!partial || partial->meta.is_draft()) return;
     for (PieceRecord& known : disk.pieces) {
@@ -139,7 +141,7 @@ bool reach_crash_image(const Shadow& shadow, DiskShadow& disk, const Image& foun
     const auto reached = [&] { return image_of(disk) == found; };
     if (reached()) return true;
     for (std::size_t i = 0; i < disk.unsynced_count; ++i) {
-        const UnsyncedWrite& write = disk.unsynced[i];
+        const UnsyncedWrite& write = *disk.unsynced[i];
         if (write.has_hard_state) disk.hard_state = write.hard_state;
         if (reached()) return true;
         if (write.rare) {
@@ -217,7 +219,8 @@ void judge_configuration(const Shadow& shadow, Findings& findings, const ServerS
         server.id, recovered.configuration.to_string(), initial.to_string());
 }
 
-std::unique_ptr<UnsyncedWrite::Rare> rare_parts(const Write& write, EntryId replaced_by) {
+WAVETANK_RARE std::unique_ptr<UnsyncedWrite::Rare> rare_parts(const Write& write,
+                                                              EntryId replaced_by) {
     UnsyncedWrite::Rare parts;
     parts.pieces = write.pieces;
     parts.snapshot = write.snapshot;
@@ -284,7 +287,7 @@ void writes_match_memory(Shadow& shadow, Findings& findings, ServerShadow& serve
     const bool issued = server.memory.writes_to_check > 0 && disk.unsynced_count > 0;
     server.memory.writes_to_check = 0;
     if (!issued || server.abandoned) return;
-    const UnsyncedWrite& write = disk.unsynced[disk.unsynced_count - 1];
+    const UnsyncedWrite& write = *disk.unsynced[disk.unsynced_count - 1];
     // If the last entries are equal, all entries before them are equal, too.
     const LogIndex last = disk.issued_last();
     const EntryId will_be = disk.issued_at(last);
@@ -300,8 +303,8 @@ void writes_match_memory(Shadow& shadow, Findings& findings, ServerShadow& serve
 
 void synced(Shadow& shadow, Findings& findings, ServerShadow& server, WriteId upto) {
     DiskShadow& disk = server.disk;
-    while (disk.unsynced_count > 0 && disk.unsynced.front().id <= upto) {
-        sync_write(shadow, findings, server, disk.unsynced.front());
+    while (disk.unsynced_count > 0 && disk.unsynced.front()->id <= upto) {
+        sync_write(shadow, findings, server, *disk.unsynced.front());
         disk.drop_first_unsynced();
     }
 }

@@ -2,6 +2,7 @@
 // all chosen entries.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -20,11 +21,13 @@ namespace wavetank::oracles {
 // RequestVote, the candidate's log is at least as up to date as the voter's (paper 5.4.1). A server
 // whose disk was wiped does not vote before it has got back everything that was chosen by then,
 // except for the only other voter (core/raft/no_vote.cc says why).
-void vote_truth(Shadow& shadow, Findings& findings, ServerShadow& server, const Observation& now);
+WAVETANK_RARE void vote_truth(Shadow& shadow, Findings& findings, ServerShadow& server,
+                              const Observation& now);
 
 // Paper 5.4.1: the log that `asked` describes is at least as up to date as the voter's. It need not
 // be if the voter has no vote, and the candidate is the only other voter (core/raft/no_vote.cc).
-bool is_up_to_date(const Shadow& shadow, const ServerShadow& voter, const Campaign& asked);
+WAVETANK_RARE bool is_up_to_date(const Shadow& shadow, const ServerShadow& voter,
+                                 const Campaign& asked);
 
 enum class VoteSeen : uint8_t { InMemory, OnDisk, InGrant };
 struct Vote {
@@ -33,7 +36,7 @@ struct Vote {
     VoteSeen where;
 };
 // Adds a vote to the table. Requires a candidate.
-void note_vote(Findings& findings, ServerShadow& server, const Vote& vote);
+WAVETANK_RARE void note_vote(Findings& findings, ServerShadow& server, const Vote& vote);
 // `server` starts in `term`. Removes its votes that were neither durable nor sent: they were lost
 // with its memory.
 void forget_unsaid_votes(ServerShadow& server, Term term);
@@ -49,6 +52,7 @@ void forget_unsaid_votes(ServerShadow& server, Term term);
 // Evidence: the winners of all terms, the votes seen on disks, and the chosen entries with the term
 // of the leader that committed them. Called when the shadow of `winner`'s log shows its state as
 // leader of `term`.
-void election_won(Shadow& shadow, Findings& findings, const ServerShadow& winner, Term term);
+WAVETANK_RARE void election_won(Shadow& shadow, Findings& findings, const ServerShadow& winner,
+                                Term term);
 
 }  // namespace wavetank::oracles

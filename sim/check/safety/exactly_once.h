@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "core/raft/entry.h"
 #include "core/server/session_command.h"
 #include "sim/check/safety/session_rules.h"
@@ -29,7 +30,7 @@ class ExactlyOnce {
 
     // Called when the first server has applied an entry. Requires increasing indexes. Returns true
     // if the session that the entry names is open afterwards.
-    bool on_apply(const AppliedEntry& application);
+    WAVETANK_OUTLINE bool on_apply(const AppliedEntry& application);
 
     // The index at which the command was executed; zero if it was not executed so far.
     LogIndex place_of(SessionId session, uint64_t sequence) const;

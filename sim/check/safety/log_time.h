@@ -15,6 +15,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/check/shadow/since_start.h"
 #include "sim/observe/findings.h"
@@ -37,7 +38,7 @@ class LogTimeOracle {
     void on_step(const ServerShadow& server, const Observation& now);
     void on_heartbeat(const ServerShadow& leader, const AppendEntries& heartbeat);
     // The first server has applied this entry.
-    void on_apply(const ServerShadow& server, const AppliedEntry& application);
+    WAVETANK_OUTLINE void on_apply(const ServerShadow& server, const AppliedEntry& application);
     // False for observations that no core has made, whose entries and messages have no times.
     void expect_times(bool expected) { has_times_ = expected; }
 
@@ -67,7 +68,7 @@ class LogTimeOracle {
     Moment now_with(Instant time) const { return {time, shadow_.now, gained_, lost_}; }
     Made& made(EntryId id);
     void hear(const ServerShadow& server, const Observation& now, const AppendEntries& message);
-    void take_new_entries(const ServerShadow& leader, const Observation& now);
+    WAVETANK_OUTLINE void take_new_entries(const ServerShadow& leader, const Observation& now);
     // `time` is what `leader` says now about the time after the entry `before`.
     void judge(const ServerShadow& leader, Term term, EntryId before, Instant time);
 

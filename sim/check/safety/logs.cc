@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "core/base/inlining.h"
 #include "sim/check/safety/membership.h"
 #include "sim/check/safety/snapshots.h"
 #include "sim/record/oracles.h"
@@ -32,7 +33,8 @@ LogIndex unchanged_by_chain(const Shadow& shadow, const ServerShadow& server, co
 }
 
 // The last index up to which `log` equals the shadow, by the entries themselves.
-LogIndex unchanged_by_content(const Shadow& shadow, const ServerShadow& server, const Log& log) {
+WAVETANK_RARE LogIndex unchanged_by_content(const Shadow& shadow, const ServerShadow& server,
+                                            const Log& log) {
     const LogIndex end = std::min(server.memory.log.last_index(), log.last_index());
     const LogIndex floor = floor_of(log);
     LogIndex common = log.base().index;
@@ -49,8 +51,8 @@ LogIndex unchanged_by_content(const Shadow& shadow, const ServerShadow& server, 
 
 // Entries from `from` on are about to be removed. `replacement` takes the place of the first one;
 // zero if nothing does.
-void judge_removal(Shadow& shadow, Findings& findings, const ServerShadow& server,
-                   const Observation& now, LogIndex from, EntryId replacement) {
+WAVETANK_RARE void judge_removal(Shadow& shadow, Findings& findings, const ServerShadow& server,
+                                 const Observation& now, LogIndex from, EntryId replacement) {
     const Described removed = shadow.tree.describe(server.memory.log.at(from));
     if (server.memory.role == Role::Leader && now.role == Role::Leader) {
         findings.report(kLeaderAppendOnly,

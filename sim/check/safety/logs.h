@@ -8,6 +8,7 @@
 // n entries and 2n is more. So the scan never costs more than half an entry per step.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -32,7 +33,8 @@ namespace wavetank::oracles {
 //
 // Truncation (paper figure 2, AppendEntries 3): entries are removed only when others replace them,
 // and never at or below the server's commit index. (Compaction is not truncation: see snapshots.h.)
-void follow_log(Shadow& shadow, Findings& findings, ServerShadow& server, const Observation& now);
+WAVETANK_OUTLINE WAVETANK_FLATTEN void follow_log(Shadow& shadow, Findings& findings,
+                                                  ServerShadow& server, const Observation& now);
 // True if the ends of the log are as before. Then only the periodic scan needs follow_log.
 inline bool is_unchanged(const MemoryShadow& memory, const Log& log) {
     return log.last_index() == memory.log.last_index() && log.last_chain() == memory.chain &&
@@ -41,7 +43,8 @@ inline bool is_unchanged(const MemoryShadow& memory, const Log& log) {
 
 // Compares all of `log` that is in memory with the shadow, like the periodic scan. Called at the
 // end of a run, if the caller still has the servers.
-void compare_whole_log(Shadow& shadow, Findings& findings, ServerShadow& server, const Log& log);
+WAVETANK_RARE void compare_whole_log(Shadow& shadow, Findings& findings, ServerShadow& server,
+                                     const Log& log);
 
 // An entry that was seen after the entry `before`. `where` completes "server 3 has it ...". If the
 // entry is new, log matching is checked.
@@ -50,8 +53,9 @@ struct Sighting {
     const Entry& entry;
     const char* where;
 };
-void judge_new_entry(Shadow& shadow, Findings& findings, const ServerShadow& server,
-                     const Sighting& sighting, EntryId id);
+WAVETANK_OUTLINE void judge_new_entry(Shadow& shadow, Findings& findings,
+                                      const ServerShadow& server, const Sighting& sighting,
+                                      EntryId id);
 inline EntryId intern(Shadow& shadow, Findings& findings, const ServerShadow& server,
                       const Sighting& sighting) {
     const auto [id, is_new] = shadow.tree.find_or_add(sighting.before, sighting.entry);

@@ -1,6 +1,7 @@
 // Oracles of the configuration: which one may follow another, and which one a server must use.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -24,8 +25,9 @@ namespace wavetank::oracles {
 // Known bugs of this kind: M01, M02, M03, M10 (scenarios/bugs). Evidence: the entries, the leader's
 // commit index after the step, and the disks. Called for the entry `id`, which is already in the
 // shadow of the log.
-void configuration_appended(Shadow& shadow, Findings& findings, const ServerShadow& leader,
-                            const Observation& now, EntryId id);
+WAVETANK_RARE void configuration_appended(Shadow& shadow, Findings& findings,
+                                          const ServerShadow& leader, const Observation& now,
+                                          EntryId id);
 
 // True if every quorum of `a` has a server in common with every quorum of `b`. Exact for up to
 // kExactMax servers. For more servers it is true if a half of `a` and a half of `b` have majorities
@@ -39,7 +41,7 @@ bool quorums_overlap(const Configuration& a, const Configuration& b);
 // This also holds after a truncation, a start, and a snapshot, and from the moment when the entry
 // is in the log (known bugs M08, M11 in scenarios/bugs). Evidence: the log. Called when the shadow
 // of the log is as after the step.
-void configuration_is_active(Shadow& shadow, Findings& findings, ServerShadow& server,
-                             const Observation& now);
+WAVETANK_OUTLINE void configuration_is_active(Shadow& shadow, Findings& findings,
+                                              ServerShadow& server, const Observation& now);
 
 }  // namespace wavetank::oracles

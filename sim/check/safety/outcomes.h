@@ -12,6 +12,7 @@
 
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/fifo.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/check/shadow/since_start.h"
@@ -27,9 +28,9 @@ class OutcomeOracle {
         : shadow_(shadow), findings_(findings), asked_(shadow) {}
 
     // Notes the request in the step's input. Called first for each step.
-    void before_step(const ServerShadow& server, const Observation& now);
+    WAVETANK_OUTLINE void before_step(const ServerShadow& server, const Observation& now);
     // Checks the results in the step's output. Called when the shadow is as after the step.
-    void after_step(const ServerShadow& server, const Observation& now);
+    WAVETANK_OUTLINE void after_step(const ServerShadow& server, const Observation& now);
 
     // The number of proposals of `server` whose outcome is not reported yet.
     std::size_t open_proposals(const ServerShadow& server) const {
@@ -37,7 +38,7 @@ class OutcomeOracle {
     }
     // The ticket of the oldest proposal that this server has appended, if its indexes, or an entry
     // of a later term, are committed; otherwise zero.
-    uint64_t overdue(const ServerShadow& server) const;
+    WAVETANK_OUTLINE uint64_t overdue(const ServerShadow& server) const;
 
  private:
     struct Proposal {

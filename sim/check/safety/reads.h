@@ -28,6 +28,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/fifo.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/check/shadow/since_start.h"
@@ -54,18 +55,18 @@ class ReadOracle {
         : shadow_(shadow), findings_(findings), waiting_(shadow) {}
 
     // Notes the read that the step requests. Called first for each step.
-    void before_step(const ServerShadow& server, const Observation& now);
+    WAVETANK_OUTLINE void before_step(const ServerShadow& server, const Observation& now);
     // Checks the reads that the step answers. Called when the shadow is as after the step.
-    void after_step(const ServerShadow& server, const Observation& now);
+    WAVETANK_OUTLINE void after_step(const ServerShadow& server, const Observation& now);
     // Called when the commit index of a server has advanced and the shadow has the new value.
-    void committed(ServerShadow& server, const Observation& now);
+    WAVETANK_OUTLINE void committed(ServerShadow& server, const Observation& now);
 
     // The number of reads that wait at this server: its own, and those of other servers.
     std::size_t waiting(const ServerShadow& server) const { return waiting_[server].size(); }
     // The same, but repeated requests count again.
-    std::size_t waiting_copies(const ServerShadow& server) const;
+    WAVETANK_OUTLINE std::size_t waiting_copies(const ServerShadow& server) const;
     // Must be called after every step of a leader that has waiting reads.
-    void follow_commit(const ServerShadow& leader);
+    WAVETANK_OUTLINE void follow_commit(const ServerShadow& leader);
     // The read that `leader` must answer next, as soon as a majority has confirmed `round` or a
     // later one. Reads wait for their rounds in the order of the requests. The ticket is zero if
     // there is none.
@@ -73,10 +74,10 @@ class ReadOracle {
         uint64_t ticket = 0;
         uint64_t round = 0;
     };
-    Next next(const ServerShadow& leader) const;
+    WAVETANK_OUTLINE Next next(const ServerShadow& leader) const;
     // The ticket of a read that still waits for a round of `term`, although the server no longer
     // leads it; zero if there is none.
-    uint64_t abandoned(const ServerShadow& server, Term term) const;
+    WAVETANK_OUTLINE uint64_t abandoned(const ServerShadow& server, Term term) const;
     const LeaseFigures& figures() const { return figures_; }
 
  private:

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "core/base/text.h"
+#include "core/base/visit.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank::oracles {
@@ -318,13 +319,13 @@ void leader_stickiness(Shadow& shadow, Findings& findings, ServerShadow& server,
 void later_terms_count(Findings& findings, const ServerShadow& server, const Observation& now) {
     const Recv* recv = received(now);
     if (recv == nullptr || server.memory.write_failed) return;
-    const auto answered_in = [&](auto* answer) {
-        return answer != nullptr ? answer->term : Term();
+    const auto term_of_answer = []<class Kind>(const Kind& message) {
+        constexpr bool kIsAnswer =
+            std::is_same_v<Kind, PreVoteReply> || std::is_same_v<Kind, RequestVoteReply> ||
+            std::is_same_v<Kind, AppendEntriesReply> || std::is_same_v<Kind, InstallSnapshotReply>;
+        return kIsAnswer ? message.term : Term();
     };
-    const Term term = std::max({answered_in(std::get_if<PreVoteReply>(&recv->message)),
-                                answered_in(std::get_if<RequestVoteReply>(&recv->message)),
-                                answered_in(std::get_if<AppendEntriesReply>(&recv->message)),
-                                answered_in(std::get_if<InstallSnapshotReply>(&recv->message))});
+    const Term term = visit_inline(term_of_answer, recv->message);
     if (term <= now.current_term) return;
     findings.report(
         kLaterTerm,

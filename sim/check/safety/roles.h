@@ -2,6 +2,7 @@
 // reasons a role ends.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -32,7 +33,8 @@ namespace wavetank::oracles {
 // sent.
 //
 // Called before the shadow of the log follows the step.
-void role_edges(Shadow& shadow, Findings& findings, ServerShadow& server, const Observation& now);
+WAVETANK_RARE void role_edges(Shadow& shadow, Findings& findings, ServerShadow& server,
+                              const Observation& now);
 
 // --- Later term (paper figure 2: "if RPC request or response contains term T > currentTerm") ---
 //
@@ -51,6 +53,7 @@ void later_terms_count(Findings& findings, const ServerShadow& server, const Obs
 void leader_stickiness(Shadow& shadow, Findings& findings, ServerShadow& server,
                        const Observation& now);
 // True if `server` has recently heard from the leader of its term, and that leader is not `other`.
-bool leader_is_fresh(const Shadow& shadow, const ServerShadow& server, ServerId other);
+WAVETANK_RARE bool leader_is_fresh(const Shadow& shadow, const ServerShadow& server,
+                                   ServerId other);
 
 }  // namespace wavetank::oracles

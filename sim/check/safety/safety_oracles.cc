@@ -34,6 +34,14 @@ bool is_quiet(const MemoryShadow& before, const Observation& now) {
            now.role == before.role && only_commits(*now.output);
 }
 
+// True if the log and the indexes did not change, and the step has issued no write and loads no
+// snapshot.
+bool has_same_data(const MemoryShadow& before, const Observation& now) {
+    return before.writes_to_check == 0 && now.commit_index == before.commit &&
+           now.last_applied == before.announced_applied && now.snapshot == before.snapshot &&
+           oracles::is_unchanged(before, *now.log) && !now.output->restore;
+}
+
 }  // namespace
 
 SafetyOracles::SafetyOracles(Cluster cluster, Findings& findings)
@@ -43,11 +51,6 @@ SafetyOracles::SafetyOracles(Cluster cluster, Findings& findings)
       reads_(shadow_, findings),
       outcomes_(shadow_, findings),
       log_time_(shadow_, findings) {}
-
-void SafetyOracles::on_event(uint64_t number, Instant at) {
-    findings_.now(number, at);
-    shadow_.now = at;
-}
 
 void SafetyOracles::on_start(const Options& options, const Recovered& recovered) {
     ServerShadow& server = shadow_.server(options.id);
@@ -113,8 +116,12 @@ inline void SafetyOracles::read_clock(ServerShadow& server, const Observation& n
     }
 }
 
-bool SafetyOracles::note_input(const Observation& now) {
+void SafetyOracles::on_step(const Observation& now) {
     ServerShadow& server = shadow_.server(now.server);
+    if (note_input(server, now) && follow(server, now)) take_over(server, now);
+}
+
+bool SafetyOracles::note_input(ServerShadow& server, const Observation& now) {
     CHECK(server.memory.running);
     if (server.abandoned) return false;
     ++server.memory.steps;
@@ -127,8 +134,7 @@ bool SafetyOracles::note_input(const Observation& now) {
     return true;
 }
 
-bool SafetyOracles::follow(const Observation& now) {
-    ServerShadow& server = shadow_.server(now.server);
+bool SafetyOracles::follow(ServerShadow& server, const Observation& now) {
     MemoryShadow& memory = server.memory;
     const EntryId last_before = memory.log.last();
     memory.before = {.term = memory.term,
@@ -139,8 +145,13 @@ bool SafetyOracles::follow(const Observation& now) {
                      .in_turn = memory.in_turn,
                      .last = last_before,
                      .configuration = shadow_.tree[last_before].configuration};
-    if (!oracles::is_monotonic(server, now)) oracles::report_not_monotonic(findings_, server, now);
     const bool quiet = is_quiet(memory, now);
+    const bool scanned = memory.steps >= memory.whole_scan_at;
+    const bool changed = !quiet || scanned || !has_same_data(memory, now);
+    memory.changed = changed;
+    if (changed && !oracles::is_monotonic(server, now)) {
+        oracles::report_not_monotonic(findings_, server, now);
+    }
     if (!quiet) {
         oracles::role_edges(shadow_, findings_, server, now);
         oracles::vote_truth(shadow_, findings_, server, now);
@@ -153,35 +164,35 @@ bool SafetyOracles::follow(const Observation& now) {
     if (recv != nullptr && !answer) oracles::leader_stickiness(shadow_, findings_, server, now);
     if (recv != nullptr) oracles::later_terms_count(findings_, server, now);
 
-    const bool scanned = memory.steps >= memory.whole_scan_at;
-    if (scanned || !oracles::is_unchanged(memory, *now.log)) {
+    if (changed && (scanned || !oracles::is_unchanged(memory, *now.log))) {
         oracles::follow_log(shadow_, findings_, server, now);
+        if (server.abandoned) return false;
     }
-    if (server.abandoned) return false;
     log_time_.on_step(server, now);
+    if (recv != nullptr && !answer) oracles::note_verified(shadow_, server, now);
+    if (changed) judge_changes(server, now, !quiet || scanned);
+    return true;
+}
+
+void SafetyOracles::judge_changes(ServerShadow& server, const Observation& now, bool thorough) {
+    const MemoryShadow& memory = server.memory;
     if (memory.writes_to_check > 0) oracles::writes_match_memory(shadow_, findings_, server);
     const ConfigurationId in_force = shadow_.tree[memory.log.last()].configuration;
     const bool commits = now.commit_index > memory.commit;
-    if (!quiet || scanned || commits || in_force != memory.configuration_checked) {
+    if (thorough || commits || in_force != memory.configuration_checked) {
         oracles::configuration_is_active(shadow_, findings_, server, now);
     }
-    if (!quiet || now.output->restore) oracles::snapshot_events(findings_, server, now);
+    if (thorough || now.output->restore) oracles::snapshot_events(findings_, server, now);
 
     const bool leads_anew = now.role == Role::Leader &&
                             (memory.role != Role::Leader || memory.term != now.current_term);
     if (leads_anew) oracles::election_won(shadow_, findings_, server, now.current_term);
-    if (recv != nullptr && !answer) oracles::note_verified(shadow_, server, now);
-    if (commits) {
-        oracles::commit_advanced(shadow_, findings_, server, now);
-        if (server.options.lease_duration.nanos > 0) {
-            reads_.committed(server, now);
-        }
-    }
-    return true;
+    if (!commits) return;
+    oracles::commit_advanced(shadow_, findings_, server, now);
+    if (server.options.lease_duration.nanos > 0) reads_.committed(server, now);
 }
 
-void SafetyOracles::take_over(const Observation& now) {
-    ServerShadow& server = shadow_.server(now.server);
+void SafetyOracles::take_over(ServerShadow& server, const Observation& now) {
     MemoryShadow& memory = server.memory;
     memory.term = now.current_term;
     memory.vote = now.voted_for;

@@ -10,6 +10,7 @@
 // the rare run in which it causes damage.
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/safety/exactly_once.h"
 #include "sim/check/safety/log_time.h"
 #include "sim/check/safety/outcomes.h"
@@ -25,20 +26,21 @@ class SafetyOracles final : public Observer {
     // `findings` must outlive this.
     SafetyOracles(Cluster cluster, Findings& findings);
 
-    void on_event(uint64_t number, Instant at) override;
+    void on_event(uint64_t number, Instant at) override {
+        findings_.now(number, at);
+        shadow_.now = at;
+    }
     void on_start(const Options& options, const Recovered& recovered) override;
     void on_crash(ServerId server) override;
     void on_wiped(ServerId server) override;
     void on_write(ServerId server, const Write& write) override;
-    void on_step(const Observation& now) override {
-        if (note_input(now) && follow(now)) take_over(now);
-    }
+    WAVETANK_OUTLINE void on_step(const Observation& now) override;
     // The parts of on_step, for oracles that look at the shadow in between. After the second, the
     // shadow has the log of the step, but otherwise the state before it. False: the log of this
     // server cannot be followed any more.
-    bool note_input(const Observation& now);
-    bool follow(const Observation& now);
-    void take_over(const Observation& now);
+    bool note_input(ServerShadow& server, const Observation& now);
+    bool follow(ServerShadow& server, const Observation& now);
+    void take_over(ServerShadow& server, const Observation& now);
     void on_send(ServerId from, const Send& send) override;
     void on_restored(ServerId server, const SnapshotMeta& snapshot,
                      uint64_t machine_digest) override;
@@ -77,6 +79,9 @@ class SafetyOracles final : public Observer {
 
  private:
     void read_clock(ServerShadow& server, const Observation& now);
+    // Requires that the shadow has the log of the step. `thorough`: the role or the vote has
+    // changed, the step has reported events, or the whole log was compared.
+    void judge_changes(ServerShadow& server, const Observation& now, bool thorough);
 
     Findings& findings_;
     ExactlyOnce exactly_once_;

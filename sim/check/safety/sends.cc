@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/inlining.h"
 #include "core/base/visit.h"
 #include "sim/check/safety/elections.h"
 #include "sim/check/safety/roles.h"
@@ -23,16 +24,16 @@ class SendJudge {
     SendJudge(Shadow& shadow, Findings& findings, ServerShadow& from, const Send& send)
         : shadow_(shadow), findings_(findings), from_(from), send_(send), to_(send.to) {}
 
-    void operator()(const PreVote& message);
-    void operator()(const PreVoteReply& message);
-    void operator()(const RequestVote& message);
-    void operator()(const RequestVoteReply& message);
+    WAVETANK_RARE void operator()(const PreVote& message);
+    WAVETANK_RARE void operator()(const PreVoteReply& message);
+    WAVETANK_RARE void operator()(const RequestVote& message);
+    WAVETANK_RARE void operator()(const RequestVoteReply& message);
     void operator()(const AppendEntries& message);
     void operator()(const AppendEntriesReply& message);
-    void operator()(const InstallSnapshot& message);
-    void operator()(const InstallSnapshotReply& message);
-    void operator()(const TimeoutNow& message);
-    void operator()(const ForwardProposalReply& message);
+    WAVETANK_RARE void operator()(const InstallSnapshot& message);
+    WAVETANK_RARE void operator()(const InstallSnapshotReply& message);
+    WAVETANK_RARE void operator()(const TimeoutNow& message);
+    WAVETANK_RARE void operator()(const ForwardProposalReply& message);
     // The other messages promise nothing. Those of reads are checked in reads.h.
     template <class Other>
     void operator()(const Other& message) {
@@ -46,7 +47,7 @@ class SendJudge {
                          from_.id, from_.memory.term, what, term, to_);
     }
 
-    void refuses_again(const AppendEntriesReply& message);
+    WAVETANK_RARE void refuses_again(const AppendEntriesReply& message);
 
     void durable_vote(const char* what, Term term, ServerId candidate) {
         const VoteRecord* vote = from_.votes.find(term);

@@ -1,6 +1,7 @@
 // Oracles of snapshots and of log compaction (paper section 7).
 #pragma once
 
+#include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -24,19 +25,21 @@ namespace wavetank::oracles {
 // nor on disk (known bug S04). Evidence: the complete log in the shadow.
 
 // Checks what a write does to snapshot and log. Called before the write joins the queue.
-void snapshot_issued(Shadow& shadow, Findings& findings, const ServerShadow& server,
-                     const Write& write);
+WAVETANK_RARE void snapshot_issued(Shadow& shadow, Findings& findings, const ServerShadow& server,
+                                   const Write& write);
 // Applies the snapshot parts of a write to the shadow of the disk.
-void snapshot_synced(Shadow& shadow, Findings& findings, ServerShadow& server,
-                     const UnsyncedWrite::Rare& write);
+WAVETANK_RARE void snapshot_synced(Shadow& shadow, Findings& findings, ServerShadow& server,
+                                   const UnsyncedWrite::Rare& write);
 
 // Follows the beginning of the log in memory. Called before the rest of the log is followed.
-void follow_base(Shadow& shadow, Findings& findings, ServerShadow& server, const Observation& now);
+WAVETANK_RARE void follow_base(Shadow& shadow, Findings& findings, ServerShadow& server,
+                               const Observation& now);
 
 // Checks the snapshot events of a step. An installed snapshot covers more than was committed on
 // this server (known bug S01), and the snapshot to be loaded is durable. Called after the log was
 // followed.
-void snapshot_events(Findings& findings, const ServerShadow& server, const Observation& now);
+WAVETANK_RARE void snapshot_events(Findings& findings, const ServerShadow& server,
+                                   const Observation& now);
 
 // --- Snapshot equals prefix ---
 //

@@ -6,8 +6,8 @@
 namespace wavetank {
 
 UnsyncedWrite& DiskShadow::add_unsynced() {
-    if (unsynced_count == unsynced.size()) unsynced.emplace_back();
-    UnsyncedWrite& write = unsynced[unsynced_count++];
+    if (unsynced_count == unsynced.size()) unsynced.push_back(std::make_unique<UnsyncedWrite>());
+    UnsyncedWrite& write = *unsynced[unsynced_count++];
     write.entries.clear();
     write.rare.reset();
     return write;
@@ -19,9 +19,16 @@ void DiskShadow::drop_first_unsynced() {
     for (std::size_t i = 0; i < unsynced_count; ++i) std::swap(unsynced[i], unsynced[i + 1]);
 }
 
+bool DiskShadow::writes_rare_parts() const {
+    for (std::size_t i = 0; i < unsynced_count; ++i) {
+        if (unsynced[i]->rare) return true;
+    }
+    return false;
+}
+
 LogIndex DiskShadow::issued_last() const {
     for (std::size_t i = unsynced_count; i-- > 0;) {
-        const UnsyncedWrite& write = unsynced[i];
+        const UnsyncedWrite& write = *unsynced[i];
         if (!write.entries.empty()) return write.first.plus(write.entries.size()).previous();
         if (write.truncate_from) return write.truncate_from.previous();
         if (write.rare && write.rare->whole_log) return *write.rare->base;
@@ -31,7 +38,7 @@ LogIndex DiskShadow::issued_last() const {
 
 EntryId DiskShadow::issued_at(LogIndex index) const {
     for (std::size_t i = unsynced_count; i-- > 0;) {
-        const UnsyncedWrite& write = unsynced[i];
+        const UnsyncedWrite& write = *unsynced[i];
         if (!write.entries.empty() && index >= write.first) {
             return write.entries[index.value() - write.first.value()];
         }
@@ -44,7 +51,7 @@ EntryId DiskShadow::issued_at(LogIndex index) const {
 
 LogIndex DiskShadow::issued_base() const {
     for (std::size_t i = unsynced_count; i-- > 0;) {
-        const auto& rare = unsynced[i].rare;
+        const auto& rare = unsynced[i]->rare;
         if (rare && rare->base) return *rare->base;
     }
     return base;
@@ -52,7 +59,7 @@ LogIndex DiskShadow::issued_base() const {
 
 LogIndex DiskShadow::issued_snapshot() const {
     for (std::size_t i = unsynced_count; i-- > 0;) {
-        const auto& rare = unsynced[i].rare;
+        const auto& rare = unsynced[i]->rare;
         if (rare && rare->snapshot) return rare->snapshot->index();
     }
     return snapshot ? snapshot->index() : LogIndex();

@@ -59,7 +59,7 @@ struct DiskShadow {
 
     // Writes that are issued and not known to be synced, oldest first. The first `unsynced_count`
     // elements are in use; the others keep their memory for later writes.
-    std::vector<UnsyncedWrite> unsynced;
+    std::vector<std::unique_ptr<UnsyncedWrite>> unsynced;
     std::size_t unsynced_count = 0;
     WriteId newest_write;  // since the last start
 
@@ -71,6 +71,8 @@ struct DiskShadow {
 
     UnsyncedWrite& add_unsynced();
     void drop_first_unsynced();
+    // True if an unsynced write changes the snapshot or the beginning of the log.
+    bool writes_rare_parts() const;
 
     // --- The state when all issued writes are done ---
     LogIndex issued_last() const;

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/inlining.h"
 #include "core/base/strong.h"
 #include "core/quorum/configuration.h"
 #include "core/raft/entry.h"
@@ -98,7 +99,7 @@ class EntryTree {
     bool contains(EntryId log, EntryId prefix) const;
     // The last node on the path from the root to `log` with a term below `term`; zero if there is
     // none.
-    EntryId before_term(EntryId log, Term term) const;
+    WAVETANK_RARE EntryId before_term(EntryId log, Term term) const;
     // True if `base` describes the node `id` correctly. A LogBase is what remains of an entry after
     // compaction.
     bool is_base(EntryId id, const LogBase& base) const;
@@ -108,9 +109,9 @@ class EntryTree {
     }
 
     // For example "entry 7 of term 3"; "nothing" for the root.
-    Described describe(EntryId id) const;
+    WAVETANK_RARE Described describe(EntryId id) const;
     // For example "a log up to entry 7 of term 3", or "an empty log".
-    Described describe_log(EntryId last) const;
+    WAVETANK_RARE Described describe_log(EntryId last) const;
 
  private:
     static uint64_t content_of(Term term, EntryKind kind, const ClockReading& clock,
@@ -120,7 +121,7 @@ class EntryTree {
         const uint64_t error = static_cast<uint64_t>(clock.error.nanos) * 0xc2b2ae3d27d4eb4fULL;
         return mix(place + time, payload + error);
     }
-    Added find_or_add_rare(EntryId before, const Entry& entry, uint64_t content);
+    WAVETANK_OUTLINE Added find_or_add_rare(EntryId before, const Entry& entry, uint64_t content);
 
     std::vector<Node> nodes_;
     IndexPlaces places_;

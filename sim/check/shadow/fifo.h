@@ -12,7 +12,7 @@ namespace wavetank {
 template <class What>
 class Fifo {
  public:
-    std::size_t size() const { return items_.size() - first_; }
+    std::size_t size() const { return size_; }
     bool empty() const { return size() == 0; }
     // Position 0 is the oldest.
     const What& operator[](std::size_t position) const { return items_[first_ + position]; }
@@ -20,6 +20,7 @@ class Fifo {
     void push(What what) {
         if (first_ > 0 && items_.size() == items_.capacity()) drop_gap();
         items_.push_back(std::move(what));
+        ++size_;
     }
     // Removes and returns the oldest element for which `wanted` is true.
     template <class Wanted>
@@ -44,11 +45,11 @@ class Fifo {
     // Requires !empty().
     void drop_oldest() {
         ++first_;
-        if (first_ == items_.size()) clear();
+        if (--size_ == 0) clear();
     }
     void clear() {
         items_.clear();
-        first_ = 0;
+        first_ = size_ = 0;
     }
 
  private:
@@ -59,6 +60,7 @@ class Fifo {
 
     std::vector<What> items_;
     std::size_t first_ = 0;  // the elements before it are free
+    std::size_t size_ = 0;   // the oracles ask for it at each step, and it would take a division
 };
 
 }  // namespace wavetank

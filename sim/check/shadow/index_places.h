@@ -22,6 +22,8 @@ class IndexPlaces {
         if (has(index)) return index.value() - unknown_;
         return index ? kNone : 0;
     }
+    // The same if `has(index)`. Otherwise it is 0, or beyond the end of any array.
+    uint64_t of_known(LogIndex index) const { return index.value() - unknown_; }
     // True for the indexes of entries that have a position.
     bool has(LogIndex index) const { return index.value() > unknown_; }
     // The inverse of `of`.

@@ -23,11 +23,13 @@ class LogShadow {
     EntryId at(LogIndex index) const { return find(index); }
     // Zero after the end of the log.
     EntryId find(LogIndex index) const {
-        return knows(index) ? ids_[places_.of(index)] : EntryId();
+        const uint64_t place = places_.of_known(index);
+        return knows(place) ? ids_[place] : EntryId();
     }
     // True if the log has `id` at `index`. Then all entries before it are equal, too.
     bool has(LogIndex index, EntryId id) const {
-        return knows(index) ? ids_[places_.of(index)] == id : !index && !id;
+        const uint64_t place = places_.of_known(index);
+        return knows(place) ? ids_[place] == id : !index && !id;
     }
     void push(EntryId id) {
         ids_.push_back(id);
@@ -57,9 +59,11 @@ class LogShadow {
     }
 
  private:
-    bool knows(LogIndex index) const { return index <= last_index_ && places_.has(index); }
+    // The first place has no entry.
+    bool knows(uint64_t place) const { return place - 1 < entries_; }
     void note_end() {
-        last_index_ = places_.index_at(ids_.size() - 1);
+        entries_ = ids_.size() - 1;
+        last_index_ = places_.index_at(entries_);
         last_ = ids_.back();
     }
     uint64_t common_places(const LogShadow& other) const {
@@ -79,6 +83,7 @@ class LogShadow {
     IndexPlaces places_;
     std::vector<EntryId> ids_ = {EntryId()};
     // They follow from `ids_`, but the oracles ask for them many times in each step.
+    uint64_t entries_ = 0;
     LogIndex last_index_;
     EntryId last_;
 };

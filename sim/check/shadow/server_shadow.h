@@ -75,6 +75,9 @@ struct MemoryShadow {
         EntryId last;
         ConfigurationId configuration;  // in force
     } before;
+    // False if the last step has left role, log and all indexes as they were, without a write or a
+    // new snapshot to load. Most steps do, and then the checks of this state need no repetition.
+    bool changed = true;
 
     static constexpr Instant kNoTime{std::numeric_limits<int64_t>::min()};
     Instant local_time = kNoTime;  // by its own clock; never decreases

@@ -19,6 +19,7 @@
 
 #include "core/base/check.h"
 #include "core/base/ids.h"
+#include "core/base/inlining.h"
 #include "core/quorum/configuration.h"
 #include "sim/check/shadow/by_term.h"
 #include "sim/check/shadow/entry_tree.h"
@@ -123,7 +124,7 @@ class Shadow {
     // True for a voter. Also true for a voter of the configuration before, while the newest one is
     // not committed: its log may be the only one with the new configuration, and then no other
     // server can win.
-    bool may_win(const ServerShadow& server) const;
+    WAVETANK_RARE bool may_win(const ServerShadow& server) const;
     // True if `holds` is true for a majority of each half of the configuration. False if there are
     // no members. Counted here and not by core/quorum, which is under test.
     template <class Holds>
@@ -134,7 +135,7 @@ class Shadow {
     // For example "{1,3} of {1,2,3}" or "none of {1,2,3}": the voters for which `holds` is true,
     // all voters, and other servers for which it is true.
     template <class Holds>
-    std::string who(const Configuration& configuration, Holds holds) {
+    WAVETANK_RARE std::string who(const Configuration& configuration, Holds holds) {
         Configuration::Members members;
         Configuration::Members others;
         for (ServerShadow& server : servers_) {
@@ -168,9 +169,9 @@ class Shadow {
     LogIndex chosen_before(Term term) const;
     const ByTerm<Choices>& choices() const { return choices_; }
     // For findings: "cluster", "committed entry 7 of term 3", and the event in which that happened.
-    Fact committed(LogIndex index) const;
+    WAVETANK_RARE Fact committed(LogIndex index) const;
     // "server 4", "leads term 8 with a log up to entry 75 of term 8".
-    Fact leader_of(Term term) const;
+    WAVETANK_RARE Fact leader_of(Term term) const;
     // The configuration with which the last entry was chosen. A majority of it must keep all chosen
     // entries. It was in force at the leader that chose. Older configurations do not matter after
     // that. A newer one does not matter yet, because nobody has counted a majority with it.
@@ -189,7 +190,7 @@ class Shadow {
 
     // Returns " (the scenario broke the contract: ...)" if the error of a clock exceeded the bound
     // that its server was given, or if the clock jumped. Otherwise returns nothing.
-    std::string broken_contract() const;
+    WAVETANK_RARE std::string broken_contract() const;
 
     EntryTree tree;
     ByTerm<LeadershipRecord> leaderships;
@@ -198,7 +199,7 @@ class Shadow {
 
  private:
     void begin_after(const Cluster::Past& past);
-    [[gnu::cold]] ServerShadow* find_by_search(ServerId id);
+    WAVETANK_RARE ServerShadow* find_by_search(ServerId id);
     template <class Holds>
     bool half_majority(const std::vector<ServerId>& voters, Holds holds) {
         std::size_t count = 0;
