@@ -38,10 +38,11 @@ bool Block::knows(const char* field) const {
 }
 
 const TextTree::Field* Block::find(const char* field) const {
-    CHECK(knows(field));
+    const std::string_view name = field;
     for (const TextTree::Field& given : source_.tree->fields) {
-        if (given.name == field) return &given;
+        if (given.name.size() == name.size() && given.name == name) return &given;
     }
+    CHECK(knows(field));
     return nullptr;
 }
 

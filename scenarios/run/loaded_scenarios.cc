@@ -23,6 +23,7 @@ namespace {
 
 // What follows the '#' of a comment in this line; empty if it has none.
 std::string_view comment_in(std::string_view line) {
+    if (line.find('#') == std::string_view::npos) return {};
     char quote = 0;
     for (std::size_t i = 0; i < line.size(); ++i) {
         const char c = line[i];
