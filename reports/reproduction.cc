@@ -83,7 +83,7 @@ std::vector<NextCommand> commands_of_real_run(const Session& session, const RunE
     simulated.timeout = session.timeout;
     std::vector<NextCommand> out;
     if (std::error_code none; std::filesystem::exists(folder, none)) {
-        out = {{"what the servers did, in events of its own (also with --page FILE)",
+        out = {{"what the servers did, in events of its own (also with --html FILE)",
                 fmt::format("{} replay --recorded {}", shell_quoted(session.program),
                             path_word(folder))},
                {"their logs", fmt::format("tail {}/*.log", path_word(folder))}};
@@ -136,7 +136,7 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
     }
     const bool failed = entry.record.verdict == Verdict::Fail;
     if (failed && recorded) {
-        out.push_back({"a page with all logs", again + " --page failure.html"});
+        out.push_back({"a page with all logs", again + " --html failure.html"});
     } else if (failed) {
         out.push_back(
             {kExplain, command_line("explain", session, entry) + longer_timeout(session)});

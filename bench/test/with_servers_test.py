@@ -136,6 +136,10 @@ class Bench(unittest.TestCase):
             self.assertEqual("--warmup-messages 1000" in ended.stderr, told, warmup)
             self.assertEqual("notice" in ended.stderr, told, warmup)
 
+    def test_a_warmup_duration_never_counts_messages(self):
+        ended = self.measure(*ONE_CELL, "--messages", "5", "--warmup-duration", "1")
+        self.assertRegex(" ".join(ended.stdout.split()), r"after 1(\.0*)? ?s of warm-up")
+
     def test_a_number_of_messages_and_a_time_are_refused_together(self):
         for words, told in [
                 (["--messages", "5", "--duration", "1s"], "give only one"),

@@ -255,6 +255,7 @@ std::optional<Error> LocalCluster::start(ServerId id, bool joins,
     const auto options = on_hosts() ? prepare_host(id, joins) : prepare_here(id, joins);
     if (!options.ok()) return options.error();
     const HostPaths there = kept.host->paths();
+    // Programs of earlier releases know only --data, the old name of --dir.
     std::vector<std::string> words = {
         there.program, "serve",
         "--id",        std::to_string(id.value()),

@@ -15,7 +15,8 @@ Result<Conditions> hardware_of(const HostGroup& hosts) {
         const std::string file = there.folder + "/hardware";
         const KeptProcess probe{file + ".pid", file + ".log", file, host};
         auto error = probe.start(
-            {there.program, "bench", kHardwareVerb, "--data", there.folder, "--out", file}, true);
+            {there.program, "bench", kHardwareVerb, "--dir", there.folder, "--results", file},
+            true);
         if (error) return *error;
         probe.await_end(seconds(120));
         const Result<std::string> text = host->read(file, 0);

@@ -6,7 +6,7 @@
 
 namespace wavetank::bench {
 
-// A verb of `bench` that users do not type: it writes the hardware of a host to --out.
+// A verb of `bench` that users do not type: it writes the hardware of a host to --results.
 inline constexpr const char* kHardwareVerb = "hardware";
 
 Result<Conditions> hardware_of(const HostGroup& hosts);

@@ -63,6 +63,9 @@ if(wavetank_IS_TOP_LEVEL)
                                WAVETANK_STUDENT_THAT_CRASHES="$<TARGET_FILE:student_that_crashes>"
                                WAVETANK_STUDENT_THAT_HANGS="$<TARGET_FILE:student_that_hangs>")
     add_test(NAME explanations COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/explanations.sh $<TARGET_FILE:wavetank>)
+    add_test(NAME help_has_all_options COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/help_has_all_options.sh
+             $<TARGET_FILE:wavetank> $<TARGET_FILE:chat> $<TARGET_FILE:election> $<TARGET_FILE:files>
+             $<TARGET_FILE:job_queue> $<TARGET_FILE:stack>)
     foreach(part simulated limits left_out real)
         add_test(NAME measure_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/measure_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug>)

@@ -29,13 +29,15 @@ commands, and all servers must agree.
 
 )"),
     row::option(option::kSeeds, "A..B", "the seeds; --seeds fresh: 1000 new ones"),
-    row::option(option::kFor, "TIME", "start new runs for this time, such as 10m"),
+    row::option(option::kDuration, "TIME", "start new runs for this time, such as 10m"),
     row::text(R"(
 example:
   wavetank test --seeds 1..1000
 
-'wavetank run --help=all' shows more options; `test` is `run --swarm`.
+'test' is the same as 'run --swarm'.
 )"),
+    row::more(),
+    row::text("\nmore options:\n"),
     row::options_of(kRunCommand),
 };
 constexpr CommandTable kTestCommand{.name = "test",

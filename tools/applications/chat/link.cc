@@ -100,7 +100,7 @@ that. Each host needs this file, and each cluster must name all others.
 )"),
     row::option(option::kTls, "DIR",
                 "the certificates for the clusters that are given as find:NAME"),
-    row::option(option::kTimeout, "T",
+    row::option(option::kTimeout, "TIME",
                 "how long to wait until the servers have the links; default 20s"),
     row::text(R"(
 examples:

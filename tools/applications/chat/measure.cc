@@ -119,7 +119,7 @@ Result<int> run_measure(const Program& program, const Arguments& given) {
     uint64_t messages = 10'000;
     uint64_t clients = 64;
     option::kMessages.read(given, &messages);
-    option::kClients.read(given, &clients);
+    option::kConcurrency.read(given, &clients);
     Measurement measurement(cluster.value(), messages, clients);
     measurement.run();
     if (measurement.no_answer) {
@@ -154,7 +154,7 @@ was used before.
 
 )"),
     row::option(option::kMessages, "N", "default 10000", NumberRange{1, 100'000'000}),
-    row::option(option::kClients, "N", "how many clients send at the same time; default 64",
+    row::option(option::kConcurrency, "N", "how many clients send at the same time; default 64",
                 NumberRange{1, 1000}),
     row::text(R"(
 example:

@@ -250,7 +250,7 @@ Result<int> run_talk(const Program& program, const Arguments& given) {
         return Error{"--as needs a name without spaces and '#'"};
     }
     Duration wait = seconds(5);
-    option::kWait.read(given, &wait);
+    option::kTimeout.read(given, &wait);
     if (::fcntl(STDOUT_FILENO, F_GETFD) < 0) {  // a socket would get its number
         program.err << "the output is closed, so no message could be shown\n";
         return kExitNotWritten;
@@ -273,7 +273,7 @@ show stays unread. Among linked clusters, it moves you to this one.
   /join #GROUP   become a member; /leave #GROUP ends it
 
 )"),
-    row::option(option::kWait, "T",
+    row::option(option::kTimeout, "TIME",
                 "how long to wait at the start for linked clusters; default 5s"),
     row::option(option::kTls, "DIR", "the certificates; the default is the folder that FILE names"),
     row::text(R"(

@@ -53,13 +53,13 @@ Result<int> run_leader(const Program& program, const Arguments& given) {
 }
 
 constexpr CommandRow kLeaderRows[] = {
-    row::text(R"(usage: wavetank leader --cluster FILE [--timeout T]
+    row::text(R"(usage: wavetank leader --cluster FILE [--timeout TIME]
 
 Prints who leads, after a majority has confirmed it.
 
 )"),
     row::option(option::kCluster, "FILE", "the servers of the cluster, with their addresses"),
-    row::option(option::kTimeout, "T", "how long to wait for a leader; default 10s"),
+    row::option(option::kTimeout, "TIME", "how long to wait for a leader; default 10s"),
     row::option(option::kTls, "DIR",
                 "the folder with client.pem and client.key, if it is not the one that FILE names"),
     row::text(R"(

@@ -41,7 +41,7 @@ Result<Beside> start(const Arguments& given, const Deployment& cluster, const Op
                         "DIR, or --insecure if that is what you want",
                         address.value().host)};
     }
-    const std::string folder = option::kData.text(given) + "/chunks";
+    const std::string folder = option::kDir.text(given) + "/chunks";
     if (auto error = check_version_of_chunks(folder)) return *std::move(error);
     const Result<Listener> listener = Listener::open(address.value());
     if (!listener.ok()) return listener.error();
@@ -74,7 +74,7 @@ Result<int> run_serve(const Program& program, const Arguments& given) {
 constexpr CommandRow kServeFilesRows[] = {
     row::like(kServeCommand), row::text(R"(
 Chunks:
-  Each server also stores chunks of files, in the folder `chunks` of --data.
+  Each server also stores chunks of files, in the folder `chunks` of --dir.
 )"),
     row::option(option::kChunksListen, "ADDRESS[:PORT]",
                 "where it offers them. The default is the host of the server and any free port; "

@@ -150,11 +150,11 @@ Result<int> run_measure(const Program& program, const Arguments& given) {
     std::vector<uint32_t> sizes = {3, 5, 7, 13};
     std::vector<uint64_t> lengths = {4, 200, 640};
     if (option::kServers.in(given)) sizes.resize(1);
-    if (option::kBytes.in(given)) lengths.resize(1);
+    if (option::kPayload.in(given)) lengths.resize(1);
     option::kServers.read(given, &sizes[0]);
-    option::kBytes.read(given, &lengths[0]);
+    option::kPayload.read(given, &lengths[0]);
     option::kJobs.read(given, &round.jobs);
-    option::kClients.read(given, &round.clients);
+    option::kConcurrency.read(given, &round.clients);
     option::kPort.read(given, &round.port);
     program.out << "| servers | bytes | put/s | reserved/s | deleted/s | predecessor |\n"
                 << "|---|---|---|---|---|---|\n";
@@ -196,11 +196,11 @@ the table. In the middle of each phase, its leader is killed (kill -9).
     row::option(option::kDir, "DIR", "for the clusters; they are removed at the end"),
     row::option(option::kServers, "N", "only clusters of this size; default: 3, 5, 7 and 13",
                 NumberRange{3, 99}),
-    row::option(option::kBytes, "N", "only jobs of this size; default: 4, 200 and 640",
+    row::option(option::kPayload, "SIZE", "only jobs of this size; default: 4, 200 and 640",
                 NumberRange{4, 1 << 20}),
     row::option(option::kJobs, "N", "for each row; default 2000", NumberRange{2, 10'000}),
-    row::option(option::kClients, "N", "how many clients there are at the same time; default 64",
-                NumberRange{1, 1000}),
+    row::option(option::kConcurrency, "N",
+                "how many clients there are at the same time; default 64", NumberRange{1, 1000}),
     row::option(option::kPort, "P", "port of the first server; default 7601",
                 NumberRange{1, UINT16_MAX - 99}),
     row::text(R"(

@@ -5,11 +5,13 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <sstream>
 #include <utility>
 
 #include "core/base/text.h"
+#include "tools/wavetank/base/old_names.h"
 
 namespace wavetank {
 namespace {
@@ -20,23 +22,63 @@ constexpr std::size_t kHelpColumns = 80;
 // A longer name has its explanation on the next line.
 constexpr std::size_t kLeftColumnMax = 22;
 
+bool declares_option(const CommandRow& row) {
+    return row.kind == RowKind::Option || row.kind == RowKind::AsForRun ||
+           row.kind == RowKind::Unlisted;
+}
+
+bool has_option(const std::vector<CommandRow>& rows, std::string_view name) {
+    return std::ranges::any_of(rows, [&](const CommandRow& row) {
+        return declares_option(row) && row.option->name == name;
+    });
+}
+
 // Those of other tables stand in the place of the rows that name them.
 std::vector<CommandRow> rows_of(const CommandTable& table, bool only_help) {
     std::vector<CommandRow> rows;
     for (const CommandRow& row : table.rows) {
         if (row.table == nullptr) {
             rows.push_back(row);
-        } else if (row.kind == RowKind::Like || !only_help) {
-            const std::vector<CommandRow> others = rows_of(*row.table, only_help);
-            rows.insert(rows.end(), others.begin(), others.end());
+            continue;
         }
+        std::vector<CommandRow> others = rows_of(*row.table, only_help);
+        if (row.kind == RowKind::OptionsOf && only_help) {
+            std::erase_if(others, [&](const CommandRow& other) {
+                return !declares_option(other) || has_option(rows, other.option->name);
+            });
+        }
+        rows.insert(rows.end(), others.begin(), others.end());
     }
     return rows;
 }
 
-bool declares_option(const CommandRow& row) {
-    return row.kind == RowKind::Option || row.kind == RowKind::AsForRun ||
-           row.kind == RowKind::Unlisted;
+std::vector<OldName> old_names_of(const CommandTable& table) {
+    const std::vector<CommandRow> rows = rows_of(table, false);
+    std::vector<OldName> names;
+    for (const OldName& old : old_names()) {
+        if (std::string_view(old.command) != table.name) continue;
+        if (has_option(rows, old.option->name)) names.push_back(old);
+    }
+    return names;
+}
+
+// The old name stays in the arguments, beside the present one.
+std::optional<Error> add_present_names(const CommandTable& table, Arguments* given) {
+    std::map<std::string_view, const char*> given_as;
+    for (const OldName& old : old_names_of(table)) {
+        if (!given->has(old.name)) continue;
+        const char* present = old.option->name;
+        const char* other = given_as.try_emplace(present, present).first->second;
+        if (given->has(present)) {
+            return Error{fmt::format("--{} and --{} are two names of one option; give only --{}",
+                                     old.name, other, present)};
+        }
+        given_as[present] = old.name;
+        std::string value = given->text(old.name);
+        if (value.find_first_not_of("0123456789.") == std::string::npos) value += old.unit;
+        given->options[present] = {value};
+    }
+    return std::nullopt;
 }
 
 // See read_arguments.
@@ -119,8 +161,6 @@ std::optional<Error> check_rule(const CommandRow& row, const Arguments& given) {
     return Error{fmt::format("--{} needs --{}{}", row.option->name, row.other->name, row.words)};
 }
 
-}  // namespace
-
 std::optional<Error> check_arguments(const CommandTable& table, const Arguments& given) {
     const std::vector<CommandRow> rows = rows_of(table, false);
     for (const CommandRow& row : rows) {
@@ -131,6 +171,14 @@ std::optional<Error> check_arguments(const CommandTable& table, const Arguments&
         if (auto error = check_value(row, row.option->text(given))) return error;
     }
     return std::nullopt;
+}
+
+}  // namespace
+
+Result<int> run_table(const CommandTable& table, const Program& program, Arguments given) {
+    if (auto error = add_present_names(table, &given)) return *error;
+    if (auto error = check_arguments(table, given)) return *error;
+    return table.run(program, given);
 }
 
 std::vector<std::vector<std::string>> verbs_of(const CommandTable& table) {
@@ -153,6 +201,11 @@ CommandTexts::CommandTexts(const CommandTable& table)
         if (!declares_option(row) || !named.insert(row.option->name).second) continue;
         options += fmt::format("{}{}{}", options.empty() ? "" : " ", row.option->name,
                                sign_of(row.option->kind));
+    }
+    const char* separator = " |";
+    for (const OldName& old : old_names_of(table)) {
+        options += fmt::format("{} {}{}", std::exchange(separator, ""), old.name,
+                               sign_of(old.option->kind));
     }
     std::string* part = &help;
     HelpBlock block;

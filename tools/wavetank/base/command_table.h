@@ -26,7 +26,7 @@ struct CommandRow {
         Conflict,   // `option` and `other` exclude each other
         Needs,      // `option` needs `other`; `words` say why
         Like,       // all rows of `table`
-        OptionsOf,  // the same without its help
+        OptionsOf,  // the same; its help adds only the options that earlier rows lack
     };
     Kind kind;
     const char* words = nullptr;
@@ -85,12 +85,13 @@ struct CommandTable {
     const char* name;
     const char* summary;  // for the general help; null: that of the table that it is like
     std::span<const CommandRow> rows;
-    // Requires arguments that check_arguments accepts.
+    // Requires arguments that run_table has checked.
     Result<int> (*run)(const Program& program, const Arguments& arguments);
 };
 
-// An error if a value does not fit its type, or if a rule of the table is broken.
-std::optional<Error> check_arguments(const CommandTable& table, const Arguments& given);
+// Gives options their present names (old_names.h), and runs the command. An error if a value does
+// not fit its type, or if a rule of the table is broken.
+Result<int> run_table(const CommandTable& table, const Program& program, Arguments given);
 // The words of each verb.
 std::vector<std::vector<std::string>> verbs_of(const CommandTable& table);
 
@@ -110,10 +111,8 @@ const Subcommand* subcommand_of() {
         .name = kTable.name,
         .summary = kTexts.summary.c_str(),
         .options = kTexts.options.c_str(),
-        .run = [](const Program& program, const Arguments& given) -> Result<int> {
-            if (auto error = check_arguments(kTable, given)) return *error;
-            return kTable.run(program, given);
-        },
+        .run = [](const Program& program,
+                  const Arguments& given) { return run_table(kTable, program, given); },
         .help = kTexts.help.c_str(),
         .more_help = kTexts.more_help.empty() ? nullptr : +[] { return kTexts.more_help; },
         .table = &kTable};

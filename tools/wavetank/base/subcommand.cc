@@ -19,9 +19,10 @@ namespace {
 
 namespace options = boost::program_options;
 
-std::string unknown_option(const options::options_description& known, const std::string& option) {
+std::string unknown_option(const std::string& known, const std::string& option) {
     std::vector<std::string> names = {"--help"};
-    for (const auto& each : known.options()) names.push_back("--" + each->long_name());
+    std::istringstream present(known.substr(0, known.find('|')));
+    for (std::string name; present >> name;) names.push_back("--" + name.substr(0, name.find('=')));
     const std::string suggestion = nearest(option, names);
     if (suggestion.empty()) return fmt::format("there is no option '{}'", option);
     return fmt::format("there is no option '{}'; did you mean '{}'?", option, suggestion);
@@ -96,6 +97,7 @@ Result<Arguments> read_arguments(const std::string& known, const std::vector<std
     options::options_description all;
     std::istringstream names(known);
     for (std::string name; names >> name;) {
+        if (name == "|") continue;
         const std::size_t end = name.find('=');
         const std::string_view kind = std::string_view(name).substr(std::min(end, name.size()));
         const std::string option = name.substr(0, end);
@@ -119,7 +121,7 @@ Result<Arguments> read_arguments(const std::string& known, const std::vector<std
                            .run(),
                        found);
     } catch (const options::unknown_option& error) {
-        return Error{unknown_option(all, error.get_option_name())};
+        return Error{unknown_option(known, error.get_option_name())};
     } catch (const options::error& error) {
         return Error{error.what()};
     }

@@ -51,7 +51,7 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
     Duration patience = seconds(60);
     option::kTimeout.read(given, &patience);
     OurCertificate ours{.folder = option::kTls.text(given)};
-    if (option::kAs.in(given)) ours.name = option::kAs.text(given);
+    if (option::kAsClient.in(given)) ours.name = option::kAsClient.text(given);
     const Result<Deployed> cluster = load_deployed(option::kCluster.text(given), ours);
     if (!cluster.ok()) return cluster.error();
 
@@ -115,11 +115,11 @@ earlier backup of that name stays until then.
 
 )"),
     row::option(option::kCluster, "FILE", "the cluster's file"),
-    row::option(option::kTimeout, "T", "how long to wait for each answer; default 60s"),
+    row::option(option::kTimeout, "TIME", "how long to wait for each answer; default 60s"),
     row::option(option::kYes, "", "replace TARGET also if it is a backup of another cluster"),
     row::option(option::kTls, "DIR", "the certificates, if FILE does not name them"),
-    row::option(option::kAs, "NAME",
-                "takes another one than `client`. It needs the rights read and admin"),
+    row::option(option::kAsClient, "NAME",
+                "use this certificate, with the rights read and admin; default client"),
     row::text(R"(
 example:
   wavetank backup --cluster here/cluster.textproto monday.backup

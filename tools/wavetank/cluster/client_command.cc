@@ -69,7 +69,7 @@ Result<int> run_operation(const Program& program, const ClientCall& call) {
 
 Result<int> run_client(const Program& program, const Arguments& given) {
     if (given.words.empty()) return Error{"which operation?"};
-    ClientCall call{.words = given.words, .as = option::kAs.text(given)};
+    ClientCall call{.words = given.words, .role = option::kRole.text(given)};
     option::kTimeout.read(given, &call.timeout);
     if (option::kRequestId.in(given)) {
         call.request_id = option::kRequestId.text(given);
@@ -121,10 +121,10 @@ examples:
     row::option(option::kCluster, "find:NAME",
                 "the cluster that is announced under this name on the local network. Without TLS, "
                 "anybody there could reply, and get what you write"),
-    row::option(option::kTimeout, "T", "how long to wait for an answer; default 10s"),
-    row::option(option::kAs, "voter|learner",
+    row::option(option::kTimeout, "TIME", "how long to wait for an answer; default 10s"),
+    row::option(option::kRole, "voter|learner",
                 "for member add; a new voter first gets the whole log"),
-    row::option(option::kAs, "witness",
+    row::option(option::kRole, "witness",
                 "the same as voter; the server never leads if its own FILE gives it priority 0"),
     row::option(option::kRequestId, "ID",
                 "a name for this write, at most 255 bytes. If it is repeated with the same ID, it "

@@ -172,14 +172,14 @@ Result<int> change_members(const Program& program, const ClientCall& call) {
     }
     const Result<ServerId> server = read_server(call, words[2]);
     if (!server.ok()) return server.error();
-    const auto as = member_role_of(call.as.empty() ? "voter" : call.as);
-    if (!as) {
-        return Error{fmt::format("--as is voter or learner, not '{}'", call.as)};
+    const auto role = member_role_of(call.role.empty() ? "voter" : call.role);
+    if (!role) {
+        return Error{fmt::format("--role is voter or learner, not '{}'", call.role)};
     }
     const auto leader = leader_status(call);
     if (!leader) return no_answer(program, call);
     const Result<MembersRequest> wanted = words[1] == "add"
-                                              ? members_with(*leader, server.value(), *as)
+                                              ? members_with(*leader, server.value(), *role)
                                               : members_without(*leader, server.value());
     if (!wanted.ok()) {
         program.err << "wavetank client: not done: " << wanted.error().message << "\n";
@@ -189,7 +189,7 @@ Result<int> change_members(const Program& program, const ClientCall& call) {
         program.err << "wavetank client: not done: " << problem->message << "\n";
         return kExitFailed;
     }
-    if (words[1] == "add" && call.as == kWitnessRole) {
+    if (words[1] == "add" && call.role == kWitnessRole) {
         tell_of_witness(program, *call.deployment.find(server.value()));
     }
     std::optional<ClientReply> reply;

@@ -12,7 +12,7 @@ namespace wavetank {
 
 struct ClientCall {
     std::vector<std::string> words;  // the operation and its arguments
-    std::string as;                  // value of --as
+    std::string role;                // value of --role
     std::string request_id;          // value of --request-id; empty: none
     Deployed deployment;
     Duration timeout = seconds(10);

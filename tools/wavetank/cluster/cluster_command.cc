@@ -53,6 +53,7 @@ int restore_each(const Program& program, const ClusterCall& call, const LocalClu
             return not_done(program, Error{cluster.name_of_server(id) +
                                            " was started before; --restore is for a new cluster"});
         }
+        // An application's own command may know only --data, the old name of --dir.
         const int code = run_command(
             own == program.commands.end() ? *subcommand_of<kRestoreCommand>() : **own, program,
             {"--cluster", cluster.file(), "--id", std::to_string(id.value()), "--data",
@@ -251,7 +252,7 @@ Result<ClusterCall> read_cluster_call(const Arguments& given) {
         call.size.hosts = hosts.value();
         call.size.servers = static_cast<uint32_t>(hosts.value().size());
     }
-    call.data = option::kData.text(given);
+    call.data = option::kHostDir.text(given);
     option::kServers.read(given, &call.size.servers);
     option::kPort.read(given, &call.size.first_port);
     call.size.tls = option::kTls.text(given);
@@ -300,8 +301,8 @@ std::optional<Error> check_size(const Arguments& given, const ClusterCall& call,
     if (option::kHosts.in(given) &&
         !cluster.hosts().matches({.hosts = call.size.hosts, .data = call.data})) {
         return Error{fmt::format(
-            "{} holds a cluster already, {}; --hosts and --data are for a new one", call.directory,
-            cluster.on_hosts() ? "in another place" : "on this machine")};
+            "{} holds a cluster already, {}; --hosts and --host-dir are for a new one",
+            call.directory, cluster.on_hosts() ? "in another place" : "on this machine")};
     }
     const std::vector<DeployedServer>& servers = cluster.deployment().servers;
     const bool same =
@@ -482,7 +483,7 @@ examples:
                 "for a new cluster: its hosts, as for ssh (db1,alice@db2). The servers go round "
                 "them. db1=10.0.0.1 gives the address at which clients and servers reach a host; "
                 "default: the one of ssh"),
-    row::option(option::kData, "DIR", "with --hosts: the folder there; default ~/.wavetank"),
+    row::option(option::kHostDir, "DIR", "with --hosts: the folder there; default ~/.wavetank"),
     row::option(option::kServers, "N", "size of a new cluster; default 3, or one for each host",
                 NumberRange{.min = 1, .max = kLocalServersMax}),
     row::option(option::kPort, "P",
@@ -512,7 +513,7 @@ examples:
     row::option(option::kWhileLeading, "COMMAND",
                 "these servers run a shell command while they lead (see 'wavetank serve "
                 "--help=all'). Later starts keep it; '' removes it"),
-    row::option(option::kTimeout, "T",
+    row::option(option::kTimeout, "TIME",
                 "how long to wait for servers, and for each login; default 20s"),
     row::text("\noptions of partition:\n"),
     row::option(option::kOneWay, "", "cut only what the first group sends to the others"),
@@ -545,7 +546,7 @@ DIR/cluster.textproto. If it or a certificate is unusable, they only warn.
 exit code: 0 done, 1 not done, 64 wrong usage
 )"),
     row::unlisted(option::kDir),
-    row::needs(option::kData, option::kHosts),
+    row::needs(option::kHostDir, option::kHosts),
 };
 
 constexpr CommandTable kClusterCommand{.name = "cluster",

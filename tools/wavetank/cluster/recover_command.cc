@@ -99,7 +99,7 @@ void announce_loss(const Program& program, const Survivor& survivor, uint64_t nu
 // An error if the new file cannot be used for this server.
 std::optional<Error> check_new_file(const Arguments& given, const Deployment& next,
                                     const Survivor& survivor) {
-    const std::string data = option::kData.text(given);
+    const std::string data = option::kDir.text(given);
     const std::string file = option::kCluster.text(given);
     const uint32_t id = survivor.id().value();
     if (next.find(survivor.id()) == nullptr) {
@@ -142,7 +142,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     if (!given.words.empty()) {
         return Error{fmt::format("'{}' belongs to no option", given.words.front())};
     }
-    const std::string data = option::kData.text(given);
+    const std::string data = option::kDir.text(given);
     const std::string file = option::kCluster.text(given);
     const Result<Deployment> next = load_deployment(file);
     if (!next.ok()) return next.error();
@@ -174,7 +174,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
     if (!copy.ok()) return recovery_failed(program, copy.error());
     program.out << fmt::format("\nDone. The old data is in {}.\n", copy.value());
     program.out << fmt::format(
-        "Start it:\n  {0} serve --id {1} --cluster {2} --data {3}\n"
+        "Start it:\n  {0} serve --id {1} --cluster {2} --dir {3}\n"
         "Then start each other server with --join and a new folder, and add it:\n"
         "  {0} client --cluster {2} member add ID\n",
         shown_name(program), id, file, data);
@@ -182,7 +182,7 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
 }
 
 constexpr CommandRow kRecoverRows[] = {
-    row::text(R"(usage: wavetank recover --data DIR --cluster FILE [--yes]
+    row::text(R"(usage: wavetank recover --dir DIR --cluster FILE [--yes]
 
 For a cluster whose majority is gone for good: makes one stopped server the only
 member of a new cluster, with all that it has. Without --yes, it only says what
@@ -191,7 +191,7 @@ is the old server or the new one; give the same command again. Recover only one
 server; the others join it.
 
 )"),
-    row::option(option::kData, "DIR", "the data of the server that has the newest entries"),
+    row::option(option::kDir, "DIR", "the data of the server that has the newest entries"),
     row::option(option::kCluster, "FILE",
                 "the cluster's file, with a new number (`cluster:`), so that the old servers are "
                 "refused if they come back"),
@@ -201,11 +201,11 @@ server; the others join it.
                 "addresses. A leader among them stops this"),
     row::text(R"(
 example:
-  wavetank recover --data data/1 --cluster new.textproto
+  wavetank recover --dir data/1 --cluster new.textproto
 
 exit code: 0 done, 1 not done, 64 wrong usage or file
 )"),
-    row::required(option::kData),
+    row::required(option::kDir),
     row::required(option::kCluster),
 };
 

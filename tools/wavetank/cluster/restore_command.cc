@@ -20,8 +20,8 @@ Result<RestoreCall> read_restore_call(const Arguments& given) {
         return Error{fmt::format(
             "server {} is a spare, so it needs no backup: start it with --join, and add it", id)};
     }
-    return RestoreCall{given.words.front(), std::move(deployment.value()),
-                       option::kData.text(given), ServerId(id)};
+    return RestoreCall{given.words.front(), std::move(deployment.value()), option::kDir.text(given),
+                       ServerId(id)};
 }
 
 }  // namespace
@@ -53,7 +53,7 @@ Result<int> restore_with(const Program& program, const Arguments& given, const D
 }
 
 constexpr CommandRow kRestoreRows[] = {
-    row::text(R"(usage: wavetank restore BACKUP --cluster FILE --id N --data DIR
+    row::text(R"(usage: wavetank restore BACKUP --cluster FILE --id N --dir DIR
 
 Makes the data of one server of a new cluster from a backup. Do this for each
 first member, with the same BACKUP and FILE. Then start them with 'wavetank
@@ -64,17 +64,17 @@ serve', without --create. If it is interrupted, give the same command again.
                 "the file of the new cluster. Its servers may be others than before. Its number "
                 "must be new, so that servers and clients of the old cluster are refused"),
     row::option(option::kId, "N", "the id of this server in FILE"),
-    row::option(option::kData, "DIR", "a folder without the data of a server"),
+    row::option(option::kDir, "DIR", "a folder without the data of a server"),
     row::text(R"(
 examples:
-  wavetank restore monday.backup --cluster new.textproto --id 1 --data data/1
+  wavetank restore monday.backup --cluster new.textproto --id 1 --dir data/1
   wavetank cluster start --dir /tmp/again --restore monday.backup
 
 exit code: 0 done, 1 not done, 64 wrong usage or file
 )"),
     row::required(option::kCluster),
     row::required(option::kId),
-    row::required(option::kData),
+    row::required(option::kDir),
 };
 
 constexpr CommandTable kRestoreCommand{.name = "restore",

@@ -31,7 +31,7 @@ Result<ServeRequest> read_request(const Arguments& arguments) {
     }
     ServeRequest request{.cluster_file = option::kCluster.text(arguments),
                          .tls = option::kTls.text(arguments),
-                         .data = option::kData.text(arguments),
+                         .data = option::kDir.text(arguments),
                          .listen = option::kListen.text(arguments),
                          .http_listen = option::kHttpListen.text(arguments),
                          .while_leading = option::kWhileLeading.text(arguments)};
@@ -193,7 +193,7 @@ Result<int> serve_with_guard(const Program& program, const Arguments& arguments,
 }
 
 constexpr CommandRow kServeRows[] = {
-    row::text(R"(usage: wavetank serve --id N --cluster FILE --data DIR [OPTIONS]
+    row::text(R"(usage: wavetank serve --id N --cluster FILE --dir DIR [OPTIONS]
 
 Runs one server of a cluster. It logs to standard error. Ctrl-C or SIGTERM stops
 it gracefully.
@@ -203,7 +203,7 @@ it gracefully.
     row::option(option::kCluster, "FILE",
                 "the servers of the cluster, with their addresses (core/config/deployment.proto); "
                 "the same for all of them"),
-    row::option(option::kData, "DIR", "the folder of this server's data"),
+    row::option(option::kDir, "DIR", "the folder of this server's data"),
     row::option(option::kCreate, "",
                 "make the database: for the first start of a new cluster only"),
     row::option(option::kJoin, "",
@@ -213,7 +213,7 @@ it gracefully.
     row::option(option::kRecord, "DIR", "write all inputs there, for 'wavetank replay --recorded'"),
     row::text(R"(
 example:
-  wavetank serve --id 1 --cluster cluster.textproto --data data/1 --create
+  wavetank serve --id 1 --cluster cluster.textproto --dir data/1 --create
 
 'wavetank cluster start' runs a whole cluster on this machine.
 )"),
@@ -224,7 +224,7 @@ example:
                 "container, or behind NAT (\"0.0.0.0\", \"10.0.0.5:7001\", \"[::]\")"),
     row::option(option::kHttpListen, "ADDRESS[:PORT]", "the same for HTTP; default: as --listen"),
     row::option(
-        option::kClockError, "T",
+        option::kClockError, "TIME",
         "the maximum error of the system's clock, such as 2ms. Without it there are no leases"),
     row::option(option::kInsecure, "",
                 "without TLS: listen on addresses that other machines can reach, although "
@@ -253,7 +253,7 @@ Starting:
   joins has no vote until 'wavetank client ... member add' has added it.
 
 Joining by discovery:
-  wavetank serve --cluster find:NAME --id 4 --listen HOST:PORT --data DIR --join
+  wavetank serve --cluster find:NAME --id 4 --listen HOST:PORT --dir DIR --join
   finds an announced cluster, takes its options, and becomes a voter when it has
   caught up. The same command starts it again. If the others reach it at another
   address than that of --listen, add --advertise HOST[:PORT].
@@ -286,7 +286,7 @@ address
     row::unlisted(option::kAdvertise),
     row::required(option::kId),
     row::required(option::kCluster),
-    row::required(option::kData),
+    row::required(option::kDir),
     row::needs(option::kRecordLimit, option::kRecord),
 };
 

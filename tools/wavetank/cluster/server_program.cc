@@ -25,18 +25,21 @@ Sends one command or query to a real cluster, and prints the reply.
     row::verb({"transfer"}, "[ID]", "transfer the leadership"),
     row::verb({"snapshot"}, "ID", "shorten the log of this server by a new snapshot"),
     row::text("\n"),
-    row::option(option::kTimeout, "T", "how long to wait for an answer; default 10s"),
+    row::option(option::kTimeout, "TIME", "how long to wait for an answer; default 10s"),
     row::option(option::kRequestId, "ID",
                 "if the same command is repeated with this id, it is executed only once"),
     row::text(R"(
 example:
   wavetank client --cluster here/cluster.textproto status
-
+)"),
+    row::more(),
+    row::text("\nmore options:\n"),
+    row::verb({"member add", "member remove"}),
+    row::options_of(kClientCommand),
+    row::text(R"(
 exit code: 0 done; 1 refused; 2 no reply in time, so a command may have been
 done or not; 64 wrong usage or file
 )"),
-    row::verb({"member add", "member remove"}),
-    row::options_of(kClientCommand),
 };
 constexpr CommandTable kTextClientCommand{
     .name = "client",

@@ -25,6 +25,7 @@
 #include "tools/throughput/wavetank_system.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/end_by_signal.h"
+#include "tools/wavetank/base/old_names.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/user_data.h"
@@ -42,9 +43,9 @@ struct PlanList {
 };
 constexpr PlanList kLists[] = {
     {option::kMessageCounts, &bench::PlanTable::messages, bench::PlanLimits::kMessages},
-    {option::kPayload, &bench::PlanTable::payload_bytes, bench::PlanLimits::kPayloadBytes,
+    {option::kPayloadList, &bench::PlanTable::payload_bytes, bench::PlanLimits::kPayloadBytes,
      read_size},
-    {option::kConcurrency, &bench::PlanTable::concurrency, bench::PlanLimits::kConcurrency},
+    {option::kConcurrencyList, &bench::PlanTable::concurrency, bench::PlanLimits::kConcurrency},
     {option::kRate, &bench::PlanTable::rate, bench::PlanLimits::kRate},
     {option::kServerCounts, &bench::PlanTable::servers, bench::PlanLimits::kServers},
 };
@@ -95,7 +96,7 @@ Result<bench::Plan> plan_before_options(const Arguments& arguments) {
     if (!option::kHosts.in(arguments) && !option::kByServers.in(arguments)) return plan;
     const auto given = [&](const Option* each) { return each->in(arguments); };
     if (std::ranges::none_of(
-            std::array<const Option*, 4>{&option::kPayload, &option::kRate, &option::kDuration,
+            std::array<const Option*, 4>{&option::kPayloadList, &option::kRate, &option::kDuration,
                                          &option::kMessageCounts},
             given)) {
         plan = count_and_payload_plan();
@@ -143,16 +144,16 @@ std::optional<Error> choose_length(const Arguments& arguments, bench::Plan* plan
 // the meaning that it has in 82b04be.
 bool warmup_counts_messages(const Arguments& arguments, const bench::Plan& plan) {
     return bench::has_counted_table(plan) && !option::kWarmupMessages.in(arguments) &&
-           read_number("--warmup", option::kWarmup.text(arguments)).ok();
+           read_number("--warmup", kOldWarmup.text(arguments)).ok();
 }
 
 std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) {
     const bool counts = warmup_counts_messages(arguments, *plan);
-    if (option::kWarmup.in(arguments) || option::kWarmupMessages.in(arguments)) {
+    if (option::kWarmupDuration.in(arguments) || option::kWarmupMessages.in(arguments)) {
         for (bench::PlanTable& table : plan->tables) table.warmup.reset();
     }
-    if (option::kWarmup.in(arguments)) plan->warmup_messages.reset();
-    if (const std::string name = counts ? option::kWarmup.name : option::kWarmupMessages.name;
+    if (option::kWarmupDuration.in(arguments)) plan->warmup_messages.reset();
+    if (const std::string name = counts ? kOldWarmup.name : option::kWarmupMessages.name;
         arguments.has(name)) {
         const auto count =
             read_number("--" + name, arguments.text(name), {.max = bench::PlanLimits::kMessages});
@@ -160,9 +161,9 @@ std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) 
         plan->warmup_messages = count.value();
     }
     if (counts) return std::nullopt;
-    const std::string text = option::kWarmup.text(arguments);
+    const std::string text = option::kWarmupDuration.text(arguments);
     if (text != "0" && text != "0s")
-        return read_option(arguments, option::kWarmup.name, &plan->warmup);
+        return read_option(arguments, option::kWarmupDuration.name, &plan->warmup);
     plan->warmup = Duration{};
     return std::nullopt;
 }
@@ -171,13 +172,12 @@ std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) 
 // one: it has no unit, and it is large.
 std::string warmup_notice(const Arguments& arguments, const bench::Plan& plan) {
     constexpr uint64_t kUsualSecondsMax = 10;
-    const Result<uint64_t> number =
-        read_number("--warmup", option::kWarmup.text(arguments), {.min = 1});
+    const Result<uint64_t> number = read_number("--warmup", kOldWarmup.text(arguments), {.min = 1});
     if (!number.ok()) return "";
     if (number.value() <= kUsualSecondsMax || warmup_counts_messages(arguments, plan)) return "";
     return fmt::format(
         "notice: --warmup {0} means {0} seconds before each measurement. For {0} messages, write "
-        "--warmup-messages {0}; for seconds, --warmup {0}s\n",
+        "--warmup-messages {0}; for seconds, --warmup-duration {0}s\n",
         number.value());
 }
 
@@ -231,12 +231,13 @@ std::string plan_text(const bench::Plan& plan) {
 
 // The file for the results. Creates the default folder.
 Result<std::string> result_file(const Arguments& arguments) {
-    if (option::kOut.in(arguments)) return option::kOut.text(arguments);
+    if (option::kResults.in(arguments)) return option::kResults.text(arguments);
     std::error_code failure;
     std::filesystem::create_directories("out", failure);
     if (failure) {
-        return Error{fmt::format("cannot make the folder 'out' for results: {}; give --out FILE",
-                                 failure.message())};
+        return Error{
+            fmt::format("cannot make the folder 'out' for results: {}; give --results FILE",
+                        failure.message())};
     }
     const std::time_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
     return fmt::format("out/bench-{:%Y%m%d-%H%M%S}.sqlite", fmt::gmtime(now));
@@ -300,7 +301,7 @@ Result<WantedHosts> read_wanted_hosts(const Arguments& arguments, const bench::P
     }
     hosts.value().resize(std::min(needed, hosts.value().size()));
     WantedHosts wanted{
-        {.hosts = hosts.value(), .data = option::kData.text(arguments), .temporary = true}};
+        {.hosts = hosts.value(), .data = option::kDir.text(arguments), .temporary = true}};
     uint16_t port = 0;
     if (auto error = read_option(arguments, option::kPort.name, &port,
                                  {.min = 1, .max = UINT16_MAX - needed})) {
@@ -333,7 +334,7 @@ Result<std::unique_ptr<bench::SystemUnderLoad>> make_system(const Program& progr
         return std::unique_ptr<bench::SystemUnderLoad>(new bench::LocalWavetank(servers.value()));
     }
     for (const char* name :
-         {option::kPageBytes.name, option::kData.name, option::kLogInDatabase.name,
+         {option::kPageBytes.name, option::kDir.name, option::kLogInDatabase.name,
           option::kServerCounts.name, option::kDelay.name}) {
         if (!arguments.has(name)) continue;
         return Error{fmt::format(
@@ -411,8 +412,8 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
         return kExitPassed;
     }
     const Result<TemporaryFolder> folder = TemporaryFolder::make(
-        "bench", option::kData.in(arguments) && !on_hosts ? option::kData.text(arguments)
-                                                          : std::string("."));
+        "bench",
+        option::kDir.in(arguments) && !on_hosts ? option::kDir.text(arguments) : std::string("."));
     if (!folder.ok()) return folder.error();
     const std::string directory = folder.value().path();
     auto system = make_system(program, arguments, directory);
@@ -481,9 +482,10 @@ int bench_hardware(const Program& program, const Arguments& arguments) {
     for (const auto& [name, words] : bench::machine_conditions()) {
         text += fmt::format("{}: {}; ", name, words);
     }
-    const Result<std::string> disk = bench::disk_condition(option::kData.text(arguments));
+    const Result<std::string> disk = bench::disk_condition(option::kDir.text(arguments));
     if (!disk.ok()) return not_measured(program, disk.error());
-    const auto problem = write_file(option::kOut.text(arguments), text + "disk: " + disk.value());
+    const auto problem =
+        write_file(option::kResults.text(arguments), text + "disk: " + disk.value());
     return problem ? not_measured(program, Error{*problem}) : kExitPassed;
 }
 
@@ -491,7 +493,7 @@ Result<int> run_bench(const Program& program, const Arguments& arguments) {
     const std::vector<std::string>& words = arguments.words;
     if (!words.empty() && words[0] == "cluster") return bench_cluster(program, arguments);
     if (!words.empty() && words[0] == "show") return bench_show(program, arguments);
-    if (!words.empty() && words[0] == bench::kHardwareVerb && option::kData.in(arguments)) {
+    if (!words.empty() && words[0] == bench::kHardwareVerb && option::kDir.in(arguments)) {
         return bench_hardware(program, arguments);
     }
     return Error{words.empty() ? "write bench cluster, or bench show FILE"
@@ -511,9 +513,10 @@ application (Application::examples), whose {unique} is as long as the payload.
 `show` prints result files again; several files are compared.
 
 )"),
-    row::option(option::kPayload, "LIST",
+    row::option(option::kPayloadList, "LIST",
                 "sizes of a message, such as 64 or 4KiB; default 4,200,640"),
-    row::option(option::kConcurrency, "LIST", "numbers of messages in flight; default 1,64,256"),
+    row::option(option::kConcurrencyList, "LIST",
+                "numbers of messages in flight; default 1,64,256"),
     row::option(option::kRate, "LIST",
                 "messages per second to send, whether or not the cluster keeps up; latencies count "
                 "from the intended times"),
@@ -557,21 +560,20 @@ examples:
                 "with --predict: a file of `wavetank calibrate`; default: calibrate first, which "
                 "takes about 20 seconds"),
     row::option(option::kCluster, "FILE", "measure a cluster that is running already"),
-    row::option(option::kOut, "FILE", "the result file; default out/bench-DATE-TIME.sqlite"),
+    row::option(option::kResults, "FILE", "the result file; default out/bench-DATE-TIME.sqlite"),
     row::option(option::kPlan, "FILE",
                 "the tables to measure (tools/throughput/bench.proto; there are examples in "
                 "bench/plans). Lists on the command line replace the lists of all its tables"),
     row::option(option::kDryRun, "", "list what would be measured, and start nothing"),
-    row::option(option::kWarmup, "TIME",
-                "the same load before each measurement; default 1s. A number without a unit means "
-                "seconds, but with --messages or --time-limit it means messages"),
+    row::option(option::kWarmupDuration, "TIME",
+                "how long the same load runs before each measurement; default 1s"),
     row::option(option::kWarmupMessages, "N",
                 "with --messages: the warm-up as a number of messages; default 1000, unless "
-                "--warmup is given"),
+                "--warmup-duration is given"),
     row::option(option::kTimeLimit, "TIME",
                 "with --messages: end a measurement after this time, also if not all messages were "
                 "sent; default 60s"),
-    row::option(option::kData, "DIR",
+    row::option(option::kDir, "DIR",
                 "the folder for the servers' data, and so the disk that is measured; default: the "
                 "current folder. With --hosts it is a folder there; default ~/.wavetank"),
     row::option(option::kPageBytes, "N",
@@ -584,7 +586,7 @@ examples:
                 "use mutual TLS 1.3 with the certificates in DIR (tools/test-ca): those of the "
                 "servers, and one called client that may write. With --cluster, the default is the "
                 "folder that FILE names, if any"),
-    row::option(option::kFormat, "FORMAT",
+    row::option(option::kFormat, "NAME",
                 "print the result as text (default), markdown, csv, json, or svg (a picture of "
                 "messages/s, which needs no gnuplot)"),
     row::text(R"(
@@ -608,7 +610,7 @@ more examples:
   wavetank bench cluster --messages 100,2000 --payload 4 --servers 3,13
   wavetank bench cluster --payload 200 --rate 1000,5000,20000 --plot rates.svg
   wavetank bench cluster --cluster /tmp/three/cluster.textproto
-  wavetank bench cluster --hosts db1,db2,db3 --data /mnt/ssd
+  wavetank bench cluster --hosts db1,db2,db3 --dir /mnt/ssd
   wavetank bench cluster --delay 2ms --reads 50 --servers 3,5 --predict
   wavetank bench show monday.sqlite friday.sqlite
 

@@ -23,7 +23,7 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     Duration duration = kCalibrationTime;
     option::kDuration.read(arguments, &duration);
     const Result<TemporaryFolder> folder = TemporaryFolder::make(
-        "bench", option::kData.in(arguments) ? option::kData.text(arguments) : ".");
+        "bench", option::kDir.in(arguments) ? option::kDir.text(arguments) : ".");
     if (!folder.ok()) return folder.error();
     const std::string directory = folder.value().path();
     bench::LocalWavetank servers(
@@ -46,7 +46,7 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     text += bench::settings_for(times.value());
     program.out << text << std::flush;
     const auto problem =
-        option::kOut.in(arguments) ? write_file(option::kOut.text(arguments), text) : std::nullopt;
+        option::kTo.in(arguments) ? write_file(option::kTo.text(arguments), text) : std::nullopt;
     if (problem) program.err << *problem << "\n";
     return problem ? kExitNotWritten : kExitPassed;
 }
@@ -62,14 +62,14 @@ turn, a message and a byte. Prints them as settings for scenarios. It starts
 three real servers nine times, and needs an idle machine for about 20 seconds.
 
 )"),
-    row::option(option::kOut, "FILE", "write the settings to this file"),
-    row::option(option::kData, "DIR",
+    row::option(option::kTo, "FILE", "write the settings to this file"),
+    row::option(option::kDir, "DIR",
                 "the folder for the servers' data, and so the disk that is measured; default: the "
                 "current folder"),
     row::option(option::kDuration, "TIME", "how long each load lasts; default 1s"),
     row::text(R"(
 examples:
-  wavetank calibrate --out here.settings
+  wavetank calibrate --to here.settings
   wavetank measure throughput --set @here.settings --vary servers=3,5,7
   wavetank bench cluster --delay 2ms --predict --calibration here.settings
 

@@ -19,14 +19,8 @@ Result<TortureCall> read_call(const Arguments& given) {
     TortureCall call{.directory = option::kDir.text(given)};
     if (call.directory.empty()) return Error{"--dir is missing"};
     call.plan.span = seconds(60);
-    for (const auto& [time, unit] : {std::pair{&option::kSeconds, "s"}, {&option::kMinutes, "m"}}) {
-        if (!time->in(given)) continue;
-        const Result<Duration> span =
-            read_time(fmt::format("--{}", time->name), time->text(given), unit);
-        if (!span.ok()) return span.error();
-        call.plan.span = span.value();
-    }
-    option::kLanes.read(given, &call.plan.lanes);
+    option::kDuration.read(given, &call.plan.span);
+    option::kConcurrency.read(given, &call.plan.lanes);
     option::kServers.read(given, &call.size.servers);
     option::kSeed.read(given, &call.plan.seed);
     option::kPort.read(given, &call.size.first_port);
@@ -158,10 +152,10 @@ replays the servers under the oracles of safety, from their recordings.
 )"),
     row::option(option::kDir, "DIR",
                 "the cluster ('wavetank cluster'); it is made if DIR has none"),
-    row::option(option::kMinutes, "N", "how long; or --seconds N; default: 60 seconds"),
+    row::option(option::kDuration, "TIME", "how long the test lasts; default 60s"),
     row::option(option::kSeed, "N", "determines which faults happen when; default 1",
                 NumberRange{.min = 1}),
-    row::option(option::kLanes, "N", "number of concurrent operations, 1 to 60; default 16",
+    row::option(option::kConcurrency, "N", "number of concurrent operations, 1 to 60; default 16",
                 NumberRange{1, 60}),
     row::option(option::kServers, "N", "size of a new cluster, 3 to 99; default 5",
                 NumberRange{3, 99}),
@@ -172,7 +166,7 @@ replays the servers under the oracles of safety, from their recordings.
                 "new DIR. The namespaces end with the test"),
     row::text(R"(
 example:
-  wavetank torture --dir /tmp/tortured --minutes 30 --seed 7
+  wavetank torture --dir /tmp/tortured --duration 30m --seed 7
 
 exit code: 0 passed, 1 failed, 2 unknown, 64 wrong usage, 130 Ctrl-C
 )"),
@@ -210,8 +204,6 @@ are restarted. If it was made with --tls, it uses TLS here, too.
 Ctrl-C, SIGTERM or SIGHUP ends the test without a result, and stops the servers
 and a relay that it has started. After a second signal they keep running.
 )"),
-    row::unlisted(option::kSeconds),
-    row::conflict(option::kSeconds, option::kMinutes),
 };
 
 constexpr CommandTable kTortureCommand{

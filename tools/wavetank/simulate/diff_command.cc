@@ -138,6 +138,7 @@ std::optional<std::string> write_pages(Runner& runner, const std::string& path,
                                        const TemporaryFolder& folder) {
     const std::string old = folder.path_of("old.html");
     const std::string now = folder.path_of("new.html");
+    // Older programs have no --html.
     if (!output_of(old_explain + " --to " + shell_quoted(old)) ||
         read_file(old).value_or("").empty()) {
         return "this command did not make the page:\n  " + old_explain;
@@ -278,7 +279,7 @@ Result<int> run_diff(const Program& program, const Arguments& arguments, Runner&
         return kExitNotWritten;
     }
     return diff_with(program, runner, {shell_quoted(arguments.words[0]), "", folder.value()},
-                     std::move(run.value()), option::kTo.text(arguments));
+                     std::move(run.value()), option::kHtml.text(arguments));
 }
 
 }  // namespace
@@ -294,7 +295,7 @@ that this program draws, or that of the older one if it cannot read ours. The
 seed may also stand before the scenario.
 
 )"),
-    row::option(option::kTo, "FILE",
+    row::option(option::kHtml, "FILE",
                 "also make a page with both runs side by side, open at this event; none if they "
                 "are the same"),
     row::as_for_run(option::kMatrix),
@@ -303,7 +304,7 @@ seed may also stand before the scenario.
     row::as_for_run(option::kEndAtKnown),
     row::text(R"(
 example:
-  wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --to diff.html
+  wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --html diff.html
 
 exit code: 0 the runs are the same, 1 they differ, 2 the run did not end, 64
 wrong usage or file, 74 the older program could not make the run, or the page

@@ -93,7 +93,7 @@ void print_needs(const Program& program, const Needs& needs) {
 }
 
 std::string help_of_formats() {
-    std::string out = "\nformats:\n";
+    std::string out = "\nformats, with their default files:\n";
     for (const Format& format : formats()) {
         out += fmt::format("  {:<9} {} {}\n", format.name, format.file, format.use);
     }
@@ -107,22 +107,25 @@ deciding ones. jepsen has all operations of the clients.
 }
 
 Result<const Format*> chosen_format(const Arguments& arguments) {
-    if (!option::kAs.in(arguments)) return &formats()[0];
-    const std::string name = option::kAs.text(arguments);
+    if (!option::kFormat.in(arguments)) return &formats()[0];
+    const std::string name = option::kFormat.text(arguments);
     const Format* format = find_format(name);
+    if (format != nullptr && format != &formats()[0] && option::kHtml.in(arguments)) {
+        return Error{fmt::format("--html writes a page; for --format {}, give --to FILE", name)};
+    }
     if (format == nullptr) {
         std::vector<std::string> names;
         for (const Format& each : formats()) names.emplace_back(each.name);
-        return Error{
-            fmt::format("--as must be one of {}, but it is '{}'", fmt::join(names, ", "), name)};
+        return Error{fmt::format("--format must be one of {}, but it is '{}'",
+                                 fmt::join(names, ", "), name)};
     }
     return format;
 }
 
 Result<int> run_explain(const Program& program, const Arguments& arguments, Runner& runner) {
-    const Result<const Format*> as = chosen_format(arguments);
-    if (!as.ok()) return as.error();
-    const Format& format = *as.value();
+    const Result<const Format*> named = chosen_format(arguments);
+    if (!named.ok()) return named.error();
+    const Format& format = *named.value();
     Result<ChosenRun> chosen = read_chosen_run(arguments);
     if (!chosen.ok()) return chosen.error();
     const auto selected = load_selection(*program.engine, chosen.value().selection);
@@ -135,10 +138,10 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const uint64_t seed = *chosen.value().seed;
     const Setup setup = setup_of(*program.engine, scenario.value(), seed);
     if (format.is_history && !program.examples.empty()) {
-        return Error{fmt::format("--as {} needs a run of the key-value store", format.name)};
+        return Error{fmt::format("--format {} needs a run of the key-value store", format.name)};
     }
     if (format.is_history && !setup.oracles) {
-        return Error{fmt::format("--as {} needs a scenario with oracles", format.name)};
+        return Error{fmt::format("--format {} needs a scenario with oracles", format.name)};
     }
     const OneRun run{.engine = *program.engine, .setup = setup, .seed = seed};
     const RunRecord record = explained_run(runner, run);
@@ -157,7 +160,8 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     }
 
     const char* usual = is_page && record.verdict == Verdict::Pass ? "run.html" : format.file;
-    const std::string file = option::kTo.in(arguments) ? option::kTo.text(arguments) : usual;
+    const Option& target = option::kHtml.in(arguments) ? option::kHtml : option::kTo;
+    const std::string file = target.in(arguments) ? target.text(arguments) : usual;
     if (const auto problem = write_run(runner, file, format, run, session, session.runs[0])) {
         if (runner.signal() != 0) return kExitSignal + runner.signal();
         program.out << result_text(session,
@@ -187,14 +191,13 @@ Also prints which faults and settings a failure needs, and what happens without
 the last message.
 
 )"),
-    row::option(option::kAs, "FORMAT",
-                "write it for another tool: perfetto, shiviz, jepsen or mermaid"),
-    row::option(option::kTo, "FILE",
-                "the file to write; default: failure.html, or as --help=all says"),
+    row::option(option::kHtml, "FILE", "write the page here; default: failure.html or run.html"),
+    row::option(option::kFormat, "NAME", "write perfetto, shiviz, jepsen or mermaid instead"),
+    row::option(option::kTo, "FILE", "write that format to this file"),
     row::text(R"(
 examples:
   wavetank explain --swarm --seed 267
-  wavetank explain 7 leader_crash --as perfetto --to leader_crash.json
+  wavetank explain 7 leader_crash --format perfetto --to leader_crash.json
 
 exit code: 0 the file was written, 1 the application breaks its contract, 2 the
 run did not end, 64 wrong usage or file, 74 the file could not be written
@@ -213,6 +216,7 @@ run did not end, 64 wrong usage or file, 74 the file could not be written
     row::text(help_of_formats),
     row::unlisted(option::kSwarm),
     row::unlisted(option::kSeed),
+    row::conflict(option::kHtml, option::kTo),
 };
 
 constexpr CommandTable kExplainCommand{

@@ -44,9 +44,9 @@ Result<HuntRequest> read_hunt_request(const Arguments& given) {
         return Error{
             "--guided varies the scenarios of the swarm; it cannot be used with a SCENARIO"};
     }
-    if (option::kDir.in(given)) request.folder = option::kDir.text(given);
+    if (option::kOut.in(given)) request.folder = option::kOut.text(given);
     if (option::kMergeAll.in(given)) request.others = option::kMergeAll.all(given);
-    option::kFor.read(given, &request.options.budget);
+    option::kDuration.read(given, &request.options.budget);
     option::kCauses.read(given, &request.options.causes);
     return request;
 }
@@ -279,10 +279,10 @@ seed draws its own (the swarm). Failures with the same cause are one result; for
 each cause there is a small scenario that fails like it, and a page for it.
 
 )"),
-    row::option(option::kFor, "TIME",
+    row::option(option::kDuration, "TIME",
                 "search so long; default: 10m. A new cause takes up to a minute"),
     row::option(option::kCauses, "N", "stop after N different causes; default: 5"),
-    row::option(option::kDir, "DIR",
+    row::option(option::kOut, "DIR",
                 "keep the results here; default: hunt. A later hunt continues"),
     row::option(option::kMergeAll, "DIR",
                 "only add the results of another folder; may be repeated"),
@@ -290,11 +290,11 @@ each cause there is a small scenario that fails like it, and a page for it.
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::option(option::kJunit, "FILE", "write JUnit XML"),
     row::option(option::kHtml, "FILE", "write a page with all causes"),
-    row::option(option::kSystem, "LIBRARY", "as for 'run'. Use a folder of its own (--dir)"),
+    row::option(option::kSystem, "LIBRARY", "as for 'run'. Use a folder of its own (--out)"),
     row::text(R"(
 examples:
-  wavetank hunt --for 8h
-  wavetank hunt leader_crash --for 5m --causes 1
+  wavetank hunt --duration 8h
+  wavetank hunt leader_crash --duration 5m --causes 1
 )"),
     row::more(),
     row::text("\nmore options:\n"),

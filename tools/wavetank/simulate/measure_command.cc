@@ -232,7 +232,7 @@ throughput, three_regions and figure_16 for this (docs/measure.md).
     row::option(option::kFigure, "LIST", "the figures to show, such as throughput,write_p99; all"),
     row::option(option::kLimit, "'F.p99 < X'", "fail unless this holds, as in 'outage.max < 1s'"),
     row::option(option::kSystems, "LIBRARY", "also another Raft, beside our core; may be repeated"),
-    row::option(option::kFormat, "FORMAT", "text (default), markdown, csv or json"),
+    row::option(option::kFormat, "NAME", "text (default), markdown, csv or json"),
     row::option(option::kPlot, "FILE", "draw the figures: .svg, .pdf, .png or .html"),
     row::text(R"(
 examples:

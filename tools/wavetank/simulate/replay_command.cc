@@ -144,15 +144,15 @@ bool is_traced() {
 // Recordings take the place of the scenario and the seed.
 Result<ChosenRun> read_recorded_run(const Arguments& given) {
     if (given.words.empty()) return Error{"--recorded needs the folders of 'serve --record'"};
-    if (option::kPage.in(given) && option::kPage.text(given).empty())
-        return Error{"--page needs a file"};
+    if (option::kHtml.in(given) && option::kHtml.text(given).empty())
+        return Error{"--html needs a file"};
     return ChosenRun{.selection = {}, .seed = 0};
 }
 
 Result<ReplayRequest> read_request(const Arguments& given) {
     ReplayRequest request;
-    if (option::kPage.in(given) && !option::kRecorded.in(given)) {
-        return Error{"--page is for --recorded; 'explain' makes the page of a seed"};
+    if (option::kHtml.in(given) && !option::kRecorded.in(given)) {
+        return Error{"--html is for --recorded; 'explain' makes the page of a seed"};
     }
     Result<ChosenRun> run =
         option::kRecorded.in(given) ? read_recorded_run(given) : read_chosen_run(given);
@@ -161,7 +161,7 @@ Result<ReplayRequest> read_request(const Arguments& given) {
     request.details = option::kDetails.in(given);
     request.quiet = option::kQuiet.in(given);
     request.debugger = option::kDebugger.in(given) || is_traced();
-    request.record_path = option::kRecord.text(given);
+    request.record_path = option::kCompare.text(given);
     request.compare_file = option::kCompareEventDigests.text(given);
     request.write_file = option::kWriteEventDigests.text(given);
     if (option::kDigest.in(given)) {
@@ -171,7 +171,7 @@ Result<ReplayRequest> read_request(const Arguments& given) {
                                      option::kDigest.text(given))};
         }
     }
-    request.compares = option::kDigest.in(given) || option::kRecord.in(given) ||
+    request.compares = option::kDigest.in(given) || option::kCompare.in(given) ||
                        option::kCompareEventDigests.in(given);
     if (const auto error = read_narration(given, request)) return *error;
     if (const auto error = read_stop(given, request)) return *error;
@@ -452,11 +452,11 @@ Result<int> replay_recorded(const Program& program, const Arguments& arguments,
     };
     Result<int> code = replay(program, runner, request, {engine.the_run(), "", keep_session},
                               {.digest = request.digest, .event_digests = std::nullopt});
-    if (!session || !option::kPage.in(arguments)) return code;
-    const auto problem = engine.write_page(runner, option::kPage.text(arguments), *session);
+    if (!session || !option::kHtml.in(arguments)) return code;
+    const auto problem = engine.write_page(runner, option::kHtml.text(arguments), *session);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     if (!problem) {
-        program.err << fmt::format("{} shows it in a browser\n", option::kPage.text(arguments));
+        program.err << fmt::format("{} shows it in a browser\n", option::kHtml.text(arguments));
         return code;
     }
     const int without_page = not_written(program, *problem);
@@ -536,7 +536,7 @@ examples:
     row::as_for_run(option::kSet),
     row::option(option::kRow, "N",
                 "with --matrix: the scenario with the options of this row of 'run --matrix'"),
-    row::option(option::kRecord, "PATH",
+    row::option(option::kCompare, "PATH",
                 "compare with a folder that 'run --out' wrote, or with its record.json"),
     row::option(option::kWriteEventDigests, "FILE", "write the digest after every event"),
     row::option(option::kCompareEventDigests, "FILE",
@@ -548,7 +548,7 @@ examples:
     row::option(option::kDebugger, "",
                 "make the run in this process, and do not stop before a crash; the default under a "
                 "debugger"),
-    row::option(option::kTimeout, "T", "as for 'run'; default: only a hang is stopped"),
+    row::option(option::kTimeout, "TIME", "as for 'run'; default: only a hang is stopped"),
     row::text(R"(
 What the system under test prints goes to standard error.
 
@@ -557,7 +557,7 @@ With --recorded:
   that has made them. A turn that differs from its recording is a failure. If a
   part of the run was not recorded, the verdict is unknown at best.
 )"),
-    row::option(option::kPage, "FILE", "write the run as a page for a browser"),
+    row::option(option::kHtml, "FILE", "write the run as a page for a browser"),
     row::text(R"(
 exit code: if the run is compared, 0 the same, 1 different; otherwise 0 passed,
 1 failed, 2 unknown; 64 wrong usage or file, 74 a file could not be written
@@ -571,7 +571,7 @@ exit code: if the run is compared, 0 the same, 1 different; otherwise 0 passed,
     row::conflict(option::kRecorded, option::kKnownFailure),
     row::conflict(option::kRecorded, option::kMatrix),
     row::conflict(option::kRecorded, option::kNoConformance),
-    row::conflict(option::kRecorded, option::kRecord),
+    row::conflict(option::kRecorded, option::kCompare),
     row::conflict(option::kRecorded, option::kRow),
     row::conflict(option::kRecorded, option::kSeed),
     row::conflict(option::kRecorded, option::kSet),

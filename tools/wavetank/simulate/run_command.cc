@@ -111,7 +111,7 @@ makes a random scenario from each seed.
     row::option(option::kSeed, "N", "only this seed; default: those that the file names, or 1"),
     row::option(option::kSeeds, "18,30..50", "these, and those of the file; fresh: 1000 new seeds"),
     row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
-    row::option(option::kFor, "TIME", "start new runs for this time, such as 30s, 10m or 8h"),
+    row::option(option::kDuration, "TIME", "start new runs for this time, such as 30s, 10m or 8h"),
     row::option(option::kStopOnFailure, "", "start no more runs after the first failure"),
     row::option(option::kDetails, "", "print all figures and findings"),
     row::option(option::kOut, "DIR", "write a folder for each run that did not pass"),
@@ -143,8 +143,8 @@ examples:
                 "run them with each of these values; several --vary: with each combination"),
     row::option(
         option::kMatrix, "SCENARIO...",
-        "run each scenario with a table of options in which every two values occur together. The "
-        "factors are below. With matrix { leave_out: \"loss\" } a scenario keeps its loss"),
+        "run each scenario with a table of options in which every two values occur together. "
+        "A scenario keeps its own loss if it has matrix { leave_out: \"loss\" }"),
     row::option(option::kReal, "",
                 "play the scenarios on real processes, with TCP and real disks, one run at a time; "
                 "see docs/real-runs.md"),
@@ -166,9 +166,10 @@ examples:
                 "make each run twice. If they differ, this is a failure; the first event that "
                 "differs is printed"),
     row::option(option::kJobs, "N", "number of worker processes; default: number of cores"),
-    row::option(option::kTimeout, "SECONDS",
-                "real time of one run; default 120. A run that is stuck in one event then fails; a "
-                "slow one is unknown"),
+    row::option(
+        option::kTimeout, "TIME",
+        "real time of one run; default 120s. A run that is stuck in one event then fails; a "
+        "slow one is unknown"),
     row::option(option::kShard, "I/N", "only part I of N equal parts of the seeds"),
     row::option(option::kMerge, "DIR",
                 "run nothing; read the results of all parts, which --json wrote to DIR/*.json. If "
@@ -197,7 +198,7 @@ factors of the matrix:
     row::text(help_of_factors),
     row::text(R"(
 more examples:
-  wavetank run --swarm --for 10m --seeds fresh
+  wavetank run --swarm --duration 10m --seeds fresh
   wavetank run my.textproto --seeds 1..50 --check-determinism
   wavetank run --swarm --seed 17 --print-scenario > seventeen.textproto
   wavetank run --matrix scenarios/library/general --seeds 1..20
@@ -212,7 +213,7 @@ file, 74 passed, but a report could not be written, 130 Ctrl-C
     row::needs(option::kKeep, option::kOut, ", in which the folders are kept"),
     row::needs(option::kHosts, option::kReal),
     row::needs(option::kDir, option::kReal),
-    row::conflict(option::kMerge, option::kFor),
+    row::conflict(option::kMerge, option::kDuration),
     row::conflict(option::kMerge, option::kCoverage),
     row::conflict(option::kMerge, option::kTrace),
     row::conflict(option::kReal, option::kSwarm),

@@ -89,16 +89,17 @@ std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request)
                            read_number("", option::kSeeds.text(arguments), {.min = 2}).ok();
     if (request.is_shard) {
         if (!request.has_seeds || request.fresh || option::kSeed.in(arguments) ||
-            option::kFor.in(arguments)) {
-            return Error{"--shard divides the seeds of --seeds A..B; give them, without --for"};
+            option::kDuration.in(arguments)) {
+            return Error{
+                "--shard divides the seeds of --seeds A..B; give them, without --duration"};
         }
         return take_shard(option::kShard.text(arguments), &request.seeds);
     }
-    if (!option::kFor.in(arguments)) return std::nullopt;
+    if (!option::kDuration.in(arguments)) return std::nullopt;
     if (option::kSeed.in(arguments)) {
-        return Error{"--for needs many seeds; give --seeds A..B or none instead of --seed"};
+        return Error{"--duration needs many seeds; give --seeds A..B or none instead of --seed"};
     }
-    option::kFor.read(arguments, &request.budget.emplace());
+    option::kDuration.read(arguments, &request.budget.emplace());
     const bool is_range = request.has_seeds && !request.fresh;
     if (!is_range) request.seeds = {request.seeds[0], request.seeds[0] + kRunsMax - 1};
     request.has_seeds = true;

@@ -30,7 +30,7 @@ Result<ShrinkRequest> read_shrink_request(const Arguments& given) {
     if (!run.ok()) return run.error();
     request.run = std::move(run.value());
     request.file = option::kTo.text(given);
-    option::kFor.read(given, &request.budget);
+    option::kDuration.read(given, &request.budget);
     return request;
 }
 
@@ -119,7 +119,8 @@ also stand before the scenario, without --seed.
 
 )"),
     row::option(option::kTo, "FILE", "write the scenario to this file instead of the screen"),
-    row::option(option::kFor, "TIME", "search so long at most, after the run itself; default: 1m"),
+    row::option(option::kDuration, "TIME",
+                "search so long at most, after the run itself; default: 1m"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),
     row::as_for_run(option::kUpgrade),

@@ -9,16 +9,16 @@
 namespace wavetank {
 namespace {
 
-Result<int> print_lanes(const Program& program, const Arguments& given) {
-    uint32_t lanes = 1;
-    option::kLanes.read(given, &lanes);
-    program.out << lanes << option::kOut.text(given);
+Result<int> print_servers(const Program& program, const Arguments& given) {
+    uint32_t servers = 1;
+    option::kServers.read(given, &servers);
+    program.out << servers << option::kOut.text(given);
     return kExitPassed;
 }
 
 constexpr CommandRow kSampleRows[] = {
     row::text("usage\n"),
-    row::option(option::kLanes, "N", "how many", NumberRange{1, 60}),
+    row::option(option::kServers, "N", "how many", NumberRange{1, 60}),
     row::option(option::kJobs, "N", "processes"),
     row::verb({"member add"}, "ID", "adds one"),
     row::more(),
@@ -26,11 +26,11 @@ constexpr CommandRow kSampleRows[] = {
     row::as_for_run(option::kTimeout),
     row::as_for_run(option::kKeep),
     row::unlisted(option::kQuiet),
-    row::required(option::kLanes),
+    row::required(option::kServers),
     row::conflict(option::kQuiet, option::kOut),
     row::needs(option::kKeep, option::kOut),
 };
-constexpr CommandTable kSampleCommand{"sample", "a sample", kSampleRows, print_lanes};
+constexpr CommandTable kSampleCommand{"sample", "a sample", kSampleRows, print_servers};
 
 std::string output_with(const Subcommand& command, const std::vector<std::string>& words) {
     std::ostringstream out;
@@ -42,7 +42,7 @@ TEST(CommandTable, IsTheHelp) {
     const Subcommand& command = *subcommand_of<kSampleCommand>();
     EXPECT_STREQ(command.help,
                  "usage\n"
-                 "  --lanes N      how many\n"
+                 "  --servers N    how many\n"
                  "  -j, --jobs N   processes\n"
                  "  member add ID  adds one\n");
     EXPECT_EQ(command.more_help(), "  --out DIR  a folder\n  as for 'run': --timeout, --keep\n");
@@ -52,21 +52,21 @@ TEST(CommandTable, IsTheHelp) {
 
 TEST(CommandTable, ChecksValuesAndRulesBeforeTheCommandRuns) {
     const Subcommand& command = *subcommand_of<kSampleCommand>();
-    EXPECT_EQ(output_with(command, {"--lanes", "60"}), "60");
+    EXPECT_EQ(output_with(command, {"--servers", "60"}), "60");
     const std::vector<std::pair<std::vector<std::string>, const char*>> wrong = {
-        {{}, "--lanes is missing"},
-        {{"--lanes", "61"}, "--lanes must be a whole number from 1 to 60"},
-        {{"--lanes", "1", "--jobs", "0"}, "--jobs must be a whole number from 1 to 1024"},
-        {{"--lanes", "1", "--timeout", "soon"}, "--timeout must be a time"},
-        {{"--lanes", "1", "--quiet", "--out", "o"}, "--quiet and --out exclude each other"},
-        {{"--lanes", "1", "--keep", "3"}, "--keep needs --out"},
-        {{"--lanes", "1", "--out", "--quiet"}, "--out needs a value"}};
+        {{}, "--servers is missing"},
+        {{"--servers", "61"}, "--servers must be a whole number from 1 to 60"},
+        {{"--servers", "1", "--jobs", "0"}, "--jobs must be a whole number from 1 to 1024"},
+        {{"--servers", "1", "--timeout", "soon"}, "--timeout must be a time"},
+        {{"--servers", "1", "--quiet", "--out", "o"}, "--quiet and --out exclude each other"},
+        {{"--servers", "1", "--keep", "3"}, "--keep needs --out"},
+        {{"--servers", "1", "--out", "--quiet"}, "--out needs a value"}};
     for (const auto& [words, message] : wrong)
         EXPECT_THAT(output_with(command, words), testing::HasSubstr(message));
 }
 
 TEST(CommandTable, AnApplicationsOwnCommandTakesAnOptionAsAValue) {
-    const Subcommand own{"own", "", "out= quiet", print_lanes, ""};
+    const Subcommand own{"own", "", "out= quiet", print_servers, ""};
     EXPECT_EQ(output_with(own, {"--out", "--quiet"}), "1--quiet");
 }
 

@@ -68,7 +68,7 @@ TEST(Help, NamesEveryOption) {
     for (const Subcommand* command : all_commands()) {
         const std::string all = help_with({command->name, "--help=all"});
         std::istringstream options(command->options);
-        for (std::string each; options >> each;) {
+        for (std::string each; options >> each && each != "|";) {
             const std::string name = each.substr(0, each.find('='));
             EXPECT_THAT(all, testing::ContainsRegex("--" + name + "[^a-z-]")) << command->name;
         }

@@ -104,12 +104,12 @@ TEST_F(ProgramTest, ColoursAreForTerminalsOnly) {
 }
 
 TEST_F(ProgramTest, ATimeBudgetHasATrueExitCode) {
-    const Ended passed = wavetank("run good.textproto --for 100ms");
+    const Ended passed = wavetank("run good.textproto --duration 100ms");
     EXPECT_EQ(passed.code, 0);
     EXPECT_THAT(passed.out,
                 testing::ContainsRegex("^PASS  good, [0-9]+ seeds \\(1\\.\\.[0-9]+\\)"));
     EXPECT_THAT(passed.out, Not(HasSubstr(" after ")));
-    EXPECT_EQ(wavetank("run bad.textproto --for 100ms --seeds 1..3").code, 1);
+    EXPECT_EQ(wavetank("run bad.textproto --duration 100ms --seeds 1..3").code, 1);
     EXPECT_THAT(read("stdout"), HasSubstr("3 seeds (1..3)")) << "a range is not exceeded";
 }
 
@@ -196,11 +196,11 @@ TEST_F(ProgramTest, WrongUsageIs64AndSaysWhatIsRight) {
         {"run good.textproto --seed 1 --seeds 1..2", "exclude each other"},
         {"run good.textproto --seeds 5..3", "smaller number"},
         {"run good.textproto --seeds five", "1..100"},
-        {"run good.textproto --for long", "--for must be a time such as"},
+        {"run good.textproto --duration long", "--duration must be a time such as"},
         {"run good.textproto --seeds 1..9 --shard 4/3", "--shard must be a part and"},
         {"run good.textproto --shard 1/3", "--shard divides the seeds of --seeds"},
         {"run good.textproto --timeout 0", "--timeout must be a time such as"},
-        {"run good.textproto --for 1s --seed 3", "--for needs many seeds"},
+        {"run good.textproto --duration 1s --seed 3", "--duration needs many seeds"},
         {"run good.textproto --seeds 0..18446744073709551615", "too many"},
         {"run good.textproto --jobs 0", "--jobs must be a whole number from 1"},
         {"run good.textproto --trace t --seeds 1..2", "single run"},
@@ -230,8 +230,8 @@ TEST_F(ProgramTest, WrongUsageIs64AndSaysWhatIsRight) {
         {"replay x good.textproto", "the seed must be"},
         {"replay 3 good.textproto --digest xyz", "hexadecimal"},
         {"replay 3 good.textproto --server 9", "servers 1 to 3"},
-        {"replay 3 good.textproto --record nowhere", "nowhere"},
-        {"explain 1 good.textproto --as svg", "--as must be one of page, perfetto"},
+        {"replay 3 good.textproto --compare nowhere", "nowhere"},
+        {"explain 1 good.textproto --format svg", "--format must be one of page, perfetto"},
         {"check", "which scenario?"},
         {"inspect", "give the directory or the database of one server"},
         {"inspect nowhere", "unable to open database file"},
@@ -287,7 +287,7 @@ TEST_F(ProgramTest, SweepSurvivesDeathsAndTellsHowToReproduce) {
     EXPECT_EQ(read("out/bad-seed-3/scenario.textproto"), read("bad.textproto"));
     EXPECT_TRUE(std::filesystem::exists(folder_ + "/out/bad-seed-3/events.digests"));
     EXPECT_FALSE(std::filesystem::exists(folder_ + "/out/bad-seed-1"));
-    EXPECT_EQ(wavetank("replay 3 bad.textproto --record out/bad-seed-3").code, 0);
+    EXPECT_EQ(wavetank("replay 3 bad.textproto --compare out/bad-seed-3").code, 0);
 }
 
 // The folder of a failure contains the failed seed, so running it does not use seed 1.
@@ -370,7 +370,7 @@ TEST_F(ProgramTest, SwarmTellsWhatItDrewInTheOrderOfSeeds) {
     EXPECT_THAT(read("out/swarm-seed-5/scenario.textproto"), StartsWith("# swarm_5\nfail 3\n"));
     EXPECT_FALSE(std::filesystem::exists(folder_ + "/out/swarm-seed-1"));
 
-    const Ended replayed = wavetank("replay 3 --swarm --record out/swarm-seed-3 --details");
+    const Ended replayed = wavetank("replay 3 --swarm --compare out/swarm-seed-3 --details");
     EXPECT_EQ(replayed.code, 0);
     EXPECT_THAT(replayed.out, HasSubstr("the same run: every digest is as recorded\n"));
 }
@@ -400,7 +400,7 @@ TEST_F(ProgramTest, MatrixRunsEveryRowAndTellsTheTable) {
                            " row  window\n"
                            "   2  narrow\n"
                            "seed 9\n"));
-    EXPECT_EQ(wavetank("replay 9 good.textproto --matrix --row 2 --record " + folder).code, 0);
+    EXPECT_EQ(wavetank("replay 9 good.textproto --matrix --row 2 --compare " + folder).code, 0);
     EXPECT_EQ(wavetank("run good.textproto --matrix --row 2 --print-scenario").out,
               "# good[2]\nfail 9\n");
 }
