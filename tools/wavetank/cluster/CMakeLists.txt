@@ -5,7 +5,7 @@ wavetank_layer(NAME tools/wavetank/cluster
             recover_command.cc restore_command.cc serve_command.cc server_program.cc
     DEPS core/application core/applications/key_value core/base core/client core/config core/discovery
          core/env core/process core/service core/storage core/tcp tools/cluster tools/relay tools/wavetank/base
-    LIBS fmt::fmt)
+    LIBS fmt::fmt nlohmann_json::nlohmann_json)
 
 # The tests with real servers run the smallest program that has them.
 if(wavetank_IS_TOP_LEVEL)

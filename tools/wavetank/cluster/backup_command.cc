@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <nlohmann/json.hpp>
 
+#include "core/base/text.h"
 #include "core/service/deployed.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
 
@@ -83,7 +86,7 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
     return kExitNotWritten;
 }
 
-int inspect_backup(const Program& program, const std::string& path) {
+int inspect_backup(const Program& program, const std::string& path, std::string* json) {
     uint64_t parts = 0;
     uint64_t bytes = 0;
     const Result<Backup> backup = read_backup(path, [&](const auto&, std::string_view content) {
@@ -91,6 +94,14 @@ int inspect_backup(const Program& program, const std::string& path) {
         bytes += content.size();
         return std::optional<Error>();
     });
+    if (json != nullptr) {
+        nlohmann::json out{{"version", kCommandJsonVersion},
+                           {"file", printable(path)},
+                           {"verdict", backup.ok() ? "intact" : "damaged"},
+                           {"damage", nlohmann::json::array()}};
+        if (!backup.ok()) out["damage"].push_back(printable(backup.error().message));
+        *json = out.dump(1) + "\n";
+    }
     if (!backup.ok()) {
         program.out << fmt::format("damage      {}\nverdict     cannot be restored\n",
                                    backup.error().message);

@@ -14,6 +14,6 @@ Result<int> restore_with(const Program& program, const Arguments& given, const D
 Result<int> recover_with(const Program& program, const Arguments& given, const DataBeside& beside);
 
 // Verifies and describes a backup, and returns the exit code.
-int inspect_backup(const Program& program, const std::string& path);
+int inspect_backup(const Program& program, const std::string& path, std::string* json);
 
 }  // namespace wavetank

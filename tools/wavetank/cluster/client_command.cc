@@ -6,6 +6,7 @@
 #include "core/env/request_id.h"
 #include "core/service/deployed.h"
 #include "core/service/joining/roster_client.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/cluster/client_operators.h"
 #include "tools/wavetank/cluster/commands.h"
 
@@ -54,7 +55,7 @@ Result<int> run_operation(const Program& program, const ClientCall& call) {
     if (!program.examples.empty() && !is_of_operators(name)) return send_text(program, call);
     if (name == "status") {
         if (call.words.size() != 1) return Error{"write status"};
-        return show_status(program, call.deployment);
+        return show_status(program, call.deployment, call.json);
     }
     if (name == "member") return change_members(program, call);
     if (name == "transfer") return transfer_leadership(program, call);
@@ -69,6 +70,9 @@ Result<int> run_operation(const Program& program, const ClientCall& call) {
 
 Result<int> run_client(const Program& program, const Arguments& given) {
     if (given.words.empty()) return Error{"which operation?"};
+    const std::vector<std::string> member_list = {"member", "list"};
+    if (option::kJson.in(given) && given.words.front() != "status" && given.words != member_list)
+        return Error{"--json is only for status and member list"};
     ClientCall call{.words = given.words, .role = option::kRole.text(given)};
     option::kTimeout.read(given, &call.timeout);
     if (option::kRequestId.in(given)) {
@@ -86,7 +90,10 @@ Result<int> run_client(const Program& program, const Arguments& given) {
     }
     call.deployment = std::move(deployment.value());
     if (is_of_operators(call.words.front())) call.deployment = with_joined_servers(call.deployment);
-    return run_operation(program, call);
+    return run_with_json(program, given, [&](const Program& shown, std::string* json) {
+        call.json = json;
+        return run_operation(shown, call);
+    });
 }
 
 }  // namespace
@@ -126,6 +133,8 @@ examples:
                 "for member add; a new voter first gets the whole log"),
     row::option(option::kRole, "witness",
                 "the same as voter; the server never leads if its own FILE gives it priority 0"),
+    row::option(option::kJson, "FILE",
+                "for status and member list: also write the result as JSON; - prints only that"),
     row::option(option::kRequestId, "ID",
                 "a name for this write, at most 255 bytes. If it is repeated with the same ID, it "
                 "is executed only once, and has the same result. The cluster remembers it for an "

@@ -4,12 +4,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "core/base/text.h"
 #include "core/client/members_change.h"
 #include "core/service/deployed.h"
 #include "core/service/no_leader.h"
 #include "tools/cluster/kept_process.h"
+#include "tools/wavetank/base/json_output.h"
 
 namespace wavetank {
 namespace {
@@ -108,9 +110,49 @@ void tell_of_witness(const Program& program, const DeployedServer& server) {
                                    : "This file does not: write priority: 0 there, and restart it");
 }
 
+std::string member_list_json(const ServerStatus& leader, const Deployed& deployment) {
+    nlohmann::json out{{"version", kCommandJsonVersion},
+                       {"leader", leader.server.value()},
+                       {"is_changing", leader.configuration.joint()}};
+    for (const ServerId id : leader.configuration.all()) {
+        nlohmann::json member{{"id", id.value()},
+                              {"role", name_of(member_role_of(leader.configuration, id))}};
+        if (const DeployedServer* server = deployment.find(id))
+            member["address"] = printable(to_string(Address{server->host, server->port}));
+        out["members"].push_back(std::move(member));
+    }
+    return out.dump(1) + "\n";
+}
+
+// `answers` has an element for each server of the deployment. `leader` may be null.
+std::string status_json(const Deployed& deployment,
+                        const std::vector<std::optional<ServerStatus>>& answers,
+                        const ServerStatus* leader) {
+    nlohmann::json out{{"version", kCommandJsonVersion}, {"leader", nullptr}};
+    if (leader != nullptr) out["leader"] = leader->server.value();
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        const DeployedServer& server = deployment.servers[i];
+        const std::optional<ServerStatus>& status = answers[i];
+        nlohmann::json entry{{"id", server.id.value()},
+                             {"address", printable(to_string(Address{server.host, server.port}))},
+                             {"answers", status.has_value()}};
+        if (status) {
+            entry["role"] = role_words(*status, leader);
+            entry["term"] = fmt::to_string(status->term.value());
+            entry["first_index"] = fmt::to_string(status->base.next().value());
+            entry["last_index"] = fmt::to_string(status->last.value());
+            entry["commit_index"] = fmt::to_string(status->commit.value());
+            entry["last_applied"] = fmt::to_string(status->applied.value());
+        }
+        out["servers"].push_back(std::move(entry));
+    }
+    return out.dump(1) + "\n";
+}
+
 int list_members(const Program& program, const ClientCall& call) {
     const auto leader = leader_status(call);
     if (!leader) return no_answer(program, call);
+    if (call.json != nullptr) *call.json = member_list_json(*leader, call.deployment);
     const Configuration& members = leader->configuration;
     for (const ServerId id : members.all()) {
         const DeployedServer* server = call.deployment.find(id);
@@ -126,7 +168,7 @@ int list_members(const Program& program, const ClientCall& call) {
 
 }  // namespace
 
-int show_status(const Program& program, const Deployed& deployment) {
+int show_status(const Program& program, const Deployed& deployment, std::string* json) {
     std::vector<std::optional<ServerStatus>> answers;
     const ServerStatus* leader = nullptr;
     for (const DeployedServer& server : deployment.servers) {
@@ -136,6 +178,7 @@ int show_status(const Program& program, const Deployed& deployment) {
         if (!status || status->role != Role::Leader) continue;
         if (leader == nullptr || leader->term < status->term) leader = &*status;
     }
+    if (json != nullptr) *json = status_json(deployment, answers, leader);
     bool silent = false;
     std::string remarks;
     std::vector<ServerStatus> answered;

@@ -16,10 +16,11 @@ struct ClientCall {
     std::string request_id;          // value of --request-id; empty: none
     Deployed deployment;
     Duration timeout = seconds(10);
+    std::string* json = nullptr;  // see run_with_json
 };
 
 // Returns the exit code, like the others.
-int show_status(const Program& program, const Deployed& deployment);
+int show_status(const Program& program, const Deployed& deployment, std::string* json);
 // These return an error if the words are wrong.
 Result<int> change_members(const Program& program, const ClientCall& call);
 Result<int> transfer_leadership(const Program& program, const ClientCall& call);

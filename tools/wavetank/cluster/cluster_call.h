@@ -24,8 +24,9 @@ struct ClusterCall {
     bool one_way = false;
     std::optional<std::string> while_leading = {};  // nothing: as at the last start
     Cut how = Cut::Drop;
-    std::string restore = {};  // a backup
-    std::string data = {};     // the folder on the hosts
+    std::string restore = {};     // a backup
+    std::string data = {};        // the folder on the hosts
+    std::string* json = nullptr;  // see run_with_json
 };
 
 // Prints the reason and returns the exit code.

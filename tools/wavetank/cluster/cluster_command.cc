@@ -12,6 +12,7 @@
 #include "core/service/joining/roster_client.h"
 #include "core/tcp/sockets/address.h"
 #include "tools/cluster/host_agent.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/cluster/client_operators.h"
 #include "tools/wavetank/cluster/cluster_call.h"
 #include "tools/wavetank/cluster/commands.h"
@@ -189,7 +190,7 @@ int status(const Program& program, const ClusterCall& call, const LocalCluster& 
     }
     if (cluster.cuttable()) show_cuts(program, cluster);
     program.out << "\n";
-    return show_status(program, with_joined_servers(cluster.deployment()));
+    return show_status(program, with_joined_servers(cluster.deployment()), call.json);
 }
 
 struct Verb {
@@ -393,7 +394,7 @@ Result<int> be_host_relay(const Arguments& arguments) {
     return kExitPassed;
 }
 
-Result<int> run_cluster(const Program& program, const Arguments& arguments) {
+Result<int> run_verb(const Program& program, const Arguments& arguments, std::string* json) {
     if (arguments.words.empty()) return Error{"which verb? For example: start, status or stop"};
     if (is_network_verb(arguments.words.front())) return run_network_verb(program, arguments);
     if (arguments.words.front() == kAgentVerb) return be_agent();
@@ -402,6 +403,7 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
     if (verb == nullptr) return unknown_verb(arguments.words.front());
     Result<ClusterCall> call = read_cluster_call(arguments);
     if (!call.ok()) return call.error();
+    call.value().json = json;
     const bool is_new = !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
     const Result<LocalCluster> cluster = find_cluster(program, *verb, call.value(), arguments);
     const bool made_on_hosts = is_new && verb->run == start && option::kHosts.in(arguments);
@@ -440,6 +442,14 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
         }
     }
     return code;
+}
+
+Result<int> run_cluster(const Program& program, const Arguments& arguments) {
+    if (option::kJson.in(arguments) && (arguments.words.empty() || arguments.words[0] != "status"))
+        return Error{"--json is only for status"};
+    return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+        return run_verb(shown, arguments, json);
+    });
 }
 
 }  // namespace
@@ -515,6 +525,8 @@ examples:
                 "--help=all'). Later starts keep it; '' removes it"),
     row::option(option::kTimeout, "TIME",
                 "how long to wait for servers, and for each login; default 20s"),
+    row::text("\noptions of status:\n"),
+    kJsonRow,
     row::text("\noptions of partition:\n"),
     row::option(option::kOneWay, "", "cut only what the first group sends to the others"),
     row::option(

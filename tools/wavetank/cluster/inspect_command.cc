@@ -2,8 +2,11 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
+#include "core/base/text.h"
 #include "core/storage/inspection.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/cluster/backups.h"
 #include "tools/wavetank/cluster/commands.h"
 
@@ -121,7 +124,30 @@ void print(std::ostream& out, const Inspection& found) {
                                    "server from it\n");
 }
 
-Result<int> inspect(const Program& program, const std::string& path, const SeedRange& entries) {
+std::string inspection_json(const Inspection& found) {
+    nlohmann::json out{{"version", kCommandJsonVersion},
+                       {"file", printable(found.path)},
+                       {"verdict", found.damage.empty() ? "intact" : "damaged"},
+                       {"damage", nlohmann::json::array()},
+                       {"in_use", found.in_use},
+                       {"entries", found.entries}};
+    for (const std::string& what : found.damage) out["damage"].push_back(printable(what));
+    if (found.identity) {
+        out["server"] = found.identity->server.value();
+        out["cluster"] = fmt::to_string(found.identity->cluster);
+    }
+    if (found.state) out["term"] = fmt::to_string(found.state->hard_state.current_term.value());
+    if (found.state && found.state->snapshot)
+        out["snapshot_index"] = fmt::to_string(found.state->snapshot->meta.index().value());
+    if (found.entries > 0) {
+        out["first_index"] = fmt::to_string(found.first.value());
+        out["last_index"] = fmt::to_string(found.last.value());
+    }
+    return out.dump(1) + "\n";
+}
+
+Result<int> inspect(const Program& program, const std::string& path, const SeedRange& entries,
+                    std::string* json) {
     InspectionTarget target;
     target.path = std::filesystem::is_directory(path) ? path + "/raft.db" : path;
     if (target.path != path && !std::filesystem::exists(target.path)) {
@@ -141,6 +167,7 @@ Result<int> inspect(const Program& program, const std::string& path, const SeedR
         return kExitUsage;
     }
     print(program.out, found.value());
+    if (json != nullptr) *json = inspection_json(found.value());
     return found.value().damage.empty() ? kExitPassed : kExitFailed;
 }
 
@@ -148,18 +175,23 @@ Result<int> run_inspect(const Program& program, const Arguments& arguments) {
     if (arguments.words.size() != 1) {
         return Error{"give the directory or the database of one server"};
     }
-    if (is_backup_file(arguments.words.front())) {
-        return inspect_backup(program, arguments.words.front());
+    const std::string& path = arguments.words.front();
+    if (is_backup_file(path)) {
+        return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+            return inspect_backup(shown, path, json);
+        });
     }
     SeedRange entries{1, 0};
     if (auto error = read_option(arguments, option::kEntries.name, &entries)) return *error;
-    return inspect(program, arguments.words.front(), entries);
+    return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+        return inspect(shown, path, entries, json);
+    });
 }
 
 }  // namespace
 
 constexpr CommandRow kInspectRows[] = {
-    row::text(R"(usage: wavetank inspect DIR|FILE [--entries A..B]
+    row::text(R"(usage: wavetank inspect DIR|FILE [OPTIONS]
 
 Shows what a server has on its disk, and verifies all checksums. DIR is the
 folder of the server's data, FILE a database or a backup. Nothing is changed,
@@ -168,6 +200,7 @@ and the server may be running.
 )"),
     row::option(option::kEntries, "A..B",
                 "also list these entries of the log, with their first bytes"),
+    kJsonRow,
     row::text(R"(
 examples:
   wavetank inspect data/1

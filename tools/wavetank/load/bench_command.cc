@@ -25,6 +25,7 @@
 #include "tools/throughput/wavetank_system.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/end_by_signal.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/old_names.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/commands.h"
@@ -392,8 +393,8 @@ int not_measured(const Program& program, const Error& why) {
     return kExitFailed;
 }
 
-Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
-    const Result<BenchOutput> output = bench_output(arguments);
+Result<int> bench_cluster(const Program& program, const Arguments& arguments, std::string* json) {
+    const Result<BenchOutput> output = bench_output(arguments, json);
     if (!output.ok()) return output.error();
     if (arguments.words.size() > 1) {
         return Error{fmt::format("'{}' belongs to no option", arguments.words[1])};
@@ -454,8 +455,8 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments) {
     return report_bench(program, session.value(), output.value());
 }
 
-Result<int> bench_show(const Program& program, const Arguments& arguments) {
-    const Result<BenchOutput> output = bench_output(arguments);
+Result<int> bench_show(const Program& program, const Arguments& arguments, std::string* json) {
+    const Result<BenchOutput> output = bench_output(arguments, json);
     if (!output.ok()) return output.error();
     if (arguments.words.size() < 2) return Error{"which result file? Give at least one"};
     std::vector<NamedThroughput> sessions;
@@ -491,8 +492,11 @@ int bench_hardware(const Program& program, const Arguments& arguments) {
 
 Result<int> run_bench(const Program& program, const Arguments& arguments) {
     const std::vector<std::string>& words = arguments.words;
-    if (!words.empty() && words[0] == "cluster") return bench_cluster(program, arguments);
-    if (!words.empty() && words[0] == "show") return bench_show(program, arguments);
+    if (!words.empty() && (words[0] == "cluster" || words[0] == "show")) {
+        return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+            return (words[0] == "show" ? bench_show : bench_cluster)(shown, arguments, json);
+        });
+    }
     if (!words.empty() && words[0] == bench::kHardwareVerb && option::kDir.in(arguments)) {
         return bench_hardware(program, arguments);
     }
@@ -589,6 +593,7 @@ examples:
     row::option(option::kFormat, "NAME",
                 "print the result as text (default), markdown, csv, json, or svg (a picture of "
                 "messages/s, which needs no gnuplot)"),
+    kJsonRow,
     row::text(R"(
 Without --rate, the next message is sent when an answer arrives (closed loop).
 With it, at most --concurrency messages are in flight (default 256); the others

@@ -71,11 +71,13 @@ Result<uint64_t> read_percent(const std::string& name, std::string text) {
     return read_number(name, text, {.max = 100});
 }
 
-Result<BenchOutput> bench_output(const Arguments& arguments) {
+Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json) {
     BenchOutput output{
         .format = option::kFormat.in(arguments) ? option::kFormat.text(arguments) : "text",
         .plot = option::kPlot.text(arguments),
-        .by_servers = option::kByServers.in(arguments)};
+        .by_servers = option::kByServers.in(arguments),
+        .loss_max = std::nullopt,
+        .json = json};
     if (!kFormats.contains(output.format)) {
         return Error{fmt::format("--format is '{}'; it can be text, markdown, csv, json or svg",
                                  output.format)};
@@ -100,6 +102,7 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
                 output.by_servers ? grids_by_servers(session) : grids_of(session)};
     if (!changes.empty()) shown.grids.push_back(change_grid(changes, output.loss_max));
     program.out << kFormats.at(output.format)(shown);
+    if (output.json != nullptr) *output.json = throughput_json(session, changes);
     if (!output.plot.empty()) {
         const PlotSource source{.script =
                                     [&](const std::string& name) {

@@ -14,6 +14,7 @@ struct BenchOutput {
     std::string plot;  // the file to draw; empty: none
     bool by_servers = false;
     std::optional<double> loss_max;  // from 0 to 1
+    std::string* json = nullptr;     // gets the results as JSON; see run_with_json
 };
 
 // Reads "5" or "5%".
@@ -21,7 +22,7 @@ Result<uint64_t> read_percent(const std::string& name, std::string text);
 
 // Reads the options for these. An error if the plot could not be drawn, so that nobody learns this
 // after a long measurement.
-Result<BenchOutput> bench_output(const Arguments& arguments);
+Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json);
 
 // Prints and draws the results. Returns the exit code: 1 if something could not be measured.
 // With `loss_max` it is the verdict on the changes.

@@ -9,4 +9,4 @@ wavetank_layer(NAME tools/wavetank/simulate
     DEPS core/base core/config core/process core/text reports reports/export reports/measure reports/page
          scenarios/generate scenarios/hunt scenarios/language scenarios/measure scenarios/recorded
          scenarios/reduce scenarios/run sim/check/linearizability sim/histories sim/record tools/wavetank/base
-    LIBS fmt::fmt)
+    LIBS fmt::fmt nlohmann_json::nlohmann_json)

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "core/base/letters.h"
@@ -11,6 +12,7 @@
 #include "scenarios/language/parse.h"
 #include "scenarios/language/warnings.h"
 #include "scenarios/run/varied_scenarios.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -67,14 +69,19 @@ class FileChecks {
     FileChecks(const Program& program, const Arguments& arguments)
         : program_(program), arguments_(arguments) {}
 
-    int run() {
+    int run(std::string* json) {
         std::vector<std::string> scenario_paths;
         for (const std::string& word : arguments_.words) sort_out(word, &scenario_paths);
         if (!scenario_paths.empty()) {
             const auto loaded = load_scenarios(*program_.engine, scenario_paths);
             if (is_good(loaded)) check_scenarios(loaded.value().scenarios);
         }
-        return has_mistakes_ ? kExitUsage : kExitPassed;
+        const nlohmann::json result{{"version", kCommandJsonVersion},
+                                    {"files", correct_files_},
+                                    {"mistakes", mistakes_},
+                                    {"warnings", warnings_}};
+        if (json != nullptr) *json = result.dump(1) + "\n";
+        return mistakes_.empty() ? kExitPassed : kExitUsage;
     }
 
  private:
@@ -85,9 +92,10 @@ class FileChecks {
     }
     void refuse(const std::string& message) {
         program_.err << printable(message) << "\n";
-        has_mistakes_ = true;
+        mistakes_.push_back(printable(message));
     }
     void explain(const std::string& file, const std::string& page) {
+        correct_files_.push_back(printable(file));
         if (option::kQuiet.in(arguments_)) return;
         program_.out << (is_first_ ? "" : "\n") << printable(file) << "\n"
                      << wrapped_page(page) << std::flush;
@@ -170,7 +178,8 @@ class FileChecks {
             explain(scenario.file, program_.engine->explain(scenario.setup));
             for (const auto warnings_of : {setup_warnings, step_warnings}) {
                 for (const std::string& warning : warnings_of(scenario.setup)) {
-                    program_.err << printable(scenario.file + ": warning: " + warning) << "\n";
+                    warnings_.push_back(printable(scenario.file + ": warning: " + warning));
+                    program_.err << warnings_.back() << "\n";
                 }
             }
         }
@@ -179,14 +188,18 @@ class FileChecks {
     const Program& program_;
     const Arguments& arguments_;
     bool is_first_ = true;
-    bool has_mistakes_ = false;
+    std::vector<std::string> correct_files_;
+    std::vector<std::string> mistakes_;
+    std::vector<std::string> warnings_;
 };
 
 Result<int> run_check(const Program& program, const Arguments& arguments) {
     if (arguments.words.empty()) {
         return Error{"which scenario? Give a file or a folder"};
     }
-    return FileChecks(program, arguments).run();
+    return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+        return FileChecks(shown, arguments).run(json);
+    });
 }
 
 }  // namespace
@@ -203,6 +216,7 @@ an election timeout below the round trip.
 )"),
     row::option(option::kQuiet, "", "print only mistakes, notices and warnings"),
     row::option(option::kSet, "PATH=VALUE", "for scenarios, as for 'run'"),
+    kJsonRow,
     row::text(R"(
 examples:
   wavetank check leader_crash

@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "scenarios/run/scenario_libraries.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -23,7 +25,22 @@ std::optional<std::string> first_library() {
     return std::nullopt;
 }
 
-Result<int> run_list(const Program& program, const Arguments& arguments) {
+std::string list_json(const std::vector<LoadedScenario>& scenarios,
+                      const std::vector<std::string>& names) {
+    nlohmann::json all = nlohmann::json::array();
+    for (std::size_t i = 0; i < scenarios.size(); ++i) {
+        std::vector<std::string> known;
+        for (const KnownFailure& each : scenarios[i].setup.known_failures)
+            known.push_back(printable(words_of(each)));
+        all.push_back({{"name", printable(names[i])},
+                       {"file", printable(scenarios[i].file)},
+                       {"story", printable(scenarios[i].setup.story)},
+                       {"known_failures", known}});
+    }
+    return nlohmann::json{{"version", kCommandJsonVersion}, {"scenarios", all}}.dump(1) + "\n";
+}
+
+Result<int> list_scenarios(const Program& program, const Arguments& arguments, std::string* json) {
     const Result<NameFilter> filter = read_filter(arguments);
     if (!filter.ok()) return filter.error();
     const std::optional<std::string> library = first_library();
@@ -51,7 +68,14 @@ Result<int> run_list(const Program& program, const Arguments& arguments) {
         }
         program.out << fmt::format("{:<{}}  {}\n", *name++, width, printable(story));
     }
+    if (json != nullptr) *json = list_json(loaded.value().scenarios, names);
     return kExitPassed;
+}
+
+Result<int> run_list(const Program& program, const Arguments& arguments) {
+    return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+        return list_scenarios(shown, arguments, json);
+    });
 }
 
 }  // namespace
@@ -67,6 +91,7 @@ library, or a path. The default is the whole library.
     row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
     row::option(option::kExclude, "TEXT",
                 "leave those out. Both may be repeated, and may have * and ?"),
+    kJsonRow,
     row::text(R"(
 examples:
   wavetank list -k lease --exclude clock

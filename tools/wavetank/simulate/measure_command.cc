@@ -12,6 +12,7 @@
 #include "scenarios/measure/measuring.h"
 #include "scenarios/run/load_system.h"
 #include "scenarios/run/simulation_engine.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/plot_file.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/progress_line.h"
@@ -173,7 +174,8 @@ int report(const Program& program, const Measured& measured, const Output& outpu
     return error && code == kExitPassed ? kExitNotWritten : code;
 }
 
-Result<int> run(const Program& program, const Arguments& arguments, Runner& runner) {
+Result<int> measure_and_report(const Program& program, const Arguments& arguments, Runner& runner,
+                               std::string* json) {
     Result<MeasureRequest> request = read_request(arguments);
     if (!request.ok()) return request.error();
     const Result<Output> output = read_output(arguments);
@@ -197,11 +199,18 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
     progress.clear();
     if (!measured.ok()) return measured.error();
     measured.value().in_detail = option::kDetails.in(arguments);
+    if (json != nullptr) *json = measured_json(measured.value());
     const int code = report(program, measured.value(), output.value(), session);
     for (const MeasuredSystem& system : systems.value()) {
         if (system.runner->signal() != 0) return kExitSignal + system.runner->signal();
     }
     return code;
+}
+
+Result<int> run(const Program& program, const Arguments& arguments, Runner& runner) {
+    return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+        return measure_and_report(shown, arguments, runner, json);
+    });
 }
 
 // The first runner is that of our core, so it must not see --system.
@@ -250,6 +259,7 @@ examples:
     row::option(option::kNoCore, "", "with --system: leave our core out"),
     row::option(option::kJunit, "FILE",
                 "write JUnit XML: a test for the runs of each line, and one for each limit"),
+    kJsonRow,
     row::as_for_run(option::kJunitFlavor),
     row::as_for_run(option::kKnownFailure),
     row::as_for_run(option::kEndAtKnown),

@@ -1,0 +1,24 @@
+// `--json FILE` for a command that prints its result. The JSON goes to the file in addition to the
+// text, or, if FILE is "-", to standard output in place of the text.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "tools/wavetank/base/command_table.h"
+
+namespace wavetank {
+
+// The value of "version" in the JSON of `list`, `check`, `inspect`, `client` and `cluster`.
+inline constexpr int kCommandJsonVersion = 1;
+
+inline constexpr CommandRow kJsonRow =
+    row::option(option::kJson, "FILE", "also write the result as JSON; - prints only that");
+
+// Runs `command`, and writes the text that it has left in `json`, unless that is empty. `json` is
+// null without --json. An error if the option names a file that has something other than JSON.
+using JsonCommand = std::function<Result<int>(const Program& program, std::string* json)>;
+Result<int> run_with_json(const Program& program, const Arguments& given,
+                          const JsonCommand& command);
+
+}  // namespace wavetank

@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# Usage: output_test.sh PART PROGRAM
+# What commands write for scripts, and what they print on a terminal.
+set -euo pipefail
+program=$2
+folder=$(mktemp -d)
+trap '"$program" cluster kill --dir "$folder/c" >/dev/null 2>&1 || true; rm -rf "$folder"' EXIT
+cd "$folder"
+
+fail() {
+    echo "$1"
+    cat out err
+    exit 1
+}
+# ends CODE ARGUMENTS...
+ends() {
+    local code=0
+    "$program" "${@:2}" >out 2>err || code=$?
+    [[ $code == "$1" ]] || fail "exit code $code of: ${*:2}"
+}
+# holds FILE EXPRESSION: in Python, where `j` is the JSON in the file.
+holds() {
+    python3 -c 'import json, sys; j = json.load(open(sys.argv[1])); assert eval(sys.argv[2])' "$@" || fail "not true: $2"
+}
+start_cluster() {
+    local port
+    port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+    mkdir c
+    echo "cluster: 7 servers { id: 1 host: '127.0.0.1' port: $port }" >c/cluster.textproto
+    ends 0 cluster start --dir c --timeout 60s
+}
+
+json_of_files() {
+    echo 'story: "Calm." duration: "1s"' >calm.textproto
+    echo 'servers: three' >broken.textproto
+    ends 0 list calm.textproto --json -
+    holds out 'j["scenarios"][0]["story"] == "Calm."'
+    ends 64 check calm.textproto --json broken.textproto
+    grep -q three broken.textproto || fail "--json has replaced a scenario"
+    ends 64 check broken.textproto --json new/check.json
+    holds new/check.json '"broken.textproto:1:" in j["mistakes"][0]'
+    ends 0 check calm.textproto --json new/check.json
+    grep -q Calm out || fail "the text is missing"
+    holds new/check.json 'j["files"] == ["calm.textproto"] and not j["mistakes"]'
+    ends 74 check calm.textproto --json /dev/full
+    ends 0 measure calm.textproto --seed 1 --format json
+    mv out printed
+    ends 0 measure calm.textproto --seed 1 --json -
+    cmp out printed || fail "--json and --format json differ"
+}
+
+json_of_servers() {
+    start_cluster
+    ends 0 client --cluster c put colour green
+    for command in "client --cluster c" "cluster --dir c"; do
+        read -ra words <<<"$command"
+        ends 0 "${words[@]}" status --json -
+        holds out 'j["leader"] == 1 and j["servers"][0]["role"] == "leader" and j["servers"][0]["term"].isdigit()'
+    done
+    ends 0 client --cluster c member list --json -
+    holds out 'j["members"][0]["role"] == "voter"'
+    ends 64 client --cluster c put colour red --json -
+    ends 0 backup --cluster c saved
+    ends 0 inspect saved --json -
+    holds out 'j["verdict"] == "intact"'
+    ends 0 cluster stop --dir c
+    ends 1 client --cluster c status --json -
+    holds out 'j["leader"] is None and not j["servers"][0]["answers"]'
+    ends 0 inspect c/1 --json -
+    holds out 'j["verdict"] == "intact" and j["server"] == 1 and j["cluster"] == "7"'
+    ends 0 bench cluster --servers 1 --payload 4 --concurrency 1 --repeats 1 --messages 5 --warmup-messages 1 \
+        --results results.sqlite --json bench.json
+    ends 0 bench show results.sqlite --json -
+    cmp out bench.json || fail "bench show has other results"
+}
+
+"$1"
