@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "core/applications/key_value/kv.h"
+#include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "core/env/request_id.h"
 #include "core/service/deployed.h"
@@ -12,6 +13,15 @@
 
 namespace wavetank {
 namespace {
+
+// Why a command has the result "not ok".
+std::string why_not_ok(const KvCommand& command) {
+    const std::string key = printable(command.key);
+    if (command.function != KvFunction::CompareAndSet)
+        return fmt::format("there is no key '{}'", key);
+    return fmt::format("nothing was stored, because the key '{}' does not have the value '{}'", key,
+                       printable(command.expected));
+}
 
 int carry_out(const Program& program, const ClientCall& call, const KvCommand& command) {
     std::optional<std::string> reply;
@@ -43,6 +53,9 @@ int carry_out(const Program& program, const ClientCall& call, const KvCommand& c
         return kExitFailed;
     }
     if (command.function == KvFunction::Get && result->ok) program.out << result->value << "\n";
+    // A script has the exit code, and may expect no message.
+    if (!result->ok && program.err_is_terminal)
+        program.err << "wavetank client: " << why_not_ok(command) << "\n";
     return result->ok ? kExitPassed : kExitFailed;
 }
 

@@ -22,6 +22,11 @@ ends() {
 holds() {
     python3 -c 'import json, sys; j = json.load(open(sys.argv[1])); assert eval(sys.argv[2])' "$@" || fail "not true: $2"
 }
+# on_terminal COLUMNS ARGUMENTS...: both outputs go to the file `out`.
+on_terminal() {
+    python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' \
+        sh -c "stty cols $1 && exec \"\$@\"" sh "$program" "${@:2}" </dev/null | tr -d '\r' >out
+}
 start_cluster() {
     local port
     port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
@@ -72,6 +77,16 @@ json_of_servers() {
         --results results.sqlite --json bench.json
     ends 0 bench show results.sqlite --json -
     cmp out bench.json || fail "bench show has other results"
+}
+
+failures_on_a_terminal() {
+    start_cluster
+    ends 1 client --cluster c get colour
+    [[ ! -s out && ! -s err ]] || fail "a script gets a message"
+    on_terminal 80 client --cluster c get colour
+    grep -q "there is no key 'colour'" out || fail "get says nothing"
+    on_terminal 80 client --cluster c cas colour red green
+    grep -q "does not have the value 'red'" out || fail "cas says nothing"
 }
 
 "$1"
