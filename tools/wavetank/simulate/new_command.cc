@@ -14,8 +14,9 @@
 namespace wavetank {
 namespace {
 
-// After the line that names the schema.
-constexpr const char* kFirstScenario = R"(# proto-message: wavetank.scenario.Scenario
+// The file is committed, so it names the schema by its path in Wavetank, not on this machine.
+constexpr const char* kFirstScenario = R"(# proto-file: scenarios/language/scenario.proto
+# proto-message: wavetank.scenario.Scenario
 #
 # 'wavetank check FILE' says in words what this file does, or lists its mistakes.
 # docs/scenarios.md in the manual shows more faults and questions.
@@ -80,19 +81,6 @@ bool write(const std::filesystem::path& file, const std::string& text) {
     return !make_folder(file.parent_path()) && !write_file(file, text);
 }
 
-// It is near the scenario library, in the sources and in an installation.
-std::string place_of_schema() {
-    for (const std::filesystem::path library : scenario_libraries()) {
-        for (const char* folder : {"../language", "../../doc/wavetank/scenarios/language"}) {
-            std::error_code missing;
-            const auto file =
-                std::filesystem::canonical(library / folder / "scenario.proto", missing);
-            if (!missing) return file.string();
-        }
-    }
-    return "scenarios/language/scenario.proto";
-}
-
 Result<int> new_scenario(const Program& program, const Arguments& given) {
     if (given.words.size() > 2 || option::kLanguage.in(given))
         return Error{"write: new scenario FILE"};
@@ -107,8 +95,7 @@ Result<int> new_scenario(const Program& program, const Arguments& given) {
     if (std::filesystem::exists(std::filesystem::symlink_status(file, none)))
         problem = fmt::format("cannot create '{}': it exists", file.string());
     if (!problem && file.has_parent_path()) problem = make_folder(file.parent_path());
-    if (!problem)
-        problem = write_file(file, "# proto-file: " + place_of_schema() + "\n" + kFirstScenario);
+    if (!problem) problem = write_file(file, kFirstScenario);
     if (problem) {
         program.err << *problem << "\n";
         return kExitNotWritten;

@@ -369,7 +369,10 @@ TEST_F(CiTest, ANewRepositoryGetsToARedBuild) {
     write_program("bin/wavetank", "exec " WAVETANK_PROGRAM " \"$@\"");
     ASSERT_EQ(shell("wavetank new scenario scenarios/first.textproto").code, 0);
     EXPECT_EQ(shell("wavetank new scenario scenarios/first").code, 74) << "it exists";
-    EXPECT_EQ(shell("test -f \"$(sed -n 's/^# proto-file: //p' scenarios/*)\"").code, 0);
+    EXPECT_EQ(
+        shell("test -f " WAVETANK_SOURCE_DIR "/$(sed -n 's/^# proto-file: //p' scenarios/*)").code,
+        0)
+        << "the path is relative";
     write("test.sh", recipe("ci/test.sh for scenarios"));
     EXPECT_EQ(shell("sh test.sh").code, 0);
     EXPECT_EQ(shell("NIGHT=true TIME=10ms sh test.sh").code, 0);
