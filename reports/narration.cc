@@ -110,16 +110,16 @@ std::vector<Outline::Item> Outline::condensed(const std::vector<Item>& items) {
     return joined;
 }
 
-std::string Outline::line_of(const Item& item) {
-    constexpr std::size_t kWordsMax = kScreenColumns - 22;
+std::string Outline::line_of(const Item& item, std::size_t columns) {
+    const std::size_t words_max = std::max(columns, kScreenColumns) - 22;
     std::string words = fmt::to_string(fmt::join(item.parts, "; "));
     if (item.count > 1) words = fmt::format("{} faults: {}", item.count, words);
-    const std::vector<std::string> lines = wrapped(words, kWordsMax - 4);
-    if (words.size() > kWordsMax) words = lines.front() + " ...";
+    const std::vector<std::string> lines = wrapped(words, words_max - 4);
+    if (words.size() > words_max) words = lines.front() + " ...";
     return fmt::format("{:>7} {:>11}  {}\n", item.event, seconds_of(item.at), words);
 }
 
-std::string Outline::text() const {
+std::string Outline::text(std::size_t columns) const {
     constexpr std::size_t kLast = 4;
     std::vector<Item> items = items_.size() > kLinesMax ? condensed(items_) : items_;
     // Then steps that only wait or set a mark are left out, the last ones first.
@@ -130,7 +130,7 @@ std::string Outline::text() const {
     if (items.empty()) return "";
     const std::size_t gap_begin = items.size() > kLinesMax ? kLinesMax - kLast - 1 : items.size();
     std::string text = fmt::format("{:>7} {:>11}\n", "event", "time");
-    for (std::size_t i = 0; i < gap_begin; ++i) text += line_of(items[i]);
+    for (std::size_t i = 0; i < gap_begin; ++i) text += line_of(items[i], columns);
     if (gap_begin == items.size()) return text;
     uint64_t counts[4] = {};
     for (std::size_t i = gap_begin; i + kLast < items.size(); ++i) {
@@ -139,7 +139,8 @@ std::string Outline::text() const {
     text +=
         fmt::format("{:>7} {:>11}  {}, {}, {}\n", "...", "", counted(counts[0], "step", "steps"),
                     counted(counts[1], "fault", "faults"), counted(counts[2], "leader", "leaders"));
-    for (std::size_t i = items.size() - kLast; i < items.size(); ++i) text += line_of(items[i]);
+    for (std::size_t i = items.size() - kLast; i < items.size(); ++i)
+        text += line_of(items[i], columns);
     return text;
 }
 

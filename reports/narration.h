@@ -54,8 +54,8 @@ class Outline : public TraceSink {
     static constexpr std::size_t kLinesMax = 12;
 
     void on_event(const TraceEvent& event) override;
-    // Each with a newline at its end.
-    std::string text() const;
+    // Each with a newline at its end. `columns` are those of the terminal; zero: there is none.
+    std::string text(std::size_t columns = 0) const;
 
  private:
     enum class Sort : uint8_t { Step, Fault, Leader, StepDown };
@@ -68,7 +68,7 @@ class Outline : public TraceSink {
         std::string label = {};  // of a step that has done nothing yet
     };
     static std::vector<Item> condensed(const std::vector<Item>& items);
-    static std::string line_of(const Item& item);
+    static std::string line_of(const Item& item, std::size_t columns);
 
     std::vector<Item> items_;
     uint64_t ordered_in_ = 0;  // the last event with a fault that names no single server

@@ -1,4 +1,4 @@
-// Text is wrapped, but commands are not, so that the reader can copy them.
+// Text is wrapped, but commands and steps are not, so that the reader can copy them.
 #include "reports/result.h"
 
 #include <fmt/format.h>
@@ -25,15 +25,17 @@ constexpr std::size_t kScreenLines = 24;
 constexpr std::size_t kEvidenceLinesMax = 6;
 constexpr std::size_t kOtherCausesMax = 2;
 constexpr std::size_t kRemarkLinesMax = 4;
+constexpr std::size_t kStepLinesOnScreen = 9;
+constexpr std::size_t kStepLinesInLog = 40;
 constexpr std::size_t kStoryEventsMin = 4;  // even if they do not fit on the screen
 constexpr std::string_view kIndent = "      ";
-constexpr std::size_t kTextWidth = kScreenColumns - kIndent.size();
 
 double as_seconds(Duration span) {
     return static_cast<double>(span.nanos) / 1e9;
 }
 
-std::string paragraph(std::string_view text, std::size_t width = kTextWidth) {
+// Here and below, `width` is what the indentation leaves of a line.
+std::string paragraph(std::string_view text, std::size_t width) {
     std::string out;
     for (const std::string& line : wrapped(text, width)) {
         out += fmt::format("{}{}\n", kIndent, line);
@@ -42,7 +44,7 @@ std::string paragraph(std::string_view text, std::size_t width = kTextWidth) {
 }
 
 // What an oracle has found, and when: its sentence, and the states that contradict each other.
-std::string evidence(const Finding& finding) {
+std::string evidence(const Finding& finding, std::size_t width) {
     const std::string message = printable(finding.message);
     const std::vector<std::string_view> said = lines_of(message);
     std::string where = finding.oracle;
@@ -51,7 +53,7 @@ std::string evidence(const Finding& finding) {
                              finding.event);
     }
     std::vector<std::string> lines =
-        wrapped(where + ": " + std::string(said.empty() ? "no message" : said[0]), kTextWidth);
+        wrapped(where + ": " + std::string(said.empty() ? "no message" : said[0]), width);
     // Further lines are a table or a log, so they are not wrapped.
     for (std::size_t i = 1; i < said.size(); ++i) lines.emplace_back(said[i]);
     // The place of a deadlock says more than its story, and the story more than the servers'
@@ -67,7 +69,7 @@ std::string evidence(const Finding& finding) {
         out += fmt::format("{}... {} (--details shows all)\n", kIndent,
                            counted(lines.size() - most, "more line", "more lines"));
     }
-    for (const std::string& line : facts_table(finding.facts, kTextWidth - 2)) {
+    for (const std::string& line : facts_table(finding.facts, width - 2)) {
         out += fmt::format("{}  {}\n", kIndent, line);
     }
     return out;
@@ -129,9 +131,9 @@ std::string recorded_headline(const RunRecord& record) {
 }
 
 // A replay makes other checks than a simulation, so its result lists all of them.
-std::string checks_of_recordings(const RunRecord& record) {
+std::string checks_of_recordings(const RunRecord& record, std::size_t width) {
     std::string out;
-    for (const std::string& line : checks_in_words(record.checks)) out += paragraph(line);
+    for (const std::string& line : checks_in_words(record.checks)) out += paragraph(line, width);
     return out;
 }
 
@@ -159,7 +161,7 @@ std::string headline(const Session& session, const std::vector<Cause>& causes) {
                              counted(causes.size(), "cause", "causes"), known);
 }
 
-std::string facts_of_run(const RunRecord& record) {
+std::string facts_of_run(const RunRecord& record, std::size_t width) {
     std::string out =
         counted(record.operations_ok, "client operation", "client operations") + " ok";
     if (record.operations_fail > 0) out += fmt::format(", {} failed", record.operations_fail);
@@ -171,40 +173,44 @@ std::string facts_of_run(const RunRecord& record) {
     }
     // A store that shows no terms shows neither elections nor a log.
     if (record.highest_term == 0 && record.elections_won == 0) {
-        return paragraph(out) + paragraph(counted(record.crashes, "crash", "crashes"));
+        return paragraph(out, width) +
+               paragraph(counted(record.crashes, "crash", "crashes"), width);
     }
-    return paragraph(out) +
-           paragraph(fmt::format("{}, {}, log committed up to index {}",
-                                 counted(record.elections_won, "election", "elections"),
-                                 counted(record.crashes, "crash", "crashes"),
-                                 record.highest_commit));
+    return paragraph(out, width) +
+           paragraph(
+               fmt::format("{}, {}, log committed up to index {}",
+                           counted(record.elections_won, "election", "elections"),
+                           counted(record.crashes, "crash", "crashes"), record.highest_commit),
+               width);
 }
 
-std::string facts_of_many(const Session& session) {
+std::string facts_of_many(const Session& session, std::size_t width) {
     const std::vector<Suite> suites = suites_of(session);
     const auto worst = std::ranges::max_element(suites, {}, &Suite::longest_outage);
     std::string out;
     if (worst->longest_outage > Duration()) {
         out +=
             paragraph(fmt::format("longest outage {} ({}, seed {})", rounded(worst->longest_outage),
-                                  worst->scenario, worst->seed_of_outage));
+                                  worst->scenario, worst->seed_of_outage),
+                      width);
     }
     if (!session.system.empty()) return out;  // these code paths are in our own core
     const std::size_t reached = session.sometimes_reached.size();
     const std::size_t all = reached + session.sometimes_not_reached.size();
     return out + paragraph(fmt::format("{} of {} rare code paths reached (--coverage lists them)",
-                                       reached, all));
+                                       reached, all),
+                           width);
 }
 
-std::string passed_text(const Session& session, bool is_outlined) {
+std::string passed_text(const Session& session, bool is_outlined, std::size_t width) {
     const bool single = session.runs.size() == 1;
-    std::string out = paragraph(printable(session.story));
+    std::string out = paragraph(printable(session.story), width);
     if (single && died(session.runs[0].record)) return out;  // by a known failure
-    out += single ? facts_of_run(session.runs[0].record) : facts_of_many(session);
+    out += single ? facts_of_run(session.runs[0].record, width) : facts_of_many(session, width);
     if (is_of_recordings(session)) {
-        out += checks_of_recordings(session.runs[0].record);
+        out += checks_of_recordings(session.runs[0].record, width);
     } else {
-        for (const std::string& line : checks_never_made(session)) out += paragraph(line);
+        for (const std::string& line : checks_never_made(session)) out += paragraph(line, width);
     }
     if (!session.real_runs.empty()) return out;  // it does not repeat
     out += fmt::format("{}digest {}\n", kIndent,
@@ -236,19 +242,21 @@ std::string runs_of(const Cause& cause) {
 // `left_out`: the number of events at the beginning of the story that are not shown.
 std::string first_cause_text(const Session& session, const Cause& cause, std::size_t left_out,
                              StepsRoom steps) {
+    const std::size_t width = steps.columns;
     const RunEntry& run = *cause.runs[0];
     const std::string own = failed_story(run.record);
     const std::string rule = is_recorded(run) && cause.oracle == kDeterminismRule
                                  ? "The same inputs must give the same run."
                                  : words_of_rule(cause.oracle, cause.verdict);
-    std::string out = paragraph(own.empty() ? rule : own);
+    std::string out = paragraph(own.empty() ? rule : own, width);
     if (cause.verdict == Verdict::Fail && kind_of(cause.oracle) == RuleKind::Conformance) {
         out += paragraph(
             "Another correct Raft may differ here. --no-conformance turns this rule off, but a "
-            "pass then does not prove that the defect is harmless.");
+            "pass then does not prove that the defect is harmless.",
+            width);
     }
-    if (session.runs.size() > 1) out += paragraph(runs_of(cause));
-    if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding);
+    if (session.runs.size() > 1) out += paragraph(runs_of(cause), width);
+    if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding, width);
     if (!own.empty()) out += "\n" + indented(steps_table(run.record, steps), kIndent);
     const std::vector<Fact> story(run.record.story.begin() + static_cast<std::ptrdiff_t>(left_out),
                                   run.record.story.end());
@@ -257,7 +265,7 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
             fmt::format(" (explain shows {} before this)", counted(left_out, "event", "events"));
         out += fmt::format("\n{}how it came about{}:\n", kIndent, left_out == 0 ? "" : more);
     }
-    for (const std::string& line : facts_table(story, kTextWidth - 2)) {
+    for (const std::string& line : facts_table(story, width - 2)) {
         out += fmt::format("{}  {}\n", kIndent, line);
     }
     return out;
@@ -325,23 +333,25 @@ std::string headline_of(const Session& session) {
 static std::string text_of_verdict(const Session& session, const ResultStyle& style) {
     const std::vector<Cause> causes = causes_of(session);
     const Verdict verdict = verdict_of(session);
+    const std::size_t width = style.columns - kIndent.size();
     const bool may_mislead = session.only_seed != 0;
     const std::string head = may_mislead ? only_seed_headline(session) : headline(session, causes);
     // In the brief form, the headline is a single line, so that scripts can search it. "UNKNOWN" is
     // three characters longer than the indentation.
     std::string out = verdict_word(verdict, style.colour) + "  ";
     out += style.brief || may_mislead ? head + "\n"
-                                      : paragraph(head, kTextWidth - 3).substr(kIndent.size());
+                                      : paragraph(head, width - 3).substr(kIndent.size());
     const std::string missing = missing_runs(session);
-    if (!missing.empty()) out += paragraph(missing);
+    if (!missing.empty()) out += paragraph(missing, width);
     if (causes.empty() && verdict_with(Verdict::Pass, session.file_results) != Verdict::Pass)
         return out;
     if (causes.empty() && verdict == Verdict::Fail)
-        return out + paragraph("a known failure is gone, and --strict-known does not allow that");
+        return out +
+               paragraph("a known failure is gone, and --strict-known does not allow that", width);
     if (style.brief && style.names_files) return out + failing_files_text(session, causes);
     if (style.brief) return out + other_causes_text(session, causes, true);
     if (causes.empty())
-        return session.runs.empty() ? out : out + passed_text(session, style.is_outlined);
+        return session.runs.empty() ? out : out + passed_text(session, style.is_outlined, width);
     const RunEntry& run = *causes[0].runs[0];
     std::vector<NextCommand> commands = explaining_commands(session, run);
     if (style.is_explained) {
@@ -350,16 +360,19 @@ static std::string text_of_verdict(const Session& session, const ResultStyle& st
     }
     const std::string others =
         is_of_recordings(session)
-            ? checks_of_recordings(run.record)
+            ? checks_of_recordings(run.record, width)
             : other_causes_text(session, std::span(causes).subspan(1), style.is_log);
+    const StepsRoom steps{width, style.is_log ? kStepLinesInLog : kStepLinesOnScreen};
+    const std::string table = steps_table(run.record, steps);
+    const std::size_t taken =
+        style.lines_after + screen_lines(table, width) - lines_of(table).size();
     const std::size_t room = style.is_log || is_of_recordings(session)
                                  ? SIZE_MAX
-                                 : kScreenLines - std::min(style.lines_after, kScreenLines);
+                                 : kScreenLines - std::min(taken, kScreenLines);
     for (std::size_t left_out = 0;; ++left_out) {
         const std::string text =
-            with_commands(out + first_cause_text(session, causes[0], left_out,
-                                                 style.is_log ? kStepsInLog : kStepsOnScreen),
-                          commands, others.empty() ? "" : "\n" + others, room);
+            with_commands(out + first_cause_text(session, causes[0], left_out, steps), commands,
+                          others.empty() ? "" : "\n" + others, room);
         const bool may_leave_out =
             !style.is_explained && run.record.story.size() > left_out + kStoryEventsMin;
         if (lines_of(text).size() <= room || !may_leave_out) return text;

@@ -1,11 +1,12 @@
 // The first screen of a session: PASS or FAIL, the most important facts and the next command,
-// within 80 x 24 characters. A failure is shown with the violated rule, the evidence, and the
+// within 24 lines. A failure is shown with the violated rule, the evidence, and the
 // commands that explain it. Failures with the same cause are shown together. summary.h has all the
 // details.
 #pragma once
 
 #include <string>
 
+#include "core/base/text.h"
 #include "reports/session.h"
 
 namespace wavetank {
@@ -18,6 +19,7 @@ struct ResultStyle {
     std::size_t lines_after = 0;  // that the caller prints on the same screen
     bool is_log = false;          // nothing is left out to fit on a screen
     bool is_outlined = false;     // `replay` also tells the run
+    std::size_t columns = kScreenColumns;
 };
 // "PASS", "FAIL" or "UNKNOWN": the first word of every result.
 std::string verdict_word(Verdict verdict, bool colour);

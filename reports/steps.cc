@@ -27,14 +27,13 @@ std::string time_or_state(const StepRecord& step) {
     return fmt::format("{:.3f} s", static_cast<double>(step.at.nanos) / 1e9);
 }
 
-// The text of a step, and its note as a comment; in lines of this width.
+// The text of a step, and its note as a comment. Only the note is wrapped to this width.
 std::vector<std::string> step_lines(const StepRecord& step, std::size_t width) {
     const std::string indent(std::size_t{2} * std::min<uint32_t>(step.depth, 8), ' ');
     width = std::max(width - std::min(width, indent.size()), kStepColumnsMin);
     const std::string text = printable(step.text);
     const std::string note = step.note.empty() ? "" : "# " + printable(step.note);
-    std::vector<std::string> lines =
-        text.size() <= width ? std::vector{text} : wrapped(text, width - 2);
+    std::vector<std::string> lines = {text};
     if (!note.empty() && lines.back().size() + note.size() + 4 <= width) {
         lines.back() += "  " + note;
     } else if (!note.empty()) {
@@ -113,17 +112,24 @@ std::string failed_story(const RunRecord& record) {
     return fmt::format("failed story: \"{}\"", printable(timeline->story));
 }
 
+std::size_t screen_lines(std::string_view text, std::size_t columns) {
+    std::size_t count = 0;
+    for (const std::string_view line : lines_of(text))
+        count += std::max<std::size_t>((line.size() + columns - 1) / columns, 1);
+    return count;
+}
+
 std::string steps_table(const RunRecord& record, StepsRoom room) {
     const FailedTimeline* timeline = failed_timeline(record);
     if (timeline == nullptr || timeline->steps.empty()) return "";
     const std::vector<std::size_t> order = rows_by_importance(timeline->steps);
     std::string table = table_of_steps(*timeline, {order.begin(), order.end()}, room.columns);
-    if (lines_of(table).size() <= room.lines) return table;
+    if (screen_lines(table, room.columns) <= room.lines) return table;
     StepRows rows;
     for (const std::size_t row : order) {
         rows.insert(row);
         std::string longer = table_of_steps(*timeline, rows, room.columns);
-        if (rows.size() > 1 && lines_of(longer).size() > room.lines) break;
+        if (rows.size() > 1 && screen_lines(longer, room.columns) > room.lines) break;
         table = std::move(longer);
     }
     return table;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "sim/record/run_record.h"
 
@@ -21,10 +22,11 @@ struct StepsRoom {
     std::size_t columns = 96;
     std::size_t lines = SIZE_MAX;  // the failed step is shown even if it needs more
 };
-// What is left of the first screen of a result.
-inline constexpr StepsRoom kStepsOnScreen{.columns = 74, .lines = 9};
-inline constexpr StepsRoom kStepsInLog{.columns = 74, .lines = 40};
-// If not all steps fit, those are shown that led to the failure, and the others are counted.
+// The lines that a text takes on a terminal, which continues a longer line on the next one.
+std::size_t screen_lines(std::string_view text, std::size_t columns);
+// If not all steps fit, those are shown that led to the failure, and the others are counted. A
+// step stays on one line, even if that is too long, so that the reader can copy it or search for
+// it.
 std::string steps_table(const RunRecord& record, StepsRoom room = {});
 // Both, each line with a newline.
 std::string story_and_steps(const RunRecord& record);

@@ -223,10 +223,10 @@ std::vector<std::string> explanations(const Measured& measured) {
     return lines;
 }
 
-std::string paragraph(const std::string& text, std::string_view further_indent = "") {
+std::string paragraph(const std::string& text, std::size_t columns,
+                      std::string_view further_indent = "") {
     std::string out;
-    for (const std::string& line :
-         wrapped(single_line(text), kScreenColumns - further_indent.size())) {
+    for (const std::string& line : wrapped(single_line(text), columns - further_indent.size())) {
         out += fmt::format("{}{}\n", out.empty() ? "" : further_indent, line);
     }
     return out;
@@ -239,22 +239,23 @@ std::string head_of(const Measured& measured) {
 }  // namespace
 }  // namespace measure_tables
 
-std::string measured_text(const Measured& measured) {
+std::string measured_text(const Measured& measured, std::size_t columns) {
     using namespace measure_tables;
-    std::string out = paragraph(head_of(measured)) + paragraph(measured.story) + "\n";
-    for (const ThroughputGrid& grid : grids_of(measured, kScreenColumns)) {
+    std::string out =
+        paragraph(head_of(measured), columns) + paragraph(measured.story, columns) + "\n";
+    for (const ThroughputGrid& grid : grids_of(measured, columns)) {
         std::vector<std::vector<std::string>> rows = {grid.header};
         rows.insert(rows.end(), grid.lines.begin(), grid.lines.end());
         for (std::vector<std::string>& row : rows) {
             for (std::string& word : row) word = single_line(word);
         }
-        out += paragraph(grid.title);
+        out += paragraph(grid.title, columns);
         for (const std::string& line : table_lines(rows)) out += "  " + line + "\n";
         out += "\n";
     }
-    for (const std::string& line : explanations(measured)) out += paragraph(line);
+    for (const std::string& line : explanations(measured)) out += paragraph(line, columns);
     for (const std::string& line : all_remarks(measured))
-        out += paragraph("warning: " + line, "  ");
+        out += paragraph("warning: " + line, columns, "  ");
     return out;
 }
 

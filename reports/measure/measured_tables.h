@@ -5,12 +5,13 @@
 #include <string>
 
 #include "core/base/result.h"
+#include "core/base/text.h"
 #include "reports/measure/measured.h"
 
 namespace wavetank {
 
 // Tables that are wider than a terminal are divided.
-std::string measured_text(const Measured& measured);
+std::string measured_text(const Measured& measured, std::size_t columns = kScreenColumns);
 std::string measured_markdown(const Measured& measured);
 // `figure` is an SVG document, made with measured_plot.
 Result<std::string> measured_page(const Measured& measured, const std::string& figure);

@@ -59,6 +59,16 @@ TEST(Steps, TheScreenHasThoseThatLedToTheFailure) {
                 HasSubstr("not run  step { number 2 }"));
 }
 
+TEST(Steps, ALongOneStaysOnOneLine) {
+    Session session = session_with_failed_step(30);
+    const std::string step =
+        "step { when { operations_ok: 20 since_mark: true } crash { target { leader: true } "
+        "restart_after: \"3s\" } }";
+    session.runs[0].record.timeline.value().steps[29].text = step;
+    EXPECT_THAT(result_text(session, {}), HasSubstr(step + "\n"));
+    EXPECT_THAT(junit_xml(session, JunitFlavor::Strict), HasSubstr(step.substr(0, 90)));
+}
+
 TEST(Steps, JunitAndDetailsHaveAllOfThem) {
     const Session session = session_with_failed_step(30);
     for (const std::string& text :

@@ -37,7 +37,7 @@ std::vector<std::string> take_remarks(std::vector<std::vector<std::string>>& row
 
 // Remarks are long, so they are below their lines. Columns that do not fit are left out, from the
 // right. Their names are in the last line.
-std::string text_grid(const ThroughputGrid& grid) {
+std::string text_grid(const ThroughputGrid& grid, std::size_t columns) {
     std::vector<std::vector<std::string>> rows = {grid.header};
     rows.insert(rows.end(), grid.lines.begin(), grid.lines.end());
     for (auto& row : rows) {
@@ -46,7 +46,7 @@ std::string text_grid(const ThroughputGrid& grid) {
     const std::vector<std::string> remarks = take_remarks(rows);
     std::string left_out;
     std::vector<std::string> lines = table_lines(rows);
-    const auto too_wide = [](const std::string& line) { return line.size() + 2 > kScreenColumns; };
+    const auto too_wide = [&](const std::string& line) { return line.size() + 2 > columns; };
     while (rows[0].size() > 1 && std::any_of(lines.begin(), lines.end(), too_wide)) {
         left_out = rows[0].back() + (left_out.empty() ? "" : ", ") + left_out;
         for (auto& row : rows) row.pop_back();
@@ -109,18 +109,17 @@ std::string span_text(Duration span) {
 }
 
 std::string throughput_text(const ThroughputSession& session) {
-    return grids_as_text(session, grids_of(session));
+    return grids_as_text(session, grids_of(session), kScreenColumns);
 }
 
 std::string grids_as_text(const ThroughputSession& session,
-                          const std::vector<ThroughputGrid>& grids) {
+                          const std::vector<ThroughputGrid>& grids, std::size_t columns) {
     std::string out;
     const auto add = [&](const std::string& name, const std::string& text) {
-        const auto lines =
-            wrapped(single_line(name) + ": " + single_line(text), kScreenColumns - 2);
+        const auto lines = wrapped(single_line(name) + ": " + single_line(text), columns - 2);
         for (std::size_t i = 0; i < lines.size(); ++i) out += (i > 0 ? "  " : "") + lines[i] + "\n";
     };
-    for (const ThroughputGrid& grid : grids) out += text_grid(grid) + "\n";
+    for (const ThroughputGrid& grid : grids) out += text_grid(grid, columns) + "\n";
     for (const std::string& warning : warnings_of(session)) add("warning", warning);
     out += fmt::format("measured {}\n", single_line(session.started));
     for (const auto& [name, text] : conditions_of(session)) add(name, text);

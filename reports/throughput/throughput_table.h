@@ -15,7 +15,7 @@ std::string throughput_text(const ThroughputSession& session);
 std::string throughput_markdown(const ThroughputSession& session);
 // The same with other grids than grids_of(session).
 std::string grids_as_text(const ThroughputSession& session,
-                          const std::vector<ThroughputGrid>& grids);
+                          const std::vector<ThroughputGrid>& grids, std::size_t columns);
 std::string grids_as_markdown(const ThroughputSession& session,
                               const std::vector<ThroughputGrid>& grids);
 

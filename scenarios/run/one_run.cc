@@ -193,7 +193,8 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
                                     .figures = options.takes_figures ? &made.figures : nullptr,
                                     .judges_history_so_far = options.judges_history_so_far},
                                    stop);
-    if (sink == &outline) listener.narrated(first.record.events, outline.text());
+    if (sink == &outline)
+        listener.narrated(first.record.events, outline.text(options.narration_width));
     made.record = std::move(first.record);
     made.states = std::move(first.states);
     if (trace != nullptr && !trace->ok()) {

@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "core/base/text.h"
 #include "core/base/units.h"
 #include "core/config/suggest.h"
 
@@ -59,6 +60,11 @@ bool wants_colour(int descriptor) {
 std::size_t terminal_width(int descriptor) {
     winsize size{};
     return ::ioctl(descriptor, TIOCGWINSZ, &size) == 0 ? size.ws_col : 0;
+}
+
+std::size_t text_columns(const Program& program) {
+    constexpr std::size_t kColumnsMin = 60;
+    return program.out_width == 0 ? kScreenColumns : std::max(program.out_width, kColumnsMin);
 }
 
 std::string shown_name(const Program& program) {

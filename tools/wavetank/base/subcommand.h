@@ -77,6 +77,8 @@ struct Subcommand {
 bool wants_colour(int descriptor);
 // The columns of a terminal; zero for other files.
 std::size_t terminal_width(int descriptor);
+// The width for wrapped text: that of the terminal, or a fixed one if the output is no terminal.
+std::size_t text_columns(const Program& program);
 
 // The name in help and errors: "wavetank", or that of another program.
 std::string shown_name(const Program& program);

@@ -20,9 +20,10 @@ struct Shown {
     const std::vector<ThroughputChange>& changes;
     bool by_servers;
     std::vector<ThroughputGrid> grids;
+    std::size_t columns;
 };
 const std::map<std::string, std::string (*)(const Shown&)> kFormats = {
-    {"text", [](const Shown& it) { return grids_as_text(it.session, it.grids); }},
+    {"text", [](const Shown& it) { return grids_as_text(it.session, it.grids, it.columns); }},
     {"markdown", [](const Shown& it) { return grids_as_markdown(it.session, it.grids); }},
     {"csv", [](const Shown& it) { return throughput_csv(it.session); }},
     {"json", [](const Shown& it) { return throughput_json(it.session, it.changes); }},
@@ -99,7 +100,8 @@ Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json) 
 Result<int> report_bench(const Program& program, const ThroughputSession& session,
                          const BenchOutput& output, const std::vector<ThroughputChange>& changes) {
     Shown shown{session, changes, output.by_servers,
-                output.by_servers ? grids_by_servers(session) : grids_of(session)};
+                output.by_servers ? grids_by_servers(session) : grids_of(session),
+                text_columns(program)};
     if (!changes.empty()) shown.grids.push_back(change_grid(changes, output.loss_max));
     program.out << kFormats.at(output.format)(shown);
     if (output.json != nullptr) *output.json = throughput_json(session, changes);

@@ -97,7 +97,9 @@ TortureReplay replay_torture(const Program& program, const LocalCluster& cluster
         std::filesystem::remove_all(folder.value(), ignored);
         return replay;
     }
-    if (replay.signal == 0) program.out << result_text(session, {.colour = program.out_has_colour});
+    if (replay.signal == 0)
+        program.out << result_text(
+            session, {.colour = program.out_has_colour, .columns = text_columns(program)});
     program.out << fmt::format("the recordings are in {}\n", folder.value());
     return replay;
 }

@@ -22,7 +22,7 @@ namespace {
 constexpr std::size_t kExplainedLineBytesMax = 2000;
 
 // Wraps long lines. The rest of a line begins below its first word, or below that after its number.
-std::string wrapped_page(const std::string& page) {
+std::string wrapped_page(const std::string& page, std::size_t columns) {
     std::string out;
     for (const std::string_view line : lines_of(page)) {
         std::size_t indent = std::min(line.find_first_not_of(' '), line.size());
@@ -31,9 +31,9 @@ std::string wrapped_page(const std::string& page) {
         if (!number.empty() && number.find_first_not_of("0123456789") == std::string::npos) {
             indent = after_number + 2;
         }
-        indent = std::min(indent, kScreenColumns / 2);
+        indent = std::min(indent, columns / 2);
         const std::string text = cut_to(line.substr(indent), kExplainedLineBytesMax);
-        const std::vector<std::string> parts = wrapped(text, kScreenColumns - indent);
+        const std::vector<std::string> parts = wrapped(text, columns - indent);
         out += line.substr(0, indent);
         for (std::size_t i = 0; i < parts.size(); ++i) {
             out += (i > 0 ? "\n" + std::string(indent, ' ') : "") + parts[i];
@@ -98,7 +98,7 @@ class FileChecks {
         correct_files_.push_back(printable(file));
         if (option::kQuiet.in(arguments_)) return;
         program_.out << (is_first_ ? "" : "\n") << printable(file) << "\n"
-                     << wrapped_page(page) << std::flush;
+                     << wrapped_page(page, text_columns(program_)) << std::flush;
         is_first_ = false;
     }
 

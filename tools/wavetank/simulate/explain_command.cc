@@ -37,7 +37,7 @@ std::string without_small_digits(const std::string& text) {
 
 void print_item(const Program& program, const std::string& text) {
     const char* indent = "  - ";
-    for (const std::string& line : wrapped(without_small_digits(text), kScreenColumns - 4)) {
+    for (const std::string& line : wrapped(without_small_digits(text), text_columns(program) - 4)) {
         program.out << indent << line << "\n";
         indent = "    ";
     }
@@ -155,7 +155,8 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const Session session = session_of(runner, scenario.value(), setup,
                                        with_proved_faults(runner, run, record, needs.proved));
     if (record.verdict == Verdict::Unknown && !has_digest(record)) {
-        program.out << result_text(session, {.colour = program.out_has_colour});
+        program.out << result_text(
+            session, {.colour = program.out_has_colour, .columns = text_columns(program)});
         return kExitUnknown;
     }
 
@@ -164,14 +165,16 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const std::string file = target.in(arguments) ? target.text(arguments) : usual;
     if (const auto problem = write_run(runner, file, format, run, session, session.runs[0])) {
         if (runner.signal() != 0) return kExitSignal + runner.signal();
-        program.out << result_text(session,
-                                   {.colour = program.out_has_colour, .is_explained = true});
+        program.out << result_text(session, {.colour = program.out_has_colour,
+                                             .is_explained = true,
+                                             .columns = text_columns(program)});
         program.err << *problem << "\n";
         return kExitNotWritten;
     }
-    program.out << result_text(
-                       session,
-                       {.colour = program.out_has_colour, .brief = !is_page, .is_explained = true})
+    program.out << result_text(session, {.colour = program.out_has_colour,
+                                         .brief = !is_page,
+                                         .is_explained = true,
+                                         .columns = text_columns(program)})
                 << fmt::format("{} {}\n", file, format.use);
     print_needs(program, needs);
     return kExitPassed;

@@ -115,7 +115,7 @@ Overview overview_of(const Program& program, const Hunt& hunt,
 
 void print_cause(const Program& program, const Overview::CauseRow& cause, bool only_one) {
     const auto print = [&](const std::string& text) {
-        for (const std::string& line : wrapped(text, kScreenColumns - 6)) {
+        for (const std::string& line : wrapped(text, text_columns(program) - 6)) {
             program.out << "      " << line << "\n";
         }
     };
@@ -159,7 +159,7 @@ void print_unknown(const Program& program, const Hunt& hunt) {
         counted(hunt.counts().unknown, "run", "runs"), printable(first.scenario), first.seed,
         finding == nullptr ? "no finding" : first_line_of(finding->message));
     program.out << "\n";
-    for (const std::string& line : wrapped(text, kScreenColumns - 6))
+    for (const std::string& line : wrapped(text, text_columns(program) - 6))
         program.out << "      " << line << "\n";
 }
 

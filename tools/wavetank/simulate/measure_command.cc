@@ -33,9 +33,9 @@ std::string help_of_figures() {
 
 struct Format {
     const char* name;
-    std::string (*render)(const Measured&);
+    std::string (*render)(const Measured&);  // null for the text, which needs a width
 };
-constexpr Format kFormats[] = {{"text", measured_text},
+constexpr Format kFormats[] = {{"text", nullptr},
                                {"markdown", measured_markdown},
                                {"csv", measured_csv},
                                {"json", measured_json}};
@@ -151,8 +151,9 @@ Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const A
 // Returns the exit code.
 int report(const Program& program, const Measured& measured, const Output& output,
            Session session) {
-    program.out << output.format->render(measured);
     const bool is_text = output.format == kFormats;
+    program.out << (is_text ? measured_text(measured, text_columns(program))
+                            : output.format->render(measured));
     (is_text ? program.out : program.err)
         << measured_verdict(measured, is_text && program.out_has_colour) << std::flush;
     session.file_results = results_of(measured);

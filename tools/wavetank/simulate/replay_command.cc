@@ -375,8 +375,9 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
     }
     const Session session = chosen.session_of(record);
     if (!has_digest(record)) {
-        program.out << result_text(session,
-                                   {.colour = program.out_has_colour, .brief = request.quiet});
+        program.out << result_text(session, {.colour = program.out_has_colour,
+                                             .brief = request.quiet,
+                                             .columns = text_columns(program)});
         return exit_code(record.verdict);
     }
     if (record.events >= request.until) {
@@ -402,7 +403,8 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         const bool brief = request.quiet || (told && record.verdict == Verdict::Pass);
         program.out << result_text(session, {.colour = program.out_has_colour,
                                              .brief = brief,
-                                             .is_outlined = options.outlines})
+                                             .is_outlined = options.outlines,
+                                             .columns = text_columns(program)})
                     << outline;
     }
     if (request.compares) return same ? kExitPassed : kExitFailed;

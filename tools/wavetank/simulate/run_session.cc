@@ -342,7 +342,7 @@ void RunSession::print_result() {
     // A failure needs the whole screen. What was checked matters most if nothing was found.
     const bool has_room = request_.details || verdict_of(session_) != Verdict::Fail;
     if (!program_.engine->system().empty() && !request_.quiet && has_room) {
-        notes_ += system_note(program_.engine->system());
+        notes_ += system_note(program_.engine->system(), text_columns(program_));
     }
     if (!request_.details) {
         const bool is_log = program_.out_width == 0 || request_.quiet;
@@ -355,7 +355,8 @@ void RunSession::print_result() {
                                                .brief = request_.quiet,
                                                .names_files = true,
                                                .lines_after = lines_of(notes_).size(),
-                                               .is_log = is_log})
+                                               .is_log = is_log,
+                                               .columns = text_columns(program_)})
                      << notes_ << coverage << std::flush;
         return;
     }

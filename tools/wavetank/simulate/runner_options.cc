@@ -64,7 +64,7 @@ int print_broken_contract(const Program& program, const Finding& broken) {
                 << "; nothing was simulated\n";
     const std::string message = printable(broken.message);
     for (const std::string_view line : lines_of(message)) {
-        for (const std::string& part : wrapped(line, kScreenColumns - 6)) {
+        for (const std::string& part : wrapped(line, text_columns(program) - 6)) {
             program.out << "      " << part << "\n";
         }
     }
@@ -127,7 +127,7 @@ TrialLimits shown_trials(const Program& program, Duration budget) {
     return {.budget = budget, .show = show};
 }
 
-std::string system_note(const SystemSetup& system) {
+std::string system_note(const SystemSetup& system, std::size_t columns) {
     const Capabilities can = system.can();
     const char* outside = !can.uses_our_machine
                               ? "linearizability, progress after the faults, crashes"
@@ -142,8 +142,8 @@ std::string system_note(const SystemSetup& system) {
             "wavetank_entry, its logs and commits are checked, too";
     }
     std::string out = fmt::format("servers of {}\n", printable(system.library));
-    const auto add = [&out](const std::string& text) {
-        for (const std::string& line : wrapped(text, kScreenColumns)) out += line + "\n";
+    const auto add = [&](const std::string& text) {
+        for (const std::string& line : wrapped(text, columns)) out += line + "\n";
     };
     add(fmt::format("what can be checked from outside: {}{}", outside, inside));
     if (!can.admin_requests) {

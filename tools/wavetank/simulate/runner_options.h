@@ -29,6 +29,6 @@ TrialLimits shown_trials(const Program& program, Duration budget = TrialLimits()
 std::optional<Error> missing_system(const Arguments& arguments);
 
 // What is checked in such runs, for people.
-std::string system_note(const SystemSetup& system);
+std::string system_note(const SystemSetup& system, std::size_t columns);
 
 }  // namespace wavetank

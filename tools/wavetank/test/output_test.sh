@@ -89,4 +89,17 @@ failures_on_a_terminal() {
     grep -q "does not have the value 'red'" out || fail "cas says nothing"
 }
 
+width() {
+    local story="This story has so many words that it needs more than one line of a terminal with only eighty columns."
+    echo "story: '$story' duration: '1s'" >long.textproto
+    for command in run replay check measure; do
+        local words=("$command" long.textproto)
+        [[ $command == check ]] || words+=(--seed 1)
+        on_terminal 160 "${words[@]}"
+        grep -qF "$story" out || fail "$command does not use a wide terminal"
+        COLUMNS=160 ends 0 "${words[@]}"
+        ! grep -qF "$story" out || fail "$command has no fixed width in a file"
+    done
+}
+
 "$1"
