@@ -1,4 +1,4 @@
-// The names have commas, so semicolons are between them.
+// Each line is a sentence, whose objects are the names of checks.
 #include "reports/checks.h"
 
 #include <fmt/format.h>
@@ -66,6 +66,18 @@ bool is_missing_in_a_whole_scenario(const Check& check, const std::vector<Checke
     return std::ranges::any_of(always, [](const auto& each) { return each.second; });
 }
 
+// "a, b and c". If a name has a comma or an "and" itself, semicolons are between them.
+std::string listed(const std::vector<std::string_view>& names) {
+    const bool is_plain = std::ranges::none_of(names, [](std::string_view name) {
+        return name.find(',') != name.npos || name.find(" and ") != name.npos;
+    });
+    std::string out(names.front());
+    for (std::size_t i = 1; i + 1 < names.size(); ++i)
+        out += fmt::format("{} {}", is_plain ? "," : ";", names[i]);
+    if (names.size() > 1) out += fmt::format("{} and {}", is_plain ? "" : ";", names.back());
+    return out;
+}
+
 }  // namespace
 
 std::vector<std::string> checks_in_words(const std::vector<Check>& checks) {
@@ -77,14 +89,14 @@ std::vector<std::string> checks_in_words(const std::vector<Check>& checks) {
     }
     std::vector<std::string> lines;
     for (const std::string& reason : reasons) {
-        std::string names;
+        std::vector<std::string_view> names;
         for (const Check& check : checks) {
-            if (check.missing_because != reason) continue;
-            names += (names.empty() ? "" : "; ") + check.what;
+            if (check.missing_because == reason) names.push_back(check.what);
         }
         if (names.empty()) continue;
-        lines.push_back((reason.empty() ? "checked: " : "not checked, because " + reason + ": ") +
-                        names);
+        lines.push_back(reason.empty() ? fmt::format("Wavetank checked {}.", listed(names))
+                                       : fmt::format("Wavetank did not check {}, because {}.",
+                                                     listed(names), reason));
     }
     return lines;
 }
@@ -93,7 +105,7 @@ std::vector<std::string> checks_in_words(const Session& session) {
     const std::size_t runs = run_count(session);
     std::vector<Check> checks;
     for (auto& [check, count] : counted_checks(checked_alike(session))) {
-        if (count < runs) check.what += fmt::format(" ({} of {} runs)", count, runs);
+        if (count < runs) check.what += fmt::format(" (in {} of {} runs)", count, runs);
         checks.push_back(check);
     }
     return checks_in_words(checks);
@@ -110,7 +122,7 @@ std::vector<std::string> checks_never_made(const Session& session) {
         const bool is_choice = check.missing_because == kConformanceIsOff;
         if (!is_choice && std::any_of(all.begin(), all.end(), is_made)) continue;
         if (check.what != kCheckOfReuse && !is_missing_in_a_whole_scenario(check, groups)) continue;
-        if (count < runs) check.what += fmt::format(" ({} of {} runs)", count, runs);
+        if (count < runs) check.what += fmt::format(" (in {} of {} runs)", count, runs);
         missing.push_back(check);
     }
     return checks_in_words(missing);

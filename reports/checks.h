@@ -11,7 +11,7 @@
 namespace wavetank {
 
 // One line for all that was checked, and one for each reason why something was not:
-// "not checked, because the run ended with the first failure: equal states at the end".
+// "Wavetank did not check the recovery after the faults, because the run was stopped early."
 std::vector<std::string> checks_in_words(const std::vector<Check>& checks);
 
 // The same for many runs. A check that only some have made is listed with their number.

@@ -130,7 +130,7 @@ bool passes_with(const std::vector<KnownFailure>& known, RunRecord record) {
 // `before`: the same run, which was stopped in time.
 void add_history_before_death(const RunRecord& before, RunRecord* record) {
     if (!has_digest(before)) {
-        record->checks.push_back({kCheckOfHistory, "the run ended its process"});
+        record->checks.push_back({kCheckOfHistory, "the process of the run died"});
         return;
     }
     std::vector<Finding> found = before.findings;

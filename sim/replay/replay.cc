@@ -13,8 +13,9 @@
 namespace wavetank {
 namespace {
 
-constexpr std::string_view kCheckOfTurns = "each turn is as recorded";
-constexpr std::string_view kCheckWithoutCauses = "one leader in a term, and equal states";
+constexpr std::string_view kCheckOfTurns = "that each turn matches its recording";
+constexpr std::string_view kCheckWithoutCauses =
+    "that there is one leader in a term, and that the states are equal";
 constexpr const char* kIncomplete = "the recordings are not complete";
 
 }  // namespace
@@ -165,7 +166,8 @@ std::vector<Check> Replay::Impl::all_checks() {
     const bool complete = gaps_.empty() && recordings_.unusable.empty();
     Checks checks;
     checks.made(kCheckOfTurns);
-    if (!complete) checks.made_if(!is_mixed_, kCheckWithoutCauses, "these are not of one run");
+    if (!complete)
+        checks.made_if(!is_mixed_, kCheckWithoutCauses, "the recordings are from different runs");
     const auto list = [&](std::string_view what, std::string_view because) {
         if (!complete) return checks.skipped(what, kIncomplete);
         checks.made_if(made_.contains(std::string(what)), what, because);
@@ -180,8 +182,8 @@ std::vector<Check> Replay::Impl::all_checks() {
     for (const ServerId id : missing_)
         checks.skipped(phrase("server {}", id), "it has no recording");
     for (const std::string& folder : recordings_.too_deep)
-        checks.skipped("the recording in " + folder, "only the folders in a given one are read");
-    checks.skipped(kChecksOfConformance, "real servers may be late");
+        checks.skipped("the recording in " + folder, "it is more than one folder deep");
+    checks.skipped(kChecksOfConformance, "the timing of real servers is not exact");
     checks.skipped(kCheckOfHistory, "clients are not recorded");
     return checks.take();
 }

@@ -61,13 +61,13 @@ IdleFaults idle_faults_of(const Setup& setup, const World& world, bool nemesis_h
         }
     }
     if (setup.nemesis && !nemesis_has_struck) {
-        idle.others.push_back({"random faults", "none happened in this run"});
+        idle.others.push_back({"random faults", "none occurred"});
     }
     if (!setup.system.can().simulated) return idle;  // real messages do not pass this network
     const std::vector<bool> in_use = links_in_use(setup, world.network());
     for (std::size_t i = 0; i < in_use.size(); ++i) {
         if (in_use[i]) continue;
-        idle.others.push_back({name_of(setup.links[i]), "no message had its quality"});
+        idle.others.push_back({name_of(setup.links[i]), "its settings applied to no message"});
     }
     return idle;
 }

@@ -256,12 +256,12 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
 
 void Judge::list_checks(Checks& checks) const {
     servers_->list_checks(checks);
-    const std::string why = !can_.simulated ? "real machines have no known speed"
+    const std::string why = !can_.simulated ? "the speed of real machines is not known"
                             : restored_     ? "a disk was restored from an older copy"
                                             : service_.unchecked_because();
-    checks.made_if(why.empty(), "waiting clients", why);
+    checks.made_if(why.empty(), "how long clients wait", why);
     if (!can_.simulated && !setup_.workload.watches.never()) {
-        checks.skipped("watches that stay unanswered", "only a simulated run shows that");
+        checks.skipped("whether watches are answered", "only a simulated run can show that");
     }
 }
 

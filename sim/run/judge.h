@@ -133,6 +133,6 @@ class Judge final : public Observer, public ClientObserver {
     std::optional<Lineage> lineage_;  // if a step begins a new cluster
 };
 
-constexpr std::string_view kCheckOfStates = "equal states at the end";
+constexpr std::string_view kCheckOfStates = "that all servers end in the same state";
 
 }  // namespace wavetank

@@ -57,9 +57,9 @@ FigureValues judge_limits(const MeasuredRun& run, Findings& findings, Checks& ch
             checks.made("the limit " + limit.text);
         }
     }
-    if (!for_others.empty()) checks.skipped(kCheckOfLimits, "this is one run");
+    if (!for_others.empty()) checks.skipped(kCheckOfLimits, "a single run cannot judge them");
     if (!run.setup.measure.variants.empty())
-        checks.skipped("the limits in the variants", "only the command measure runs variants");
+        checks.skipped("the limits in the variants", "only 'wavetank measure' runs variants");
     return for_others;
 }
 

@@ -473,30 +473,34 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     }
     for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
     if (!can_.simulated && timeline_.has_watched()) {
-        checks.skipped("`always` at every moment", "real servers are asked every few milliseconds");
+        checks.skipped("`always` at every moment",
+                       "real servers are polled only every few milliseconds");
     }
     if (upgrade_) {
         bool restarted = false;
         for (uint32_t i = 0; i < world_.servers(); ++i) restarted |= world_.node(i).starts() > 1;
-        checks.made_if(restarted, "the library of --upgrade", "no server started again");
+        checks.made_if(restarted, "the library of --upgrade", "no server restarted");
     }
     if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
-    if (timeline_.is_cut_short()) checks.skipped("the later steps", "a step has waited in vain");
+    if (timeline_.is_cut_short()) checks.skipped("the later steps", "an earlier step timed out");
     // Our own core must carry out such requests after the recovery; a library need not answer them.
     if (setup_.nemesis && !can_.guards_admin_requests) {
         const RunCounts& counts = world_.counts();
         if (setup_.nemesis->change_members > 0) {
-            checks.made_if(counts.changes_done > 0, "random membership changes", "none was made");
+            checks.made_if(counts.changes_done > 0, "random membership changes",
+                           "none was completed");
         }
         if (setup_.nemesis->transfer > 0) {
-            checks.made_if(counts.transfers_done > 0, "random transfers", "none was made");
+            checks.made_if(counts.transfers_done > 0, "random leadership transfers",
+                           "none was completed");
         }
     }
     if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
-        checks.skipped("clients during the faults", "only the recovery answered an operation");
+        checks.skipped("the service to clients during the faults",
+                       "no operation was answered until the faults had ended");
     }
     if (can_.guards_admin_requests && !every_server_can_win(setup_)) {
-        checks.skipped("requests of operators after the recovery",
+        checks.skipped("admin requests after the recovery",
                        "some servers are too slow to win an election");
     }
 }
@@ -521,8 +525,8 @@ std::vector<Check> Simulation::Impl::judge() {
     judge_.list_checks(checks);
     list_what_was_tested(checks);
     const char* cut_off =
-        failed ? "the run ended with the first failure" : "the run was ended early";
-    checks.made_if(recovery_judged_, "recovery after the faults",
+        failed ? "the run ended with the first failure" : "the run was stopped early";
+    checks.made_if(recovery_judged_, "the recovery after the faults",
                    !setup_.liveness.owed ? "the scenario does not ask for it"
                    : setup_.beyond_limit ? "more disks may fail than a cluster survives"
                                          : cut_off);
@@ -553,7 +557,7 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     if (setup_.measure.limits.empty() || !setup_.oracles) return;
     Checks checks;
     if (phase_ != Phase::Over || cut_short_ || findings_.ends_run() || timeline_.is_cut_short()) {
-        checks.skipped("limits of figures", "the run was ended early");
+        checks.skipped("limits of figures", "the run was stopped early");
         if (findings_.kept().empty() && !findings_.known().empty())
             findings_.unknown(
                 kJudgementRule,

@@ -72,8 +72,8 @@ TEST(PageData, SaysWhyEachStepMattersAndWhatWasChecked) {
     const json data = example.data();
     EXPECT_NE(data["steps"][0]["why"], "");
     EXPECT_EQ(data["steps"][1]["why"], "but server 2 committed another entry 5");
-    EXPECT_EQ(data["checks"],
-              json({"Checked: logs", "Not checked, because there are none: disks"}));
+    EXPECT_EQ(data["checks"], json({"Wavetank checked logs.",
+                                    "Wavetank did not check disks, because there are none."}));
 }
 
 TEST(PageData, OfARunThatPassedHasNoFinding) {

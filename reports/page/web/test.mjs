@@ -110,7 +110,7 @@ async function testRun() {
     return canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.filter((v) => v).length;
   })()`) > 10000, 'the diagram is empty');
 
-  assert.match(await text('.checks'), /^Checked: /);
+  assert.match(await text('.checks'), /^Wavetank checked /);
   if (await text('.file')) await testFailedStep();
   if (title.includes('figure_8')) await testFigure8();
   const event = () => value('location.hash');

@@ -76,13 +76,13 @@ TEST(IdleFaults, ALoggedFaultAllowsIt) {
 }
 
 TEST(IdleFaults, TheResultNamesWhatChanceHasLeftOut) {
-    const Check no_fault{"random faults", "none happened in this run"};
+    const Check no_fault{"random faults", "none occurred"};
     EXPECT_THAT(run_with(R"(nemesis { interval { constant: "1h" } crash: 1 })").checks,
                 Contains(no_fault));
     EXPECT_THAT(run_with(R"(nemesis { interval { constant: "300ms" } clog: 1 })").checks,
                 Not(Contains(no_fault)));
     const auto unused = [](const char* link) {
-        return Contains(Check{link, "no message had its quality"});
+        return Contains(Check{link, "its settings applied to no message"});
     };
     EXPECT_THAT(run_with(R"(link { from: 2 to: 3 quality { loss: "1%" } }
                             link { from: 1 to: 3 quality { loss: "1%" } })")

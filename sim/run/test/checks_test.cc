@@ -33,7 +33,7 @@ TEST(Checks, AFailureEndsTheRun) {
     const std::vector<Check> checks = run_simulation(setup, 1).checks;
     EXPECT_EQ(why_not(checks, "elections"), "");
     EXPECT_EQ(why_not(checks, "recovery"), "the run ended with the first failure");
-    EXPECT_EQ(why_not(checks, "equal states"), "the run ended with the first failure");
+    EXPECT_EQ(why_not(checks, "the same state"), "the run ended with the first failure");
 }
 
 TEST(Checks, TheScenarioDecidesToo) {
@@ -51,8 +51,8 @@ TEST(Checks, ACheckWithoutEvidenceWasNotMade) {
     setup.servers = 1;
     setup.workload.clients = 0;
     const std::vector<Check> checks = run_simulation(setup, 1).checks;
-    EXPECT_EQ(why_not(checks, "equal states"), "there is only one member");
-    EXPECT_EQ(why_not(checks, "waiting clients"),
+    EXPECT_EQ(why_not(checks, "the same state"), "there is only one member");
+    EXPECT_EQ(why_not(checks, "how long clients wait"),
               "no client waited while a majority could serve it");
 }
 
@@ -70,7 +70,7 @@ TEST(Checks, StatesAreComparedOnlyIfTheServersHaveCaughtUp) {
     setup.liveness.owed = false;  // the run ends in the middle of the clients' work
     int not_compared = 0;
     for (uint64_t seed = 1; seed <= 10; ++seed) {
-        const std::string why = why_not(run_simulation(setup, seed).checks, "equal states");
+        const std::string why = why_not(run_simulation(setup, seed).checks, "the same state");
         not_compared += why == "the servers have not caught up" ? 1 : 0;
     }
     EXPECT_GT(not_compared, 0);

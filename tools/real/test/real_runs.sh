@@ -142,7 +142,7 @@ new_clusters() {
         '       partition { shape: ISOLATE target { leader: true name: "old" } } }' \
         'step { after: "3s" recover { target { named: "old" } } }' 'step { mark {} }' \
         'step { when { operations_ok: 20 since_mark: true } expect { voters: 1 } }'
-    if judged 0 doomed.textproto --details; then says 'checked: [^:]*linearizability'; fi
+    if judged 0 doomed.textproto --details; then says 'Wavetank checked [^.]*linearizability'; fi
     scenario nothing 'step { restore_backup {} }'
     ends 1 nothing.textproto
     says 'there is no backup'
@@ -151,7 +151,7 @@ new_clusters() {
 applications() {
     local program=$stack
     scenario stack 'step { when { operations_ok: 20 } crash { target { leader: true } } }'
-    if judged 0 stack.textproto --details; then says 'checked: [^:]*linearizability'; fi
+    if judged 0 stack.textproto --details; then says 'Wavetank checked [^.]*linearizability'; fi
     scenario compacts 'step { wait {} }' 'step { take_snapshot { target { all: true } } }'
     ends 64 compacts.textproto
     says 'whole log \(line 5\)'

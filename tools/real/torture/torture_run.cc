@@ -57,7 +57,8 @@ TortureResult result_of(const RunRecord& record, const Setup& setup, const Tortu
     }
     for (const Check& check : record.checks) {
         if (check.what != kCheckOfStates || check.missing_because.empty()) continue;
-        return {.words = fmt::format("not checked: {}; {}", check.what, check.missing_because)};
+        return {.words = fmt::format("Wavetank did not check {}, because {}.", check.what,
+                                     check.missing_because)};
     }
     return {.history = Verdict::Pass, .words = words_of_pass(setup, plan)};
 }

@@ -44,7 +44,8 @@ std::string command_lines(const std::vector<const Subcommand*>& commands) {
     std::string out;
     for (auto command = commands.begin(); command != commands.end();) {
         if (command == shared) {
-            out += "  backup, restore, recover   save a cluster's state, or begin anew from it\n";
+            out +=
+                "  backup, restore, recover   save a cluster's state, or start a new one from it\n";
             command += kCopyCommands.size();
         } else {
             out += fmt::format("  {:<13}  {}\n", (*command)->name, (*command)->summary);

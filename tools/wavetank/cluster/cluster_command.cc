@@ -458,7 +458,7 @@ constexpr CommandRow kClusterRows[] = {
     row::text(R"(usage: wavetank cluster VERB --dir DIR [ID...] [OPTIONS]
 
 Runs server processes on this machine or, with --hosts, on hosts that ssh
-reaches. They keep running when this command ends. Without ID it is for all.
+reaches. They outlive this command. Without ID, a verb applies to all servers.
 
 )"),
     row::verb({"start"}, "", "start the servers; make the cluster first if DIR has none"),
@@ -489,11 +489,13 @@ examples:
               "send a ping to the first cluster; each cluster replies, and passes it on to another "
               "one that it knows, until all have it"),
     row::text("\noptions of start:\n"),
-    row::option(option::kHosts, "LIST",
-                "for a new cluster: its hosts, as for ssh (db1,alice@db2). The servers go round "
-                "them. db1=10.0.0.1 gives the address at which clients and servers reach a host; "
-                "default: the one of ssh"),
-    row::option(option::kHostDir, "DIR", "with --hosts: the folder there; default ~/.wavetank"),
+    row::option(
+        option::kHosts, "LIST",
+        "for a new cluster: its hosts, as for ssh (db1,alice@db2). The servers are assigned to "
+        "them in turn. db1=10.0.0.1 gives the address at which clients and servers reach a host; "
+        "default: the one of ssh"),
+    row::option(option::kHostDir, "DIR",
+                "with --hosts: the folder for the servers' data on each host; default ~/.wavetank"),
     row::option(option::kServers, "N", "size of a new cluster; default 3, or one for each host",
                 NumberRange{.min = 1, .max = kLocalServersMax}),
     row::option(option::kPort, "P",

@@ -195,7 +195,7 @@ server; the others join it.
     row::option(option::kCluster, "FILE",
                 "the cluster's file, with a new number (`cluster:`), so that the old servers are "
                 "refused if they come back"),
-    row::option(option::kYes, "", "do it"),
+    row::option(option::kYes, "", "recover the server; without it, nothing is changed"),
     row::option(option::kOld, "FILE",
                 "the old file, with which the other servers are asked; needed with TLS or other "
                 "addresses. A leader among them stops this"),
@@ -209,11 +209,12 @@ exit code: 0 done, 1 not done, 64 wrong usage or file
     row::required(option::kCluster),
 };
 
-constexpr CommandTable kRecoverCommand{.name = "recover",
-                                       .summary = "go on with one server when the majority is gone",
-                                       .rows = kRecoverRows,
-                                       .run = [](const Program& program, const Arguments& given) {
-                                           return recover_with(program, given, {});
-                                       }};
+constexpr CommandTable kRecoverCommand{
+    .name = "recover",
+    .summary = "continue with one server when the majority is gone",
+    .rows = kRecoverRows,
+    .run = [](const Program& program, const Arguments& given) {
+        return recover_with(program, given, {});
+    }};
 
 }  // namespace wavetank

@@ -232,7 +232,8 @@ example:
     row::option(option::kAdopt, "",
                 "once, after the application was renamed: use the data although it carries another "
                 "name. With the data of another application, this destroys it"),
-    row::option(option::kRecordLimit, "SIZE", "of all recordings in that folder; default 1GiB"),
+    row::option(option::kRecordLimit, "SIZE",
+                "the most that all recordings of --record may take; default 1GiB"),
     row::option(option::kWhileLeading, "COMMAND",
                 "run this shell command while this server leads, and never on two servers at the "
                 "same time"),

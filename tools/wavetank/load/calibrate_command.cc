@@ -56,7 +56,7 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kCalibrateRows[] = {
     row::text(R"(usage: wavetank calibrate [OPTIONS]
 
-Measures the times that the simulator needs to play this machine: a sync of its
+Measures the times that the simulator needs to model this machine: a sync of its
 disk, a round trip over its loopback, and the processor time of a server for a
 turn, a message and a byte. Prints them as settings for scenarios. It starts
 three real servers nine times, and needs an idle machine for about 20 seconds.
@@ -80,7 +80,7 @@ could not be written
 
 constexpr CommandTable kCalibrateCommand{
     .name = "calibrate",
-    .summary = "measure this machine, so that the simulator can play it",
+    .summary = "measure this machine, so that the simulator can model it",
     .rows = kCalibrateRows,
     .run = run_calibrate};
 

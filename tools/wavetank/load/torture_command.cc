@@ -206,10 +206,9 @@ and a relay that it has started. After a second signal they keep running.
 )"),
 };
 
-constexpr CommandTable kTortureCommand{
-    .name = "torture",
-    .summary = "put load and faults on such a cluster, and check it",
-    .rows = kTortureRows,
-    .run = run_torture};
+constexpr CommandTable kTortureCommand{.name = "torture",
+                                       .summary = "test a real local cluster under load and faults",
+                                       .rows = kTortureRows,
+                                       .run = run_torture};
 
 }  // namespace wavetank

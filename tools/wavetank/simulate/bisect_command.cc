@@ -269,7 +269,7 @@ constexpr CommandRow kBisectRows[] = {
        wavetank bisect GOOD BAD FAILURE_FOLDER [OPTIONS]
 
 Names the first commit with which a run fails. GOOD and BAD are commits of the
-git repository in which you stand. Each commit that is tried is built in a
+git repository of this folder. Each commit that is tried is built in a
 temporary clone. It is left out if it cannot be built, gives no verdict, or
 breaks another rule than BAD does. The seed may also stand before the scenario.
 

@@ -290,15 +290,14 @@ constexpr CommandRow kDiffRows[] = {
        wavetank diff OLD_PROGRAM --swarm --seed N
 
 Makes the same run with an older program and with this one, and shows the first
-event that differs, as both programs tell it. --set, --system and --upgrade are
+event that differs, in the words of each. --set, --system and --upgrade are
 as for 'run', and both programs use them. With --swarm, both run the scenario
 that this program draws, or that of the older one if it cannot read ours. The
 seed may also stand before the scenario.
 
 )"),
     row::option(option::kHtml, "FILE",
-                "also make a page with both runs side by side, open at this event; none if they "
-                "are the same"),
+                "if the runs differ, write a page that shows them side by side at that event"),
     row::as_for_run(option::kMatrix),
     row::as_for_run(option::kRow),
     row::as_for_run(option::kKnownFailure),

@@ -142,10 +142,10 @@ void print_results(const Program& program, const Overview& overview, const Hunt&
     const std::size_t passing = hunt.passing().size();
     const std::size_t known = stored - std::min(stored, overview.causes.size() + passing);
     for (const auto& [count, words] :
-         {std::pair{passing, "this program passes now"}, {known, "known as failures now"}}) {
+         {std::pair{passing, "This program now passes"}, {known, "The known failures now cover"}}) {
         if (count == 0) continue;
-        program.out << fmt::format("\n      {} of an earlier hunt: {}\n",
-                                   counted(count, "cause", "causes"), words);
+        program.out << fmt::format("\n      {} {} of an earlier hunt.\n", words,
+                                   counted(count, "cause", "causes"));
     }
 }
 
@@ -279,18 +279,15 @@ seed draws its own (the swarm). Failures with the same cause are one result; for
 each cause there is a small scenario that fails like it, and a page for it.
 
 )"),
-    row::option(option::kDuration, "TIME",
-                "search so long; default: 10m. A new cause takes up to a minute"),
+    row::option(option::kDuration, "TIME", "how long to search; default: 10m"),
     row::option(option::kCauses, "N", "stop after N different causes; default: 5"),
-    row::option(option::kOut, "DIR",
-                "keep the results here; default: hunt. A later hunt continues"),
-    row::option(option::kMergeAll, "DIR",
-                "only add the results of another folder; may be repeated"),
-    row::option(option::kGuided, "", "every second run varies one that has reached something new"),
+    row::option(option::kOut, "DIR", "the results, which a later hunt adds to; default: hunt"),
+    row::option(option::kMergeAll, "DIR", "do not search; add the results of DIR (repeatable)"),
+    row::option(option::kGuided, "", "half of the runs vary a run that reached new states"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::option(option::kJunit, "FILE", "write JUnit XML"),
     row::option(option::kHtml, "FILE", "write a page with all causes"),
-    row::option(option::kSystem, "LIBRARY", "as for 'run'. Use a folder of its own (--out)"),
+    row::option(option::kSystem, "LIBRARY", "as for 'run'; give each library its own --out"),
     row::text(R"(
 examples:
   wavetank hunt --duration 8h
@@ -310,7 +307,8 @@ examples:
     row::as_for_run(option::kStrictSkipped),
     row::as_for_run(option::kJunitFlavor),
     row::text(R"(
-A known failure is counted, but it is no cause.
+Each new cause takes up to a minute more, to shrink and explain it. A known
+failure is counted, but is not reported as a cause.
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
 are causes; 2 no run was judged; 64 wrong usage; 74 the folder cannot be used,

@@ -83,7 +83,7 @@ Result<int> run_list(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kListScenariosRows[] = {
     row::text(R"(usage: wavetank list [SCENARIO...] [OPTIONS]
 
-Prints a line for each scenario: the word that 'run' takes for it, its story,
+Prints a line for each scenario: the name that 'run' accepts, its story,
 and its known failures. SCENARIO is the name of a scenario or folder of the
 library, or a path. The default is the whole library.
 

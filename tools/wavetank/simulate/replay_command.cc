@@ -507,8 +507,8 @@ constexpr CommandRow kReplayRows[] = {
        wavetank replay FAILURE_FOLDER [OPTIONS]          (from 'run --out')
        wavetank replay --recorded DIR... [OPTIONS]       (from 'serve --record')
 
-Repeats one run exactly, and tells its steps, faults and leaders in a dozen
-lines. Recordings of real servers are checked by the oracles of safety.
+Repeats one run exactly, and lists its steps, faults and leaders in a dozen
+lines. Recordings of real servers are checked against the safety rules.
 
 )"),
     row::option(option::kNarrate, "RANGE",

@@ -131,7 +131,7 @@ examples:
                 "or 'RULE: PART OF ITS MESSAGE': this failure is expected, and the run goes on; "
                 "may be repeated. A file can have it as a field; see docs/ci.md"),
     row::option(option::kEndAtKnown, "",
-                "a known failure ends its run, so nothing follows from it"),
+                "end a run at a known failure, so that it causes no further failures"),
     row::option(option::kStrictKnown, "", "fail if a known failure does not occur in any run"),
     row::option(option::kStrictSkipped, "",
                 "a scenario that is left out, because the system lacks what it needs, is an error: "
@@ -154,23 +154,21 @@ examples:
         "with --real: the folder for the servers' data; default: the one for temporary files"),
     row::option(option::kSystem, "LIBRARY",
                 "the servers are those of a shared library; see docs/own-raft.md"),
-    row::option(
-        option::kUpgrade, "LIBRARY",
-        "with --system: what each server runs after its first restart, to test a rolling upgrade"),
+    row::option(option::kUpgrade, "LIBRARY",
+                "with --system: each server runs this library after its first restart, to test a "
+                "rolling upgrade"),
     row::option(option::kNoConformance, "",
                 "check only safety and liveness, not the policy of our core; to try a variant of "
                 "Raft (docs/checks.md)"),
     row::option(option::kRow, "N", "only this row of the matrix"),
     row::option(option::kPrintScenario, "", "print the chosen scenario as a file, and run nothing"),
     row::option(option::kCheckDeterminism, "",
-                "make each run twice. If they differ, this is a failure; the first event that "
-                "differs is printed"),
+                "simulate each run twice, and fail with the first event that differs"),
     row::option(option::kJobs, "N", "number of worker processes; default: number of cores"),
-    row::option(
-        option::kTimeout, "TIME",
-        "real time of one run; default 120s. A run that is stuck in one event then fails; a "
-        "slow one is unknown"),
-    row::option(option::kShard, "I/N", "only part I of N equal parts of the seeds"),
+    row::option(option::kTimeout, "TIME",
+                "the limit on the real time of one run; default 120s. At the limit, a run that is "
+                "stuck in one event fails, and a slow run is unknown"),
+    row::option(option::kShard, "I/N", "divide the seeds into N equal parts, and run only part I"),
     row::option(option::kMerge, "DIR",
                 "run nothing; read the results of all parts, which --json wrote to DIR/*.json. If "
                 "runs are missing, the verdict is unknown"),

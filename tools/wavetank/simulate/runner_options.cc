@@ -135,20 +135,23 @@ std::string system_note(const SystemSetup& system, std::size_t columns) {
                                 "leader per term, progress after the faults, crashes";
     const char* inside = "";
     if (can.shows_log) {
-        inside = "; and inside: terms, logs, commits, and votes if it shows them";
+        inside =
+            ". From inside, Wavetank checks terms, logs and commits, and votes if the library "
+            "shows them";
     } else if (can.uses_our_machine) {
         inside =
-            "; and inside: terms and votes, if wavetank_look shows them. If the library exports "
+            ". From inside, Wavetank checks terms and votes if wavetank_look shows them. If the "
+            "library exports "
             "wavetank_entry, its logs and commits are checked, too";
     }
     std::string out = fmt::format("servers of {}\n", printable(system.library));
     const auto add = [&](const std::string& text) {
         for (const std::string& line : wrapped(text, columns)) out += line + "\n";
     };
-    add(fmt::format("what can be checked from outside: {}{}", outside, inside));
+    add(fmt::format("These properties can be checked from outside: {}{}.", outside, inside));
     if (!can.admin_requests) {
-        add("not tested, because the library does not export wavetank_order: membership changes, "
-            "disks that are lost for good, leadership transfers");
+        add("Membership changes, lost disks and leadership transfers are not tested, because the "
+            "library does not export wavetank_order.");
     }
     return out;
 }

@@ -119,8 +119,7 @@ also stand before the scenario, without --seed.
 
 )"),
     row::option(option::kTo, "FILE", "write the scenario to this file instead of the screen"),
-    row::option(option::kDuration, "TIME",
-                "search so long at most, after the run itself; default: 1m"),
+    row::option(option::kDuration, "TIME", "the time limit of the search; default: 1m"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),
     row::as_for_run(option::kUpgrade),

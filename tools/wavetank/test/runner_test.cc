@@ -122,7 +122,7 @@ TEST_F(RunnerTest, TheResultNamesTheKindOfTheRuleAndWhatWasNotChecked) {
 
     const Ended off = real("run --swarm --seeds 1..3 --no-conformance --json parts/1.json");
     EXPECT_EQ(off.code, 0);
-    EXPECT_THAT(off.out, HasSubstr("not checked, because conformance is turned off"));
+    EXPECT_THAT(off.out, HasSubstr("did not check messages and timers (conformance)"));
     EXPECT_THAT(real("run --swarm --seeds 1..3 --merge parts").err,
                 HasSubstr("with --no-conformance"));
     EXPECT_THAT(real("run late.textproto --no-conformance").out,
@@ -166,12 +166,12 @@ TEST_F(RunnerTest, APassSaysWhatAScenarioNeverTested) {
     std::filesystem::create_directory(folder_ + "/some");
     write("some/all.textproto", R"(story: "x" duration: "1s")");
     write("some/less.textproto", R"(story: "x" duration: "1s" conformance: false)");
-    EXPECT_THAT(real("run some").out, HasSubstr("conformance is turned off"));
-    EXPECT_THAT(real("run --swarm --seeds 1..60").out, Not(HasSubstr("not checked")));
+    EXPECT_THAT(real("run some").out, HasSubstr("did not check messages and timers"));
+    EXPECT_THAT(real("run --swarm --seeds 1..60").out, Not(HasSubstr("did not check")));
     write("lost.textproto", R"(story: "x" network { loss: "100%" } nemesis { crash: 1 })");
-    EXPECT_THAT(real("run lost.textproto").out, HasSubstr("only the recovery answered"));
+    EXPECT_THAT(real("run lost.textproto").out, HasSubstr("did not check the service to clients"));
     const std::string upgrade = " --system " WAVETANK_STUDENT " --upgrade " WAVETANK_STUDENT;
-    EXPECT_THAT(real("run some/all.textproto" + upgrade).out, HasSubstr("no server started again"));
+    EXPECT_THAT(real("run some/all.textproto" + upgrade).out, HasSubstr("no server restarted"));
 }
 
 TEST_F(RunnerTest, ShrinkKeepsTheExpectationAndTheStory) {

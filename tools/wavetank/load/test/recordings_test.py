@@ -51,8 +51,8 @@ class Recordings(unittest.TestCase):
                             ["put", "a", "first"], ["snapshot", "1"])
         self.serve_and_kill(WAVETANK, ["--record", "rec"], ["put", "b", "second"], ["status"])
         said = self.replay("rec", "--page", "run.html")
-        self.assertRegex(said, "^PASS .* 1 crash.* checked: each turn is as recorded;.* disks;")
-        self.assertIn("not checked, because clients are not recorded", said)
+        self.assertRegex(said, "^PASS .* 1 crash.* checked that each turn matches .* disks;")
+        self.assertIn("(linearizability), because clients are not recorded.", said)
         recordings = self.folder / "rec"
         for path in [self.folder / "run.html", recordings, *recordings.iterdir()]:
             self.assertEqual(path.stat().st_mode & 0o077, 0, path)
