@@ -42,7 +42,7 @@ class BackupTest : public ProgramFolder {
         EXPECT_EQ(ended.code, 0) << words << "\n" << ended.err;
     }
     std::string serve(int id, const std::string& flags = "") const {
-        return fmt::format("serve --id {0} --cluster {1} --data {1}/{0} {2}", id, folder_, flags);
+        return fmt::format("serve --id {0} --cluster {1} --dir {1}/{0} {2}", id, folder_, flags);
     }
     void lose(const std::string& name) const { std::filesystem::remove_all(folder_ + "/" + name); }
 
@@ -57,18 +57,18 @@ TEST_F(BackupTest, IsRestoredIntoANewCluster) {
     EXPECT_THAT(wavetank("inspect " + folder_ + "/saved").out, HasSubstr("verdict     intact"));
     client("put a after");
     cluster("kill");
-    EXPECT_THAT(here("restore saved --id 1 --data new").err, HasSubstr("has the same number"));
+    EXPECT_THAT(here("restore saved --id 1 --dir new").err, HasSubstr("has the same number"));
     describe(8);
-    EXPECT_THAT(here("restore saved --id 1 --data 1").err, HasSubstr("into a new folder"));
+    EXPECT_THAT(here("restore saved --id 1 --dir 1").err, HasSubstr("into a new folder"));
     for (const char* id : {"1", "2"}) lose(id);
     for (const char* id : {"1", "2", "2"})
-        done(fmt::format("restore saved --id {0} --data {0}", id));
+        done(fmt::format("restore saved --id {0} --dir {0}", id));
     cluster("start 1 2");
     EXPECT_EQ(client("get a"), "before\n");
     EXPECT_EQ(wavetank(serve(3)).code, 1) << "an old server is refused";
     client("put a again");
     cluster("kill");
-    EXPECT_THAT(here("restore saved --id 1 --data 1").err, HasSubstr("has the data of a server"));
+    EXPECT_THAT(here("restore saved --id 1 --dir 1").err, HasSubstr("has the data of a server"));
 }
 
 TEST_F(BackupTest, ADamagedOneIsNotRestored) {
@@ -78,7 +78,7 @@ TEST_F(BackupTest, ADamagedOneIsNotRestored) {
     write("saved", read("saved").substr(0, 40));
     EXPECT_EQ(wavetank("inspect " + folder_ + "/saved").code, 1);
     describe(8);
-    EXPECT_THAT(here("restore saved --id 1 --data new").err, HasSubstr("damaged or cut off"));
+    EXPECT_THAT(here("restore saved --id 1 --dir new").err, HasSubstr("damaged or cut off"));
     EXPECT_FALSE(std::filesystem::exists(folder_ + "/new"));
 }
 
@@ -91,20 +91,20 @@ TEST_F(BackupTest, OneServerIsRecoveredAndTheClusterGrowsAgain) {
     cluster("start 3");
     client("put a lost");
     describe(8);
-    EXPECT_THAT(here("recover --data 1 --yes").err, HasSubstr("a majority is there"));
-    EXPECT_THAT(here("recover --data 2 --yes").err, HasSubstr("stop it first"));
+    EXPECT_THAT(here("recover --dir 1 --yes").err, HasSubstr("a majority is there"));
+    EXPECT_THAT(here("recover --dir 2 --yes").err, HasSubstr("stop it first"));
     cluster("kill");
     const std::string before = read("1/raft.db");
-    const Ended told = here("recover --data 1");
+    const Ended told = here("recover --dir 1");
     EXPECT_EQ(told.code, 1);
     EXPECT_THAT(told.out, HasSubstr("Lost: all that the others have committed after entry"));
     EXPECT_EQ(read("1/raft.db"), before);
 
     describe(8, "priority: 0");
-    EXPECT_THAT(here("recover --data 3 --yes").err, HasSubstr("give it a priority"));
+    EXPECT_THAT(here("recover --dir 3 --yes").err, HasSubstr("give it a priority"));
 
-    done("recover --data 1 --yes");
-    EXPECT_THAT(here("recover --data 1 --yes").err, HasSubstr("recovered before"));
+    done("recover --dir 1 --yes");
+    EXPECT_THAT(here("recover --dir 1 --yes").err, HasSubstr("recovered before"));
     EXPECT_THAT(wavetank("inspect " + folder_ + "/1/before-recovery-of-7").out,
                 testing::AllOf(HasSubstr("1 of cluster 7"), HasSubstr("verdict     intact")));
     for (const char* id : {"2", "3"}) lose(id);

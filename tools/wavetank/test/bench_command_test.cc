@@ -47,7 +47,7 @@ TEST(BenchCommand, WrongUsageIs64AndSaysWhatIsRight) {
         {{"cluster", "--format", "html"}, "text, markdown, csv, json or svg"},
         {{"cluster", "--page-bytes", "5000"}, "must be a power of two"},
         {{"cluster", "--plan", "nowhere.textproto"}, "cannot read a plan from 'nowhere.textproto'"},
-        {{"cluster", "--data", "no/such/folder"}, "cannot make a folder in 'no/such/folder'"},
+        {{"cluster", "--dir", "no/such/folder"}, "cannot make a folder in 'no/such/folder'"},
         {{"cluster", "--cluster", "nowhere.textproto"}, "nowhere.textproto"},
         {{"cluster", "--cluster", "nowhere.textproto", "--servers", "3"},
          "--servers is for servers that are started here"},

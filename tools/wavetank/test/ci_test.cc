@@ -135,7 +135,7 @@ TEST_F(CiTest, WrongOptionsAreRefused) {
 TEST_F(CiTest, ASeedIsGivenAsForRun) {
     write("bad.textproto", "fail 3\n");
     for (const char* run : {"bad.textproto --seed 3", "3 bad.textproto", "--swarm --seed 3"}) {
-        EXPECT_THAT(stub(std::string("explain --as perfetto ") + run).out,
+        EXPECT_THAT(stub(std::string("explain --format perfetto ") + run).out,
                     AllOf(StartsWith("FAIL  "), HasSubstr(", seed 3")));
         EXPECT_EQ(stub(std::string("diff " WAVETANK_STUB " ") + run).code, 0) << run;
     }
@@ -288,7 +288,7 @@ TEST_F(CiTest, APatternDoesNotFitTheEndingOfAPackedFile) {
 }
 
 TEST_F(CiTest, AHuntForgetsAStepThatWasCorrected) {
-    const std::string hunt = "hunt a.textproto --for 50ms -j1";
+    const std::string hunt = "hunt a.textproto --duration 50ms -j1";
     write("a.textproto", R"(story: "x" duration: "0s" step { at: "2s" expect { voters: 9 } })");
     EXPECT_EQ(real(hunt).code, 1);
     write("a.textproto", R"(story: "x" duration: "0s" step { at: "2s" expect { voters: 3 } })");
@@ -352,7 +352,7 @@ TEST_F(CiTest, AFailureIsGoneOnlyIfNoPartHasIt) {
 
 TEST_F(CiTest, AHuntNamesTheFileAndLeavesOutWhatIsKnown) {
     write("late.textproto", R"(story: "x" duration: "1ms" liveness { leader_within: "1ms" })");
-    const std::string hunt = "hunt late.textproto --for 50ms -j1 --junit j.xml --html h.html";
+    const std::string hunt = "hunt late.textproto --duration 50ms -j1 --junit j.xml --html h.html";
     const Ended found = real(hunt);
     EXPECT_EQ(found.code, 1);
     EXPECT_THAT(found.out, testing::ContainsRegex("\nFAILED late.textproto, seed.*: no leader"));

@@ -39,7 +39,7 @@ class FormatVersionsTest : public ProgramFolder {
 };
 
 TEST_F(FormatVersionsTest, AReplaySaysThatAnotherBuildMadeTheRecord) {
-    const std::string replay = "replay 7 never.textproto --record out/never-seed-7";
+    const std::string replay = "replay 7 never.textproto --compare out/never-seed-7";
     EXPECT_THAT(simulate(replay).out, Not(HasSubstr("another build")));
 
     edit(record_, std::regex(R"("commit": "\w+")"), R"("commit": "0123abcd")");
@@ -75,7 +75,7 @@ TEST_F(FormatVersionsTest, ANewerSessionIsNotMerged) {
 }
 
 TEST_F(FormatVersionsTest, ANewerHuntIsRefusedAndNotChanged) {
-    const std::string hunt = "hunt never.textproto --for 1ms --jobs 1 --dir hunt";
+    const std::string hunt = "hunt never.textproto --duration 1ms --jobs 1 --out hunt";
     ASSERT_LE(simulate(hunt).code, 2);
     {
         auto database =

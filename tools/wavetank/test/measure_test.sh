@@ -159,7 +159,7 @@ limits() {
     ends 1 run worst/*
     for shard in 1 2; do ends 0 run "${bad[@]}" --seeds 1..10 --shard $shard/2 --json parts/$shard.json; done
     ends 1 run "${bad[@]}" --seeds 1..10 --merge parts
-    ends 1 hunt failover --set 'measure.limit=failover.mean < 100ms' --set seed=1 --for 100ms "${reports[@]}"
+    ends 1 hunt failover --set 'measure.limit=failover.mean < 100ms' --set seed=1 --duration 100ms "${reports[@]}"
     has r.xml '<failure message="limit: failover.mean'
     says '^FAIL .*1 limit is broken'
     ends 1 measure "${bad[@]}" --seeds 1..10 --junit r.xml
@@ -189,7 +189,7 @@ left_out() {
     mkdir files
     echo "story: 'runs' duration: '1s' seed: 1" >files/plain.textproto
     echo "story: 'needs a log' initial { server: 1 term: 2 }" >files/figure.textproto
-    for command in "run --json r.json" "hunt --for 100ms"; do
+    for command in "run --json r.json" "hunt --duration 100ms"; do
         # shellcheck disable=SC2206
         local call=($command files --system "$library" "${reports[@]}")
         ends 2 "${call[@]}" --strict-skipped
@@ -206,7 +206,7 @@ left_out() {
 
 # Only lower bounds are demanded of real times, because the machine may be busy.
 real() {
-    ends 0 calibrate --duration 300ms --out here.settings
+    ends 0 calibrate --duration 300ms --to here.settings
     ends 0 check throughput --set @here.settings
     says 'turn_bytes_max'
     printf 'disk.write=1ms\nnetwork.latency=0s\nclient_network.latency=0s\nprocessor={ turn { constant: "0s" } input: "0s" }\n' >known.settings

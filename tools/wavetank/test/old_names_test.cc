@@ -13,7 +13,7 @@
 namespace wavetank {
 namespace {
 
-// What this command of `wavetank` prints and gets as arguments, without running it.
+// The arguments that this command of `wavetank` would get, or the error. It does not run.
 std::string arguments_seen_by(const std::string& name, const std::vector<std::string>& words) {
     const std::vector<const Subcommand*> commands = all_commands();
     const Subcommand& command = **std::ranges::find(commands, name, &Subcommand::name);
@@ -39,6 +39,7 @@ std::string arguments_seen_by(const std::string& name, const std::vector<std::st
 TEST(OldNames, EachGivesItsValueToThePresentName) {
     for (const OldName& old : old_names()) {
         const std::string command = old.command;
+        // These are commands of applications.
         if (command == "measure" || command == "talk" || command == "test") continue;
         SCOPED_TRACE(command + " --" + old.name);
         const std::string earlier = std::string("--") + old.name;

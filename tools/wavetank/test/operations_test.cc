@@ -34,7 +34,7 @@ class OperationsTest : public ProgramFolder {
     static std::vector<uint16_t> ports(std::size_t count) { return free_ports(count).value(); }
     std::string serve(uint32_t id, const std::string& file) const {
         const std::string name = std::to_string(id);
-        return "serve --id " + name + " --data " + folder_ + "/" + name + " --cluster " + folder_ +
+        return "serve --id " + name + " --dir " + folder_ + "/" + name + " --cluster " + folder_ +
                "/" + file;
     }
     void start(uint32_t id, const std::string& file, const std::string& flags = "") {

@@ -231,6 +231,7 @@ TEST_F(ProgramTest, WrongUsageIs64AndSaysWhatIsRight) {
         {"replay 3 good.textproto --digest xyz", "hexadecimal"},
         {"replay 3 good.textproto --server 9", "servers 1 to 3"},
         {"replay 3 good.textproto --compare nowhere", "nowhere"},
+        {"explain 1 good.textproto --format jepsen --html a", "--html writes a page"},
         {"explain 1 good.textproto --format svg", "--format must be one of page, perfetto"},
         {"check", "which scenario?"},
         {"inspect", "give the directory or the database of one server"},

@@ -199,7 +199,7 @@ TEST_F(RealClusterTest, TheFirstStartIsSaidToBeTheFirst) {
     const std::string one = folder_ + "/one.textproto";
     ASSERT_FALSE(write_file(one, "cluster: 12 servers { id: 1 host: \"127.0.0.1\" port: " +
                                      std::to_string(free_ports(1).value().front()) + " }\n"));
-    const std::string serve = "serve --id 1 --cluster " + one + " --data " + folder_ + "/data";
+    const std::string serve = "serve --id 1 --cluster " + one + " --dir " + folder_ + "/data";
     EXPECT_EQ(wavetank(serve).code, 1);
     EXPECT_THAT(wavetank(serve + " --create --join").err, HasSubstr("exclude each other"));
     for (const char* flag : {" --create", "", " --join"}) {
@@ -252,10 +252,10 @@ TEST_F(RealClusterTest, AClusterWithARelayTakesNewServersFromItsFile) {
 
 TEST_F(RealClusterTest, TortureEndsWithAVerdict) {
     start("1 2 3");
-    EXPECT_THAT(wavetank("torture --seconds 5 --dir " + folder_).err,
+    EXPECT_THAT(wavetank("torture --duration 5s --dir " + folder_).err,
                 HasSubstr("runs with links that cannot be cut; stop the cluster"));
     ASSERT_EQ(cluster("stop").code, 0);
-    const Ended ended = wavetank("torture --seconds 8 --seed 1 --dir " + folder_);
+    const Ended ended = wavetank("torture --duration 8s --seed 1 --dir " + folder_);
     EXPECT_EQ(ended.code, 0) << ended.err;
     EXPECT_THAT(ended.out, HasSubstr("no acknowledged write is lost, and all servers are equal"));
     EXPECT_THAT(ended.out, testing::ContainsRegex("[1-9][0-9]* (kills|pauses|cuts)"));
@@ -268,7 +268,7 @@ TEST_F(RealClusterTest, TortureTakesOverAClusterWithItsIdsAndKeys) {
           std::regex_replace(read("cluster.textproto"), std::regex("id: ([123])"), "id: $010"));
     start("--cuttable");
     for (int run = 0; run < 2; ++run) {
-        const Ended ended = wavetank("torture --seconds 2 --dir " + folder_);
+        const Ended ended = wavetank("torture --duration 2s --dir " + folder_);
         EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
         EXPECT_THAT(ended.err, HasSubstr("numbers the servers from 1"));
         EXPECT_THAT(ended.out, testing::Not(HasSubstr("is of another run")));
@@ -280,7 +280,7 @@ TEST_F(RealClusterTest, TortureWithDisastersAndSkewedClocks) {
     const std::string file = read("cluster.textproto");
     write("cluster.textproto",
           std::regex_replace(file.substr(0, file.rfind("servers")), std::regex("id: 3"), "id: 7"));
-    const std::string torture = "torture --seconds 3 --disasters --skew-clocks --dir " + folder_;
+    const std::string torture = "torture --duration 3s --disasters --skew-clocks --dir " + folder_;
     const Ended ended = wavetank(torture);
     EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
     EXPECT_THAT(ended.err, HasSubstr("that server was recovered"));
@@ -291,7 +291,7 @@ TEST_F(RealClusterTest, TortureWithDisastersAndSkewedClocks) {
 // If a server ends and `torture` has not killed it, this is a failure.
 TEST_F(RealClusterTest, AServerThatEndsByItselfFailsTheTorture) {
     const pid_t torture =
-        start_program("torture --seconds 600 --dir " + folder_, folder_ + "/torture.log");
+        start_program("torture --duration 600s --dir " + folder_, folder_ + "/torture.log");
     int status = 0;
     while (::waitpid(torture, &status, WNOHANG) == 0) {
         const pid_t server = std::atoi(read("1.pid").c_str());  // 0: the file is just being written
@@ -307,7 +307,7 @@ TEST_F(RealClusterTest, AServerThatEndsByItselfFailsTheTorture) {
 
 TEST_F(RealClusterTest, AnInterruptedTortureEndsWhatItHasStarted) {
     const pid_t torture =
-        start_program("torture --seconds 600 --dir " + folder_, folder_ + "/torture.log");
+        start_program("torture --duration 600s --dir " + folder_, folder_ + "/torture.log");
     int status = 0;
     bool interrupted = false;
     while (::waitpid(torture, &status, WNOHANG) == 0) {
@@ -328,7 +328,7 @@ TEST_F(RealClusterTest, AnInterruptedTortureEndsWhatItHasStarted) {
 TEST_F(RealClusterTest, AClosedTerminalEndsTheTorture) {
     std::signal(SIGHUP, SIG_DFL);  // the tests may run under nohup
     const pid_t torture =
-        start_program("torture --seconds 600 --dir " + folder_, folder_ + "/torture.log");
+        start_program("torture --duration 600s --dir " + folder_, folder_ + "/torture.log");
     int status = 0;
     while (read("torture.log").find("faults begin") == std::string::npos) {
         ASSERT_EQ(::waitpid(torture, &status, WNOHANG), 0) << read("torture.log");
@@ -346,7 +346,7 @@ TEST_F(RealClusterTest, AnInterruptedBenchRemovesItsData) {
     const std::string data = folder_ + "/data";
     std::filesystem::create_directory(data);
     const pid_t bench = start_program(
-        "bench cluster --duration 1h --data " + data + " --out " + folder_ + "/b.sqlite",
+        "bench cluster --duration 1h --dir " + data + " --results " + folder_ + "/b.sqlite",
         folder_ + "/bench.log");
     int status = 0;
     while (::waitpid(bench, &status, WNOHANG) == 0) {
@@ -359,10 +359,11 @@ TEST_F(RealClusterTest, AnInterruptedBenchRemovesItsData) {
 }
 
 TEST_F(RealClusterTest, ThroughputOfAClusterThatRunsIsMeasured) {
-    const std::string bench = "bench cluster --cluster " + folder_ +
-                              "/cluster.textproto --duration 100ms --warmup 10ms --payload 4 "
-                              "--repeats 1 --format csv --out " +
-                              folder_;
+    const std::string bench =
+        "bench cluster --cluster " + folder_ +
+        "/cluster.textproto --duration 100ms --warmup-duration 10ms --payload 4 "
+        "--repeats 1 --format csv --out " +
+        folder_;
     const Ended nobody = wavetank(bench + "/none.sqlite --concurrency 1");
     EXPECT_EQ(nobody.code, 1);
     EXPECT_THAT(nobody.out, HasSubstr("is there a leader?"));
@@ -385,10 +386,10 @@ TEST_F(RealClusterTest, AGatewayNeedsAPortOfItsOwn) {
     ASSERT_FALSE(write_file(folder_ + "/cluster.textproto",
                             "cluster: 1 servers { id: 1 host: \"127.0.0.1\" port: " + port +
                                 " http_port: " + port + " }"));
-    EXPECT_THAT(wavetank("serve --id 1 --data " + folder_ + "/1 --cluster " + folder_ +
-                         "/cluster.textproto")
-                    .err,
-                HasSubstr("http_port is that of the server itself"));
+    EXPECT_THAT(
+        wavetank("serve --id 1 --dir " + folder_ + "/1 --cluster " + folder_ + "/cluster.textproto")
+            .err,
+        HasSubstr("http_port is that of the server itself"));
     const std::vector<uint16_t> ports = free_ports(2).value();
     ASSERT_FALSE(write_file(
         folder_ + "/cluster.textproto",
@@ -402,24 +403,24 @@ TEST_F(RealClusterTest, AGatewayNeedsAPortOfItsOwn) {
     ASSERT_FALSE(write_file(folder_ + "/other.textproto",
                             "cluster: 2 servers { id: 1 host: \"127.0.0.1\" port: " + port +
                                 " http_port: " + std::to_string(ports[1]) + " }"));
-    const Ended second = wavetank("serve --id 1 --create --data " + folder_ + "/other --cluster " +
+    const Ended second = wavetank("serve --id 1 --create --dir " + folder_ + "/other --cluster " +
                                   folder_ + "/other.textproto");
     EXPECT_EQ(second.code, 64);
     EXPECT_THAT(second.err, HasSubstr("cannot listen at 127.0.0.1:" + std::to_string(ports[1])));
 }
 
 TEST_F(RealClusterTest, AServerThatCannotServeSaysWhy) {
-    EXPECT_THAT(wavetank("serve --id 9 --data x --cluster " + folder_ + "/cluster.textproto").err,
+    EXPECT_THAT(wavetank("serve --id 9 --dir x --cluster " + folder_ + "/cluster.textproto").err,
                 HasSubstr("the cluster has no server 9"));
     EXPECT_THAT(wavetank("serve --id 1").err, HasSubstr("--cluster is missing"));
     ASSERT_FALSE(write_file(folder_ + "/open.textproto",
                             "cluster: 1 servers { id: 1 host: \"0.0.0.0\" port: 1 }"));
     EXPECT_THAT(
-        wavetank("serve --id 1 --data " + folder_ + "/x --cluster " + folder_ + "/open.textproto")
+        wavetank("serve --id 1 --dir " + folder_ + "/x --cluster " + folder_ + "/open.textproto")
             .err,
         HasSubstr("give --tls DIR, or --insecure if that is what you want"));
     start("1 2 3");
-    const Ended second = wavetank("serve --id 1 --create --data " + folder_ + "/other --cluster " +
+    const Ended second = wavetank("serve --id 1 --create --dir " + folder_ + "/other --cluster " +
                                   folder_ + "/cluster.textproto");
     EXPECT_EQ(second.code, 64);
     EXPECT_THAT(second.err, HasSubstr("cannot listen at 127.0.0.1:"));

@@ -31,7 +31,7 @@ TEST_F(RunnerTest, AFindingInADeadlyEventEndsNoCommand) {
     for (const auto& [command, code] : {std::pair{"run bad.textproto --seed 8 --out out", 1},
                                         {"replay 8 bad.textproto --server 1", 1},
                                         {"replay out/bad-seed-8", 1},
-                                        {"explain 8 bad.textproto --as perfetto", 0},
+                                        {"explain 8 bad.textproto --format perfetto", 0},
                                         {"diff " WAVETANK_STUB " 8 bad.textproto", 0}}) {
         const Ended ended = stub(command);
         EXPECT_EQ(ended.code, code) << command << ended.err;
@@ -44,7 +44,7 @@ TEST_F(RunnerTest, AFindingInADeadlyEventEndsNoCommand) {
 
 TEST_F(RunnerTest, EveryCommandThatJudgesChecksTheContract) {
     write("good.textproto", "");
-    for (const char* command : {"run good.textproto", "hunt good.textproto --for 1ms",
+    for (const char* command : {"run good.textproto", "hunt good.textproto --duration 1ms",
                                 "shrink 1 good.textproto", "explain 1 good.textproto"}) {
         const Ended ended = stub(command, "STUB_FORGETFUL=1");
         EXPECT_EQ(ended.code, 1) << command;
@@ -54,8 +54,8 @@ TEST_F(RunnerTest, EveryCommandThatJudgesChecksTheContract) {
 
 TEST_F(RunnerTest, AHuntRepeatsASampleOfTheRunsOfALibrary) {
     write("short.textproto", R"(story: "x" duration: "1s" seed: 16)");
-    const Ended ended =
-        real("hunt short.textproto --causes 1 --for 1ms --system " WAVETANK_STUDENT_WITH_COUNTER);
+    const Ended ended = real(
+        "hunt short.textproto --causes 1 --duration 1ms --system " WAVETANK_STUDENT_WITH_COUNTER);
     EXPECT_EQ(ended.code, 1) << ended.err;
     EXPECT_THAT(ended.out, HasSubstr("determinism: "));
 }
@@ -64,7 +64,7 @@ TEST_F(RunnerTest, ASlowRunIsUnknownInEveryCommand) {
     write("long.textproto", R"(story: "Healthy." duration: "1000h")");
     for (const char* command :
          {"run long.textproto --out out", "replay 1 long.textproto", "explain 1 long.textproto",
-          "hunt long.textproto --for 1ms --jobs 1"}) {
+          "hunt long.textproto --duration 1ms --jobs 1"}) {
         const Ended ended = real(std::string(command) + " --timeout 300ms");
         EXPECT_EQ(ended.code, 2) << command << ended.err;
         EXPECT_THAT(ended.out, StartsWith("UNKNOWN")) << command;
@@ -76,7 +76,7 @@ TEST_F(RunnerTest, ASlowRunIsUnknownInEveryCommand) {
 
 TEST_F(RunnerTest, TheSeedOfAFileAlwaysRuns) {
     write("own.textproto", R"(story: "x" duration: "1s" seed: 18 seed: 7000)");
-    for (const char* options : {"", "--seeds 1..2", "--seeds 1..4 --shard 2/2", "--for 1ms",
+    for (const char* options : {"", "--seeds 1..2", "--seeds 1..4 --shard 2/2", "--duration 1ms",
                                 "--matrix --row 1 --seeds 1..2"}) {
         ASSERT_EQ(real(std::string("run own.textproto --digests d ") + options).code, 0) << options;
         EXPECT_THAT(read("d"), testing::AllOf(HasSubstr(" 18 "), HasSubstr(" 7000 "))) << options;
@@ -109,7 +109,7 @@ TEST_F(RunnerTest, OtherFilesOfAFolderAreCounted) {
     write("mine/bad.txt", "fail 1\n");
     write("mine/more/bad.textproto.bak", "fail 1\n");
     std::filesystem::create_directory_symlink("..", folder_ + "/mine/more/up");
-    for (const char* command : {"run mine", "run mine --matrix", "hunt mine --for 1ms"}) {
+    for (const char* command : {"run mine", "run mine --matrix", "hunt mine --duration 1ms"}) {
         EXPECT_THAT(stub(command).out, HasSubstr("2 other files are left out")) << command;
     }
 }
@@ -158,8 +158,8 @@ TEST_F(RunnerTest, AFailureInOneOfTwoPartsCounts) {
 
 TEST_F(RunnerTest, MergedHuntsWithoutAVerdictHaveNone) {
     write("blind.textproto", R"(story: "x" duration: "100ms" oracles: false)");
-    ASSERT_EQ(real("hunt blind.textproto --for 100ms --dir one").code, 2);
-    EXPECT_EQ(real("hunt --dir all --merge one").code, 2);
+    ASSERT_EQ(real("hunt blind.textproto --duration 100ms --out one").code, 2);
+    EXPECT_EQ(real("hunt --out all --merge one").code, 2);
 }
 
 TEST_F(RunnerTest, APassSaysWhatAScenarioNeverTested) {
@@ -171,7 +171,8 @@ TEST_F(RunnerTest, APassSaysWhatAScenarioNeverTested) {
     write("lost.textproto", R"(story: "x" network { loss: "100%" } nemesis { crash: 1 })");
     EXPECT_THAT(real("run lost.textproto").out, HasSubstr("did not check the service to clients"));
     const std::string upgrade = " --system " WAVETANK_STUDENT " --upgrade " WAVETANK_STUDENT;
-    EXPECT_THAT(real("run some/all.textproto" + upgrade).out, HasSubstr("no server restarted"));
+    EXPECT_THAT(real("run some/all.textproto" + upgrade).out,
+                HasSubstr("did not check the library of --upgrade"));
 }
 
 TEST_F(RunnerTest, ShrinkKeepsTheExpectationAndTheStory) {
@@ -183,7 +184,7 @@ TEST_F(RunnerTest, ShrinkKeepsTheExpectationAndTheStory) {
 
 TEST_F(RunnerTest, AHuntKnowsACauseUnderAnEarlierKey) {
     write("slow.textproto", R"(story: "x" duration: "1ms" liveness { leader_within: "1ms" })");
-    const std::string hunt = "hunt slow.textproto --for 200ms --jobs 1";
+    const std::string hunt = "hunt slow.textproto --duration 200ms --jobs 1";
     ASSERT_EQ(real(hunt).code, 1);
     {
         auto results = SqliteDatabase::open({folder_ + "/hunt/hunt.db", ""}, SQLITE_OPEN_READWRITE);

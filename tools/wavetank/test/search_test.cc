@@ -121,24 +121,24 @@ TEST_F(SearchTest, ShrinkNeedsAFailure) {
 }
 
 TEST_F(SearchTest, HuntsInAFolderContinueAndCanBeMerged) {
-    const Ended first = search("hunt impatient.textproto --causes 1 --for 60s --dir one");
+    const Ended first = search("hunt impatient.textproto --causes 1 --duration 60s --out one");
     EXPECT_EQ(first.code, 1) << first.err;
     EXPECT_THAT(first.out, HasSubstr("1 cause in "));
     EXPECT_THAT(first.out, HasSubstr("run one/timeline.textproto\n"));
-    const Ended calm = search("hunt calm.textproto --for 1s --dir two");
+    const Ended calm = search("hunt calm.textproto --duration 1s --out two");
     EXPECT_EQ(calm.code, 0) << calm.err;
-    const Ended merged = search("hunt --dir two --merge one");
+    const Ended merged = search("hunt --out two --merge one");
     EXPECT_EQ(merged.code, 1);
     EXPECT_EQ(runs_in(merged.out), runs_in(first.out) + runs_in(calm.out));
     EXPECT_THAT(merged.out, HasSubstr("two/timeline.html shows it"));
     std::filesystem::rename(folder_ + "/two", folder_ + "/three");
-    const Ended moved = search("hunt calm.textproto --for 1s --dir three");
+    const Ended moved = search("hunt calm.textproto --duration 1s --out three");
     EXPECT_THAT(moved.out, HasSubstr("run three/timeline.textproto\n"));
     EXPECT_EQ(search("run three/timeline.textproto").code, 1);
 }
 
 TEST_F(SearchTest, ACauseThatComesAgainIsNotFixed) {
-    const std::string hunt = "hunt impatient.textproto --causes 1 --for 10s --dir one";
+    const std::string hunt = "hunt impatient.textproto --causes 1 --duration 10s --out one";
     ASSERT_EQ(search(hunt).code, 1);
     {
         // As after a fix that only helps the small scenario.
@@ -146,15 +146,15 @@ TEST_F(SearchTest, ACauseThatComesAgainIsNotFixed) {
         ASSERT_FALSE(results.value().execute("UPDATE scenarios SET text = 'story: \"Passes.\"'"));
     }
     std::filesystem::copy(folder_ + "/one", folder_ + "/two");
-    EXPECT_EQ(search("hunt calm.textproto --for 1s --dir one").code, 0);
+    EXPECT_EQ(search("hunt calm.textproto --duration 1s --out one").code, 0);
     const Ended again = search(hunt);
     EXPECT_EQ(again.code, 1);
     EXPECT_THAT(again.out, HasSubstr("run one/timeline_2.textproto\n"));
-    EXPECT_EQ(search("hunt --dir two --merge one").code, 1);
+    EXPECT_EQ(search("hunt --out two --merge one").code, 1);
 }
 
 TEST_F(SearchTest, DamagedResultsAreNotTakenForNoCauses) {
-    ASSERT_EQ(search("hunt impatient.textproto --causes 1 --for 60s --dir one").code, 1);
+    ASSERT_EQ(search("hunt impatient.textproto --causes 1 --duration 60s --out one").code, 1);
     int64_t page = 0;
     int64_t page_bytes = 0;
     {
@@ -167,14 +167,14 @@ TEST_F(SearchTest, DamagedResultsAreNotTakenForNoCauses) {
     std::string bytes = read("one/hunt.db");
     bytes.at(static_cast<std::size_t>((page - 1) * page_bytes)) = 'x';
     write("one/hunt.db", bytes);
-    const Ended damaged = search("hunt calm.textproto --for 1s --dir one");
+    const Ended damaged = search("hunt calm.textproto --duration 1s --out one");
     EXPECT_EQ(damaged.code, 74);
     EXPECT_THAT(damaged.err, HasSubstr("one/hunt.db"));
-    EXPECT_NE(search("hunt --dir two --merge one").code, 0);
+    EXPECT_NE(search("hunt --out two --merge one").code, 0);
 }
 
 TEST_F(SearchTest, AGuidedHuntIsForTheSwarm) {
-    EXPECT_EQ(search("hunt --guided --for 1s").code, 0);
+    EXPECT_EQ(search("hunt --guided --duration 1s").code, 0);
     EXPECT_EQ(search("hunt --guided calm.textproto").code, 64);
 }
 
@@ -189,20 +189,20 @@ TEST_F(SearchTest, ExplainNamesTheOnlyFault) {
 
 TEST_F(SearchTest, HuntTellsWhatIsWrong) {
     write("unjudged.textproto", "story: \"Nothing is checked.\" oracles: false");
-    EXPECT_EQ(search("hunt unjudged.textproto --for 1s").code, 2);
+    EXPECT_EQ(search("hunt unjudged.textproto --duration 1s").code, 2);
     EXPECT_THAT(search("hunt --merge nowhere").err, HasSubstr("no hunt has been there"));
-    EXPECT_EQ(search("hunt --dir impatient.textproto --for 1s").code, 74);
+    EXPECT_EQ(search("hunt --out impatient.textproto --duration 1s").code, 74);
 }
 
 TEST_F(SearchTest, DiffComparesTwoPrograms) {
     const Ended same = search("diff " WAVETANK_PROGRAM " 1 calm.textproto");
     EXPECT_EQ(same.code, 0) << same.err;
     EXPECT_THAT(same.out, HasSubstr("the same run"));
-    const Ended drawn = search("diff " WAVETANK_PROGRAM " 1 --swarm --to none.html");
+    const Ended drawn = search("diff " WAVETANK_PROGRAM " 1 --swarm --html none.html");
     EXPECT_EQ(drawn.code, 0) << drawn.out << drawn.err;
     EXPECT_THAT(drawn.out, HasSubstr("so there is no page"));
     // The stub has another simulator.
-    const Ended other = search("diff " WAVETANK_STUB " 1 calm.textproto --to diff.html");
+    const Ended other = search("diff " WAVETANK_STUB " 1 calm.textproto --html diff.html");
     EXPECT_EQ(other.code, 1) << other.err;
     EXPECT_THAT(other.out, HasSubstr("event 1 is the first one that differs"));
     EXPECT_THAT(other.out, HasSubstr("deliver 2<-1  value 1\n"));

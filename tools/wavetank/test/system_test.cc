@@ -63,7 +63,7 @@ TEST_F(SystemTest, BugIsFoundAndShrunk) {
     ASSERT_NE(at, std::string::npos) << found.out;
     const uint64_t seed = std::stoull(found.out.substr(at + 12));
     const Ended shrunk =
-        wavetank("shrink " + std::to_string(seed) + " --swarm --to small.textproto --for 30s",
+        wavetank("shrink " + std::to_string(seed) + " --swarm --to small.textproto --duration 30s",
                  WAVETANK_STUDENT_WITH_BUG);
     EXPECT_EQ(shrunk.code, 0) << shrunk.err;
     const std::string small = "run small.textproto --details";
@@ -118,7 +118,7 @@ TEST_F(SystemTest, ServerThatDoesNotReturnIsNamed) {
 }
 
 TEST_F(SystemTest, HuntFindsTheBug) {
-    const Ended hunted = wavetank("hunt --causes 1 --for 60s", WAVETANK_STUDENT_WITH_BUG);
+    const Ended hunted = wavetank("hunt --causes 1 --duration 60s", WAVETANK_STUDENT_WITH_BUG);
     EXPECT_EQ(hunted.code, 1) << hunted.out << hunted.err;
     EXPECT_THAT(hunted.out, HasSubstr("--system"));
 }

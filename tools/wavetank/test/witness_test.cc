@@ -56,12 +56,12 @@ TEST_F(WitnessTest, ARealOneVotesAndNeverLeads) {
     EXPECT_THAT(client("member list").out, HasSubstr("   3  voter"));
     ASSERT_EQ(client("member remove 3").code, 0);
 
-    const Ended again = client("member add 3 --as witness");
+    const Ended again = client("member add 3 --role witness");
     EXPECT_EQ(again.code, 0) << again.err;
     EXPECT_THAT(again.err, HasSubstr("This file does\n"));
     EXPECT_THAT(client("transfer 3").err, HasSubstr("not a voter that may lead"));
 
-    const Ended other = client("member add 4 --as witness");
+    const Ended other = client("member add 4 --role witness");
     EXPECT_EQ(other.code, 0) << other.err;
     EXPECT_THAT(other.err, HasSubstr("This file does not: write priority: 0"));
     EXPECT_THAT(client("member list").out, HasSubstr("   4  voter"));

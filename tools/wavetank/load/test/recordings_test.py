@@ -31,7 +31,7 @@ class Recordings(unittest.TestCase):
         return " ".join((ended.stdout + ended.stderr).split())
 
     def serving(self, program):
-        return [program, "serve", "--id", "1", "--cluster", "cluster.textproto", "--data", "data"]
+        return [program, "serve", "--id", "1", "--cluster", "cluster.textproto", "--dir", "data"]
 
     def serve_and_kill(self, program, options, *commands):
         with subprocess.Popen(self.serving(program) + options, cwd=self.folder,
@@ -50,7 +50,7 @@ class Recordings(unittest.TestCase):
         self.serve_and_kill(WAVETANK, ["--record", "rec", "--create"],
                             ["put", "a", "first"], ["snapshot", "1"])
         self.serve_and_kill(WAVETANK, ["--record", "rec"], ["put", "b", "second"], ["status"])
-        said = self.replay("rec", "--page", "run.html")
+        said = self.replay("rec", "--html", "run.html")
         self.assertRegex(said, "^PASS .* 1 crash.* checked that each turn matches .* disks;")
         self.assertIn("(linearizability), because clients are not recorded.", said)
         recordings = self.folder / "rec"
