@@ -15,12 +15,13 @@ std::optional<Rivals::Split> Rivals::hear(const LeaderClaim& theirs, const Leade
         series = {.theirs = theirs.term, .ours = ours.term, .first = now};
     }
     series.last = now;
-    const bool proven =
-        always_alone || theirs.term == ours.term || now - series.first > timeout_ * 2;
     const auto rank = [](const LeaderClaim& claim) {
         return std::tuple(-int{claim.voters}, claim.term, claim.server);
     };
     const bool we_stop = rank(ours) > rank(theirs);
+    // The one that stops waits a little longer, so that the other one gets its proof, too.
+    const Duration needed = timeout_ * 2 + (we_stop ? timeout_ / 3 : Duration{});
+    const bool proven = always_alone || theirs.term == ours.term || now - series.first > needed;
     if (!proven || (std::exchange(series.told, true) && !we_stop)) return std::nullopt;
     return Split{
         .we_stop = we_stop,

@@ -34,6 +34,19 @@ TEST(Rivals, ExactlyOneOfTwoLastingLeadersStops) {
     EXPECT_FALSE(split_after(alone, kLaterLeader, times).value().we_stop);
 }
 
+TEST(Rivals, TheOneThatStaysHasItsProofBeforeTheOtherStops) {
+    Rivals stays(seconds(2));
+    Rivals stops(seconds(2));
+    bool told = false;
+    // The one that stays gets its first claim half a second later.
+    for (Instant now; !stops.hear(kEarlierLeader, kLaterLeader, false, now);
+         now = now + milliseconds(50)) {
+        if (now < Instant{} + milliseconds(500)) continue;
+        told |= stays.hear(kLaterLeader, kEarlierLeader, false, now).has_value();
+    }
+    EXPECT_TRUE(told);
+}
+
 TEST(Rivals, OneTermIsAProofAtOnce) {
     EXPECT_TRUE(
         split_after({ServerId(2), kLaterLeader.term, 3}, kLaterLeader, {10}).value().we_stop);
