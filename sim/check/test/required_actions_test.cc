@@ -41,13 +41,14 @@ class Liar final : public Observer {
             if (lie_(shown, said)) lie_ = nullptr;
         }
         oracles_.on_step(shown);
-        required_.on_step(shown);
+        required_.on_step(shadow(now.server), shown);
     }
     void on_send(ServerId from, const Send& send) override {
         const auto* append = std::get_if<AppendEntries>(&send.message);
         if (hides_entries && append != nullptr && !append->entries.empty()) return;
         oracles_.on_send(from, send);
-        required_.on_send(from, send);
+        if (shadow(from).memory.role != Role::Leader) return;
+        required_.on_send(shadow(from), shadow(send.to), send);
     }
     void on_restored(ServerId server, const SnapshotMeta& snapshot, uint64_t digest) override {
         oracles_.on_restored(server, snapshot, digest);
@@ -57,7 +58,7 @@ class Liar final : public Observer {
     }
     void on_match(ServerId leader, ServerId peer, LogIndex match) override {
         oracles_.on_match(leader, peer, match);
-        if (!hides_matches) required_.on_match(leader, peer, match);
+        if (!hides_matches) required_.on_match(shadow(leader), shadow(peer), match);
     }
     void on_durable(ServerId server, WriteId upto) override { oracles_.on_durable(server, upto); }
 
@@ -66,6 +67,8 @@ class Liar final : public Observer {
     bool hides_matches = false;
 
  private:
+    const ServerShadow& shadow(ServerId id) { return oracles_.safety().shadow().server(id); }
+
     RaftOracles oracles_;
     RequiredActions required_{oracles_.safety(), findings};
     Lie lie_;
@@ -291,6 +294,23 @@ TEST(RequiredActions, AServerAppliesAllThatItCan) {
         return true;
     };
     expect_found(applies_less, "applying", "only up to");
+}
+
+// The oracles skip much of a step that changes nothing. Here that is the defect.
+TEST(RequiredActions, AStepWithoutAChangeMayLeaveWorkUndone) {
+    std::map<ServerId, std::pair<LogIndex, LogIndex>> before;  // commit index, last applied
+    const auto applies_nothing = [&](Observation& now, Output& output) {
+        const auto [commit, applied] =
+            std::exchange(before[now.server], {now.commit_index, now.last_applied});
+        if (!std::holds_alternative<Written>(*now.input) || output.write.id || output.any ||
+            now.commit_index != commit || now.last_applied <= applied) {
+            return false;
+        }
+        now.last_applied = output.apply_upto = applied;
+        output.more_to_apply = false;
+        return true;
+    };
+    expect_found(applies_nothing, "applying", "although it is committed and on its disk");
 }
 
 TEST(RequiredActions, AnExceptionNeedsItsReason) {
