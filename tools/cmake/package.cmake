@@ -1,6 +1,7 @@
 # What `cmake --install` installs, in three components: `programs` with the scenario library,
 # `library` for applications with its CMake package, and `manual`.
-# `cpack -G DEB` makes one Debian package of them.
+# `cpack` makes the Debian package `wavetank` of them all. `cpack --config CPackServerConfig.cmake`
+# makes `wavetank-server` of the programs alone, which needs no development libraries.
 include(CMakePackageConfigHelpers)
 set(applications chat election files job_queue stack)
 # The guides build `wavetank` and `wavetank_library`, and then install.
@@ -61,6 +62,8 @@ set(manual share/doc/wavetank)
 install(SCRIPT tools/cmake/install_manual.cmake)
 install(DIRECTORY tools/examples/jobs DESTINATION ${manual}/examples)
 install(FILES LICENSE DESTINATION ${manual} RENAME copyright)
+install(FILES LICENSE DESTINATION share/doc/wavetank-server RENAME copyright
+    COMPONENT server_licence EXCLUDE_FROM_ALL)
 # The manual and the help name these two by their paths in the sources.
 file(CREATE_LINK ../../../../bin/wavetank_test_ca ${staged}/test-ca SYMBOLIC)
 install(FILES ${staged}/test-ca DESTINATION ${manual}/tools)
@@ -83,4 +86,9 @@ string(JOIN ", " CPACK_DEBIAN_PACKAGE_DEPENDS
     libboost-context-dev libboost-program-options-dev libfmt-dev libisal-dev libprotobuf-dev
     libpugixml-dev libsqlite3-dev libssl-dev libxxhash-dev openssl)
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "bash-completion, cmake, g++, make")
+# A host has one of the two packages. `wavetank` is not split, because scripts install it alone.
+foreach(relation CONFLICTS PROVIDES REPLACES)
+    set(CPACK_DEBIAN_PACKAGE_${relation} wavetank-server)
+endforeach()
 include(CPack)
+configure_file(tools/cmake/CPackServerConfig.cmake.in CPackServerConfig.cmake @ONLY)
