@@ -105,7 +105,7 @@ step_clang() { tools/test clang; }
 step_newest() { tools/toolchain newest; }
 step_compile-all() { tools/toolchain compile-all; }
 step_mutants() { tools/mutants; }
-step_fuzz() { tools/fuzz; }
+step_fuzz() { tools/fuzz 10; }
 step_determinism() { tools/determinism; }
 
 say_when() { say "[$(date -u +%H:%M:%S)] $*"; }

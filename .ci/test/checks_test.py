@@ -86,18 +86,18 @@ class Steps(InFolder):
         self.ci(1, ".ci/full", "--table")
         self.assertRegex(self.output, r"mutants +passed .*\nfuzz +not passed")
         rest = [call for call in self.ci(0, ".ci/full") if not call.startswith("need ")]
-        self.assertEqual(rest, ["fuzz ", "determinism "])
+        self.assertEqual(rest, ["fuzz 10", "determinism "])
         self.ci(0, ".ci/full", "--table")
         self.write("docs/page.md", "new")
         self.ci(1, ".ci/full", "--table")
         self.assertRegex(self.output, r"readme +outdated .*\npage +passed")
         self.write("core/new.cc", "new")
-        self.assertIn("fuzz ", self.ci(0, ".ci/full"))
+        self.assertIn("fuzz 10", self.ci(0, ".ci/full"))
         self.ci(1, ".ci/full", "fuzz", failing="fuzz")
         self.ci(1, ".ci/full", "--table")
 
     def test_full_takes_names_of_steps(self):
-        self.assertEqual(self.ci(0, ".ci/full", "fuzz", "newest"), ["fuzz ", "toolchain newest"])
+        self.assertEqual(self.ci(0, ".ci/full", "fuzz", "newest"), ["fuzz 10", "toolchain newest"])
         self.assertEqual(self.ci(64, ".ci/full", "fuzz", "fuzzz"), [])
 
 

@@ -3,3 +3,6 @@ wavetank_layer(NAME core/backup
     DEPS core/application core/base core/env core/process core/raft core/server core/storage
     LIBS fmt::fmt
     TEST_DEPS core/applications/key_value)
+if(WAVETANK_FUZZ)
+    add_subdirectory(fuzz)
+endif()

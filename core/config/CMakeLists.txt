@@ -5,3 +5,6 @@ wavetank_layer(NAME core/config
     TEST_DEPS core/wire
     LIBS fmt::fmt
     PROTOS rules.proto server_options.proto deployment.proto)
+if(WAVETANK_FUZZ)
+    add_subdirectory(fuzz)
+endif()

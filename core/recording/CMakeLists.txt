@@ -3,3 +3,6 @@ wavetank_layer(NAME core/recording
             recording_tail.cc turn_digest.cc
     DEPS core/base core/env core/server core/wire
     LIBS fmt::fmt)
+if(WAVETANK_FUZZ)
+    add_subdirectory(fuzz)
+endif()

@@ -1,7 +1,8 @@
 # wavetank_fuzz(wire_fuzz_frame frame_fuzz.cc corpus/frame LIBS lib... [BYTES_MAX 4096]
-# [MORE_CORPUS folder...]): adds a libFuzzer program, and a test that runs it for a minute (label
+# [MORE_CORPUS folder...]): adds a libFuzzer program, and a test that runs it (label
 # slow; tools/fuzz runs them). It starts with the corpus in the source tree. New inputs are saved in
 # the build folder, so that the next run continues from there.
+set(WAVETANK_FUZZ_MINUTES 1 CACHE STRING "For how long the test of each fuzzer runs")
 add_custom_target(fuzzers)
 function(wavetank_fuzz target source corpus)
     cmake_parse_arguments(ARG "" "BYTES_MAX" "LIBS;MORE_CORPUS" ${ARGN})
@@ -9,16 +10,18 @@ function(wavetank_fuzz target source corpus)
     if(NOT ARG_BYTES_MAX)
         set(ARG_BYTES_MAX 4096)
     endif()
+    math(EXPR seconds "${WAVETANK_FUZZ_MINUTES} * 60")
+    math(EXPR timeout "${seconds} + 240")
     add_executable(${target} ${source})
     target_link_libraries(${target} PRIVATE ${ARG_LIBS})
     target_link_options(${target} PRIVATE -fsanitize=fuzzer)
     set(found ${CMAKE_CURRENT_BINARY_DIR}/found/${target})
     file(MAKE_DIRECTORY ${found})
     add_test(NAME ${target}
-        COMMAND ${target} -max_total_time=60 -max_len=${ARG_BYTES_MAX} -timeout=10
+        COMMAND ${target} -max_total_time=${seconds} -max_len=${ARG_BYTES_MAX} -timeout=10
                 -rss_limit_mb=2048 -print_final_stats=1
                 -artifact_prefix=${CMAKE_CURRENT_BINARY_DIR}/${target}_
                 ${found} ${CMAKE_CURRENT_SOURCE_DIR}/${corpus} ${ARG_MORE_CORPUS})
-    set_tests_properties(${target} PROPERTIES LABELS slow TIMEOUT 300)
+    set_tests_properties(${target} PROPERTIES LABELS slow TIMEOUT ${timeout})
     add_dependencies(fuzzers ${target})
 endfunction()

@@ -1,0 +1,1 @@
+wavetank_fuzz(backup_fuzz_file backup_fuzz.cc corpus LIBS wavetank_core_backup)

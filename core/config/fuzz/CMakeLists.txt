@@ -1,0 +1,1 @@
+wavetank_fuzz(config_fuzz_cluster deployment_fuzz.cc corpus LIBS wavetank_core_config)

@@ -1,0 +1,1 @@
+wavetank_fuzz(recording_fuzz_items recording_fuzz.cc corpus LIBS wavetank_core_recording)

@@ -1,0 +1,19 @@
+// A libFuzzer target for the forms in which a text file may be saved: gzip, UTF-16, UTF-32 and the
+// line ends. The reader must refuse the bytes, or make plain text of them.
+#include "core/base/check.h"
+#include "core/text/characters.h"
+#include "core/text/text_file.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
+    const std::string bytes(reinterpret_cast<const char*>(data), size);
+    std::string text = bytes;
+    const auto problem = wavetank::make_plain(text, {.name = "a text", .bytes_max = 1 << 20});
+    if (wavetank::is_plain(bytes)) CHECK(!problem && text == bytes);
+    if (problem) return 0;
+    CHECK(text.find('\0') == std::string::npos);
+    CHECK(text.find('\r') == std::string::npos);
+    if (const auto found = wavetank::find_misleading(text)) {
+        CHECK(found->offset + found->size <= text.size());
+    }
+    return 0;
+}
