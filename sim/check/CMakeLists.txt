@@ -7,6 +7,6 @@ add_subdirectory(linearizability)
 
 wavetank_layer(NAME sim/check
     SOURCES raft_oracles.cc
-    DEPS sim/check/clients sim/check/conformance sim/check/safety sim/observe sim/record
+    DEPS core/base sim/check/clients sim/check/conformance sim/check/safety sim/observe sim/record
     LIBS fmt::fmt
     TEST_DEPS sim/check/library sim/storage)
