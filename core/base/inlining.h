@@ -6,8 +6,10 @@
 // to each large function that it calls. `tools/budget` shows the effect.
 #pragma once
 
-// Instrumented code would take too long to compile.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || defined(__clang__)
+// Instrumented code would take too long to compile. With a profile the compiler chooses by itself,
+// and at link time this would inline whole layers.
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || defined(__clang__) || \
+    defined(WAVETANK_PROFILED)
 #define WAVETANK_FLATTEN
 #else
 #define WAVETANK_FLATTEN [[gnu::flatten]]
