@@ -460,6 +460,8 @@ void RealServer::look_for_split(const LeaderClaim& theirs) {
     const auto split = rivals_.hear(theirs, ours, always_alone, clock_.now().local);
     if (!split) return;
     if (!split->we_stop) return log_("ERROR: " + split->words);
+    // One claim may be the proof, and the other leader may have had none of ours yet.
+    if (raft.role() == Role::Leader) claim_leadership(clock_.now().local);
     stop_if(Error{split->words});
     if (split_note_.empty()) return;
     if (const auto error = replace_durably({split_note_}, split->words)) log_(error->message);
