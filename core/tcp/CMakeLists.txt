@@ -9,3 +9,13 @@ wavetank_layer(NAME core/tcp
     LIBS Boost::headers Threads::Threads fmt::fmt
     TEST_DEPS core/applications/key_value core/client sim/storage)
 add_subdirectory(client)
+
+# The sanitizers of clang++ hang at the start under libfaketime.
+if(wavetank_IS_TOP_LEVEL AND NOT WAVETANK_SANITIZE)
+    foreach(shift +400d -400d)
+        add_test(NAME timers_with_clock${shift} COMMAND faketime -m --exclude-monotonic -f ${shift}
+            $<TARGET_FILE:core_tcp_test> --gtest_filter=Asio.ATimerThatIsAlreadyDueFires)
+        set_tests_properties(timers_with_clock${shift} PROPERTIES TIMEOUT 60
+            PASS_REGULAR_EXPRESSION "PASSED +. 1 test")
+    endforeach()
+endif()

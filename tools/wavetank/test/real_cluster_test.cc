@@ -277,6 +277,7 @@ TEST_F(RealClusterTest, TortureTakesOverAClusterWithItsIdsAndKeys) {
 }
 
 TEST_F(RealClusterTest, TortureWithDisastersAndSkewedClocks) {
+    ::setenv("ASAN_OPTIONS", "verify_asan_link_order=0", 0);  // libfaketime is loaded before it
     const std::string file = read("cluster.textproto");
     write("cluster.textproto",
           std::regex_replace(file.substr(0, file.rfind("servers")), std::regex("id: 3"), "id: 7"));
