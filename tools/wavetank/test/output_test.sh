@@ -47,6 +47,9 @@ json_of_files() {
     ends 0 check calm.textproto --json new/check.json
     grep -q Calm out || fail "the text is missing"
     holds new/check.json 'j["files"] == ["calm.textproto"] and not j["mistakes"]'
+    ends 64 run calm.textproto --junit both --json new/../both
+    grep -q 'would both write' err || fail "one report replaces the other"
+    ends 0 run calm.textproto --junit /dev/null --json /dev/null
     ends 74 check calm.textproto --json /dev/full
     ends 0 measure calm.textproto --seed 1 --format json
     mv out printed
