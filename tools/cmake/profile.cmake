@@ -17,6 +17,7 @@ function(wavetank_profile layer target)
     endif()
     if(WAVETANK_PROFILE)
         target_compile_definitions(${target} PRIVATE WAVETANK_PROFILED)  # core/base/inlining.h
+        set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)  # made with other flags
     endif()
     if(WAVETANK_PROFILE STREQUAL collect)
         target_compile_options(${target} PRIVATE -fprofile-generate)
