@@ -12,7 +12,7 @@ logs=out/ci
 each_change=(packages lint release budget readme page sanitizers mutants-quick)
 # shellcheck disable=SC2034
 before_a_release=(headers tsan slow real torture real-bugs rolling-upgrade asan-ubsan clang newest compile-all go
-    mutants fuzz determinism)
+    mutants fuzz determinism package hunt)
 
 # Also what is optional for tools/test, so that CMake leaves out no test.
 step_packages() {
@@ -107,6 +107,26 @@ step_compile-all() { tools/toolchain compile-all; }
 step_mutants() { tools/mutants; }
 step_fuzz() { tools/fuzz 10; }
 step_determinism() { tools/determinism; }
+
+# The tuned build gives the digests of the usual one, and its packages work on a bare Debian.
+step_package() {
+    local preset
+    tools/tuned wavetank_library
+    build release wavetank
+    for preset in release tuned; do
+        "build/$preset/wavetank" run scenarios/library --seeds 1..2 --quiet --digests "$logs/library-$preset"
+        "build/$preset/wavetank" run --swarm --seeds 1..1000 --quiet --digests "$logs/swarm-$preset"
+    done
+    diff "$logs"/library-{release,tuned}
+    diff "$logs"/swarm-{release,tuned}
+    tools/cmake/test/bare_debian build/tuned
+}
+
+step_hunt() {
+    install_packages_of tools/packages tools/slurm/packages
+    build release wavetank
+    tools/slurm/long_hunt build/release/wavetank "$logs/hunt" 1 1000000
+}
 
 say_when() { say "[$(date -u +%H:%M:%S)] $*"; }
 

@@ -46,6 +46,8 @@ class Steps(InFolder):
             """)
         for name in ("need lint test budget mutants readme page fuzz determinism toolchain "
                      "real-runs ../bench/real-bugs ../build/clang-asan/wavetank "
+                     "tuned cmake/test/bare_debian slurm/long_hunt ../bin/diff "
+                     "../build/release/wavetank ../build/tuned/wavetank "
                      "tests_not_run releases/rolling-upgrade ../bin/cmake ../bin/ctest").split():
             self.write(f"tools/{name}", '#!/bin/sh\necho "${0##*/} $*" >>calls\n'
                        '[ "$WAVETANK_WERROR" = 1 ] && [ "${0##*/}" != "$FAILING" ] || exit 1\n'
@@ -76,7 +78,8 @@ class Steps(InFolder):
         run, full = self.ci(0, ".ci/run"), self.ci(0, ".ci/full")
         self.assertEqual(full[:len(run)], run)
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain newest",
-                     "toolchain compile-all", "rolling-upgrade", "real-runs library"):
+                     "toolchain compile-all", "rolling-upgrade", "real-runs library",
+                     "bare_debian build/tuned", "1 1000000"):
             self.assertIn(more, "\n".join(full[len(run):]))
 
     def test_full_goes_on_where_it_has_stopped(self):
@@ -86,7 +89,7 @@ class Steps(InFolder):
         self.ci(1, ".ci/full", "--table")
         self.assertRegex(self.output, r"mutants +passed .*\nfuzz +not passed")
         rest = [call for call in self.ci(0, ".ci/full") if not call.startswith("need ")]
-        self.assertEqual(rest, ["fuzz 10", "determinism "])
+        self.assertEqual(rest, self.ci(0, ".ci/full", "fuzz", "determinism", "package", "hunt"))
         self.ci(0, ".ci/full", "--table")
         self.write("docs/page.md", "new")
         self.ci(1, ".ci/full", "--table")
