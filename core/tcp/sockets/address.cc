@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "core/tcp/sockets/asio.h"
@@ -18,9 +19,11 @@ std::string without_v4_mapping(const std::string& host) {
     return asio::ip::make_address_v4(asio::ip::v4_mapped, number).to_string();
 }
 
-// Only an IPv6 address has colons, and no host has blanks, slashes or brackets.
+// Only an IPv6 address has colons, and no host has blanks, slashes, brackets or control characters.
 bool can_be_host(std::string_view host) {
-    if (host.empty() || host.find_first_of(" \t/[]") != std::string_view::npos) return false;
+    if (host.empty() || host.find_first_of(" /[]") != std::string_view::npos) return false;
+    if (std::ranges::any_of(host, [](unsigned char c) { return c < ' ' || c == 127; }))
+        return false;
     boost::system::error_code error;
     if (host.find(':') != std::string_view::npos)
         asio::ip::make_address_v6(std::string(host), error);

@@ -62,5 +62,12 @@ TEST(Address, KnowsTheLoopback) {
     EXPECT_FALSE(is_loopback("example.org"));
 }
 
+TEST(Address, AHostHasNoControlCharacters) {
+    for (const char c : {'\0', '\t', '\n', '\x1b', '\x7f'}) {
+        EXPECT_FALSE(parse_address(std::string("a") + c + "b:7").ok());
+        EXPECT_FALSE(parse_listen_address(std::string("::1%") + c, 7).ok());
+    }
+}
+
 }  // namespace
 }  // namespace wavetank
