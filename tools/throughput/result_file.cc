@@ -109,9 +109,23 @@ class Row {
         if (statement_.type(column) == SQLITE_NULL) return std::nullopt;
         return number(column);
     }
+    uint32_t small_number(int column) { return static_cast<uint32_t>(at_most(UINT32_MAX, column)); }
+    // The limit is 18 years. It leaves the reports room to add and multiply times.
+    Duration span(int column) {
+        return nanoseconds(static_cast<int64_t>(at_most(INT64_MAX / 16, column)));
+    }
     const std::optional<Error>& mistake() const { return mistake_; }  // the first one
 
  private:
+    uint64_t at_most(uint64_t limit, int column) {
+        const uint64_t value = number(column);
+        if (value > limit && !mistake_) {
+            mistake_ = Error{fmt::format("column {} holds {}, which is more than {}",
+                                         statement_.name(column), value, limit)};
+        }
+        return value;
+    }
+
     const SqliteStatement& statement_;
     std::optional<Error> mistake_;
 };
@@ -168,38 +182,34 @@ std::optional<Error> read_all(SqliteDatabase& database, const std::string& sql, 
     }
 }
 
-Duration span_of(uint64_t nanos) {
-    return nanoseconds(static_cast<int64_t>(nanos));
-}
-
 ThroughputSample read_sample(Row& row) {
     ThroughputSample sample{.system = row.text(1)};
     sample.cell = {.table = row.text(0),
-                   .servers = static_cast<uint32_t>(row.number(2)),
+                   .servers = row.small_number(2),
                    .payload_bytes = row.number(3),
-                   .concurrency = static_cast<uint32_t>(row.number(4)),
+                   .concurrency = row.small_number(4),
                    .rate = row.number(5),
                    .messages = row.number(24)};
-    sample.repeat = static_cast<uint32_t>(row.number(6));
+    sample.repeat = row.small_number(6);
     sample.messages = row.number(7);
     sample.refused = row.number(8);
     sample.failed = row.number(9);
     sample.unsent = row.number(10);
-    sample.elapsed = span_of(row.number(11));
-    sample.p50 = span_of(row.number(12));
-    sample.p99 = span_of(row.number(13));
-    sample.p999 = span_of(row.number(14));
-    sample.max = span_of(row.number(15));
+    sample.elapsed = row.span(11);
+    sample.p50 = row.span(12);
+    sample.p99 = row.span(13);
+    sample.p999 = row.span(14);
+    sample.max = row.span(15);
     sample.syncs = row.optional_number(16);
     sample.commits = row.optional_number(17);
-    if (const auto cpu = row.optional_number(18)) sample.server_cpu = span_of(*cpu);
-    sample.client_cpu = span_of(row.number(19));
+    if (row.optional_number(18)) sample.server_cpu = row.span(18);
+    sample.client_cpu = row.span(19);
     sample.memory_peak_bytes = row.optional_number(20);
     sample.others_percent = row.optional_number(21);
     sample.problem = row.text(22);
     sample.steal_percent = row.optional_number(23);
     sample.bytes = row.optional_number(25);
-    if (const auto cpu = row.optional_number(26)) sample.kernel_cpu = span_of(*cpu);
+    if (row.optional_number(26)) sample.kernel_cpu = row.span(26);
     // Earlier releases took that for a result.
     if (sample.problem.empty() && sample.refused > 0 && sample.refused == sample.messages) {
         sample.problem = kAllRefused;
@@ -228,13 +238,12 @@ std::optional<Error> read_session(SqliteDatabase& database, const Form& form,
                                                     .messages = row.number(4)});
                  });
     if (error) return error;
-    error =
-        read_all(database, "SELECT against, concurrency, percent_min FROM bar ORDER BY rowid",
-                 [&](Row& row) {
-                     session->bars.push_back({.against = row.text(0),
-                                              .concurrency = static_cast<uint32_t>(row.number(1)),
-                                              .percent_min = row.number(2)});
-                 });
+    error = read_all(database, "SELECT against, concurrency, percent_min FROM bar ORDER BY rowid",
+                     [&](Row& row) {
+                         session->bars.push_back({.against = row.text(0),
+                                                  .concurrency = row.small_number(1),
+                                                  .percent_min = row.number(2)});
+                     });
     if (error) return error;
     return read_all(database,
                     fmt::format("SELECT {} FROM sample ORDER BY place", sample_columns(form)),

@@ -169,5 +169,15 @@ TEST_F(ResultFileTest, RefusesANewerFormAndWrongNumbers) {
                 HasSubstr("its form is 7, so a newer wavetank wrote it"));
 }
 
+TEST_F(ResultFileTest, RefusesNumbersThatAreTooLarge) {
+    for (const std::string column : {"elapsed_ns", "client_cpu_ns", "kernel_cpu_ns", "servers"}) {
+        ASSERT_TRUE(ResultFile::create(path(column), session_with_samples()).ok());
+        EXPECT_FALSE(SqliteDatabase::open({path(column), ""}, SQLITE_OPEN_READWRITE)
+                         .value()
+                         .execute("UPDATE sample SET " + column + " = 1 << 62"));
+        EXPECT_THAT(error_of(read_result_file(path(column))), HasSubstr("column " + column));
+    }
+}
+
 }  // namespace
 }  // namespace wavetank::bench
