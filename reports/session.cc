@@ -70,7 +70,7 @@ std::vector<Suite> suites_of(const Session& session) {
         Suite& suite = suites.back();
         ++suite.runs;
         add(suite.counts, record.verdict);
-        suite.wall = suite.wall + entry.wall;
+        suite.wall = saturated(Instant() + suite.wall, entry.wall) - Instant();
         suite.events += record.events;
         if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
         suite.remarks.add(record);

@@ -33,6 +33,14 @@ double wall_seconds(Duration span) {
     return static_cast<double>(span.nanos) / 1e9;
 }
 
+// JSON can have any number here, also "NaN". No verdict depends on it, so an impossible time counts
+// as zero.
+Duration wall_from(double seconds) {
+    constexpr double kSecondsMax = 1e9;
+    const bool is_possible = seconds >= 0 && seconds <= kSecondsMax;
+    return is_possible ? nanoseconds(static_cast<int64_t>(seconds * 1e9)) : Duration();
+}
+
 // A 64-bit integer would be a string in JSON, and then "0" counts as true in many languages.
 uint32_t json_number(uint64_t count) {
     return static_cast<uint32_t>(std::min<uint64_t>(count, UINT32_MAX));
@@ -450,9 +458,6 @@ Result<Session> session_from_json(std::string_view json) {
 
 Result<Session> read_json(std::istream& in, bool only_failed,
                           const std::function<void(RunEntry)>& take) {
-    const auto duration = [](double seconds) {
-        return nanoseconds(static_cast<int64_t>(seconds * 1e9));
-    };
     std::optional<Error> wrong_run;  // a newer version would explain it, so that is told first
     const Result<std::string> frame = split_json_list(in, "runs", [&](std::string_view json) {
         if (wrong_run || (only_failed && json.find("\"fail\"") == std::string_view::npos)) return;
@@ -462,7 +467,7 @@ Result<Session> read_json(std::istream& in, bool only_failed,
         if (!record.ok()) {
             wrong_run = record.error();
         } else if (!only_failed || record.value().verdict == Verdict::Fail) {
-            take({run.file(), "", std::move(record.value()), duration(run.wall_seconds())});
+            take({run.file(), "", std::move(record.value()), wall_from(run.wall_seconds())});
         }
     });
     if (!frame.ok()) return frame.error();
@@ -470,7 +475,7 @@ Result<Session> read_json(std::istream& in, bool only_failed,
     if (auto error = parse_known_version(frame.value(), &message)) return *error;
     if (wrong_run) return *wrong_run;
     Session session;
-    session.wall = duration(message.wall_seconds());
+    session.wall = wall_from(message.wall_seconds());
     session.build = build_from(message.build());
     session.without_conformance = message.without_conformance();
     session.check_determinism = message.check_determinism();

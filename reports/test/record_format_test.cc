@@ -250,5 +250,20 @@ TEST(Outline, TellsALongRunInADozenLines) {
     EXPECT_TRUE(text.ends_with("the faults end\n")) << text;
 }
 
+TEST(StoredTimes, AnImpossibleOneCountsAsZero) {
+    for (const std::string time : {"-1", "1e30", R"("NaN")"}) {
+        const Result<Session> session = session_from_json(R"({"wall_seconds":)" + time + "}");
+        ASSERT_TRUE(session.ok()) << time;
+        EXPECT_EQ(session.value().wall, Duration()) << time;
+    }
+}
+
+TEST(StoredTimes, TheirSumDoesNotOverflow) {
+    Session session;
+    for (int i = 0; i < 10; ++i) add_run(session, {.wall = seconds(1'000'000'000)});
+    complete(session, {});
+    EXPECT_EQ(suites_of(session).at(0).wall.nanos, INT64_MAX);
+}
+
 }  // namespace
 }  // namespace wavetank
