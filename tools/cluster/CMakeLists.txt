@@ -4,3 +4,6 @@ wavetank_layer(NAME tools/cluster
             local_cluster.cc local_relay.cc ports.cc program_copy.cc ssh_host.cc this_machine.cc
     DEPS core/base core/config core/env core/process core/service core/storage core/tcp core/tls tools/relay
     LIBS OpenSSL::SSL fmt::fmt)
+if(WAVETANK_FUZZ)
+    add_subdirectory(fuzz)
+endif()
