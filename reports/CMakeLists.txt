@@ -12,3 +12,6 @@ wavetank_layer(NAME reports
     DEPS core/base sim/figures sim/record
     LIBS fmt::fmt pugixml::pugixml
     PROTOS run_record.proto)
+if(WAVETANK_FUZZ)
+    add_subdirectory(fuzz)
+endif()

@@ -7,3 +7,6 @@ wavetank_layer(NAME tools/throughput
          scenarios/run sim/setup tools/cluster tools/relay tools/throughput/load
     LIBS fmt::fmt SQLite::SQLite3
     PROTOS bench.proto)
+if(WAVETANK_FUZZ)
+    add_subdirectory(fuzz)
+endif()

@@ -1,0 +1,1 @@
+wavetank_fuzz(reports_fuzz_stored stored_fuzz.cc corpus LIBS wavetank_reports wavetank_core_process)
