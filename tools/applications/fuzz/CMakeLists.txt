@@ -1,0 +1,2 @@
+wavetank_fuzz(applications_fuzz_commands applications_fuzz.cc corpus BYTES_MAX 1024
+    LIBS wavetank_tools_applications_chat wavetank_tools_applications_files wavetank_tools_applications_job_queue)
