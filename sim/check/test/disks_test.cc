@@ -134,6 +134,15 @@ TEST(WriteTruth, IdsRise) {
     story.expect("write truth", "server 1 starts write 1 after write");
 }
 
+// Its slot is kept for the next write.
+TEST(DiskShadow, ASyncedWriteIsNotInFlight) {
+    DiskShadow disk;
+    disk.add_unsynced().rare = std::make_unique<UnsyncedWrite::Rare>();
+    EXPECT_TRUE(disk.writes_rare_parts());
+    disk.drop_first_unsynced();
+    EXPECT_FALSE(disk.writes_rare_parts());
+}
+
 TEST(WriteTruth, TheDurableTermNeverFalls) {
     Story story(3);
     begin(story);

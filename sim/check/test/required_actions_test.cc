@@ -313,6 +313,23 @@ TEST(RequiredActions, AStepWithoutAChangeMayLeaveWorkUndone) {
     expect_found(applies_nothing, "applying", "although it is committed and on its disk");
 }
 
+TEST(RequiredActions, ASnapshotIsFinishedAndWritten) {
+    Options options = tight_options();
+    options.snapshot_entries = 20;
+    options.snapshot_piece_bytes = 16;
+    const auto saves_no_more = [](Observation&, Output& output) {
+        if (output.slice_wanted && output.slice_wanted->offset > 0) output.slice_wanted.reset();
+        return false;
+    };
+    expect_found(saves_no_more, "disk work", "does not go on with its snapshot", options);
+    const auto writes_none = [](Observation& now, Output& output) {
+        if (!now.last_applied || !output.write.id) return false;
+        now.snapshot = now.last_applied;
+        return true;
+    };
+    expect_found(writes_none, "disk work", "does not write its snapshot");
+}
+
 TEST(RequiredActions, AnExceptionNeedsItsReason) {
     const auto calls_it_damaged = [](Observation& now, Output& said) {
         if (!std::holds_alternative<Recv>(*now.input)) return false;
