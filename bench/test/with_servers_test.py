@@ -80,7 +80,9 @@ class Bench(unittest.TestCase):
             with sqlite3.connect(shutil.copy(self.file, self.folder / name)) as database:
                 database.execute(f"UPDATE sample SET elapsed_ns = {time}")
             ended = self.call(WAVETANK, "bench", "show", "old", name, "--loss-max", "10%",
-                              code=code)
+                              "--json", "loss.json", code=code)
+            self.assertIn(f'"verdict": "{verdict.lower()}"',
+                          (self.folder / "loss.json").read_text())
             self.assertIn(f"\n{verdict}  1 of 1 cells", ended.stdout)
         with sqlite3.connect(self.folder / "same") as database:
             database.executescript("""CREATE TEMP TABLE more AS SELECT * FROM sample;

@@ -103,12 +103,17 @@ std::string throughput_csv(const ThroughputSession& session) {
 }
 
 std::string throughput_json(const ThroughputSession& session,
-                            const std::vector<ThroughputChange>& changes) {
+                            const std::vector<ThroughputChange>& changes,
+                            std::string_view verdict) {
     Json conditions = Json::object();
     for (const auto& [name, text] : conditions_of(session)) conditions[name] = text;
-    const Json all = {{"started", session.started},       {"conditions", conditions},
-                      {"warnings", warnings_of(session)}, {"rows", list_of(rows_of(session))},
-                      {"changes", list_of(changes)},      {"samples", list_of(session.samples)}};
+    const Json all = {{"verdict", verdict},
+                      {"started", session.started},
+                      {"conditions", conditions},
+                      {"warnings", warnings_of(session)},
+                      {"rows", list_of(rows_of(session))},
+                      {"changes", list_of(changes)},
+                      {"samples", list_of(session.samples)}};
     return all.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "reports/throughput/throughput.h"
 #include "reports/throughput/throughput_grid.h"
@@ -24,7 +25,7 @@ std::string grids_as_markdown(const ThroughputSession& session,
 std::string throughput_csv(const ThroughputSession& session);
 // The samples with the names of the CSV, the median row of each cell, and the conditions.
 std::string throughput_json(const ThroughputSession& session,
-                            const std::vector<ThroughputChange>& changes = {});
+                            const std::vector<ThroughputChange>& changes, std::string_view verdict);
 
 // A part of the Markdown, also for other results.
 std::string markdown_grid(const ThroughputGrid& grid);

@@ -71,7 +71,7 @@ void change_samples(const std::string& path, std::string_view changes) {
 void check_reports(const ThroughputSession& session) {
     const std::vector<ThroughputChange> changes = changes_between(valid_session(), session);
     (void)change_grid(changes, 0.1);
-    (void)throughput_json(session, changes);
+    (void)throughput_json(session, changes, "pass");
     (void)throughput_csv(session);
     (void)throughput_text(session);
     (void)grids_as_markdown(session, grids_by_servers(session));

@@ -620,7 +620,7 @@ more examples:
   wavetank bench show monday.sqlite friday.sqlite
 
 exit code: 0 everything was measured, 1 something could not be measured,
-64 wrong usage or file
+64 wrong usage or file, 74 the file of --json could not be written
 )"),
     row::verb({"cluster", "show"}),
     row::conflict(option::kHosts, option::kCluster),

@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 #include <map>
 #include <set>
+#include <sstream>
 
+#include "reports/session.h"
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_plot.h"
 #include "reports/throughput/throughput_svg.h"
@@ -21,18 +23,20 @@ struct Shown {
     bool by_servers;
     std::vector<ThroughputGrid> grids;
     std::size_t columns;
+    Verdict verdict;
 };
 const std::map<std::string, std::string (*)(const Shown&)> kFormats = {
     {"text", [](const Shown& it) { return grids_as_text(it.session, it.grids, it.columns); }},
     {"markdown", [](const Shown& it) { return grids_as_markdown(it.session, it.grids); }},
     {"csv", [](const Shown& it) { return throughput_csv(it.session); }},
-    {"json", [](const Shown& it) { return throughput_json(it.session, it.changes); }},
+    {"json",
+     [](const Shown& it) { return throughput_json(it.session, it.changes, name_of(it.verdict)); }},
     {"svg", [](const Shown& it) {
          return it.by_servers ? svg_by_servers(it.session) : throughput_svg(it.session);
      }}};
 
-int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes, double most,
-                 bool all_measured) {
+Verdict judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes, double most,
+                     bool all_measured) {
     std::map<Loss, std::size_t> cells;
     for (const ThroughputChange& change : changes) ++cells[loss_of(change, most)];
     const auto say = [&](const char* verdict, Loss loss, const char* words) {
@@ -41,11 +45,11 @@ int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes
     };
     if (cells[Loss::Beyond] > 0) {
         say("FAIL", Loss::Beyond, "lost more than");
-        return kExitFailed;
+        return Verdict::Fail;
     }
     if (changes.empty()) {
         out << "UNKNOWN  the first file has no measurements\n";
-        return kExitUnknown;
+        return Verdict::Unknown;
     }
     if (cells[Loss::Uncertain] > 0) {
         say("UNKNOWN", Loss::Uncertain, "could not be shown to lose at most");
@@ -55,14 +59,14 @@ int judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes
             reasons.insert(change.doubt.empty() ? "the repeats differ too much" : change.doubt);
         }
         for (const std::string& reason : reasons) out << "      " << reason << "\n";
-        return kExitUnknown;
+        return Verdict::Unknown;
     }
     if (!all_measured) {
         out << "UNKNOWN  a measurement failed in a cell that was not compared\n";
-        return kExitUnknown;
+        return Verdict::Unknown;
     }
     say("PASS", Loss::Within, "lost at most");
-    return kExitPassed;
+    return Verdict::Pass;
 }
 
 }  // namespace
@@ -99,12 +103,22 @@ Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json) 
 
 Result<int> report_bench(const Program& program, const ThroughputSession& session,
                          const BenchOutput& output, const std::vector<ThroughputChange>& changes) {
-    Shown shown{session, changes, output.by_servers,
+    bool all_measured = true;
+    for (const ThroughputSample& each : session.samples) {
+        if (!each.problem.empty() || each.failed > 0) all_measured = false;
+    }
+    std::ostringstream losses;
+    Verdict verdict = all_measured ? Verdict::Pass : Verdict::Fail;
+    if (output.loss_max) verdict = judge_losses(losses, changes, *output.loss_max, all_measured);
+    Shown shown{session,
+                changes,
+                output.by_servers,
                 output.by_servers ? grids_by_servers(session) : grids_of(session),
-                text_columns(program)};
+                text_columns(program),
+                verdict};
     if (!changes.empty()) shown.grids.push_back(change_grid(changes, output.loss_max));
     program.out << kFormats.at(output.format)(shown);
-    if (output.json != nullptr) *output.json = throughput_json(session, changes);
+    if (output.json != nullptr) *output.json = kFormats.at("json")(shown);
     if (!output.plot.empty()) {
         const PlotSource source{.script =
                                     [&](const std::string& name) {
@@ -117,15 +131,8 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
                                     }};
         if (auto error = draw_plot(program, output.plot, source)) return *error;
     }
-    bool all_measured = true;
-    for (const ThroughputSample& each : session.samples) {
-        if (!each.problem.empty() || each.failed > 0) all_measured = false;
-    }
-    if (output.loss_max) {
-        return judge_losses(output.format == "text" ? program.out : program.err, changes,
-                            *output.loss_max, all_measured);
-    }
-    return all_measured ? kExitPassed : kExitFailed;
+    (output.format == "text" ? program.out : program.err) << losses.str();
+    return exit_code(verdict);
 }
 
 }  // namespace wavetank
