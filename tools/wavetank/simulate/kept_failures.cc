@@ -87,6 +87,19 @@ void remove_files_of_run(const std::string& folder) {
     }
 }
 
+bool make_room(const Session& session) {
+    constexpr uint64_t kFullBelowBytes = 64 << 10;
+    std::error_code unknown;  // then the result is the largest number
+    if (std::filesystem::space(session.failures, unknown).available >= kFullBelowBytes)
+        return false;
+    for (const RunEntry& entry : session.runs) {
+        const RunRecord& record = entry.record;
+        if (!has_folder(session, record)) continue;
+        remove_files_of_run(failure_folder(session.failures, {record.scenario, record.seed}));
+    }
+    return true;
+}
+
 std::string note_on_folders(const Session& session) {
     const std::vector<Cause> causes = causes_of(session);
     if (causes.empty()) return "";

@@ -32,6 +32,9 @@ EarlierFolders put_aside_earlier(const Session& session,
 
 // Removes the page and the event digests, which an earlier run of the same seed may have left.
 void remove_files_of_run(const std::string& folder);
+// If the disk is full, removes these files of all the session's runs, and returns true. They are
+// large, and can be made again from the small ones.
+bool make_room(const Session& session);
 
 // Lines that say where the folders and the first page are; empty if all runs have passed.
 std::string note_on_folders(const Session& session);

@@ -288,11 +288,17 @@ std::optional<std::string> RunSession::write_failures() {
     for (const RunEntry& entry : session_.runs) {
         const RunRecord& record = entry.record;
         if (problem || !has_folder(session_, record)) continue;
-        problem = write_failure(failure_folder(session_.failures, {record.scenario, record.seed}),
-                                session_, entry,
-                                text_of(*program_.engine, scenario_of(record), record.seed));
+        const std::string folder =
+            failure_folder(session_.failures, {record.scenario, record.seed});
+        const std::string text = text_of(*program_.engine, scenario_of(record), record.seed);
+        problem = write_failure(folder, session_, entry, text);
+        if (!problem || !make_room(session_)) continue;
+        file_problem_ = fmt::format(
+            "the disk is full, so the folders in '{}' have no pages; 'explain FOLDER' makes one",
+            session_.failures);
+        problem = write_failure(folder, session_, entry, text);
     }
-    notes_ += note_on_folders(session_);
+    if (!problem) notes_ += note_on_folders(session_);
     return problem;
 }
 
