@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "core/base/text.h"
+#include "core/process/durable_file.h"
 #include "core/service/deployed.h"
 #include "core/service/joining/roster_client.h"
 #include "core/storage/sqlite_storage.h"
@@ -133,7 +134,7 @@ Result<LocalCluster> LocalCluster::write_and_open(const std::string& directory,
                        print_deployment(seen[i]));
         if (problem) return Error{*problem};
     }
-    if (const auto problem = write_file(file, print_deployment(deployment))) return Error{*problem};
+    if (auto error = replace_durably({file}, print_deployment(deployment))) return *error;
     return open(directory);
 }
 
@@ -173,8 +174,8 @@ std::optional<Error> LocalCluster::renumber(uint64_t number) {
         Result<Deployment> deployment = load_deployment(path);
         if (!deployment.ok()) return deployment.error();
         deployment.value().cluster = number;
-        const auto problem = write_file(path, print_deployment(deployment.value()));
-        if (problem) return Error{*problem};
+        if (auto error = replace_durably({path}, print_deployment(deployment.value())))
+            return error;
     }
     deployment_.cluster = number;
     return std::nullopt;

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "core/base/text.h"
+#include "core/process/durable_file.h"
 #include "tools/cluster/host_agent.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/ports.h"
@@ -77,8 +78,8 @@ std::optional<Error> LocalCluster::make_cuttable() const {
     for (std::size_t i = deployment_.servers.size(); i-- > 0;) {
         const ServerId id = deployment_.servers[i].id;
         const Deployment seen = seen_by(i, deployment_, relay_ports[host_of(id).get()]);
-        const auto problem = write_file(place(id, ".textproto"), print_deployment(seen));
-        if (problem) return Error{*problem};
+        if (auto error = replace_durably({place(id, ".textproto")}, print_deployment(seen)))
+            return error;
     }
     return std::nullopt;
 }

@@ -23,7 +23,7 @@ if(wavetank_IS_TOP_LEVEL)
     endforeach()
     set_tests_properties(hosts_silent_link PROPERTIES LABELS slow)
     foreach(part backup restore different_backups owners recover two_recoveries create adopt members remove bench
-            empty_founders torture job query_time descriptors odd_hosts)
+            empty_founders torture job query_time descriptors odd_hosts local_cluster failure_folders)
         add_test(NAME operator_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/operator_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:job_queue>)
         set_tests_properties(operator_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)

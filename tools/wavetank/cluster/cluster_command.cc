@@ -103,14 +103,22 @@ int start(const Program& program, const ClusterCall& call, const LocalCluster& c
     return kExitPassed;
 }
 
+bool refuses_signals(const KeptProcess& process) {
+    return !process.signal(0) && process.find();
+}
+
 int send_signal(const Program& program, const ClusterCall& call, const LocalCluster& cluster,
                 int signal) {
     int code = kExitPassed;
     for (const ServerId id : call.servers) {
         if (cluster.process(id).signal(signal)) continue;
+        const bool runs = refuses_signals(cluster.process(id));
         // A call for all servers only means those that are running.
-        if (call.for_all) continue;
-        code = not_done(program, Error{fmt::format("server {} does not run", id.value())});
+        if (call.for_all && !runs) continue;
+        code = not_done(
+            program, Error{fmt::format("server {} {}", id.value(),
+                                       runs ? "runs as another user; give the command as that user"
+                                            : "does not run")});
     }
     return code;
 }
@@ -119,6 +127,7 @@ int end(const Program& program, const ClusterCall& call, const LocalCluster& clu
     const int code = send_signal(program, call, cluster, signal);
     for (const ServerId id : call.servers) {
         const KeptProcess process = cluster.process(id);
+        if (code != kExitPassed && refuses_signals(process)) return code;
         process.signal(SIGCONT);  // a paused server ends only when it goes on
         if (process.await_end(call.timeout)) continue;
         return not_done(program, Error{fmt::format("server {} still runs after {}", id.value(),
@@ -142,6 +151,7 @@ int reload(const Program& program, const ClusterCall& call, const LocalCluster& 
 int pause(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
     const int code = send_signal(program, call, cluster, SIGSTOP);
     for (const ServerId id : call.servers) {
+        if (code != kExitPassed && refuses_signals(cluster.process(id))) return code;
         if (cluster.process(id).await_stop(call.timeout)) continue;
         return not_done(program, Error{fmt::format("server {} still runs after {}", id.value(),
                                                    to_string(call.timeout))});

@@ -416,4 +416,25 @@ END
     ! cmp -s "$copy" damaged || fail "the damaged copy was used"
 }
 
+local_cluster() {
+    fill 0
+    ends 64 cluster start --dir disk/c --servers 1
+    rm disk/ballast
+    ends 0 cluster start --dir disk/c --servers 1 --timeout 60s
+    cp "$program" disk/program && chmod a+rx .
+    for verb in stop pause reload; do
+        ! setpriv --reuid nobody disk/program cluster "$verb" --dir disk/c >out 2>err || fail "$verb has succeeded"
+        grep -q 'runs as another user' err || fail "$verb does not give the reason"
+    done
+    ends 0 cluster stop --dir disk/c --timeout 60s
+}
+
+failure_folders() {
+    echo 'story: "Too soon." step { when { one_leader: true } within: "100ms" }' >red.textproto
+    fill 100
+    ends 1 run red.textproto --seeds 1..5 --out disk/failures
+    grep -q 'the disk is full' err || fail "pages are missing in silence"
+    ends 1 replay disk/failures/red-seed-5
+}
+
 "$part"
