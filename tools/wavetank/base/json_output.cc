@@ -1,4 +1,4 @@
-// The file is written last, so that a command that cannot run leaves it as it was.
+// There is JSON also after an error, so that no script takes an earlier result for this one.
 #include "tools/wavetank/base/json_output.h"
 
 #include <fmt/format.h>
@@ -32,7 +32,21 @@ Program with_output_to(std::ostream& out, const Program& program) {
             .commands = program.commands};
 }
 
+Result<int> run_for_json(const Program& program, const JsonCommand& command, std::string* json) {
+    Result<int> code = command(program, json);
+    if (json->empty()) {
+        *json = fmt::format("{{\"version\": {}, \"exit_code\": {}}}\n", kCommandJsonVersion,
+                            code.ok() ? code.value() : kExitUsage);
+    }
+    return code;
+}
+
 }  // namespace
+
+void warn_of_json_named_dash(const Program& program, const Arguments& given) {
+    if (option::kJson.text(given) != "-") return;
+    program.err << "warning: in this command, --json - writes a file with the name '-'\n";
+}
 
 Result<int> run_with_json(const Program& program, const Arguments& given,
                           const JsonCommand& command) {
@@ -41,7 +55,7 @@ Result<int> run_with_json(const Program& program, const Arguments& given,
     std::string json;
     if (path == "-" || path == "/dev/stdout") {
         std::ostringstream unwanted;
-        Result<int> code = command(with_output_to(unwanted, program), &json);
+        Result<int> code = run_for_json(with_output_to(unwanted, program), command, &json);
         program.out << json;
         return code;
     }
@@ -50,15 +64,15 @@ Result<int> run_with_json(const Program& program, const Arguments& given,
             "--json would replace '{}', which is not JSON; name another file, or write --json -",
             path)};
     }
-    Result<int> code = command(program, &json);
-    if (!code.ok() || json.empty()) return code;
+    Result<int> code = run_for_json(program, command, &json);
     const std::filesystem::path folder = std::filesystem::path(path).parent_path();
     std::error_code ignored;  // then the file cannot be written
     if (!folder.empty()) std::filesystem::create_directories(folder, ignored);
     const std::optional<std::string> problem = write_file(path, json);
     if (!problem) return code;
     program.err << *problem << "\n";
-    return code.value() == kExitPassed ? kExitNotWritten : code.value();
+    if (code.ok() && code.value() == kExitPassed) return kExitNotWritten;
+    return code;
 }
 
 }  // namespace wavetank

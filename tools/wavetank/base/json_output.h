@@ -15,10 +15,13 @@ inline constexpr int kCommandJsonVersion = 1;
 inline constexpr CommandRow kJsonRow =
     row::option(option::kJson, "FILE", "also write the result as JSON; - prints only that");
 
-// Runs `command`, and writes the text that it has left in `json`, unless that is empty. `json` is
+// Runs `command`, and writes the text that it has left in `json`, or else its exit code. `json` is
 // null without --json. An error if the option names a file that has something other than JSON.
 using JsonCommand = std::function<Result<int>(const Program& program, std::string* json)>;
 Result<int> run_with_json(const Program& program, const Arguments& given,
                           const JsonCommand& command);
+
+// For `run` and `check-history`, whose --json was released with "-" as an ordinary file name.
+void warn_of_json_named_dash(const Program& program, const Arguments& given);
 
 }  // namespace wavetank

@@ -16,6 +16,7 @@
 #include "reports/stored/failure_folder.h"
 #include "sim/check/linearizability/check.h"
 #include "sim/histories/judge_history.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
 
 namespace wavetank {
@@ -341,6 +342,7 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
     for (const Option* report : {&option::kJson, &option::kJunit}) {
         if (auto error = check_report_path(given, *report)) return *error;
     }
+    warn_of_json_named_dash(program, given);
     const std::string started =
         fmt::format("{:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(std::time(nullptr)));
     std::vector<JudgedHistory> all;

@@ -12,6 +12,7 @@
 #include "scenarios/run/explain.h"
 #include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -123,6 +124,7 @@ Result<const Format*> chosen_format(const Arguments& arguments) {
 }
 
 Result<int> run_explain(const Program& program, const Arguments& arguments, Runner& runner) {
+    if (auto error = refuse_scenario_as_report(option::kTo.text(arguments))) return *error;
     const Result<const Format*> named = chosen_format(arguments);
     if (!named.ok()) return named.error();
     const Format& format = *named.value();

@@ -546,7 +546,7 @@ examples:
     row::option(option::kDetails, "",
                 "print all findings, and the lines \"verdict ...\" and \"digest ...\" at the end, "
                 "for scripts"),
-    row::option(option::kQuiet, "", "print the result in one line"),
+    row::option(option::kQuiet, "", "print only a short result"),
     row::option(option::kDebugger, "",
                 "make the run in this process, and do not stop before a crash; the default under a "
                 "debugger"),
@@ -561,8 +561,9 @@ With --recorded:
 )"),
     row::option(option::kHtml, "FILE", "write the run as a page for a browser"),
     row::text(R"(
-exit code: if the run is compared, 0 the same, 1 different; otherwise 0 passed,
-1 failed, 2 unknown; 64 wrong usage or file, 74 a file could not be written
+exit code: 0 passed, 1 failed, 2 unknown; but if an option asks for a
+comparison, 0 the same, 1 different; 64 wrong usage or file, 74 a file could not
+be written
 )"),
     row::unlisted(option::kSwarm),
     row::unlisted(option::kSeed),

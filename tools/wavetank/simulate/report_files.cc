@@ -54,15 +54,18 @@ Session session_from_now(const Runner& runner) {
     return session;
 }
 
+std::optional<Error> refuse_scenario_as_report(const std::string& path) {
+    std::error_code none;
+    if (!names_a_scenario(path) || !std::filesystem::exists(path, none)) return std::nullopt;
+    return Error{
+        fmt::format("'{}' is a scenario, so no report is written to it; does the option "
+                    "before it lack its file?",
+                    printable(path))};
+}
+
 std::optional<std::string> try_report(const std::string& path) {
     if (path.empty()) return std::nullopt;
-    std::error_code none;
-    if (names_a_scenario(path) && std::filesystem::exists(path, none)) {
-        return fmt::format(
-            "'{}' is a scenario, so no report is written to it; does the option "
-            "before it lack its file?",
-            printable(path));
-    }
+    if (const auto error = refuse_scenario_as_report(path)) return error->message;
     const std::string folder = std::filesystem::path(path).parent_path().string();
     const std::optional<std::string> problem = folder.empty() ? std::nullopt : make_folder(folder);
     return problem ? problem : write_file(path, "");

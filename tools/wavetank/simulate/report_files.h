@@ -23,6 +23,8 @@ std::optional<Error> read_ci_reports(const Arguments& given, CiReports* reports)
 // A session without runs, which begins now on this host.
 Session session_from_now(const Runner& runner);
 
+// An error if a report at this path would replace a scenario.
+std::optional<Error> refuse_scenario_as_report(const std::string& path);
 // Makes the file empty, and creates its folder. Commands do this first, so that an error does not
 // appear only after the last run. Returns an error message, or nothing on success.
 std::optional<std::string> try_report(const std::string& path);

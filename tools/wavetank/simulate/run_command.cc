@@ -5,6 +5,7 @@
 #include "reports/stored/failure_folder.h"
 #include "scenarios/generate/matrix.h"
 #include "scenarios/language/warnings.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/run_request.h"
 #include "tools/wavetank/simulate/run_session.h"
@@ -86,6 +87,7 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
                         "scenario and one --seed",
                         runs)};
     }
+    warn_of_json_named_dash(program, arguments);
     if (const auto problem = try_reports(request.value())) {
         program.err << *problem << "\n";
         return kExitUsage;

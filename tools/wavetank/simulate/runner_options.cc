@@ -14,6 +14,7 @@
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/option_names.h"
+#include "tools/wavetank/simulate/report_files.h"
 
 namespace wavetank {
 namespace {
@@ -73,6 +74,7 @@ int print_broken_contract(const Program& program, const Finding& broken) {
 
 Result<int> with_runner(const Program& program, const Arguments& arguments, CommandFunction command,
                         RunnerUse use) {
+    if (auto error = refuse_scenario_as_report(option::kHtml.text(arguments))) return *error;
     const Result<RunnerOptions> options = read_runner_options(program, arguments, use);
     if (!options.ok()) return options.error();
     const Result<std::optional<SystemSetup>> system = read_system(program, arguments);

@@ -50,6 +50,15 @@ json_of_files() {
     ends 64 run calm.textproto --junit both --json new/../both
     grep -q 'would both write' err || fail "one report replaces the other"
     ends 0 run calm.textproto --junit /dev/null --json /dev/null
+    ends 64 inspect calm.textproto --json new/check.json
+    holds new/check.json 'j == {"version": 1, "exit_code": 64}'
+    ends 0 run calm.textproto --json -
+    grep -q 'writes a file' err || fail "a file with the name - is made in silence"
+    for line in "explain --html" "explain --format mermaid --to" "diff true --html" "replay --recorded --html"; do
+        read -ra words <<<"$line"
+        ends 64 "${words[@]}" calm.textproto 1 calm.textproto
+        grep -q 'is a scenario, so' err || fail "$line would replace a scenario"
+    done
     ends 74 check calm.textproto --json /dev/full
     ends 0 measure calm.textproto --seed 1 --format json
     mv out printed
