@@ -29,9 +29,10 @@ step_lint() {
     tools/lint --new --jobs "$(jobs_number)"
 }
 
-sanitized_tests=(core_storage_test core_backup_test core_server_test core_wire_test core_tls_test
-    core_tcp_test core_tcp_client_test core_http_test tools_relay_test sim_replay_test core_config_test
-    sim_histories_test)
+# The longest come first, so that all processors have work until the end.
+sanitized_tests=(core_wire_test sim_histories_test sim_replay_test core_http_test core_storage_test
+    core_tcp_client_test core_server_test core_tcp_test core_tls_test tools_relay_test core_config_test
+    core_backup_test)
 
 # Many tests wait for real servers. Meanwhile the idle processors build for the step sanitizers,
 # which reports the errors of that build.

@@ -143,5 +143,17 @@ class NothingIsSilent(InFolder):
         self.assertNotIn("etcd_", output)
 
 
+class NamedPrograms(InFolder):
+    def test_each_one_runs_and_any_failure_counts(self):
+        self.write("tools/test", (HOME / "tools/test").read_text())
+        self.write("tools/lib.sh", (HOME / "tools/lib.sh").read_text()
+                   + "install_packages() { :; }\nbuild() { :; }\n")
+        for name, end in (("good", "exit 0"), ("bad", "exit 1"), ("killed", "kill -9 $$")):
+            self.write(f"build/some/{name}", f"#!/bin/sh\necho ran\n{end}\n")
+        self.assertEqual(self.start(0, "tools/test", "some", *["good"] * 3).count("ran\n"), 3)
+        for name in ("bad", "killed", "missing"):
+            self.start(1, "tools/test", "some", "good", name, "good")
+
+
 if __name__ == "__main__":
     unittest.main()
