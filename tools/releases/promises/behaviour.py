@@ -8,8 +8,8 @@ import re
 import shutil
 import socket
 import subprocess
-from collections.abc import Iterator
-from functools import partial
+from collections.abc import Callable, Iterator
+from functools import cache, partial
 from pathlib import Path
 
 from promises.build import PATIENCE_SECONDS, RELEASES, Build, Release, need, releases
@@ -20,6 +20,7 @@ CASES = RELEASES / "test"
 GROUPS = ("simulator", "servers", "shop")
 FILES_OF = "b4c874ca"  # the release whose scenario files the cases use
 MORE = "has "  # a later build may print more lines that begin with this
+PRINTED: dict[tuple[Build, str], list[str]] = {}  # a case runs once for all releases
 
 
 @contextlib.contextmanager
@@ -85,11 +86,11 @@ def restored(release: Release) -> dict[str, list[str]]:
     return {name: text.strip().splitlines() for name, text in zip(parts[1::2], parts[2::2])}
 
 
-def compare(cases: Cases, name: str, pinned: list[str], instead: list[str] | None) -> None:
+def compare(lines_of: Callable[[], list[str]], pinned: list[str], instead: list[str] | None) -> None:
     def fixed(lines: list[str]) -> list[str]:
         return [line for line in lines if not line.startswith(MORE)]
 
-    seen = cases.lines_of(name)
+    seen = lines_of()
     wrong = list(difflib.unified_diff(instead or fixed(pinned), fixed(seen), "release", "now",
                                       lineterm=""))
     wrong += [f"-{line}" for line in pinned if line.startswith(MORE) and line not in seen]
@@ -101,10 +102,16 @@ def behaviour_checks(group: str, build: Build, release: Release, work: Path) -> 
     if not path.exists():
         return
     pinned, instead = json.loads(path.read_text()), restored(release)
-    cases = Cases(build, group, work)
+    cases = cache(partial(Cases, build, group, work))
+
+    def lines_of(name: str) -> list[str]:
+        if (build, name) not in PRINTED:
+            PRINTED[build, name] = cases().lines_of(name)
+        return PRINTED[build, name]
+
     known = {name for each in GROUPS for name in names_of(each)}
     yield "no pinned case is gone", lambda: need(known >= {*pinned, *instead},
                                                  f"gone: {({*pinned, *instead} - known)}")
-    for name in cases.names:
+    for name in names_of(group):
         if name in pinned:  # the others are younger than the release
-            yield name, partial(compare, cases, name, pinned[name], instead.get(name))
+            yield name, partial(compare, partial(lines_of, name), pinned[name], instead.get(name))

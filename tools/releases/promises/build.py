@@ -101,7 +101,7 @@ def pack(folder: Path, target: Path) -> None:
             archive.add(folder / entry, entry, filter=anonymous)
 
 
-def build_of(commit: str) -> Build:
+def build_of(commit: str, only_wavetank: bool = False) -> Build:
     """Builds a commit in out/releases, where it stays for the next time."""
     full = run("git", "rev-parse", "--verify", commit + "^{commit}", cwd=ROOT).strip()
     source = ROOT / "out/releases" / full[:12]
@@ -111,7 +111,7 @@ def build_of(commit: str) -> Build:
     applications = [path.parent.name for path in source.glob("*/applications/*/main.cc")]
     server = ["wavetank_server"] if (source / "tools/wavetank/server_main.cc").exists() else []
     library = ["wavetank_library"] if (source / "tools/cmake/library.cmake").exists() else []
-    targets = " ".join(["wavetank", *server, *library, *applications])
+    targets = "wavetank" if only_wavetank else " ".join(["wavetank", *server, *library, *applications])
     steps = f"source tools/lib.sh; install_packages; build release {targets}"
     built = subprocess.run(["bash", "-euo", "pipefail", "-c", steps], cwd=source, check=False)
     need(built.returncode == 0, f"{commit} cannot be built")

@@ -132,6 +132,7 @@ def install(build: Build, prefix: Path) -> str:
     cache = (build.folder / "CMakeCache.txt").read_text()
     for sanitizers in re.findall(r"^WAVETANK_SANITIZE:\w+=(.+)$", cache, re.MULTILINE):
         os.environ["LDFLAGS"] = f"-fsanitize={sanitizers}"  # the installed library needs them
+        os.environ.setdefault("ASAN_OPTIONS", "verify_asan_link_order=0")  # for LD_PRELOAD
     return str(re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)$", cache, re.MULTILINE)[0])
 
 
