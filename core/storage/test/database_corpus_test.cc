@@ -23,6 +23,16 @@ TEST(DatabaseCorpus, IsOfDatabases) {
     EXPECT_GE(databases, 3U);
 }
 
+// These are databases of release 0.1.0-1 from tools/releases, after a VACUUM to pages of 512 bytes.
+TEST(DatabaseCorpus, HasIntactOnesOfVersion1) {
+    const TestDirectory directory;
+    for (const char* name : {"log", "snapshot", "witness"}) {
+        std::ifstream file(kFolder / "../version_1" / name, std::ios::binary);
+        const std::string bytes{std::istreambuf_iterator<char>(file), {}};
+        EXPECT_TRUE(try_to_inspect(directory, bytes)) << name;
+    }
+}
+
 TEST(DatabaseCorpus, DISABLED_WriteAnew) {
     for (const int commits : {0, 1, 3, 6}) {
         const TestDirectory directory;

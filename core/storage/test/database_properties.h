@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "core/base/check.h"
+#include "core/storage/inspection.h"
 #include "core/storage/sqlite_storage.h"
 #include "core/storage/test/test_directory.h"
 
@@ -44,8 +45,8 @@ inline std::optional<Recovered> recovered_in(const TestDirectory& directory) {
     return std::move(found.value());
 }
 
-// True if the bytes are accepted as a database.
-inline bool try_as_database(const TestDirectory& directory, std::string_view bytes) {
+// The reverse of `joined`. False if the bytes do not have that form.
+inline bool write_joined(const TestDirectory& directory, std::string_view bytes) {
     uint32_t size = 0;
     if (bytes.size() < sizeof size) return false;
     std::memcpy(&size, bytes.data(), sizeof size);
@@ -54,6 +55,21 @@ inline bool try_as_database(const TestDirectory& directory, std::string_view byt
     directory.write("raft.db", bytes.substr(0, size));
     directory.write("raft.db-wal", bytes.substr(size));
     std::filesystem::remove(directory.file("raft.db-shm"));
+    return true;
+}
+
+// True if `inspect` finds no damage. It also reads version 1, and converts a copy of it.
+inline bool try_to_inspect(const TestDirectory& directory, std::string_view bytes) {
+    if (!write_joined(directory, bytes)) return false;
+    const Result<Inspection> found =
+        inspect_storage({.path = directory.file("raft.db"), .vfs = vfs_without_sync()});
+    CHECK(joined(directory.read("raft.db"), directory.read("raft.db-wal")) == bytes);
+    return found.ok() && found.value().damage.empty();
+}
+
+// True if the bytes are accepted as a database.
+inline bool try_as_database(const TestDirectory& directory, std::string_view bytes) {
+    if (!write_joined(directory, bytes)) return false;
     const auto found = recovered_in(directory);
     if (!found) return false;
     // A process that stops without closing leaves files that the next process reads in the same

@@ -1,11 +1,16 @@
-// A libFuzzer target for the commands, queries and snapshots of the applications, and for the lines
-// of beanstalkd's protocol. The first byte chooses the reader. Then come commands, separated by
+// A libFuzzer target for the commands, queries and snapshots of the applications, the lines of
+// beanstalkd's protocol, and the chat's file of peers. The first byte chooses the reader. Then come
+// commands, separated by
 // ';'. A query begins with '?'. A part that begins with '!' damages a snapshot: its next two bytes
 // are an offset, and the others are written there.
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/check.h"
+#include "core/base/text.h"
+#include "core/process/temporary_folder.h"
 #include "tools/applications/chat/chat.h"
+#include "tools/applications/chat/peers_file.h"
 #include "tools/applications/chat/words.h"
 #include "tools/applications/files/catalogue.h"
 #include "tools/applications/job_queue/beanstalk/request.h"
@@ -74,11 +79,27 @@ void try_as_beanstalk_lines(std::string_view input) {
     }
 }
 
+// Adding a peer keeps the others.
+void try_as_peers(std::string_view text) {
+    static const auto folder = TemporaryFolder::make("fuzz");
+    CHECK(folder.ok());
+    const std::string file = folder.value().path_of("cluster.peers");
+    std::filesystem::remove(file);
+    CHECK(!write_file(file, text));
+    Result<std::vector<chat::PeerName>> expected = chat::read_peers(file);
+    if (!expected.ok()) return;
+    const chat::PeerName added{.cluster = "find:added"};
+    if (std::ranges::count(expected.value(), added) == 0) expected.value().push_back(added);
+    CHECK(!chat::add_peer(file, added));
+    CHECK(chat::read_peers(file).value() == expected.value());
+}
+
 void try_as_input(std::string_view input) {
     if (input.starts_with('b')) try_as_beanstalk_lines(input.substr(1));
     if (input.starts_with('c')) try_as_commands(make_machine<Chat>, input.substr(1));
     if (input.starts_with('f')) try_as_commands(make_machine<Catalogue>, input.substr(1));
     if (input.starts_with('j')) try_as_commands(make_machine<JobQueue>, input.substr(1));
+    if (input.starts_with('p')) try_as_peers(input.substr(1));
     if (input.starts_with('s')) try_as_commands(make_machine<Stack>, input.substr(1));
 }
 
