@@ -33,7 +33,7 @@ std::optional<Error> check_releases(const RosterAnswers& answers) {
         if (answer.roster || (answer.status != ReplyStatus::Ok && !closes)) continue;
         if (leader != nullptr && !leader->status.configuration.contains(id)) continue;
         return Error{fmt::format(
-            "server {} {} an older release, such as b4c874ca, which does not support joining by "
+            "server {} {} an older release, such as 0.1.0-2, which does not support joining by "
             "discovery; upgrade it, or add this server to the cluster's files (docs/real-hosts.md)",
             id.value(), closes ? "closes the connection; it probably runs" : "runs")};
     }

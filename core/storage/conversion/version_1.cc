@@ -228,7 +228,7 @@ std::optional<Error> check_options_of_version_1(const SqliteDatabase::Place& pla
         return database.value().refused() ? std::optional(options.error()) : std::nullopt;
     if (options.value() == conversion.options) return std::nullopt;
     return Error{
-        fmt::format("the log of {} begins with entries of release 82b04be, and `sessions` in the "
+        fmt::format("the log of {} begins with entries of release 0.1.0-1, and `sessions` in the "
                     "cluster's file is not what it was at their conversion. Commands could get "
                     "other results. Restore these limits; docs/upgrade.md says how to change them",
                     place.path)};
