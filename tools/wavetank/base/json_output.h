@@ -9,7 +9,7 @@
 
 namespace wavetank {
 
-// The value of "version" in the JSON of `list`, `check`, `inspect`, `client` and `cluster`.
+// The value of "version" in the JSON of `list`, `check`, `hunt`, `inspect`, `client`, `cluster`.
 inline constexpr int kCommandJsonVersion = 1;
 
 inline constexpr CommandRow kJsonRow =

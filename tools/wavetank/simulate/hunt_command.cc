@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "core/base/text.h"
@@ -14,6 +15,7 @@
 #include "reports/result.h"
 #include "scenarios/hunt/search.h"
 #include "sim/record/oracles.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/report_files.h"
@@ -29,6 +31,7 @@ struct HuntRequest {
     std::string folder = "hunt";
     std::vector<std::string> others;  // to merge
     CiReports reports;
+    std::string* json = nullptr;  // receives the result, if that is wanted
 };
 
 Result<HuntRequest> read_hunt_request(const Arguments& given) {
@@ -174,6 +177,30 @@ std::optional<Error> run_with_progress(const Program& program, Hunt& hunt, Durat
                      .clear = [&] { progress.clear(); }});
 }
 
+std::string hunt_json(const Overview& overview, const std::vector<KnownCause>& causes,
+                      uint64_t runs, const VerdictCounts& counts) {
+    nlohmann::json all{{"version", kCommandJsonVersion},    {"verdict", name_of(overview.verdict)},
+                       {"summary", overview.headline},      {"runs", runs},
+                       {"unknown_runs", counts.unknown},    {"causes", nlohmann::json::array()},
+                       {"limits", nlohmann::json::array()}, {"left_out", nlohmann::json::array()}};
+    for (const KnownCause& cause : causes) {
+        all["causes"].push_back({{"oracle", printable(cause.oracle)},
+                                 {"message", printable(cause.message)},
+                                 {"runs", cause.runs},
+                                 {"scenario", printable(cause.scenario)},
+                                 {"seed", std::to_string(cause.seed)},
+                                 {"file", printable(cause.file)}});
+    }
+    for (const FileResult& result : overview.file_results) {
+        all[result.kind == FileResult::Kind::LeftOut ? "left_out" : "limits"].push_back(
+            {{"file", printable(result.file)},
+             {"name", printable(result.name)},
+             {"verdict", outcome_of(result)},
+             {"message", printable(result.message)}});
+    }
+    return all.dump(1) + "\n";
+}
+
 // Writes the reports, prints the result, and returns the exit code.
 int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
                 HuntResults& results, Session session) {
@@ -209,6 +236,7 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
     write_report(reports.html_file, &problem, [&](std::ostream& out) {
         write_overview_page(out, overview, reports.html_file, stories_of(hunt.scenarios()));
     });
+    if (request.json != nullptr) *request.json = hunt_json(overview, causes, runs, counts);
     print_results(program, overview, hunt, stored);
     if (runs >= kRunsForEstimates) {
         program.out << fmt::format("\n      another cause in the next run: {}\n",
@@ -224,9 +252,11 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
                                                         : exit_code(overview.verdict);
 }
 
-Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner& runner) {
-    const Result<HuntRequest> request = read_hunt_request(arguments);
+Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner& runner,
+                     std::string* json) {
+    Result<HuntRequest> request = read_hunt_request(arguments);
     if (!request.ok()) return request.error();
+    request.value().json = json;
     const auto selected = load_selection(*program.engine, request.value().selection);
     if (!selected.ok()) {
         program.err << selected.error().message << "\n";
@@ -295,6 +325,7 @@ examples:
 )"),
     row::more(),
     row::text("\nmore options:\n"),
+    kJsonRow,
     row::as_for_run(option::kUpgrade),
     row::as_for_run(option::kNoConformance),
     row::as_for_run(option::kSet),
@@ -320,7 +351,8 @@ constexpr CommandTable kHuntCommand{.name = "hunt",
                                     .summary = "search for bugs for a time, and keep what is found",
                                     .rows = kHuntRows,
                                     .run = [](const Program& program, const Arguments& arguments) {
-                                        return run_with_runner(program, arguments, run_hunt);
+                                        return run_with_runner_and_json(program, arguments,
+                                                                        run_hunt);
                                     }};
 
 }  // namespace wavetank

@@ -208,19 +208,13 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
     return code;
 }
 
-Result<int> run(const Program& program, const Arguments& arguments, Runner& runner) {
-    return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
-        return measure_and_report(shown, arguments, runner, json);
-    });
-}
-
 // The first runner is that of our core, so it must not see --system.
 Result<int> run_with_core(const Program& program, const Arguments& given) {
     Arguments arguments = given;
     if (auto system = arguments.options.extract(option::kSystems.name)) {
         arguments.options[kLibraries.name] = system.mapped();
     }
-    return run_with_runner(program, arguments, run);
+    return run_with_runner_and_json(program, arguments, measure_and_report);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "scenarios/run/load_system.h"
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/build_info.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/option_names.h"
 #include "tools/wavetank/simulate/report_files.h"
 
@@ -72,8 +73,8 @@ int print_broken_contract(const Program& program, const Finding& broken) {
     return exit_code(broken.verdict);
 }
 
-Result<int> with_runner(const Program& program, const Arguments& arguments, CommandFunction command,
-                        RunnerUse use) {
+Result<int> with_runner(const Program& program, const Arguments& arguments,
+                        const CommandFunction& command, RunnerUse use) {
     if (auto error = refuse_scenario_as_report(option::kHtml.text(arguments))) return *error;
     const Result<RunnerOptions> options = read_runner_options(program, arguments, use);
     if (!options.ok()) return options.error();
@@ -113,12 +114,22 @@ std::optional<Error> missing_system(const Arguments& arguments) {
 }
 
 Result<int> run_with_runner(const Program& program, const Arguments& arguments,
-                            CommandFunction command) {
+                            const CommandFunction& command) {
     return with_runner(program, arguments, command, RunnerUse::Judges);
 }
 
+Result<int> run_with_runner_and_json(const Program& program, const Arguments& arguments,
+                                     CommandWithJson command) {
+    return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
+        return run_with_runner(shown, arguments,
+                               [&](const Program& with_system, const Arguments&, Runner& runner) {
+                                   return command(with_system, arguments, runner, json);
+                               });
+    });
+}
+
 Result<int> show_with_runner(const Program& program, const Arguments& arguments,
-                             CommandFunction command) {
+                             const CommandFunction& command) {
     return with_runner(program, arguments, command, RunnerUse::Shows);
 }
 

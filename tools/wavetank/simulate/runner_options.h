@@ -3,6 +3,7 @@
 // (core/system/wavetank_system.h).
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "scenarios/reduce/trials.h"
@@ -13,14 +14,19 @@ namespace wavetank {
 
 // Runs a command with its runner. With --system, all scenarios get servers of that library. If the
 // application breaks its contract, this prints the verdict instead.
-using CommandFunction = Result<int> (*)(const Program& program, const Arguments& arguments,
-                                        Runner& runner);
+using CommandFunction =
+    std::function<Result<int>(const Program& program, const Arguments& arguments, Runner& runner)>;
 Result<int> run_with_runner(const Program& program, const Arguments& arguments,
-                            CommandFunction command);
+                            const CommandFunction& command);
+// The same with --json (run_with_json). The file is also written if the command does not start.
+using CommandWithJson = Result<int> (*)(const Program& program, const Arguments& arguments,
+                                        Runner& runner, std::string* json);
+Result<int> run_with_runner_and_json(const Program& program, const Arguments& arguments,
+                                     CommandWithJson command);
 // The same for commands that only show a run, also one of an application that breaks its contract.
 // Without --timeout they wait for as long as its events advance.
 Result<int> show_with_runner(const Program& program, const Arguments& arguments,
-                             CommandFunction command);
+                             const CommandFunction& command);
 
 // The limits of a search whose progress is shown on the terminal.
 TrialLimits shown_trials(const Program& program, Duration budget = TrialLimits().budget);

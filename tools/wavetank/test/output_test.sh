@@ -64,6 +64,14 @@ json_of_files() {
     mv out printed
     ends 0 measure calm.textproto --seed 1 --json -
     cmp out printed || fail "--json and --format json differ"
+    for command in measure hunt; do
+        cp printed earlier.json
+        ends 64 $command calm.textproto --system missing.so --json earlier.json
+        holds earlier.json 'j == {"version": 1, "exit_code": 64}'
+    done
+    echo 'story: "Too early." step { when { operations_ok: 1 } within: "1ms" }' >early.textproto
+    ends 1 hunt early.textproto --causes 1 --json -
+    holds out 'j["verdict"] == "fail" and j["runs"] > 0 and "story" in open(j["causes"][0]["file"]).read()'
 }
 
 json_of_servers() {
