@@ -86,7 +86,8 @@ def restored(release: Release) -> dict[str, list[str]]:
     return {name: text.strip().splitlines() for name, text in zip(parts[1::2], parts[2::2])}
 
 
-def compare(lines_of: Callable[[], list[str]], pinned: list[str], instead: list[str] | None) -> None:
+def compare(lines_of: Callable[[], list[str]], pinned: list[str],
+            instead: list[str] | None) -> None:
     def fixed(lines: list[str]) -> list[str]:
         return [line for line in lines if not line.startswith(MORE)]
 

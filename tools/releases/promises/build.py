@@ -111,7 +111,7 @@ def build_of(commit: str, only_wavetank: bool = False) -> Build:
     applications = [path.parent.name for path in source.glob("*/applications/*/main.cc")]
     server = ["wavetank_server"] if (source / "tools/wavetank/server_main.cc").exists() else []
     library = ["wavetank_library"] if (source / "tools/cmake/library.cmake").exists() else []
-    targets = "wavetank" if only_wavetank else " ".join(["wavetank", *server, *library, *applications])
+    targets = " ".join(["wavetank"] + ([] if only_wavetank else server + library + applications))
     steps = f"source tools/lib.sh; install_packages; build release {targets}"
     built = subprocess.run(["bash", "-euo", "pipefail", "-c", steps], cwd=source, check=False)
     need(built.returncode == 0, f"{commit} cannot be built")
