@@ -40,7 +40,7 @@ std::vector<std::filesystem::path> synced_for(const std::string& folder) {
 }
 
 TEST(DurableFolders, TheParentOfEachNewOneIsSynced) {
-    const TemporaryFolder directory = std::move(TemporaryFolder::make("test").value());
+    const TemporaryFolder directory = TemporaryFolder::make("test").value();
     const std::filesystem::path top = std::filesystem::canonical(directory.path());
     EXPECT_THAT(synced_for(directory.path_of("new/1/")), testing::ElementsAre(top, top / "new"));
     EXPECT_THAT(synced_for(directory.path_of("new/1/../2")), testing::ElementsAre(top / "new"));
@@ -48,7 +48,7 @@ TEST(DurableFolders, TheParentOfEachNewOneIsSynced) {
 }
 
 TEST(DurableFolders, AFileInTheWayIsAnError) {
-    const TemporaryFolder directory = std::move(TemporaryFolder::make("test").value());
+    const TemporaryFolder directory = TemporaryFolder::make("test").value();
     ASSERT_FALSE(write_file(directory.path_of("file"), ""));
     for (const char* name : {"file", "file/1"}) {
         EXPECT_THAT(create_durable_folders(directory.path_of(name)).value_or(Error{}).message,

@@ -117,7 +117,7 @@ TEST(SimDirectory, AnInterruptedMoveLosesNothing) {
         RandomWrites random(seed);
         MemoryStorage model{Recovered{}};
         {
-            const auto storage = std::move(SimulatedSqlite::open(setup, disk).value());
+            const auto storage = SimulatedSqlite::open(setup, disk).value();
             ASSERT_TRUE(storage->recover().ok());
             for (int i = 0; i < 100; ++i) {
                 Write write = random.next(model);

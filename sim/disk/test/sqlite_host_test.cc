@@ -433,7 +433,7 @@ TEST(SqliteHost, LeftoversAreCountedAndGo) {
     setup.server = ServerId(1);
     setup.configuration = beginning().configuration;
     setup.vfs = vfs.name();
-    const auto storage = std::move(SqliteStorage::open(setup).value());
+    const auto storage = SqliteStorage::open(setup).value();
     ASSERT_TRUE(storage->recover().ok());
     const auto commit = [&](Write write) {
         write.id = WriteId(1);

@@ -18,3 +18,6 @@ endforeach()
 # The tests with real servers run the program.
 add_dependencies(tools_applications_election_test election)
 target_compile_definitions(tools_applications_election_test PRIVATE WAVETANK_STUB="$<TARGET_FILE:election>")
+
+# Its constants have the names of local ones in headers that the other tests include.
+set_source_files_properties(test/election_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

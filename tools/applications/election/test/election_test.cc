@@ -36,7 +36,7 @@ class ElectionTest : public testing::Test {
                                         .target = {"127.0.0.1", ports_[to - 1]}});
             }
         }
-        relay_ = std::move(Relay::make(relay).value());
+        relay_ = Relay::make(relay).value();
         relaying_ = std::thread([this] { relay_->run(); });
     }
     ~ElectionTest() override {
