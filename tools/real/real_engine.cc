@@ -111,9 +111,11 @@ StoppedRun RealEngine::run(const Setup& setup, uint64_t seed, const RunOptions& 
         RunOptions with_servers = options;
         with_servers.real = &servers;
         out = SimulationEngine::run(setup, seed, with_servers, stop);
-        const std::string standstill = servers.standstill();
-        if (!standstill.empty())
-            out.record.checks.push_back({"the exact times of the steps", standstill});
+        // Without the measured time: a summary has a line for each different reason.
+        if (!servers.standstill().empty()) {
+            out.record.checks.push_back(
+                {"the exact times of the steps", "starting or stopping servers took too long"});
+        }
     }
     if (const auto problem = processes.value()->end_and_keep(kept)) {
         add_unknown(problem->message, &out.record);

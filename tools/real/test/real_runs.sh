@@ -117,6 +117,11 @@ verdicts() {
         'step { repeat { times: 80 step { after: "2ms" crash { target { named: "victim" } restart_after: "1ms" } } } }' \
         'step { after: "30ms" expect { no_leader: true } }'
     judged 0 hidden.textproto || true
+    # No server starts within these timeouts. The summary says that once for all runs.
+    scenario hasty 'servers: 1' 'step { after: "100ms" crash { target { servers: 1 } restart_after: "1ms" } }'
+    sed -i 's/"1500ms"/"3ms"/; s/"2s"/"6ms"/; s/"50ms"/"1ms"/' hasty.textproto
+    judged 0 hasty.textproto --seeds 1..2 --details || true
+    says 'the exact times of the steps, because starting or stopping servers took too long'
     # After a late step, a missed expectation is no failure.
     scenario late 'servers: 1' 'step { when { operations_ok: 20 } within: "1ms" }' \
         'step { expect { metric: OPERATIONS_OK max: 0 } }'
