@@ -6,6 +6,8 @@ import re
 TITLES = {
     "cluster": "Throughput of real servers",
     "compare": "Beside etcd and libraft",
+    "costs": "Memory, and the cost of recording",
+    "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
     "gains": "Beside release 0.2.0",
     "bugs": "Known bugs caught",

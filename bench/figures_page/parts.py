@@ -1,6 +1,7 @@
 """Builds and runs the programs that measure the parts of the page."""
 
 import datetime
+import json
 import os
 import pathlib
 import platform
@@ -20,6 +21,7 @@ PAGE = ROOT / "docs/figures.md"
 PROGRAMS = ROOT / "build/release"
 QUICK_PLAN = "bench/figures_page/quick.textproto"
 QUICK_BUG = "C01"
+PREDICTED = ("--servers 3", "--servers 3 --delay 2ms", "--servers 5 --delay 10ms --reads 50")
 
 Command = Sequence[str | pathlib.Path]
 
@@ -100,6 +102,25 @@ def compare(run: Run) -> Section:
     return sections.compare(measured, origin("compare", run, versions))
 
 
+def costs(run: Run) -> Section:
+    memory = call([ROOT / "bench/memory", *(["--states", "1"] if run.quick else [])])
+    recording = call([ROOT / "bench/recording", *(["--repeats", "1"] if run.quick else [])])
+    return sections.costs(memory, recording, origin("costs", run))
+
+
+def prediction(run: Run) -> Section:
+    calibration = run.folder / "calibration.settings"
+    call([PROGRAMS / "wavetank", "calibrate", "--to", calibration])
+    reports = {
+        options: json.loads(call([
+            PROGRAMS / "wavetank", "bench", "cluster", "--predict", "--calibration", calibration,
+            "--duration", "1s", "--warmup-duration", "300ms", "--payload", "200,4096",
+            "--concurrency", "4,256", "--dir", run.folder, *options.split(),
+            "--results", run.folder / f"prediction-{number}.sqlite", "--json", "-"]))
+        for number, options in enumerate(PREDICTED[:1] if run.quick else PREDICTED)}
+    return sections.prediction(reports, origin("prediction", run))
+
+
 def simulator(run: Run) -> Section:
     file = run.folder / "simulator.csv"
     file.write_text(call([PROGRAMS / "raft_fixture_bench", "--csv"]))
@@ -134,6 +155,8 @@ class Part(NamedTuple):
 PARTS = {
     "cluster": Part(cluster),
     "compare": Part(compare, ["wavetank_compare"], ["bench/compare/packages"]),
+    "costs": Part(costs, ["cluster_load"]),
+    "prediction": Part(prediction),
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
     "gains": Part(beside_release, ["wavetank_compare"], ["bench/compare/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),

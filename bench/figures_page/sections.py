@@ -3,7 +3,7 @@
 import statistics
 import textwrap
 from collections.abc import Iterable, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from .gains import Gain
 from .older import RELEASE
@@ -188,6 +188,44 @@ def compare(results: Throughput, origin: str) -> Section:
     blocks += processor_times(results, max(tables_of(results), key=len), others)
     blocks.append("\n".join(f"- {other}: {results.conditions[other]}." for other in others))
     return with_method(blocks, results, origin)
+
+
+def costs(memory: str, recording: str, origin: str) -> Section:
+    """The first two are the tables of bench/memory and bench/recording."""
+    return section([
+        "`bench/memory` writes values of 1 MB to three servers, one of which is down for a while. "
+        "The table has the size of the state, and a server's memory beyond that, in MB.",
+        memory.strip(),
+        "`bench/recording` runs three servers with and without `--record`, in turns. Each column "
+        "\"recorded\" is the median change of the figure to its left. The recordings are on the "
+        "same disk as the data.",
+        recording.strip(), origin], complete=True)
+
+
+def prediction(reports: dict[str, Any], origin: str) -> Section:
+    """`reports` has the JSON of `bench cluster --predict`, by the further options."""
+    rows = []
+    for options, report in reports.items():
+        cells = {(row["system"], row["payload_bytes"], row["concurrency"]): row
+                 for row in report["rows"]}
+        for (system, size, in_flight), real in cells.items():
+            if system != OURS:
+                continue
+            rate, p50 = real["messages_per_second"], real["p50_ns"]
+            predicted = cells["simulated", size, in_flight]
+            rows.append([f"`{options}`", f"{size:,}", str(in_flight),
+                         figure(rate), f"{predicted['messages_per_second'] / rate - 1:+.0%}",
+                         figure(p50 / 1e6), f"{predicted['p50_ns'] / p50 - 1:+.0%}"])
+    samples = [sample for report in reports.values() for sample in report["samples"]]
+    others, steal = (max(sample.get(field) or 0 for sample in samples)
+                     for field in ("others_percent", "steal_percent"))
+    return section([
+        "Each row is a measurement of real servers, and the error of the "
+        "[prediction](throughput.md#prediction) for it. The calibration uses none of these cells.",
+        table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
+              text_columns=1),
+        f"Other programs used up to {others} % of the processors, and the host up to {steal} %.",
+        origin], complete=True)
 
 
 # --- The simulator ---

@@ -69,6 +69,16 @@ class Throughput(WithFolder):
                      "its settings", "| 4 | 64 | 25 | 25 |"]:
             self.assertIn(fact, words)
 
+    def test_the_error_of_a_prediction_is_relative_to_the_real_cell(self):
+        fields = ("system", "payload_bytes", "concurrency", "messages_per_second", "p50_ns")
+        rows = [("wavetank", 4, 1, 1000, 2e6), ("simulated", 4, 64, 9, 9),
+                ("simulated", 4, 1, 1250, 1e6)]
+        report = {"rows": [dict(zip(fields, row)) for row in rows],
+                  "samples": [{"others_percent": 7, "steal_percent": None}]}
+        text = sections.prediction({"--delay 2ms": report}, "").text
+        self.assertIn("| `--delay 2ms` | 4 | 1 | 1,000 | +25% | 2 | -50% |", text)
+        self.assertIn("used up to 7 %", text)
+
     def test_failures_and_a_busy_machine_are_told(self):
         section = sections.compare(self.read(
             {"others_percent": 40, "steal_percent": 7, "acknowledged": 98, "failed": 2},
