@@ -37,7 +37,26 @@ std::string text_of(beast::string_view text) {
 
 using ReadRequest = http::request<http::string_body>;
 
-// Beast adds the trailer fields of a chunked body to the header fields.
+// Adds the trailer fields of a chunked body to the header fields, so that they are checked too.
+struct RequestParser : http::request_parser<http::string_body> {
+    // Beast throws for a longer name or value, and its header_limit does not cover a trailer.
+    static constexpr std::size_t kFieldBytesMax = UINT16_MAX - 2;
+
+    void on_field_impl(http::field name, beast::string_view spelling, beast::string_view value,
+                       error_code& error) override {
+        if (std::max(spelling.size(), value.size()) > kFieldBytesMax) {
+            error = http::error::header_limit;
+            return;
+        }
+        get().insert(name, spelling, value);
+    }
+    // Only newer versions of Beast call this. Their own function drops most fields.
+    virtual void on_trailer_field_impl(http::field name, beast::string_view spelling,
+                                       beast::string_view value, error_code& error) {
+        on_field_impl(name, spelling, value, error);
+    }
+};
+
 std::optional<HttpAnswer> refuse_body_of(const ReadRequest& request,
                                          std::optional<uint64_t> bytes) {
     HeaderFields fields;
@@ -371,7 +390,7 @@ class StreamConnection final : public HttpConnection,
     const HttpLimits limits_;
     User& user_;
     beast::flat_buffer buffer_;
-    std::optional<http::request_parser<http::string_body>> parser_;  // of the current request
+    std::optional<RequestParser> parser_;  // of the current request
     http::response<http::empty_body> go_on_;
     HttpRequest asked_;  // the current request, until its body has arrived
     http::response<http::span_body<const char>> response_;

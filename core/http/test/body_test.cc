@@ -47,6 +47,8 @@ std::vector<Upload> wrong_uploads() {
             {400, "Content-Length: 2\r\n" + chunked + chunks},
             {400, chunked + chunks, "1.0"},
             {400, chunked + "\r\n2\r\nzz\r\n0\r\nContent-Range: bytes 6-7/8\r\n\r\n"},
+            {431, chunked + "\r\n2\r\nzz\r\n0\r\nX: " + std::string(65534, 'a') + "\r\n\r\n"},
+            {431, chunked + "\r\n2\r\nzz\r\n0\r\n" + std::string(65534, 'a') + ": x\r\n\r\n"},
             {400, "Content-Length: 1\r\n" + sized},
             {400, "Content-Length: 1, 2\r\n\r\nzz"},
             {400, "Content-Length: 3\r\n\r\nzz"},
