@@ -76,7 +76,7 @@ inline int& unique() { static int calls; return calls; }
 thread_local std::string text;
 extern "C" unsigned probe() { return (text += Vote::descriptor()->name()).size() + ++unique(); }
 END
-read -ra protobuf <<<"$(pkg-config --cflags --libs protobuf 2>/dev/null || echo -lprotobuf)"
+read -ra protobuf <<<"$(pkg-config --cflags --libs protobuf 2>/dev/null || echo -lprotobuf) ${LDFLAGS:-}"
 repeats votes.cc "${protobuf[@]}" -lstdc++
 
 cat >throws.cc <<'END'
