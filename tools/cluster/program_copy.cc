@@ -52,7 +52,8 @@ if ! is_whole "$program"; then
     rm -f "$part"
 fi
 if ! said=$("$program" --version 2>&1 </dev/null); then
-    lacking=$(ldd "$program" 2>/dev/null | sed -n 's/^[[:space:]]*\(.*\) => not found$/\1/p')
+    lacking=$(ldd "$program" 2>/dev/null | sed -n 's/^[[:space:]]*\(.*\) => not found$/\1/p' |
+        sed '13s/.*/and more/;13q')
     test -z "$lacking" || fail "these libraries are missing: $(echo $lacking)"
     fail "${{said:-$program ends with an error}}"
 fi

@@ -124,9 +124,11 @@ refusals() {
     refused 'host a cannot run the program: it is Linux m68k' --hosts a,b,c
     says 'host b cannot run the program: these libraries are missing: libprotobuf'
     says 'host c cannot run the program: .*No space left'
+    printf '#!/bin/sh\nseq -f "lib%%g.so => not found" 900\n' >hosts/b/bin/ldd
+    chmod +x hosts/b/bin/ldd
     ends 1 bench cluster --hosts b
-    says 'host b cannot run the program'
-    rm hosts/a/bin/uname
+    says 'host b cannot run the program: these libraries are missing: lib1.so .* lib12.so and more'
+    rm hosts/a/bin/uname hosts/b/bin/ldd
     on b umount "$library"
     refused 'host b cannot run the program: .*Permission denied' --hosts b --data /usr/data
 
