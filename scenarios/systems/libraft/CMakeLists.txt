@@ -25,8 +25,8 @@ endfunction()
 libraft_bug(counts_entries_that_were_not_compared pauses "commits an entry that no majority has" libraft_system)
 libraft_bug(counts_copies_of_old_entries rough "commits an entry of an earlier term" libraft_system)
 libraft_bug(applies_different_entries several_pauses "have different entries at index" libraft_without_log_system)
-libraft_bug(forgets_its_members members "Segmentation fault" libraft_without_log_system)
-libraft_bug(removes_entries_twice failing_disks "killed by signal 11" libraft_system)
+libraft_bug(forgets_its_members members "Segmentation fault|AddressSanitizer: SEGV" libraft_without_log_system)
+libraft_bug(removes_entries_twice failing_disks "killed by signal 11|AddressSanitizer: SEGV" libraft_system)
 # This was a mistake of the simulator.
 add_test(NAME libraft_waiting_server_starts_again COMMAND wavetank run
          ${CMAKE_CURRENT_SOURCE_DIR}/waiting_server_restarts.textproto --seed 21005

@@ -35,7 +35,7 @@ TEST(FaultLog, PutsLinksTogether) {
     ASSERT_EQ(log.steps().size(), 1U);
     cut(0, 3);
     ASSERT_EQ(log.steps().size(), 3U) << "one for each server that sends";
-    const auto& first = std::get<ChangeLinks>(*log.steps()[0].action);
+    const auto first = std::get<ChangeLinks>(*log.steps()[0].action);
     EXPECT_EQ(first.from.servers.size(), 1U);
     EXPECT_EQ(first.to.servers.size(), 3U);
 }
