@@ -103,9 +103,10 @@ def compare(run: Run) -> Section:
 
 
 def costs(run: Run) -> Section:
-    memory = call([ROOT / "bench/memory", *(["--states", "1"] if run.quick else [])])
+    memory = subprocess.run([str(ROOT / "bench/memory"), *(["--states", "1"] if run.quick else [])],
+                            stdout=subprocess.PIPE, text=True, check=False)
     recording = call([ROOT / "bench/recording", *(["--repeats", "1"] if run.quick else [])])
-    return sections.costs(memory, recording, origin("costs", run))
+    return sections.costs(memory.stdout, recording, origin("costs", run), memory.returncode == 0)
 
 
 def prediction(run: Run) -> Section:

@@ -190,16 +190,18 @@ def compare(results: Throughput, origin: str) -> Section:
     return with_method(blocks, results, origin)
 
 
-def costs(memory: str, recording: str, origin: str) -> Section:
+def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Section:
     """The first two are the tables of bench/memory and bench/recording."""
     return section([
         "`bench/memory` writes values of 1 MB to three servers, one of which is down for a while. "
         "The table has the size of the state, and a server's memory beyond that, in MB.",
         memory.strip(),
+        "" if memory_passed else
+        "- Failed: a peak is above the goal in `bench/memory --help`, or a row is missing.",
         "`bench/recording` runs three servers with and without `--record`, in turns. Each column "
         "\"recorded\" is the median change of the figure to its left. The recordings are on the "
         "same disk as the data.",
-        recording.strip(), origin], complete=True)
+        recording.strip(), origin], complete=memory_passed)
 
 
 def prediction(reports: dict[str, Any], origin: str) -> Section:
