@@ -1,8 +1,7 @@
 // A libFuzzer target for the commands, queries and snapshots of the applications, the lines of
 // beanstalkd's protocol, and the chat's file of peers. The first byte chooses the reader. Then come
-// commands, separated by
-// ';'. A query begins with '?'. A part that begins with '!' damages a snapshot: its next two bytes
-// are an offset, and the others are written there.
+// commands, separated by ';'. A query begins with '?'. A part that begins with '!' damages a
+// snapshot: its next two bytes are an offset, and the others are written there.
 #include <algorithm>
 #include <filesystem>
 

@@ -23,8 +23,8 @@ using CommandWithJson = Result<int> (*)(const Program& program, const Arguments&
                                         Runner& runner, std::string* json);
 Result<int> run_with_runner_and_json(const Program& program, const Arguments& arguments,
                                      CommandWithJson command);
-// The same for commands that only show a run, also one of an application that breaks its contract.
-// Without --timeout they wait for as long as its events advance.
+// Like run_with_runner, for commands that only show a run, also one of an application that breaks
+// its contract. Without --timeout they wait for as long as its events advance.
 Result<int> show_with_runner(const Program& program, const Arguments& arguments,
                              const CommandFunction& command);
 
