@@ -287,7 +287,7 @@ members() {
 
 remove() {
     umount disk && chmod 1777 disk
-    on a mount -t tmpfs -o size=128m tmpfs disk
+    on a mount -t tmpfs -o size=$((100 * 2 ** 20 + $(stat -Lc %s "$program"))) tmpfs disk
     ends 0 cluster start --dir far --hosts a,b --data "$PWD/disk"
     ends 0 cluster start --dir other --hosts a --data "$PWD/disk" --port 7201
     ends 0 client --cluster other put key1 precious
@@ -421,9 +421,10 @@ local_cluster() {
     ends 64 cluster start --dir disk/c --servers 1
     rm disk/ballast
     ends 0 cluster start --dir disk/c --servers 1 --timeout 60s
-    cp "$program" disk/program && chmod a+rx .
+    cp "$program" copy
+    chmod a+rx .
     for verb in stop pause reload; do
-        ! setpriv --reuid nobody disk/program cluster "$verb" --dir disk/c >out 2>err || fail "$verb has succeeded"
+        ! setpriv --reuid nobody ./copy cluster "$verb" --dir disk/c >out 2>err || fail "$verb has succeeded"
         grep -q 'runs as another user' err || fail "$verb does not give the reason"
     done
     ends 0 cluster stop --dir disk/c --timeout 60s
