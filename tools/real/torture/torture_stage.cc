@@ -137,8 +137,8 @@ Result<TortureResult> run_on_stage(const TortureCall& call, Stage& stage,
 
 void take_down(const Stage& stage) {
     for (const ServerId id : stage.cluster.servers()) {
-        stage.cluster.process(id).signal(SIGTERM);
         stage.cluster.process(id).signal(SIGCONT);  // a failure may have ended the run in a pause
+        stage.cluster.process(id).signal(SIGTERM);
     }
     for (const ServerId id : stage.cluster.servers()) {
         stage.cluster.process(id).await_end(kStagePatience);

@@ -124,11 +124,15 @@ int send_signal(const Program& program, const ClusterCall& call, const LocalClus
 }
 
 int end(const Program& program, const ClusterCall& call, const LocalCluster& cluster, int signal) {
+    // A paused server ends only when it goes on. SIGCONT comes first, because during the exit it
+    // can cancel the stop that LeakSanitizer waits for.
+    if (signal != SIGKILL) {
+        for (const ServerId id : call.servers) cluster.process(id).signal(SIGCONT);
+    }
     const int code = send_signal(program, call, cluster, signal);
     for (const ServerId id : call.servers) {
         const KeptProcess process = cluster.process(id);
         if (code != kExitPassed && refuses_signals(process)) return code;
-        process.signal(SIGCONT);  // a paused server ends only when it goes on
         if (process.await_end(call.timeout)) continue;
         return not_done(program, Error{fmt::format("server {} still runs after {}", id.value(),
                                                    to_string(call.timeout))});
