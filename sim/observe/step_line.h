@@ -1,6 +1,7 @@
 // The line of the trace for one step of our own core.
 #pragma once
 
+#include "core/raft/raft.h"
 #include "sim/observe/observation.h"
 #include "sim/observe/words.h"
 #include "sim/record/trace.h"
