@@ -315,6 +315,27 @@ TEST_F(LogFileStorageTest, RefusesALostEndOfTheLog) {
     EXPECT_THAT(refusal<LogInFiles>(), HasSubstr("the database knows batch"));
 }
 
+// A large batch gets a file of its own, so the spare one is shorter than the next should be.
+TEST_F(LogFileStorageTest, RefusesALostEndOfAFileThatWasMadeTooShort) {
+    for (uint64_t last = 3; last <= 30; ++last) {
+        const TestDirectory place;
+        setup_.directory = place.path();
+        ASSERT_NO_FATAL_FAILURE(open());
+        commit({append(1, 1, {command(1, "a")})});
+        commit({append(2, 2, {command(1, std::string(LogInFiles::kFileBytes, 'b'))})});
+        for (uint64_t i = 3; i <= last; ++i) {
+            commit({append(i, i, {command(1, i == last ? "the last entry" : "c")})});
+        }
+        storage_.reset();
+        const auto names = SystemDirectory(place.path()).list();
+        for (const std::string& name : names.value()) {
+            const std::string content = place.read(name);
+            place.write(name, content.substr(0, content.find("the last entry")));
+        }
+        EXPECT_THAT(refusal<LogInFiles>(), HasSubstr(" was truncated")) << last;
+    }
+}
+
 // If there was no place for the next file when it should have been made ahead, there may be later.
 TEST_F(LogFileStorageTest, ANextFileThatCouldNotBeMadeIsMadeLater) {
     ASSERT_NO_FATAL_FAILURE(open());
