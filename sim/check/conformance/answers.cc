@@ -128,19 +128,22 @@ void AnswerOracle::hear(const ServerStep& step, ServerId from, const RequestVote
     const bool earned =
         asked.term == now.current_term && free && oracles::is_up_to_date(shadow_, server, campaign);
     const bool voted = now.voted_for == from && asked.term == now.current_term;
-    if (earned && voted) {
+    const bool must_grant = earned && must_accept_log(shadow_, step, campaign) &&
+                            (may_vote(server) || asked.two_voters);
+    const auto refusal = [](const RequestVoteReply& reply) { return !reply.granted; };
+    const bool refuses = step.sent<RequestVoteReply>(from, refusal) != nullptr;
+    // A repeated request may be refused for the same reasons as the first one.
+    if (earned && voted && (must_grant || !refuses)) {
         due_[step.server].grant = from;
         return;
     }
-    if (earned && must_accept_log(shadow_, step, campaign) &&
-        (may_vote(server) || asked.two_voters)) {
+    if (must_grant) {
         findings_.report(kRefusals,
                          "server {} does not vote for server {} in term {}, although it has not "
                          "voted and its own log is not more up to date",
                          server.id, from, now.current_term);
     }
-    const auto refused = [](const RequestVoteReply& reply) { return !reply.granted; };
-    if (step.sent<RequestVoteReply>(from, refused) == nullptr) unanswered(step, from);
+    if (!refuses) unanswered(step, from);
 }
 
 void AnswerOracle::hear(const ServerStep& step, ServerId from, const AppendEntries& request) {

@@ -11,6 +11,10 @@ void ArrivalOracle::take(const ServerStep& step, Server& known, const InstallSna
     const LogIndex index = request.meta.index();
     known.term = request.term;
     if (index <= step.now.commit_index) {
+        // A late snapshot in a single piece also replaces the pieces of a newer one.
+        for (const Event& event : step.now.output->events) {
+            if (std::holds_alternative<SnapshotInstalled>(event)) known.arriving.reset();
+        }
         known.owed = index;
         return;
     }

@@ -207,6 +207,8 @@ void BoundOracle::judge_cause(const ServerShadow& server, const Observation& now
 void BoundOracle::judge_snapshots(const ServerShadow& server, const Observation& now) {
     // The server crashes in this event, and a write with its snapshot may not have left it.
     if (now.dies) return;
+    // It may still apply what it learned earlier in this turn, but it cannot write any more.
+    if (server.memory.write_failed) return;
     Policy& policy = policies_[server];
     const auto& wanted = now.output->slice_wanted;
     if (wanted && wanted->offset == 0) {

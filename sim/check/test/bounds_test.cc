@@ -120,13 +120,17 @@ TEST(ResourceBounds, UncommittedBytesAreCounted) {  // known bug F02
                  "counts 3 uncommitted bytes, but its entries from index 2 to 3 have 7");
 }
 
+void commit(Story& story, uint64_t index) {
+    story.append(1, Story::entry(1, "x"));
+    story.replicate(1, 2, index, index);
+    story.replicate(1, 3, index, index);
+    story.commit(1, index);
+}
+
 void apply(Story& story, uint64_t entries, uint64_t from = 2) {
     if (from == 2) story.apply(1, 1, 101);
     for (uint64_t index = from; index <= entries; ++index) {
-        story.append(1, Story::entry(1, "x"));
-        story.replicate(1, 2, index, index);
-        story.replicate(1, 3, index, index);
-        story.commit(1, index);
+        commit(story, index);
         story.apply(1, index, 100 + index);
     }
 }
@@ -169,6 +173,15 @@ TEST(ResourceBounds, ACrashingServerOwesNoSnapshot) {
     Bounds story(10);
     story.server(1).dies = true;
     apply(story, 30);
+    story.expect_clean();
+}
+
+TEST(ResourceBounds, AServerWithAFailedDiskOwesNoSnapshot) {
+    Bounds story(10);
+    apply(story, 10);
+    commit(story, 11);
+    story.step(1, {}, WriteFailed{});
+    story.apply(1, 11, 111);
     story.expect_clean();
 }
 
