@@ -52,6 +52,15 @@ TEST_F(RunnerTest, EveryCommandThatJudgesChecksTheContract) {
     }
 }
 
+TEST_F(RunnerTest, ABrokenContractLeavesNoReportOfEarlierPasses) {
+    write("good.textproto", "");
+    const std::string command = "run good.textproto --junit a --html b --json c --digests d";
+    ASSERT_EQ(stub(command).code, 0);
+    for (const char* report : {"a", "b", "c", "d"}) EXPECT_THAT(read(report), HasSubstr("good"));
+    ASSERT_EQ(stub(command, "STUB_FORGETFUL=1").code, 1);
+    for (const char* report : {"a", "b", "c", "d"}) EXPECT_EQ(read(report), "") << report;
+}
+
 TEST_F(RunnerTest, AHuntRepeatsASampleOfTheRunsOfALibrary) {
     write("short.textproto", R"(story: "x" duration: "1s" seed: 16)");
     const Ended ended = real(
