@@ -196,8 +196,7 @@ def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Sect
         "`bench/memory` writes values of 1 MB to three servers, one of which is down for a while. "
         "The table has the size of the state, and a server's memory beyond that, in MB.",
         memory.strip(),
-        "" if memory_passed else
-        "- Failed: a peak is above the goal in `bench/memory --help`, or a row is missing.",
+        "" if memory_passed or "is missed" in memory else "- Failed: the table is incomplete.",
         "`bench/recording` runs three servers with and without `--record`, in turns. Each column "
         "\"recorded\" is the median change of the figure to its left. The recordings are on the "
         "same disk as the data.",
