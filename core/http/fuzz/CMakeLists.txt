@@ -1,1 +1,2 @@
 wavetank_fuzz(http_fuzz_request request_fuzz.cc corpus/request LIBS wavetank_core_http)
+wavetank_fuzz(http_fuzz_connection connection_fuzz.cc corpus/connection BYTES_MAX 1024 LIBS wavetank_core_http)
