@@ -19,6 +19,13 @@ LogBase last_of(const MemoryStorage& log) {
     return {log.last_index(), log.entry_at(log.last_index()).term, 0, {}};
 }
 
+// A founder that misses the first election gets its vote only from a leader (core/raft/no_vote.cc).
+// Its disk is intact, but until then it cannot make up for the loss of another one.
+bool may_lack_vote(const Node& node) {
+    const HardState& state = node.storage().hard_state();
+    return state.unproven || state.put_back;
+}
+
 }  // namespace
 
 bool DiskHealth::sound(uint32_t position) const {
@@ -67,7 +74,7 @@ bool DiskHealth::counts(uint32_t position) const {
 bool DiskHealth::bears(const Configuration& members, std::optional<uint32_t> without) const {
     std::vector<bool> relied_on(world_.servers(), false);
     for (uint32_t i = 0; i < world_.servers(); ++i) {
-        relied_on[i] = i != without && counts(i);
+        relied_on[i] = i != without && counts(i) && !(without && may_lack_vote(world_.node(i)));
     }
     return majority_among(members, relied_on);
 }
