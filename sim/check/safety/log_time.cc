@@ -83,10 +83,11 @@ void LogTimeOracle::judge(const ServerShadow& leader, Term term, EntryId before,
     const Term term_before = shadow_.tree[before].term;
     const Heard& heard = servers_[leader];
     // A snapshot brings the entry, but no newer time. So what the old leader's clock has lost
-    // between its last message and the entry may be counted.
+    // between its last message and the entry may be counted, and what the new one's has gained.
     const bool heard_before = term_before != term && heard.term == term_before;
+    const Moment& told = heard_before ? heard.moment : entry;
     const Duration made_up =
-        heard_before ? std::max(entry.lost - heard.moment.lost, Duration{}) : Duration{};
+        std::max((entry.lost - told.lost) + (entry.gained - told.gained), Duration{});
     if (counted - passed - made_up > gained_ - entry.gained) {
         findings_.report(
             kLogTime, "server {}, leader of term {}, counts {} since {}, but only {} have passed",
@@ -120,7 +121,9 @@ void LogTimeOracle::on_apply(const ServerShadow& server, const AppliedEntry& app
             "apart",
             rounded(seen), application.index, rounded(by_entries));
     }
-    const Options& options = server.options;
+    // The timeouts of the leader that has rested count, whoever applies the next entry.
+    const LeadershipRecord* led = shadow_.leaderships.find(shadow_.tree[before->entry].term);
+    const Options& options = (led != nullptr ? shadow_.server(led->server) : server).options;
     const Duration rested = std::min(earlier.rested_until - earlier.moment.at, by_entries) -
                             (lost_ - earlier.moment.lost);
     const Duration wait =
