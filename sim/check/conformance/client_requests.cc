@@ -7,11 +7,20 @@
 #include "core/base/text.h"
 #include "core/env/administration.h"
 #include "core/env/request_id.h"
+#include "core/server/session_command.h"
 #include "sim/observe/words.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
+
+// True for an entry that the server itself wants, for the time or for the limits of sessions.
+bool is_own(const Propose& propose) {
+    return std::ranges::any_of(propose.commands, [](const Payload& payload) {
+        const auto command = decode_session_command(payload.bytes());
+        return command && !command->session && command->kind != SessionCommandKind::Open;
+    });
+}
 
 bool is_write(RequestKind kind) {
     return kind == RequestKind::Command || kind == RequestKind::OpenSession ||
@@ -134,7 +143,8 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
     const Input& input = *now.input;
     if (std::holds_alternative<BeginSnapshot>(input)) requests.handled->begins_snapshot = true;
     uint64_t ticket = 0;
-    if (const auto* propose = std::get_if<Propose>(&input)) ticket = propose->ticket;
+    const auto* propose = std::get_if<Propose>(&input);
+    if (propose != nullptr && !is_own(*propose)) ticket = propose->ticket;
     if (const auto* read = std::get_if<Read>(&input)) ticket = read->ticket;
     if (const auto* change = std::get_if<ChangeMembers>(&input)) ticket = change->ticket;
     if (const auto* transfer = std::get_if<Transfer>(&input)) ticket = transfer->ticket;

@@ -39,10 +39,11 @@ Duration time_until(Instant leases_end, const ServerStep& step) {
 
 Instant LeaderOracle::majority_answered(const ServerShadow& server, const Leader& leader) const {
     const Configuration& members = shadow_.configuration_of(server);
+    const bool one_of_two = members.two_voters() && votes_in(members, server.id);
     return reached_by_majority(members, server.memory.local_time, [&](ServerId id) {
         if (id == server.id) return server.memory.local_time;
         const Peer& known = peer(leader, id);
-        return known.votes || members.two_voters()
+        return known.votes || one_of_two
                    ? known.heard
                    : server.memory.local_time - server.options.election_timeout_min;
     });

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "core/env/administration.h"
+#include "core/server/session_command.h"
 #include "sim/check/safety/session_rules.h"
 
 namespace wavetank {
@@ -131,6 +132,21 @@ TEST(ClientRequests, AreNotForgottenAtTheDoor) {
     story.shadow.now = story.shadow.now + milliseconds(1);
     story.step(Wake{});
     EXPECT_NE(story.words().find("does not answer request 3"), std::string::npos);
+}
+
+TEST(ClientRequests, AnEntryForTheTimeIsNotThatOfAnIgnoredRequest) {
+    Requests requests;
+    requests.server.options.open_proposals_max = 1;
+    const Payload command = Payload::copy_of("x");
+    const Payload time = encode_session_command({.kind = SessionCommandKind::KeepAlive});
+    requests.ask(2, RequestKind::Command, 2, 2);
+    requests.step(Propose{1, std::span(&command, 1)});
+    requests.ask(1, RequestKind::Command, 1, 1);
+    requests.step(Propose{2, std::span(&time, 1)});
+    EXPECT_EQ(requests.words(), "");
+    requests.ask(3, RequestKind::Command, 3, 2);
+    requests.step(Propose{3, std::span(&command, 1)});
+    EXPECT_NE(requests.words().find("2 clients wait"), std::string::npos);
 }
 
 TEST(ClientRequests, HaveTheStatusThatFits) {
