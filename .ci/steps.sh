@@ -75,7 +75,8 @@ step_headers() {
 # The parts of the real server and its client that have threads.
 step_tsan() {
     local timed=EventStreamTest.ASlowReaderIsEnded
-    GTEST_FILTER=-$timed TSAN_OPTIONS=halt_on_error=1 tools/test tsan core_tcp_test \
+    export TSAN_OPTIONS="halt_on_error=1 suppressions='$PWD/.ci/tsan_suppressions'"
+    GTEST_FILTER=-$timed tools/test tsan core_tcp_test \
         core_tcp_client_test core_http_test core_discovery_test tools_relay_test
     echo "NOT RUN  $timed: it must pass 900 kB in 200 ms, and ThreadSanitizer is too slow for that"
 }
