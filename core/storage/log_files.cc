@@ -230,8 +230,8 @@ std::optional<Error> LogFiles::next_file(uint64_t batch_bytes) {
     if (auto error = setup_.directory->sync()) return error;
     const Result<uint64_t> size = next.file->size();
     if (!size.ok()) return size.error();
-    // A spare one may be shorter, and so is one for which there was no room. Nobody would miss
-    // later batches beyond the recorded size. The database learns of this one.
+    // The file may be shorter than planned. A truncation is only detected within its recorded size,
+    // so no batch may go beyond that, except this one, which the database will know.
     next.size = std::clamp(size.value(), needed, next.size);
     files_.push_back(std::move(next));
     BatchWriter first;
