@@ -22,6 +22,7 @@ LogBase last_of(const MemoryStorage& log) {
 // A founder that misses the first election gets its vote only from a leader (core/raft/no_vote.cc).
 // Its disk is intact, but until then it cannot make up for the loss of another one.
 bool may_lack_vote(const Node& node) {
+    if (!node.capabilities().shows_core) return false;
     const HardState& state = node.storage().hard_state();
     return state.unproven || state.put_back;
 }
