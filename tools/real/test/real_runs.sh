@@ -118,7 +118,8 @@ verdicts() {
         'step { after: "30ms" expect { no_leader: true } }'
     judged 0 hidden.textproto || true
     # No server starts within these timeouts. The summary says that once for all runs.
-    scenario hasty 'servers: 1' 'step { after: "100ms" crash { target { servers: 1 } restart_after: "1ms" } }'
+    scenario hasty 'servers: 1' 'step { when { operations_ok: 1 } within: "10s" }' \
+        'step { after: "100ms" crash { target { servers: 1 } restart_after: "1ms" } }'
     sed -i 's/"1500ms"/"3ms"/; s/"2s"/"6ms"/; s/"50ms"/"1ms"/' hasty.textproto
     judged 0 hasty.textproto --seeds 1..2 --details || true
     says 'the exact times of the steps, because starting or stopping servers took too long'
