@@ -261,7 +261,9 @@ void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& ser
     // One of two voters may lose its disk (core/raft/no_vote.cc).
     const std::vector<ServerShadow>& all = shadow.servers();
     const auto has_lost_disk = [&](const ServerShadow& other) {
-        return votes_in(configuration, other.id) && !holds(other) && other.disk.chosen_when_new;
+        // The very first commit may come after the loss, and count on an earlier acknowledgement.
+        const bool wiped = other.disk.chosen_when_new || !other.acknowledged_before.items().empty();
+        return votes_in(configuration, other.id) && !holds(other) && wiped;
     };
     if (configuration.two_voters() && std::any_of(all.begin(), all.end(), has_lost_disk) &&
         std::any_of(all.begin(), all.end(), [&](const ServerShadow& other) {
