@@ -90,6 +90,16 @@ bool MembershipChanges::most_voters_are_no_witnesses(const Change& change) const
     return 2 * (witnesses.size() + (change.as_witness ? 1 : 0)) < change.members.voters().size();
 }
 
+// Otherwise the change itself leaves the cluster without a leader for ever.
+bool MembershipChanges::a_voter_may_lead(const Change& change) const {
+    return std::ranges::any_of(change.members.voters(), [&](ServerId id) {
+        const uint32_t position = id.value() - 1;
+        const Node& node = world_.node(position);
+        if (position != change.joins) return node.may_lead();
+        return !change.as_witness && node.own_priority() > 0;
+    });
+}
+
 // A Raft that does not refuse a second request carries out both.
 bool MembershipChanges::fits_open_changes(const Change& change, const Configuration& now) const {
     const std::vector<ServerId>& voters = change.members.voters();
@@ -114,7 +124,7 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     const Change change = draw(possible, now);
     const char* why = "";
     if (!change.members.valid(&why)) return false;
-    if (!most_voters_are_no_witnesses(change)) return false;
+    if (!most_voters_are_no_witnesses(change) || !a_voter_may_lead(change)) return false;
     if (keep_majority_ && !majority_among(change.members, working)) return false;
     if (!faults_.health().may_ask_for(change.members)) return false;
     if (!fits_open_changes(change, now)) return false;

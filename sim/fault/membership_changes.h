@@ -55,6 +55,7 @@ class MembershipChanges {
     std::vector<Kind> kinds(const Chances& chances) const;
     Change draw(const Chances& chances, const Configuration& now);
     bool most_voters_are_no_witnesses(const Change& change) const;
+    bool a_voter_may_lead(const Change& change) const;
     bool fits_open_changes(const Change& change, const Configuration& now) const;
     void prepare(uint32_t position);
     uint32_t one_of(const std::vector<uint32_t>& positions) {

@@ -98,6 +98,7 @@ class Node {
     // A witness has priority 0 instead of its own. Requires !running().
     void set_witness(bool witness);
     bool is_witness() const { return witness_; }
+    uint32_t own_priority() const { return own_priority_; }
     Drive& drive() { return drive_; }
     const Drive& drive() const { return drive_; }
     bool disk_stalled() const { return drive_.stalled(); }
