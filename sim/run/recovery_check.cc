@@ -104,7 +104,6 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
     Subject subject;
     if (phase_ == Phase::Leader) {
         what = fmt::format("no leader {} after the faults stopped", to_string(owed.leader_within));
-        what += advice_on_no_leader(world_);
     } else if (phase_ == Phase::Commit && clients_.probe_answered()) {
         what = "the configuration is still joint after " + to_string(owed.commit_within);
     } else if (phase_ == Phase::Commit) {
@@ -128,6 +127,7 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
                            to_string(owed.caught_up_within), questions_.unrest(),
                            faults_.replacing() ? "; the operator still replaces a server" : "");
     }
+    what += advice_on_no_leader(world_);
     const bool client_waits =
         phase_ == Phase::ReadBack || (phase_ == Phase::Commit && !clients_.probe_answered());
     const bool too_impatient = client_waits && gives_up_too_early(setup_);

@@ -87,5 +87,13 @@ TEST(Advice, AVoterWithPriorityZeroHasTheNewestEntries) {
                 EndsWith("no server has won an election yet"));
 }
 
+TEST(Advice, TheLastVoterThatMayLeadLeavesDuringTheRecovery) {
+    const std::string outcome = outcome_of_text(R"(
+        servers: 2 server_priority { server: 2 priority: 0 } duration: "0s"
+        step { at: "1s" change_members { remove { servers: 1 } } })");
+    EXPECT_THAT(outcome, HasSubstr("answered no client operation"));
+    EXPECT_THAT(outcome, HasSubstr("server_priority { server: 2 priority: 1 }"));
+}
+
 }  // namespace
 }  // namespace wavetank
