@@ -89,7 +89,7 @@ TEST(Advice, AVoterWithPriorityZeroHasTheNewestEntries) {
 
 TEST(Advice, TheLastVoterThatMayLeadLeavesDuringTheRecovery) {
     const std::string outcome = outcome_of_text(R"(
-        servers: 2 server_priority { server: 2 priority: 0 } duration: "0s"
+        servers: 2 server_priority { server: 2 priority: 0 }
         step { at: "1s" change_members { remove { servers: 1 } } })");
     EXPECT_THAT(outcome, HasSubstr("answered no client operation"));
     EXPECT_THAT(outcome, HasSubstr("server_priority { server: 2 priority: 1 }"));
