@@ -25,6 +25,7 @@ namespace {
 //
 // Relative paths begin in the home folder, unless release 0.2.0 has made the cluster where a login
 // script had led it. Hosts may share the folder, so a whole copy is never replaced: it may run.
+// The lock keeps two of them from replacing the same damaged copy, where the system has locks.
 constexpr const char* kInstallScript = R"sh({{
 printf '\n%s\n' {shell_line}
 umask 077
@@ -33,6 +34,10 @@ is_whole() {{
     test -f "$1" && test -x "$1" && test $(wc -c <"$1") -eq {bytes} || return 1
     command -v sha256sum >/dev/null || return 0
     test "$(sha256sum <"$1")" = "{sha256}  -"
+}}
+replace_damaged() {{
+    flock 9 2>/dev/null
+    is_whole "$program" || mv -f "$part" "$program"
 }}
 test -d {cluster} || cd 2>/dev/null
 test "$(uname -sm)" = {system} || fail "it is $(uname -sm), and the program is for "{system}
@@ -47,7 +52,7 @@ if ! is_whole "$program"; then
     part=$(mktemp "$program.XXXXXX") || exit 1
     echo {wants_line}
     head -c {bytes} >"$part" && chmod 700 "$part" && is_whole "$part" &&
-        {{ ln "$part" "$program" 2>/dev/null || is_whole "$program" || mv -f "$part" "$program"; }} ||
+        {{ ln "$part" "$program" 2>/dev/null || replace_damaged 9>"$folder/.lock"; }} ||
         {{ rm -f "$part"; fail "it could not be copied to $programs"; }}
     rm -f "$part"
 fi

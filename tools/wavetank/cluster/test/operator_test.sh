@@ -412,8 +412,12 @@ END
     copy=$(find hosts/a/.wavetank -type f -name "${program##*/}")
     dd if=/dev/zero of="$copy" bs=4096 seek=300 count=1 conv=notrunc status=none
     cp "$copy" damaged
+    # While one host replaces the copy, the other has time to find it damaged too.
+    printf '#!/bin/sh\necho >>~/replaced; sleep 2; exec /bin/mv "$@"\n' >hosts/a/bin/mv
+    chmod +x hosts/a/bin/mv
     ends 0 cluster start --dir far
     ! cmp -s "$copy" damaged || fail "the damaged copy was used"
+    [[ $(wc -l <hosts/a/replaced) == 1 ]] || fail "a whole copy was replaced"
 }
 
 local_cluster() {
