@@ -22,6 +22,15 @@ namespace {
 using Step = SqliteStatement::Step;
 constexpr std::size_t kDamageMax = 1000;  // at most this many damaged entries are listed
 constexpr int kAuditsMax = 5;
+constexpr const char* kUnused = "it is empty: no server has used it";
+
+// Null if SQLite does not have the file open.
+sqlite3_file* file_of(const SqliteDatabase& database) {
+    sqlite3_file* file = nullptr;
+    const int code =
+        sqlite3_file_control(database.handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
+    return code == SQLITE_OK && file->pMethods != nullptr ? file : nullptr;
+}
 
 class Inspector {
  public:
@@ -62,12 +71,9 @@ std::optional<Error> Inspector::look_at_lock() {
     const std::string folder = target_.path.substr(0, target_.path.rfind('/') + 1);
     auto lock = SqliteDatabase::open({folder + "raft.lock", target_.vfs}, SQLITE_OPEN_READONLY);
     if (!lock.ok()) return std::nullopt;  // there is no lock file: this is a copy of a database
-    sqlite3_file* file = nullptr;
+    sqlite3_file* file = file_of(lock.value());
     int taken = 0;
-    if (sqlite3_file_control(lock.value().handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file) !=
-            SQLITE_OK ||
-        file->pMethods == nullptr ||
-        file->pMethods->xCheckReservedLock(file, &taken) != SQLITE_OK) {
+    if (file == nullptr || file->pMethods->xCheckReservedLock(file, &taken) != SQLITE_OK) {
         return Error{fmt::format("cannot tell whether a server holds {}raft.lock", folder)};
     }
     has_lock_file_ = true;
@@ -93,9 +99,18 @@ std::optional<Error> Inspector::look_at_wal() {
 }
 
 std::optional<Error> Inspector::look_at_file(SqliteDatabase& database) {
+    // At its first read of an empty database, even a reader deletes the write-ahead log.
+    sqlite3_file* file = file_of(database);
+    sqlite3_int64 size = 0;
+    if (file == nullptr || file->pMethods->xFileSize(file, &size) != SQLITE_OK)
+        return Error{"its size cannot be read"};
+    if (size == 0) {
+        const Result<WalExtent> log = audit_wal({target_.path, target_.vfs});
+        return log.ok() ? Error{kUnused} : log.error();
+    }
     const Result<bool> is_new = is_new_database(database);
     if (!is_new.ok()) return is_new.error();
-    if (is_new.value()) return Error{"it is empty: no server has used it"};
+    if (is_new.value()) return Error{kUnused};
     const struct {
         const char* sql;
         int64_t& value;

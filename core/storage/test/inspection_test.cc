@@ -156,6 +156,19 @@ TEST_F(InspectionTest, NamesAllDamagedEntries) {
     EXPECT_THAT(listed_, ElementsAre(4, 6, 7, 9, 10));
 }
 
+// Without that file, the server would take the disk for a new one.
+TEST_F(InspectionTest, KeepsTheWriteAheadLogOfALostDatabase) {
+    run_server();
+    storage_.reset();
+    const std::string log = directory_.read("raft.db-wal");
+    for (const char* rest : {"", "S"}) {  // SQLite takes one byte for none
+        directory_.write("raft.db", rest);
+        EXPECT_THAT(inspect().error().message, HasSubstr("the database was lost"));
+        EXPECT_TRUE(directory_.read("raft.db-wal") == log);
+        EXPECT_FALSE(SqliteStorage::open(setup_).ok());
+    }
+}
+
 TEST_F(InspectionTest, RefusesWhatIsNoDisk) {
     EXPECT_THAT(inspect().error().message, HasSubstr("unable to open database file"));
     directory_.write("raft.db", "");
