@@ -50,7 +50,7 @@ class JobQueue::Words {
         const auto [end, error] =
             std::from_chars(digits.data(), digits.data() + digits.size(), value);
         ok_ = ok_ && error == std::errc() && end == digits.data() + digits.size() && value <= max;
-        return value;
+        return std::min(value, max);  // callers compute with it before they ask ok()
     }
     JobId job() { return number(UINT64_MAX); }
     std::string_view rest() { return std::exchange(rest_, {}); }
