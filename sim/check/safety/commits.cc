@@ -261,6 +261,8 @@ void chosen_survives(Shadow& shadow, Findings& findings, const ServerShadow& ser
     // One of two voters may lose its disk (core/raft/no_vote.cc).
     const std::vector<ServerShadow>& all = shadow.servers();
     const auto has_lost_disk = [&](const ServerShadow& other) {
+        // An earlier wipe is no excuse for losing what was committed since.
+        if (other.id == server.id && other.disk.chosen_when_new < held_before) return false;
         // The very first commit may come after the loss, and count on an earlier acknowledgement.
         const bool wiped = other.disk.chosen_when_new || !other.acknowledged_before.items().empty();
         return votes_in(configuration, other.id) && !holds(other) && wiped;

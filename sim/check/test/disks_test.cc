@@ -243,6 +243,26 @@ TEST(Wiped, AServerComesBackAsANewOne) {
     story.expect_clean();
 }
 
+TEST(Wiped, OneOfTwoVotersMustKeepWhatIsCommittedAfterwards) {
+    Story story(2);
+    story.elect(1, 1, {2});
+    story.replicate(1, 2, 1, 1);
+    story.commit(1, 1);
+    story.crash(2);
+    story.oracles.on_wiped(ServerId(2));
+    story.start(2, Recovered());
+    story.step(2);
+    story.append(1, Story::entry(1, "a"));
+    story.replicate(1, 2, 1, 2);
+    story.commit(1, 2);
+    story.expect_clean();
+    Write cut;
+    cut.truncate_from = LogIndex(2);
+    story.write(2, cut);
+    story.sync(2);
+    story.expect("durable quorum", "no majority has entry 2 of term 1 on disk any more");
+}
+
 TEST(Wiped, ANewDiskHasNoVoteBeforeItHasCaughtUp) {
     const auto vote = [](bool caught_up) {
         Story story(5, Story::members(5));
