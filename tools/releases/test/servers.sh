@@ -181,7 +181,7 @@ case_bench() {
     code_of $WAVETANK bench show b.sqlite --format markdown
     grep -m1 '^|' stdout | tr -s ' '
     code_of $WAVETANK bench show b.sqlite --format json
-    [ -s stdout ] && shape stdout
+    [ -s stdout ] && shape stdout | grep -vF '.warnings[]' # they depend on the machine's load
     python3 - <<END
 import sqlite3
 results = sqlite3.connect("b.sqlite")
