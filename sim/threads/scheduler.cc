@@ -2,7 +2,6 @@
 // the library's own runtime, with its message.
 #include "sim/threads/scheduler.h"
 
-#include <execinfo.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,7 +11,6 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
-#include "sim/loader/relocations.h"
 #include "sim/threads/thread_words.h"
 
 namespace wavetank {
@@ -30,10 +28,19 @@ constexpr uint32_t kLossesMax = 8;
 // Hold-ups take at most this part of the time, so that a correct server still makes progress.
 constexpr int64_t kTimeForEachHoldUp = 10;
 
-void fill_with_stack(std::vector<void*>& stack) {
-    stack.resize(48);
-    const int count = ::backtrace(stack.data(), static_cast<int>(stack.size()));
-    stack.resize(static_cast<std::size_t>(count));
+// Gives an address inside each function on the stack. A return address may lie behind the end of
+// its function, whereas a signal may have interrupted a function at its first byte.
+void fill_with_stack(std::vector<uintptr_t>& stack) {
+    constexpr std::size_t kFramesMax = 48;
+    const auto at_frame = [](_Unwind_Context* frame, void* data) {
+        auto& found = *static_cast<std::vector<uintptr_t>*>(data);
+        int interrupted = 0;
+        const uintptr_t next = _Unwind_GetIPInfo(frame, &interrupted);
+        if (next != 0) found.push_back(interrupted != 0 ? next : next - 1);
+        return found.size() < kFramesMax ? _URC_NO_REASON : _URC_END_OF_STACK;
+    };
+    stack.reserve(kFramesMax);
+    _Unwind_Backtrace(at_frame, &stack);
 }
 
 }  // namespace
@@ -150,7 +157,7 @@ void ThreadScheduler::suspend() {
 
 std::vector<LibraryCopy::Place> ThreadScheduler::calls_of(int number) {
     SimThread& thread = *find(number);
-    std::vector<void*> stack;
+    std::vector<uintptr_t> stack;
     if (&thread == on_stack_) {
         fill_with_stack(stack);
     } else if (thread.has_run) {
@@ -159,8 +166,8 @@ std::vector<LibraryCopy::Place> ThreadScheduler::calls_of(int number) {
         wanted_stack_ = nullptr;
     }
     std::vector<LibraryCopy::Place> calls;
-    for (void* after_call : stack) {
-        const LibraryCopy::Place place = copy_.place_of(address_of(after_call) - 1);
+    for (const uintptr_t code : stack) {
+        const LibraryCopy::Place place = copy_.place_of(code);
         if (!place.file.empty()) calls.push_back(place);
     }
     return calls;

@@ -200,7 +200,7 @@ class ThreadScheduler {
     uint32_t inside_locks_ = 0;  // threads that hold a lock, unless they wait for long
     uint32_t held_up_ = 0;
     bool passed_lock_ = false;
-    std::vector<void*>* wanted_stack_ = nullptr;  // a thread is resumed only to fill this in
+    std::vector<uintptr_t>* wanted_stack_ = nullptr;  // a thread is resumed only to fill this in
 };
 
 }  // namespace wavetank

@@ -71,6 +71,7 @@ function(threads_trouble trouble words)
 endfunction()
 threads_trouble(waits "troubled. waits for a condition variable.*in wait_for_nobody")
 threads_trouble(spins "troubled. does not stop in spin_for_ever" --timeout 1)
+threads_trouble(spins_at_entry "does not stop in spin_at_entry.*, from make_trouble" --timeout 1)
 threads_trouble(throws "crash: +what..: +nobody catches this")
 threads_trouble(frees_twice "memory is freed twice.* in make_trouble")
 threads_show(are_named_by_replay "thread . .elections.: term 1.*thread . .flusher. continues"

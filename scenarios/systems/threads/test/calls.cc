@@ -21,6 +21,7 @@
 
 // Of dependency.c.
 extern "C" uint64_t use_threads_of_c();
+extern "C" void spin_at_entry();
 extern "C" thread_local int local_of_c;
 
 using namespace std::chrono;
@@ -174,6 +175,7 @@ void make_trouble(const std::string& trouble) {
     pthread_setname_np(pthread_self(), "troubled");
     if (trouble == "waits") wait_for_nobody();
     if (trouble == "spins") spin_for_ever();
+    if (trouble == "spins_at_entry") spin_at_entry();
     if (trouble == "throws") throw std::runtime_error("nobody catches this");
     if (trouble != "frees_twice") return;
     void* volatile kept = std::malloc(1);

@@ -147,3 +147,9 @@ uint64_t use_threads_of_c(void) {
     time_out();
     return (uint64_t)rand() + (uint64_t)time(NULL) + (uint64_t)getpid() + (uint64_t)lrand48();
 }
+
+// The loop is the first instruction, so the byte before it belongs to another function.
+__attribute__((no_sanitize("thread"))) void spin_at_entry(void) {
+    for (;;) {
+    }
+}
