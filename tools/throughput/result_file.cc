@@ -250,13 +250,15 @@ std::optional<Error> read_session(SqliteDatabase& database, const Form& form,
                     [&](Row& row) { session->samples.push_back(read_sample(row)); });
 }
 
+constexpr const char* kNoResultFile = "it is not a file of 'wavetank bench'";
+
 // Returns an error if the file is not a result file of a known format version.
 Result<Form> read_form(SqliteDatabase& database) {
     uint64_t application = 0, form = 0;
     auto error =
         read_all(database, "PRAGMA application_id", [&](Row& row) { application = row.number(0); });
     if (error) return *error;
-    if (application != kApplicationId) return Error{"it is not a file of 'wavetank bench'"};
+    if (application != kApplicationId) return Error{kNoResultFile};
     error = read_all(database, "PRAGMA user_version", [&](Row& row) { form = row.number(0); });
     if (error) return *error;
     for (const Form& known : kForms) {
@@ -309,6 +311,10 @@ std::optional<Error> ResultFile::add(const ThroughputSample& sample) {
 
 Result<ThroughputSession> read_result_file(const std::string& path) {
     if (!std::filesystem::exists(path)) return Error{fmt::format("there is no file '{}'", path)};
+    // SQLite takes a file of up to one byte as empty, and even a reader then deletes its -wal file.
+    if (std::error_code no_size; std::filesystem::file_size(path, no_size) <= 1) {
+        return Error{fmt::format("cannot read '{}': {}", path, kNoResultFile)};
+    }
     Result<SqliteDatabase> database = SqliteDatabase::open({path, ""}, SQLITE_OPEN_READONLY);
     if (!database.ok()) return database.error();
     ThroughputSession session;

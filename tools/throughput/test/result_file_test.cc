@@ -151,6 +151,15 @@ TEST_F(ResultFileTest, RefusesWhatIsNoResultFile) {
                 HasSubstr("it is not a file of 'wavetank bench'"));
 }
 
+TEST_F(ResultFileTest, KeepsTheLogBesideAnEmptyFile) {
+    for (const char* rest : {"", "S"}) {
+        std::ofstream(path("emptied")) << rest;
+        std::ofstream(path("emptied-wal")) << "the last writes";
+        EXPECT_THAT(error_of(read_result_file(path("emptied"))), HasSubstr("it is not a file of"));
+        EXPECT_TRUE(std::filesystem::exists(path("emptied-wal"))) << rest;
+    }
+}
+
 TEST_F(ResultFileTest, RefusesANewerFormAndWrongNumbers) {
     ASSERT_TRUE(ResultFile::create(path("r.sqlite"), session_with_samples()).ok());
     const auto alter = [&](const std::string& sql) {
