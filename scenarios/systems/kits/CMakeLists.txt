@@ -10,15 +10,18 @@ install(FILES wavetank_system.rs DESTINATION share/wavetank/kits/rust COMPONENT 
 install(FILES build.rs.in RENAME build.rs DESTINATION share/wavetank/kits/rust COMPONENT library)
 
 # Systems that check what the kit promises, under random faults. They end the process if it does not hold.
-foreach(part calls journal)
-    add_library(kit_${part} MODULE test/${part}.c)
+set(options_of_calls_in_order --set "step[10].expect={ metric: COMMIT max: 0 }")
+foreach(part calls calls_in_order journal)
+    string(REPLACE _in_order "" stem ${part})
+    add_library(kit_${part} MODULE test/${stem}.c)
     set_target_properties(kit_${part} PROPERTIES C_STANDARD 99 C_EXTENSIONS OFF
         LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/systems)
     target_include_directories(kit_${part} PRIVATE . ${PROJECT_BINARY_DIR}/library/include)
     target_compile_options(kit_${part} PRIVATE -Wall -Wextra -pedantic ${WAVETANK_WERROR_FLAG})
-    add_test(NAME kit_${part} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/${part}.textproto
-             --system $<TARGET_FILE:kit_${part}> --seeds 1..30 --jobs 1)
+    add_test(NAME kit_${part} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/${stem}.textproto
+             --system $<TARGET_FILE:kit_${part}> --seeds 1..30 --jobs 1 ${options_of_${part}})
 endforeach()
+target_compile_definitions(kit_calls_in_order PRIVATE RECONNECTS=0)
 
 add_executable(kit_journal_calls test/journal_calls.c)
 target_include_directories(kit_journal_calls PRIVATE . ${PROJECT_BINARY_DIR}/library/include)

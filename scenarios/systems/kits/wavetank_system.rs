@@ -267,6 +267,7 @@ extern "C" {
 
     fn wt_calls_open(timers: *mut c_void) -> *mut c_void;
     fn wt_calls_close(calls: *mut c_void);
+    fn wt_calls_reconnect_on_failure(calls: *mut c_void);
     fn wt_call(calls: *mut c_void, to: u32, request: Bytes, timeout: i64) -> u64;
     fn wt_answer(calls: *mut c_void, request: u64, reply: Bytes);
     fn wt_calls_receive(calls: *mut c_void, from: u32, message: Bytes) -> i32;
@@ -347,6 +348,10 @@ impl Events {
     pub fn due_timer(&mut self) -> Option<u64> {
         let mut name = 0;
         (unsafe { wt_timer_due(self.timers, &mut name) } != 0).then(|| name)
+    }
+    // From now on, a failed call may be served after newer ones.
+    pub fn reconnect_on_failure(&mut self) {
+        unsafe { wt_calls_reconnect_on_failure(self.calls) }
     }
     pub fn call(&mut self, to: u32, request: &[u8], timeout: i64) -> u64 {
         unsafe { wt_call(self.calls, to, Bytes::of(request), timeout) }

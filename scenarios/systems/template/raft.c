@@ -92,6 +92,7 @@ void* wavetank_create(wt_host* host) {
     s->host = host;
     s->timers = wt_timers_open(host);
     s->calls = wt_calls_open(s->timers);
+    wt_calls_reconnect_on_failure(s->calls);
     s->store = wt_store_open(host, "store", WT_STOP_ON_ERROR);
     wait_for_leader(s);
     return s;

@@ -125,6 +125,7 @@ pub extern "C" fn wavetank_create(host: Host) -> *mut Server {
     }
     let (events, store) = (Events::new(host), Store::open(host, "store"));
     let mut server = Server { host, events, store, role: FOLLOWER, leader: 0, votes: 0 };
+    server.events.reconnect_on_failure();
     server.wait_for_leader();
     Box::into_raw(Box::new(server))
 }

@@ -2,6 +2,10 @@
  * promises. */
 #include <wavetank/kit.h>
 
+#ifndef RECONNECTS
+#define RECONNECTS 1
+#endif
+
 enum { SERVERS_MAX = 8, CALLS_MAX = 1 << 14, LATE_MAX = 16 };
 enum { CALL = LATE_MAX }; /* a timer; those below give a late answer */
 static const int64_t kTimeout = 400000000;
@@ -41,6 +45,7 @@ static void on_request(server* s, const wt_call_event* event) {
     wt_kit_require(made[request[0]].served++ == 0, "a request is served twice");
     uint64_t* last = s->served[event->peer];
     if (last[0] == request[1] && last[1] > request[0]) {
+        wt_kit_require(RECONNECTS, "requests are out of order");
         wt_kit_require(made[request[0]].ended, "requests of one connection are out of order");
         ++overtaken;
         answer(s, event->call, request[0]);
@@ -111,6 +116,7 @@ void* wavetank_create(wt_host* host) {
     s->start = ++count;
     s->timers = wt_timers_open(host);
     s->calls = wt_calls_open(s->timers);
+    if (RECONNECTS) wt_calls_reconnect_on_failure(s->calls);
     wt_timer_set(s->timers, CALL, 0);
     return s;
 }

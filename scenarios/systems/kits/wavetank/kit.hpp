@@ -141,6 +141,11 @@ class Server {
         const Lock lock(mutex_);
         replies_.emplace(wt_call(calls_.get(), to, raw(request), timeout), std::move(done));
     }
+    // From now on, a failed call may be served after newer ones.
+    void reconnect_on_failure() {
+        const Lock lock(mutex_);
+        wt_calls_reconnect_on_failure(calls_.get());
+    }
     void answer(uint64_t call, Bytes reply) {
         const Lock lock(mutex_);
         wt_answer(calls_.get(), call, raw(reply));

@@ -3,8 +3,8 @@
  *  - A call ends once: with its reply, or as failed. It fails after its time-out, or earlier if the
  *    callee has restarted. A failed call may have been served, or may still be.
  *  - The callee gets a request at most once, also across its restarts.
- *  - It gets the requests of one connection in their order; failed ones may be missing. A
- *    connection ends when one of its calls fails, so a failed call may be served after newer ones.
+ *  - It gets the requests of one start of a caller in their order; failed ones may be missing.
+ *    After wt_calls_reconnect_on_failure, a failed call may be served after newer ones.
  *  - The caller gets the replies in the order in which they were given.
  *
  * A request is sent again until it is answered, so answer each one. The first call to a server
@@ -86,6 +86,7 @@ typedef struct wt_calls {
     wt_kit_call *made, *got; /* the oldest first */
     int64_t round;           /* in a loop over wt_calls_next: when it began; otherwise 0 */
     wt_buffer message, shown;
+    int reconnects;
 } wt_calls;
 
 /* The timers must stay open as long as the calls. */
@@ -94,6 +95,12 @@ WT_KIT wt_calls* wt_calls_open(wt_timers* timers) {
     calls->host = timers->host;
     calls->timers = timers;
     return calls;
+}
+
+/* From now on, a failed call of this server ends its connection, as with most clients over TCP.
+ * Only the requests of one connection keep their order. Some bugs show only in this way. */
+WT_KIT void wt_calls_reconnect_on_failure(wt_calls* calls) {
+    calls->reconnects = 1;
 }
 
 static inline void wt_kit_drop_call(wt_kit_call** place) {
@@ -259,7 +266,8 @@ static inline int wt_kit_next_outcome(wt_calls* calls, wt_call_event* event) {
         event->call = call->call;
         wt_kit_show(calls, call, event);
         if (event->kind == WT_CALL_REPLY) call->link->replies = call->reply;
-        if (event->kind == WT_CALL_FAILED && call->connection == call->link->connection) {
+        if (calls->reconnects && event->kind == WT_CALL_FAILED &&
+            call->connection == call->link->connection) {
             ++call->link->connection;
         }
         wt_kit_call* later = call->next;
