@@ -108,6 +108,7 @@ bool ApplicationMachine::load(std::string_view saved) {
     ApplicationMachine loaded(make_);
     if (!loaded.read(saved)) return false;
     loaded.set_class_name(Machine::application_name());
+    loaded.set_overrides_pass(Machine::queries_see_time());
     *this = std::move(loaded);
     return true;
 }

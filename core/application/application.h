@@ -33,6 +33,7 @@ class Application {
     virtual std::string query(std::string_view) const { return "this application has no queries"; }
     virtual void pass(Instant) {}
     virtual Instant due() const { return Instant::never(); }
+    virtual bool queries_see_time() const { return true; }  // counts only if `pass` is overridden
     virtual std::string complaint() const { return {}; }
     virtual MakeMachine model() const { return nullptr; }        // for example make_machine<Model>
     virtual std::string application_name() const { return {}; }  // empty: that of the class
@@ -62,6 +63,9 @@ class ApplicationMachine final : public Machine {
     }
     void pass(Instant time) override;
     Instant due() const override { return application_->due(); }
+    bool queries_see_time() const override {
+        return Machine::queries_see_time() && application_->queries_see_time();
+    }
     void freeze() override { frozen_ = save(); }
     bool save_some(std::string& out, std::size_t bytes_max) override;
     void thaw() override;
@@ -98,6 +102,10 @@ class ApplicationMachine final : public Machine {
 // "Jobs" for the signature of make_machine<shop::Jobs<int>>, as g++ or clang++ writes it.
 std::string class_name_in(std::string_view signature);
 
+// True if T has the `pass` of Base. It is false for a private or overloaded one.
+template <class T, class Base>
+concept InheritsPass = std::same_as<decltype(&T::pass), void (Base::*)(Instant)>;
+
 // The factory for an Application or a Machine.
 template <class T>
 std::unique_ptr<Machine> make_machine() {
@@ -109,6 +117,7 @@ std::unique_ptr<Machine> make_machine() {
         machine = std::make_unique<T>();
     }
     machine->set_class_name(class_name_in(__PRETTY_FUNCTION__));
+    machine->set_overrides_pass(!InheritsPass<T, Application> && !InheritsPass<T, Machine>);
     return machine;
 }
 

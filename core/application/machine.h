@@ -48,6 +48,10 @@ class Machine {
     virtual Instant due() const { return Instant::never(); }
     // False if it never looks at a time. Then an idle cluster writes no entries to keep the time.
     virtual bool depends_on_time() const { return true; }
+    // True if `pass` can change an answer before `due()`. Then a query on an idle cluster waits for
+    // a new entry, which needs the disks. By default it is true if the class overrides `pass`.
+    virtual bool queries_see_time() const { return overrides_pass_ && depends_on_time(); }
+    void set_overrides_pass(bool overrides) { overrides_pass_ = overrides; }
     // A server calls its state machine from one thread. True allows a second thread, but never two
     // at once. Then the server's event loop can write to a fast disk itself, which lowers the
     // latency: if that disk stalls, the other thread runs the loop meanwhile.
@@ -106,6 +110,7 @@ class Machine {
  private:
     std::string class_name_;
     bool is_named_by_class_ = false;
+    bool overrides_pass_ = true;  // only make_machine knows better
 };
 
 }  // namespace wavetank

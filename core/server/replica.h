@@ -169,7 +169,7 @@ class Replica {
     Raft raft_;
     Output output_;
     ReplicatedState state_;
-    const bool is_timed_ = state_.machine().depends_on_time();
+    const bool is_timed_ = state_.machine().queries_see_time();
     const SessionLimits session_limits_;  // from the options of this server
     // The proposal that sets these limits, and its term; see set_session_limits.
     struct {

@@ -79,7 +79,9 @@ bool has_witnesses(const Setup& setup) {
 Cluster cluster_of(const Setup& setup) {
     Cluster cluster{{}, initial_members(setup), setup.beyond_limit};
     for (uint32_t i = 1; i <= setup.servers; ++i) cluster.servers.push_back(ServerId(i));
-    cluster.depends_on_time = setup.machine()->depends_on_time();
+    const std::unique_ptr<Machine> machine = setup.machine();
+    cluster.depends_on_time = machine->depends_on_time();
+    cluster.queries_see_time = machine->queries_see_time();
     if (setup.past_entries > 0) {
         const Past past = past_of(setup.past_entries, cluster.initial, setup.machine());
         cluster.past = {past.snapshot.last, past.machine_digest};

@@ -205,5 +205,37 @@ TEST(ApplicationMachine, RefusesOtherBytes) {
     EXPECT_EQ(machine->apply({"d"}), "4");
 }
 
+struct Timeless : Application {
+    int count = 0;
+    std::string apply(const Command&) override { return std::to_string(++count); }
+    void state(Archive& archive) override { archive(count); }
+    std::vector<std::string> examples() const override { return {"1 count"}; }
+};
+class HiddenClock : public Timeless {
+    void pass(Instant) override {}
+};
+struct HeirOfAClock : HiddenClock {};
+struct OnlyTimers : HiddenClock {
+    bool queries_see_time() const override { return false; }
+};
+
+template <class T>
+void expect_that_queries_see_time(bool expected) {
+    const std::unique_ptr<Machine> machine = make_machine<T>();
+    EXPECT_EQ(machine->queries_see_time(), expected);
+    std::string saved;
+    machine->freeze();
+    ASSERT_TRUE(machine->save_some(saved, 1000));
+    ASSERT_TRUE(machine->load(saved));
+    EXPECT_EQ(machine->queries_see_time(), expected) << "after a snapshot";
+}
+
+TEST(Application, QueriesWaitForTheTimeOnlyIfPassCanShowIt) {
+    expect_that_queries_see_time<Timeless>(false);
+    expect_that_queries_see_time<HiddenClock>(true);
+    expect_that_queries_see_time<HeirOfAClock>(true);
+    expect_that_queries_see_time<OnlyTimers>(false);
+}
+
 }  // namespace
 }  // namespace wavetank

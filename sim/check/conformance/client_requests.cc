@@ -238,7 +238,7 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
     }
     for (const ReadDone& read : output.reads) {
         due(read.ticket, read.ok ? ReplyStatus::Ok : ReplyStatus::NotLeader, read.index);
-        if (!read.ok || !shadow_.depends_on_time()) continue;
+        if (!read.ok || !shadow_.queries_see_time()) continue;
         const auto query = std::ranges::find(requests.waiting, read.ticket, &Request::ticket);
         if (query == requests.waiting.end() || query->kind != RequestKind::Query) continue;
         query->latest = std::max(read.index, server.memory.applied.next());

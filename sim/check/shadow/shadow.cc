@@ -15,7 +15,8 @@ namespace wavetank {
 Shadow::Shadow(Cluster cluster)
     : tree(cluster.initial, cluster.past ? std::optional(cluster.past->last) : std::nullopt),
       beyond_limit_(cluster.beyond_limit),
-      depends_on_time_(cluster.depends_on_time) {
+      depends_on_time_(cluster.depends_on_time),
+      queries_see_time_(cluster.queries_see_time) {
     std::sort(cluster.servers.begin(), cluster.servers.end());
     servers_.resize(cluster.servers.size());
     for (std::size_t i = 0; i < servers_.size(); ++i) {

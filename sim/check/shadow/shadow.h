@@ -43,6 +43,7 @@ struct Cluster {
     };
     std::optional<Past> past = std::nullopt;
     bool depends_on_time = false;  // see Machine
+    bool queries_see_time = false;
 };
 
 inline bool contains(const std::vector<ServerId>& ids, ServerId id) {
@@ -85,6 +86,7 @@ class Shadow {
     explicit Shadow(Cluster cluster);
     bool beyond_limit() const { return beyond_limit_; }
     bool depends_on_time() const { return depends_on_time_; }
+    bool queries_see_time() const { return queries_see_time_; }
 
     // --- Servers ---
     // Requires a server of the cluster.
@@ -226,6 +228,7 @@ class Shadow {
     const Configuration nobody_;
     bool beyond_limit_ = false;
     bool depends_on_time_ = false;
+    bool queries_see_time_ = false;
 };
 
 }  // namespace wavetank

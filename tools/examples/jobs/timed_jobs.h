@@ -43,6 +43,8 @@ struct TimedJobs : wavetank::Application {
         }
     }
 
+    // `pass` changes nothing before `due`, so a query need not wait for the present time.
+    bool queries_see_time() const override { return false; }
     std::string query(std::string_view) const override {
         return std::to_string(waiting.size()) + " waiting, " + std::to_string(reserved.size()) +
                " reserved";
