@@ -1,0 +1,92 @@
+// A message is compared with the finding as it is, and with the finding in its earlier words.
+#include "sim/record/known_failure.h"
+
+#include <optional>
+
+namespace wavetank {
+namespace {
+
+// Users copy the words of a finding into `known_failure`, so a release has promised them. Whoever
+// rewords a finding adds a row here; tools/releases/check --kind texts demands it.
+struct Rewording {
+    std::string_view now;      // each "{}" stands for a number
+    std::string_view earlier;  // with the same numbers, in the same order
+};
+constexpr Rewording kRewordings[] = {
+    {"the cluster answered no client operation within ",
+     "the leader answered no client operation within "},
+    {"server {} has applied up to {} and the leader up to {}",
+     "the log of server {} ends at {} and that of the leader at {}"},
+    {", and has applied ", ", and has committed "},
+    {"has applied only up to 0", "does not know of any committed entry"},
+    {"has applied only up to {}", "knows only that entry {} is committed"},
+    {"breaks a rule of the course: nil snapshot: it hands out a snapshot of 0 bytes",
+     "panic: the Raft hands out an empty snapshot"},
+    {"does the library use addresses, memory that it has not set, real threads, files, or globals "
+     "that outlive a run, as those of Go do?",
+     "does the library use addresses, memory that it has not set, real threads, files or globals, "
+     "or the time or random numbers in the constructor of a global?"},
+};
+
+// If `text` begins with the present words, removes them, and returns the earlier ones.
+std::optional<std::string> take_reworded(const Rewording& words, std::string_view* text) {
+    constexpr std::string_view kNumber = "{}";
+    std::string earlier(words.earlier);
+    std::string_view rest = *text;
+    for (std::string_view now = words.now; !now.empty();) {
+        const std::string_view fixed = now.substr(0, now.find(kNumber));
+        if (!rest.starts_with(fixed)) return std::nullopt;
+        rest.remove_prefix(fixed.size());
+        if (fixed == now) break;
+        now.remove_prefix(fixed.size() + kNumber.size());
+        const std::string_view number = rest.substr(0, rest.find_first_not_of("0123456789"));
+        earlier.replace(earlier.find(kNumber), kNumber.size(), number);
+        rest.remove_prefix(number.size());
+    }
+    *text = rest;
+    return earlier;
+}
+
+std::string in_earlier_words(std::string_view text) {
+    std::string out;
+    while (!text.empty()) {
+        std::optional<std::string> earlier;
+        for (const Rewording& words : kRewordings) {
+            if (!earlier) earlier = take_reworded(words, &text);
+        }
+        out += earlier ? std::string_view(*earlier) : text.substr(0, 1);
+        if (!earlier) text.remove_prefix(1);
+    }
+    return out;
+}
+
+bool is_part_of(std::string_view text, const KnownFailure& failure) {
+    const std::string& message = failure.message;
+    const auto is_digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9'; };
+    const auto cuts_number = [&](std::size_t at) {
+        return at > 0 && at < text.size() && is_digit(at - 1) && is_digit(at);
+    };
+    const bool is_line = message.starts_with("line ");
+    const auto is_reference = [&](std::size_t at) {
+        return failure.rule == kTimelineRule && at > 0 &&
+               (is_line || text.substr(0, at).ends_with("step \""));
+    };
+    for (std::size_t at = text.find(message); at != std::string_view::npos;
+         at = text.find(message, at + 1)) {
+        if (!cuts_number(at) && !cuts_number(at + message.size()) && !is_reference(at)) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+bool KnownFailure::covers(std::string_view oracle, std::string_view text) const {
+    if (oracle != rule) return false;
+    if (message.empty()) return true;
+    std::size_t end = text.find('\n');
+    if (rule == kCrashRule && end != std::string_view::npos) end = text.find('\n', end + 1);
+    text = text.substr(0, end);
+    return is_part_of(text, *this) || is_part_of(in_earlier_words(text), *this);
+}
+
+}  // namespace wavetank
