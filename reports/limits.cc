@@ -28,7 +28,8 @@ JudgedLimit judge_limit(const FigureLimit& limit, const LimitEvidence& evidence)
     if (limit.bounds_each_value() && !limit.allows(value))
         return with(Verdict::Fail, limit.broken_by(value));
     if (!evidence.is_complete) return unknown("the values of some runs are missing");
-    if (count < limit.values_needed())
+    judged.needs_more_seeds = count < limit.values_needed();
+    if (judged.needs_more_seeds)
         return unknown(fmt::format("it needs {} values, and has {}; run more seeds",
                                    limit.values_needed(), count));
     if (!limit.allows(value)) return with(Verdict::Fail, limit.broken_by(value));
@@ -58,10 +59,14 @@ FileResult result_of(const JudgedLimit& limit, const std::string& scenario,
 }
 
 LimitTally::LimitTally(std::string scenario, std::string file,
-                       const std::vector<FigureLimit>& limits, std::vector<KnownFailure> known)
-    : scenario_(std::move(scenario)), file_(std::move(file)), known_(std::move(known)) {
+                       const std::vector<FigureLimit>& limits, std::vector<KnownFailure> known,
+                       LimitScope scope)
+    : scenario_(std::move(scenario)),
+      file_(std::move(file)),
+      known_(std::move(known)),
+      scope_(scope) {
     for (const FigureLimit& limit : limits) {
-        if (!limit.bounds_each_value()) limits_.push_back({limit});
+        if (scope.is_for_variants || !limit.bounds_each_value()) limits_.push_back({limit});
     }
 }
 
@@ -81,13 +86,34 @@ void LimitTally::add(const RunRecord& record) {
     }
 }
 
+LimitTally::Judged LimitTally::not_checked(const FigureLimit& limit, const std::string& why) const {
+    Judged judged;
+    judged.result = result_of(
+        {.text = limit.text, .message = limit.text + " is not checked: " + why}, scenario_, file_);
+    if (!scope_.is_strict) judged.result.verdict.reset();
+    return judged;
+}
+
 std::vector<LimitTally::Judged> LimitTally::judge(bool is_whole, KnownFailures* known) const {
     std::vector<Judged> all;
     for (const Tally& each : limits_) {
+        if (scope_.is_for_variants) {
+            all.push_back(not_checked(each.limit, "it is for the variants, which `measure` runs"));
+            continue;
+        }
         JudgedLimit judged = judge_limit(
             each.limit, {values_, is_whole && each.runs == runs_,
                          has_unknown_run_ ? "the verdict of some runs is unknown" : ""});
         accept_if_known(known_, &judged);
+        const bool is_broken = judged.verdict == Verdict::Fail;
+        if (runs_ < scope_.seeds && (is_broken || judged.needs_more_seeds)) {
+            all.push_back(
+                not_checked(each.limit, fmt::format("it is for {} seeds, and {} {}", scope_.seeds,
+                                                    is_broken ? "does not hold over" : "has",
+                                                    counted(runs_, "run", "runs"))));
+            all.back().seeds_to_decide = is_broken ? scope_.seeds : 0;
+            continue;
+        }
         if (judged.is_known) known->count_limit(file_, judged.message);
         all.push_back(
             {result_of(judged, scenario_, file_), each.limit.for_each_value(), each.worst_seed});

@@ -18,6 +18,7 @@ struct JudgedLimit {
     std::optional<uint64_t> value = {};
     std::string message = {};
     bool is_known = false;  // it is broken, and passes as a known failure
+    bool needs_more_seeds = false;
 };
 struct LimitEvidence {
     const FigureValues& values;
@@ -30,11 +31,18 @@ void accept_if_known(const std::vector<KnownFailure>& known, JudgedLimit* limit)
 FileResult result_of(const JudgedLimit& limit, const std::string& scenario,
                      const std::string& file);
 
+// The runs that a file has written its limits for.
+struct LimitScope {
+    bool is_for_variants = false;  // which `run` and `hunt` do not run
+    uint64_t seeds = 0;            // from 1 on; 0: whichever are run
+    bool is_strict = false;        // a limit that is not checked is Unknown
+};
+
 // The limits of one scenario that no single run can judge, with the values of its runs so far.
 class LimitTally {
  public:
     LimitTally(std::string scenario, std::string file, const std::vector<FigureLimit>& limits,
-               std::vector<KnownFailure> known);
+               std::vector<KnownFailure> known, LimitScope scope = {});
 
     void add(const RunRecord& record);
 
@@ -43,6 +51,8 @@ class LimitTally {
         // If it is broken: a limit on each value, and the seed that breaks that one the most.
         std::string limit_of_run;
         uint64_t worst_seed = 0;
+        // If not 0: too few seeds have broken it. It is not checked until this many are run.
+        uint64_t seeds_to_decide = 0;
     };
     // `is_whole`: no run is missing. Known failures are counted in `known`.
     std::vector<Judged> judge(bool is_whole, KnownFailures* known) const;
@@ -54,9 +64,12 @@ class LimitTally {
         uint64_t worst = 0;
         uint64_t worst_seed = 0;
     };
+    Judged not_checked(const FigureLimit& limit, const std::string& why) const;
+
     std::string scenario_;
     std::string file_;
     std::vector<KnownFailure> known_;
+    LimitScope scope_;
     std::vector<Tally> limits_;
     FigureValues values_;
     uint64_t runs_ = 0;

@@ -44,7 +44,8 @@ Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& sel
                  .setup = std::move(row.setup),
                  .seeds = file.seeds,
                  .recorded_seed = file.recorded_seed,
-                 .known = file.setup.known_failures});
+                 .known = file.setup.known_failures,
+                 .strict_skipped = selection.strict_skipped});
         }
     }
     return out;
@@ -208,7 +209,8 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
                                  .setup = std::move(file.setup),
                                  .seeds = file.seeds,
                                  .recorded_seed = file.recorded_seed,
-                                 .known = known});
+                                 .known = known,
+                                 .strict_skipped = selection.strict_skipped});
     }
     if (out.scenarios.size() == 1) {
         out.head += fmt::format("scenario {} ({})\n", out.scenarios[0].name, out.scenarios[0].file);
@@ -223,10 +225,16 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
 std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios) {
     std::vector<LimitTally> tallies;
     tallies.reserve(scenarios.size());
-    for (const Selected& each : scenarios)
-        tallies.emplace_back(
-            each.name, each.file,
-            each.setup ? figure_limits_of(*each.setup) : std::vector<FigureLimit>(), each.known);
+    for (const Selected& each : scenarios) {
+        std::vector<FigureLimit> limits;
+        LimitScope scope{.is_strict = each.strict_skipped};
+        if (each.setup) {
+            limits = figure_limits_of(*each.setup);
+            scope.is_for_variants = limits_are_for_variants(*each.setup);
+            scope.seeds = each.setup->measure.names_seeds ? each.setup->measure.seeds : 0;
+        }
+        tallies.emplace_back(each.name, each.file, limits, each.known, scope);
+    }
     return tallies;
 }
 

@@ -35,7 +35,7 @@ struct Selection {
     ScenarioChanges changes = {};
     NameFilter filter = {};
     KnownOptions known = {};
-    bool strict_skipped = false;  // a scenario that is left out makes the verdict Unknown
+    bool strict_skipped = false;  // a scenario or limit that is left out makes the verdict Unknown
 };
 // The options that select the same scenarios, quoted for a shell.
 std::string words_of(const Selection& selection);
@@ -53,6 +53,7 @@ struct Selected {
     std::vector<uint64_t> seeds = {};  // these two: see LoadedScenario
     std::optional<uint64_t> recorded_seed = {};
     std::vector<KnownFailure> known = {};  // of its file and of the options
+    bool strict_skipped = false;           // see Selection
 };
 struct SelectedScenarios {
     std::vector<Selected> scenarios;  // at least one

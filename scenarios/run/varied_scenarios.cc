@@ -10,6 +10,7 @@
 
 #include "core/base/text.h"
 #include "scenarios/language/settings.h"
+#include "sim/setup/limits.h"
 
 namespace wavetank {
 namespace {
@@ -101,6 +102,30 @@ Result<LoadedScenario> with_combination(const Engine& engine, const LoadedScenar
     return scenario;
 }
 
+// The limits of a file are for its variants and its seeds. But a limit that a setting gives is for
+// the runs of this command, and settings may also make the scenario one of its variants.
+Result<LoadedScenario> with_free_limits(const Engine& engine, const LoadedScenario& original,
+                                        LoadedScenario changed) {
+    const MeasureSetup& measure = changed.setup.measure;
+    if (measure.limits.empty()) return changed;
+    const auto is_this = [&](const MeasureSetup::Variant& variant) {
+        const Result<std::string> text = with_settings(changed.text, variant.settings);
+        return text.ok() && text.value() == changed.text;
+    };
+    const bool is_given = measure.limits != original.setup.measure.limits;
+    std::vector<std::string> settings;
+    if (is_given && measure.names_seeds) settings.emplace_back("measure.seeds=");
+    if (limits_are_for_variants(changed.setup) &&
+        (is_given || std::ranges::any_of(measure.variants, is_this)))
+        settings.emplace_back("measure.variant=");
+    if (settings.empty()) return changed;
+    Result<LoadedScenario> freed = with_combination(engine, changed, {settings, {}});
+    if (!freed.ok()) return freed;
+    changed.text = std::move(freed.value().text);
+    changed.setup = std::move(freed.value().setup);
+    return changed;
+}
+
 // The names of the variants would be false then.
 void warn_if_overridden(const std::vector<MeasureSetup::Variant>& variants,
                         const ScenarioChanges& changes) {
@@ -186,6 +211,8 @@ Result<std::vector<LoadedScenario>> varied(const Engine& engine,
         if (!combinations.ok()) return combinations.error();
         for (const Combination& combination : combinations.value()) {
             Result<LoadedScenario> scenario = with_combination(engine, original, combination);
+            if (scenario.ok() && !changes.with_variants)
+                scenario = with_free_limits(engine, original, std::move(scenario.value()));
             if (!scenario.ok()) return scenario.error();
             tell_new_notices(scenario.value().setup, &notices, false);
             all.push_back(std::move(scenario.value()));

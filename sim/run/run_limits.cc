@@ -58,8 +58,6 @@ FigureValues judge_limits(const MeasuredRun& run, Findings& findings, Checks& ch
         }
     }
     if (!for_others.empty()) checks.skipped(kCheckOfLimits, "a single run cannot judge them");
-    if (!run.setup.measure.variants.empty())
-        checks.skipped("the limits in the variants", "only 'wavetank measure' runs variants");
     return for_others;
 }
 

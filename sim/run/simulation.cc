@@ -26,6 +26,7 @@
 #include "sim/run/recovery_time.h"
 #include "sim/run/run_limits.h"
 #include "sim/run/standstill.h"
+#include "sim/setup/limits.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/start.h"
 #include "sim/setup/systems.h"
@@ -556,7 +557,10 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     record->figures_gap = meter_.gap();
     if (setup_.measure.limits.empty() || !setup_.oracles) return;
     Checks checks;
-    if (phase_ != Phase::Over || cut_short_ || findings_.ends_run() || timeline_.is_cut_short()) {
+    if (limits_are_for_variants(setup_)) {
+        checks.skipped("the limits in the variants", "only 'wavetank measure' runs variants");
+    } else if (phase_ != Phase::Over || cut_short_ || findings_.ends_run() ||
+               timeline_.is_cut_short()) {
         checks.skipped("limits of figures", "the run was stopped early");
         if (findings_.kept().empty() && !findings_.known().empty())
             findings_.unknown(

@@ -28,6 +28,11 @@ std::vector<FigureLimit> figure_limits_of(const Setup& setup) {
     return limits;
 }
 
+bool limits_are_for_variants(const Setup& setup) {
+    const auto is_this = [](const MeasureSetup::Variant& each) { return each.settings.empty(); };
+    return !setup.measure.variants.empty() && std::ranges::none_of(setup.measure.variants, is_this);
+}
+
 std::string doubt_about_latency(const FigureLimit& limit, const FigureValues& values,
                                 Duration operation_timeout) {
     const bool is_latency =

@@ -14,6 +14,8 @@ StepFigure figure_of(const MeasureFigure& measure);
 StepFigures figures_of_steps(const Setup& setup);
 // Requires that they are valid, as those of a file that was read are.
 std::vector<FigureLimit> figure_limits_of(const Setup& setup);
+// True if the limits are those of variants, and this setup is none of them.
+bool limits_are_for_variants(const Setup& setup);
 
 // Why the latencies cannot show that this limit holds: operations were given up before they could
 // break it. Otherwise empty.

@@ -71,6 +71,7 @@ struct MeasureSetup {
         std::vector<std::string> settings;  // each as for --set
     };
     uint64_t seeds = 100;              // from 1 on
+    bool names_seeds = false;          // the file has that field
     Duration warmup;                   // see sim/timeline/meter.h
     std::vector<std::string> figures;  // for parse_figure_choice (sim/figures/figures.h)
     std::vector<std::string> limits;   // for parse_figure_limit

@@ -70,7 +70,7 @@ if(wavetank_IS_TOP_LEVEL)
         add_test(NAME output_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/output_test.sh ${part} $<TARGET_FILE:wavetank>)
         set_tests_properties(output_${part} PROPERTIES TIMEOUT 300)
     endforeach()
-    foreach(part simulated limits left_out real)
+    foreach(part simulated limits limits_of_files left_out real)
         add_test(NAME measure_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/measure_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug>)
         set_tests_properties(measure_${part} PROPERTIES TIMEOUT 300)

@@ -136,8 +136,8 @@ examples:
                 "end a run at a known failure, so that it causes no further failures"),
     row::option(option::kStrictKnown, "", "fail if a known failure does not occur in any run"),
     row::option(option::kStrictSkipped, "",
-                "a scenario that is left out, because the system lacks what it needs, is an error: "
-                "the verdict is unknown"),
+                "the verdict is unknown if a scenario is left out, because the system lacks what "
+                "it needs, or if a limit is not checked"),
     row::option(option::kSet, "PATH=VALUE",
                 "change a setting of the scenarios, such as servers=5; 'wavetank measure "
                 "--help=all' shows all forms"),

@@ -206,6 +206,8 @@ void RunSession::judge_limits() {
             if (request_.is_shard) {
                 result.verdict.reset();
                 result.message = "limit: " + result.name + " is judged by --merge";
+            } else if (limit.seeds_to_decide > 0) {
+                if (repeats() && runner_.signal() == 0) decide_limit(scenarios_[i], &limit);
             } else if (result.verdict == Verdict::Fail && !repeats()) {
                 result.verdict = Verdict::Unknown;
                 result.message += "; real times depend on the machine";
@@ -215,6 +217,25 @@ void RunSession::judge_limits() {
             session_.file_results.push_back(std::move(result));
         }
     }
+}
+
+// A few seeds can break a limit that holds over those of its file. So all of those are run.
+void RunSession::decide_limit(const Selected& scenario, LimitTally::Judged* limit) {
+    std::ostringstream text;
+    const Program program{
+        .name = program_.name, .engine = program_.engine, .out = text, .err = program_.err};
+    Selected alone = scenario;
+    alone.setup.value().measure.limits = {limit->result.name};
+    alone.seeds.clear();
+    RunSession all(program, runner_,
+                   {.seeds = {1, limit->seeds_to_decide},
+                    .has_seeds = true,
+                    .out_directory = request_.out_directory},
+                   {.scenarios = {std::move(alone)}});
+    all.run();
+    if (all.session_.file_results.empty()) return;
+    limit->result = std::move(all.session_.file_results.front());
+    limit->result.message += fmt::format(" (with the file's seeds 1..{})", limit->seeds_to_decide);
 }
 
 // The worst run fails if the bound is for each value. So it is explained like any other failure.

@@ -48,6 +48,7 @@ class RunSession {
     void tell_drawn(const RunRecord& record);
     void print_next_drawn();
     void judge_limits();
+    void decide_limit(const Selected& scenario, LimitTally::Judged* limit);
     void explain_limit(const Selected& scenario, LimitTally::Judged* limit);
     void prepare_folders();
     void explain_the_rest();

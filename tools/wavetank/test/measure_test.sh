@@ -186,6 +186,55 @@ limits() {
     done
 }
 
+# The limits of a file are for its variants and its seeds.
+limits_of_files() {
+    local failover='story: "failover" clients { count: 0 } duration: "0s" step { when { leader_exists: true } }
+        step { after: "100ms" crash { target { leader: true } } } step { mark {} }
+        step { when { leader_exists: true } measure { name: "failover" } }'
+    local short=(options.election_timeout_min=25ms options.election_timeout_max=50ms options.heartbeat_interval=5ms)
+    local variant limit
+    variant="variant { name: 'short' $(printf 'set: "%s" ' "${short[@]}") }"
+    for limit in 'failover.median < 100ms' 'failover.max < 110ms'; do
+        echo "$failover measure { seeds: 10 limit: '$limit' $variant }" >variants.textproto
+        ends 0 measure variants.textproto
+        ends 0 run variants.textproto --seeds 1..10 --junit r.xml
+        says "^SKIPPED .*$limit is not checked: it is for the variants"
+        has r.xml '<skipped message="limit: failover'
+        ends 0 hunt variants.textproto --duration 100ms
+        says '^SKIPPED .*for the variants'
+        ends 2 run variants.textproto --seeds 1..10 --strict-skipped
+        ends 1 run variants.textproto --seeds 1..10 --set measure.variant=
+        ends 1 run variants.textproto --seeds 1..10 --set 'measure.variant[+]={ name: "as it is" }'
+    done
+    ends 1 run variants.textproto --seed 1 --set 'measure.limit=failover.max < 90ms' --out given
+    ends 1 run given/*
+    ends 0 run variants.textproto --seed 1 "${short[@]/#/--set=}" --details
+    says 'checked: .*the limit failover.max'
+
+    echo "$failover measure { seeds: 100 limit: 'failover.p99 < 2s' }" >seeds.textproto
+    ends 0 run seeds.textproto --seeds 1..20
+    says '^SKIPPED .*it is for 100 seeds, and has 20 runs'
+    ends 2 run seeds.textproto --seeds 1..20 --strict-skipped
+    ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=
+    ends 2 run seeds.textproto --seeds 1..20 --set 'measure.limit=failover.p99 < 3s'
+
+    # One slow seed breaks a limit that holds over the seeds of the file. Another limit does not hold there either.
+    local median seed
+    ends 0 measure seeds.textproto --figure failover.median --format csv
+    median=$(awk -F, '$3 == "median" { print int($4) + 1 }' out)
+    sed -i "s/p99 < 2s/median < ${median}ms/" seeds.textproto
+    for seed in $(seq 100); do
+        "$program" run seeds.textproto --seed "$seed" --set measure.seeds= >out 2>err || break
+    done
+    says '^FAILED .*failover.median'
+    ends 0 run seeds.textproto --seed "$seed"
+    says "^PASSED .*holds over 100 values .*seeds 1\.\.100"
+    sed -i "s/median < ${median}ms/median < 50ms/" seeds.textproto
+    ends 1 run seeds.textproto --seeds 1..5
+    says '^FAILED .*seeds 1\.\.100'
+    says 'how it came about'
+}
+
 left_out() {
     mkdir files
     echo "story: 'runs' duration: '1s' seed: 1" >files/plain.textproto
