@@ -5,8 +5,13 @@ set -euo pipefail
 part=$1 program=$2 queue=$3
 # shellcheck source=tools/wavetank/test/expect.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../test/expect.sh"
-# shellcheck source=tools/wavetank/cluster/test/ssh_hosts.sh
-source "$(dirname "${BASH_SOURCE[0]}")/ssh_hosts.sh"
+if [[ $part == remove || $part == odd_hosts ]]; then
+    # shellcheck source=tools/wavetank/cluster/test/ssh_hosts.sh
+    source "$(dirname "${BASH_SOURCE[0]}")/ssh_hosts.sh"
+else
+    # shellcheck source=tools/wavetank/cluster/test/namespaces.sh
+    source "$(dirname "${BASH_SOURCE[0]}")/namespaces.sh"
+fi
 mkdir disk && mount -t tmpfs -o size=256m tmpfs disk
 declare -A pid
 

@@ -2,29 +2,13 @@
 # Three hosts for tests: a, b and c, at 192.0.2.1 to 192.0.2.3. Each has a network namespace with an
 # sshd, an unprivileged user, and a home folder in hosts/NAME.
 #
-# Source this file first. It runs the script again in new namespaces for network, mounts and
-# processes, and in an empty folder. So no traffic leaves the test, no file of the machine changes,
-# and all processes end with the script. `ssh` reads only the configuration in that folder.
+# Source this file first, in place of namespaces.sh. `ssh` reads only the configuration in the test's folder.
 
-skip() {
-    echo "skipped: $*"
-    exit 77
-}
-
-if [[ $$ != 1 || -z ${HOSTS_FOLDER:-} ]]; then
-    [[ $(id -u) == 0 ]] || skip "needs root, for network namespaces"
-    [[ -x /usr/sbin/sshd ]] || skip "needs sshd (Debian: openssh-server)"
-    for tool in ssh ip pgrep; do
-        command -v $tool >/dev/null || skip "needs $tool (Debian: openssh-client, iproute2, procps)"
-    done
-    isolated=(unshare --net --mount --pid --fork --kill-child --mount-proc)
-    "${isolated[@]}" ip link add name test type bridge 2>/dev/null ||
-        skip "the system allows no namespaces with a bridge"
-    HOSTS_FOLDER=$(mktemp -d)
-    trap 'rm -rf "$HOSTS_FOLDER"' EXIT
-    HOSTS_FOLDER=$HOSTS_FOLDER "${isolated[@]}" "$BASH" "$0" "$@"
-    exit
-fi
+# shellcheck source=tools/wavetank/cluster/test/namespaces.sh
+source "$(dirname "${BASH_SOURCE[0]}")/namespaces.sh"
+[[ -x /usr/sbin/sshd ]] || skip "needs sshd (Debian: openssh-server)"
+command -v ssh >/dev/null || skip "needs ssh (Debian: openssh-client)"
+ip link add name switch type bridge 2>/dev/null || skip "the system allows no namespaces with a bridge"
 
 # make_host NAME NUMBER. Its sshd has its own mounts, and its process id is in sshd-NAME.pid.
 make_host() {
@@ -46,14 +30,10 @@ make_host() {
         -o "PidFile=$PWD/sshd-$name.pid"
 }
 
-cd "$HOSTS_FOLDER" || exit 1
-chmod 755 .
 mount -t tmpfs tmpfs /run
 mkdir /run/sshd bin
 grep -E '^(root|sshd):' /etc/passwd >passwd
 mount --bind passwd /etc/passwd
-ip link set lo up
-ip link add name switch type bridge
 ip address add 192.0.2.254/24 dev switch
 ip link set switch up
 for key in host_key user_key; do ssh-keygen -q -t ed25519 -N '' -f $key; done
