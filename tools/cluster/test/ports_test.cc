@@ -18,6 +18,15 @@ TEST(FreePorts, AreAllDifferent) {
     }
 }
 
+// Without claims, two of 250 random ports are equal in three of four cases.
+TEST(FreePorts, AreNotGivenAgainBeforeTheirServersListen) {
+    for (int round = 0; round < 8; ++round) {
+        std::set<uint16_t> ports;
+        for (int i = 0; i < 250; ++i) ports.insert(free_ports(1).value().front());
+        EXPECT_EQ(ports.size(), 250U);
+    }
+}
+
 TEST(FreePorts, ATakenOneIsSkipped) {
     const uint16_t port = free_ports(1).value().front();
     const Result<Listener> taken = Listener::open({"127.0.0.1", port});

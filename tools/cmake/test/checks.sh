@@ -32,7 +32,7 @@ library_of() {
 # Prints a port for a server: no socket has it, or its HTTP port 100 higher. The other tests and the
 # kernel take their ports from higher ranges.
 free_port() {
-    local port=$((12000 + $$ % 4000))
+    local port=$((8000 + $$ % 1500))
     while grep -qsE ":($(printf '%04X|%04X' "$port" $((port + 100)))) " /proc/net/tcp /proc/net/tcp6; do
         port=$((port + 1))
     done
