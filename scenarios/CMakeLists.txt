@@ -7,6 +7,8 @@ add_subdirectory(reduce)
 add_subdirectory(hunt)
 add_subdirectory(systems)
 
+# The tests of releases leave out the files that are still the same here.
+add_test(NAME library COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library --seed 1 --jobs 1)
 # Without --seeds, each file runs with the seeds that it names.
 add_test(NAME regressions COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library/regressions --jobs 1)
 

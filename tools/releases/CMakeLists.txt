@@ -10,10 +10,23 @@ foreach(path ${pinned})
     endforeach()
 endforeach()
 # Not every release has a library, and interface and behaviour are observed once for all.
-foreach(kind programs interface simulator servers shop)
+foreach(kind programs interface texts simulator servers shop)
     add_test(NAME release_${kind} COMMAND ${check} --kind ${kind})
     set_tests_properties(release_${kind} PROPERTIES TIMEOUT 900)
 endforeach()
+
+# The newest release's own tests, as released.NAME. The build finds those that differ from today's.
+option(WAVETANK_RELEASED_TESTS "Also run the tests of the newest release; needs its commit in git" OFF)
+if(WAVETANK_RELEASED_TESTS)
+    add_custom_target(released_tests ALL COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/own-tests --build ${PROJECT_BINARY_DIR}
+                      COMMENT "Taking the tests of the newest release from git" JOB_POOL go VERBATIM)
+    set(tests ${PROJECT_BINARY_DIR}/released/tests.cmake)
+    if(NOT EXISTS ${tests})
+        file(WRITE ${tests} "add_test(released_tests_NOT_BUILT released_tests_NOT_BUILT)\n")
+    endif()
+    set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${tests})
+endif()
+add_test(NAME release_checks_can_fail COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test/checks_test.py)
 
 # The cases compile these files themselves. The linter needs a command for them.
 add_library(release_case_sources OBJECT EXCLUDE_FROM_ALL test/shop/shop.cc test/slow_sync.c)

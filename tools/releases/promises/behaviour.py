@@ -1,12 +1,9 @@
 """What the scripts of users rely on: the cases in tools/releases/test (see common.sh there)."""
 
-import contextlib
 import difflib
-import json
 import os
 import re
 import shutil
-import socket
 import subprocess
 from collections.abc import Callable, Iterator
 from functools import cache, partial
@@ -14,6 +11,7 @@ from pathlib import Path
 
 from promises.build import PATIENCE_SECONDS, RELEASES, Build, Release, need, releases
 from promises.open_data import Check
+from promises.servers import free_port
 from promises.user_files import compile_project, install
 
 CASES = RELEASES / "test"
@@ -23,19 +21,11 @@ MORE = "has "  # a later build may print more lines that begin with this
 PRINTED: dict[tuple[Build, str], list[str]] = {}  # a case runs once for all releases
 
 
-@contextlib.contextmanager
-def ports() -> Iterator[dict[str, str]]:
-    """Ports below those of all other tests. The one that is bound reserves its 200."""
-    for first in range(10000, 12000, 200):
-        with socket.socket() as reservation:
-            try:
-                reservation.bind(("127.0.0.1", first))
-            except OSError:
-                continue
-            yield {f"{name}{server}": str(first + offset + server)
-                   for name, offset in (("P", 0), ("H", 100)) for server in (1, 2, 3)}
-            return
-    raise OSError("no free ports")
+def ports() -> dict[str, str]:
+    offsets = {f"{name}{server}": offset + server - 1
+               for name, offset in (("P", 0), ("H", 100)) for server in (1, 2, 3)}
+    first = free_port(tuple(offsets.values()))
+    return {name: str(first + offset) for name, offset in offsets.items()}
 
 
 def names_of(group: str) -> list[str]:
@@ -62,13 +52,12 @@ class Cases:
         """What the case prints, with the names of variables in place of their values."""
         folder = self.work / f"case_{name}"
         folder.mkdir()
-        with ports() as numbers:
-            values = {key: str(path) for key, path in self.paths.items()} | numbers
-            text = subprocess.run(
-                ["bash", "-c", f'source "$CASES/common.sh"; source "$0"; case_{name}', self.script],
-                cwd=folder, env=os.environ | values | {"LC_ALL": "C", "no_proxy": "*"},
-                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                text=True, errors="replace", timeout=PATIENCE_SECONDS, check=False).stdout
+        values = {key: str(path) for key, path in self.paths.items()} | ports()
+        text = subprocess.run(
+            ["bash", "-c", f'source "$CASES/common.sh"; source "$0"; case_{name}', self.script],
+            cwd=folder, env=os.environ | values | {"LC_ALL": "C", "no_proxy": "*"},
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            text=True, errors="replace", timeout=PATIENCE_SECONDS, check=False).stdout
         for key, value in ({"PWD": str(folder)} | values).items():
             text = re.sub(rf"(?<!\w){re.escape(value)}(?!\w)", f"${key}", text)
         return text.splitlines()
@@ -99,10 +88,9 @@ def compare(lines_of: Callable[[], list[str]], pinned: list[str],
 
 
 def behaviour_checks(group: str, build: Build, release: Release, work: Path) -> Iterator[Check]:
-    path = release.folder / "behaviour.json"
-    if not path.exists():
+    if "behaviour" not in release.pins():
         return
-    pinned, instead = json.loads(path.read_text()), restored(release)
+    pinned, instead = release.pins()["behaviour"], restored(release)
     cases = cache(partial(Cases, build, group, work))
 
     def lines_of(name: str) -> list[str]:

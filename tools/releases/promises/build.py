@@ -1,14 +1,20 @@
 """The programs of one build, and the pinned releases."""
 
 import dataclasses
+import io
 import json
 import os
+import re
+import shutil
 import subprocess
 import tarfile
+import tempfile
 from pathlib import Path
+from typing import Any
 
 RELEASES = Path(__file__).resolve().parent.parent
 ROOT = RELEASES.parent.parent
+PACKED_PINS = "pins.tar.xz"
 PATIENCE_SECONDS = 240  # only so that a program that hangs is reported
 
 Word = str | int | Path
@@ -23,15 +29,17 @@ def need(condition: object, why: str) -> None:
         raise Broken(why)
 
 
-def attempt(*words: Word, cwd: Path | None = None) -> subprocess.CompletedProcess[str]:
+def attempt(*words: Word, cwd: Path | None = None,
+            patience: int | None = PATIENCE_SECONDS) -> subprocess.CompletedProcess[str]:
     return subprocess.run([str(word) for word in words], capture_output=True, text=True,
-                          errors="replace", stdin=subprocess.DEVNULL, timeout=PATIENCE_SECONDS,
+                          errors="replace", stdin=subprocess.DEVNULL, timeout=patience,
                           cwd=cwd, check=False)
 
 
-def run(*words: Word, code: int = 0, cwd: Path | None = None) -> str:
+def run(*words: Word, code: int = 0, cwd: Path | None = None,
+        patience: int | None = PATIENCE_SECONDS) -> str:
     """The standard output of a command that must end with `code`."""
-    done = attempt(*words, cwd=cwd)
+    done = attempt(*words, cwd=cwd, patience=patience)
     need(done.returncode == code, f"`{' '.join(map(str, words))}` ends with {done.returncode}, "
                                   f"not {code}:\n{done.stdout[-1500:]}{done.stderr[-1500:]}")
     return done.stdout
@@ -48,6 +56,10 @@ class Build:
 
     def application(self, name: str) -> Path:
         return self.folder / "applications" / name
+
+    def setting(self, name: str) -> str:
+        cache = (self.folder / "CMakeCache.txt").read_text()
+        return "".join(re.findall(rf"^{name}:\w+=(.*)$", cache, re.MULTILINE))
 
     def has_option(self, command: str, option: str) -> bool:
         return option in run(self.wavetank, command, "--help")
@@ -73,6 +85,27 @@ class Release:
             archive.extractall(target)
         return target
 
+    def pins(self) -> dict[str, Any]:
+        """What `pin` has recorded as PART.json, by part. Older releases have these packed."""
+        files = {path.name: path.read_bytes() for path in self.folder.glob("*.json")}
+        if (self.folder / PACKED_PINS).exists():
+            with tarfile.open(self.folder / PACKED_PINS) as archive:
+                files |= files_in(archive)
+        return {Path(name).stem: json.loads(text) for name, text in sorted(files.items())}
+
+    def pack_pins(self) -> None:
+        loose = [path for path in self.folder.glob("*.json") if path.stem != "release"]
+        if not loose:
+            return
+        with tempfile.TemporaryDirectory() as work:
+            if (self.folder / PACKED_PINS).exists():
+                self.unpack("pins", Path(work))
+            for path in loose:
+                shutil.copy(path, work)
+            pack(Path(work), self.folder / PACKED_PINS)
+        for path in loose:
+            path.unlink()
+
     def exceptions(self, name: str) -> dict[str, list[str]]:
         """The rows `SUBJECT | ...` of a list beside the pinned files, by their subjects."""
         path = self.folder / name
@@ -82,12 +115,28 @@ class Release:
         return {row[0]: row[1:] for row in rows}
 
 
-def releases() -> list[Release]:
+def releases(folder: Path = RELEASES) -> list[Release]:
     """All pinned releases, the oldest first."""
     found = [Release(path.parent, **json.loads(path.read_text()))
-             for path in RELEASES.glob("*/release.json")]
-    need(found, f"no release is pinned in {RELEASES}")
+             for path in folder.glob("*/release.json")]
+    need(found, f"no release is pinned in {folder}")
     return sorted(found, key=lambda release: release.date)
+
+
+def files_in(archive: tarfile.TarFile) -> dict[str, bytes]:
+    streams = ((member.name, archive.extractfile(member)) for member in archive if member.isfile())
+    return {name: stream.read() for name, stream in streams if stream}
+
+
+def has_commit(commit: str) -> bool:
+    """A shallow clone or an exported tree may lack it."""
+    return attempt("git", "cat-file", "-e", commit + "^{commit}", cwd=ROOT).returncode == 0
+
+
+def sources_of(commit: str) -> tarfile.TarFile:
+    done = subprocess.run(["git", "archive", commit], capture_output=True, cwd=ROOT, check=False)
+    need(done.returncode == 0, done.stderr.decode(errors="replace"))
+    return tarfile.open(fileobj=io.BytesIO(done.stdout))
 
 
 def pack(folder: Path, target: Path) -> None:
@@ -102,7 +151,8 @@ def pack(folder: Path, target: Path) -> None:
 
 
 def build_of(commit: str, only_wavetank: bool = False) -> Build:
-    """Builds a commit in out/releases, where it stays for the next time."""
+    """Builds a commit in out/releases, where it stays for the next time. The program alone is not
+    optimized, which halves the time."""
     full = run("git", "rev-parse", "--verify", commit + "^{commit}", cwd=ROOT).strip()
     source = ROOT / "out/releases" / full[:12]
     if not source.exists():
@@ -112,7 +162,10 @@ def build_of(commit: str, only_wavetank: bool = False) -> Build:
     server = ["wavetank_server"] if (source / "tools/wavetank/server_main.cc").exists() else []
     library = ["wavetank_library"] if (source / "tools/cmake/library.cmake").exists() else []
     targets = " ".join(["wavetank"] + ([] if only_wavetank else server + library + applications))
-    steps = f"source tools/lib.sh; install_packages; build release {targets}"
+    flags = ("-DWAVETANK_OPTIMIZE=-O0 -DWAVETANK_OPTIMIZE_COLD=-O0" if only_wavetank
+             else "-UWAVETANK_OPTIMIZE -UWAVETANK_OPTIMIZE_COLD")
+    steps = (f"source tools/lib.sh; install_packages; cmake --preset release {flags} >/dev/null; "
+             f"build release {targets}")
     built = subprocess.run(["bash", "-euo", "pipefail", "-c", steps], cwd=source, check=False)
     need(built.returncode == 0, f"{commit} cannot be built")
     return Build(source / "build/release", source)

@@ -180,10 +180,10 @@ def observe(build: Build, work: Path, wanted: Iterable[str] = ()) -> dict[str, s
 
 def promised(release: Release) -> dict[str, str]:
     """The facts of this release, except where a later one disagrees: the later one stands."""
-    facts: dict[str, str] = json.loads((release.folder / "interface.json").read_text())
+    facts: dict[str, str] = release.pins()["interface"]
     for later in releases():
         if later.date > release.date:
-            newer = json.loads((later.folder / "interface.json").read_text())
+            newer = later.pins()["interface"]
             # A request that has another status now has another answer, too.
             changed = tuple(f"{subject} answer" for subject, value in facts.items()
                             if newer.get(subject, value) != value)

@@ -111,10 +111,10 @@ def open_hunt(build: Build, top: Path, expected: Expected) -> None:
 
 
 def data_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    parts = sorted(release.folder.glob("*data.json"))
+    parts = {name: pin for name, pin in release.pins().items() if name.endswith("data")}
     need(parts, "there is no data.json")
-    for part in parts:
-        expected, top = json.loads(part.read_text()), release.unpack(part.stem, work / part.stem)
+    for part, expected in parts.items():
+        top = release.unpack(part, work / part)
         for name, content in expected["clusters"].items():
             yield f"cluster {name}", partial(open_cluster, build, top / name, content)
         for name, answers in expected.get("applications", {}).items():

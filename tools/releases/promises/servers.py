@@ -1,8 +1,8 @@
 """Real servers on the loopback address, each with its own program."""
 
+import contextlib
 import http.client
 import json
-import os
 import re
 import socket
 import subprocess
@@ -13,16 +13,20 @@ from pathlib import Path
 from promises.build import PATIENCE_SECONDS, Word, attempt, need, run
 
 # Below the ports of outgoing connections, so that none of those takes one before its server.
-PORTS = iter(range(20000 + os.getpid() % 100 * 100, 32000))
+PORTS = iter(range(20000, 31000))
+CLAIMS = contextlib.ExitStack()  # until this process ends
 
 
-def free_port() -> int:
+def free_port(offsets: tuple[int, ...] = (0,)) -> int:
+    """A port, and those so far above it, claimed as tools/cluster/ports.cc does it."""
     for port in PORTS:
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", port))
-            except OSError:
-                continue
+        with contextlib.ExitStack() as claims, contextlib.suppress(OSError):
+            for each in (port + offset for offset in offsets):
+                name = f"\0wavetank-port-{each}".ljust(108, "\0")
+                claims.enter_context(socket.socket(socket.AF_UNIX)).bind(name)
+                with socket.socket() as probe:
+                    probe.bind(("127.0.0.1", each))
+            CLAIMS.push(claims.pop_all())
             return port
     raise OSError("no free port")
 

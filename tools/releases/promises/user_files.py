@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import shutil
 import signal
 import subprocess
@@ -42,18 +41,21 @@ def collect_files(build: Build, top: Path) -> None:
     (top / "tls/ca.key").unlink()
 
 
-def own_files(release: Release, work: Path, pattern: str) -> Path:
-    """Unpacks its files, without those matches that the newest release has, too, and checks."""
-    top, newest = release.unpack("files", work / "own"), releases()[-1]
-    if release == newest:
-        return top
-    other = newest.unpack("files", work / "newest")
-    twins = {path: other / path.relative_to(top) for path in top.glob(pattern)}
-    same = [path for path, twin in twins.items()
-            if twin.exists() and twin.read_bytes() == path.read_bytes()]
+def later_files(release: Release, work: Path) -> list[Path]:
+    return [later.unpack("files", work / later.name) for later in releases()
+            if later.date > release.date]
+
+
+def own_files(release: Release, work: Path, patterns: list[str], today: list[Path]) -> Path:
+    """Unpacks its files, without those matches that are checked elsewhere: with a later release, or
+    by the tests of the sources in `today`."""
+    top, others = release.unpack("files", work / "own"), later_files(release, work) + today
+    same = [path for pattern in patterns for path in top.glob(pattern)
+            if any(twin.exists() and twin.read_bytes() == path.read_bytes()
+                   for twin in (other / path.relative_to(top) for other in others))]
     for path in same:
         path.unlink()
-    print(f"{release.name}: {len(same)} files are the same in {newest.name}, and checked there")
+    print(f"{release.name}: {len(same)} files have not changed since, and are checked elsewhere")
     return top
 
 
@@ -76,14 +78,16 @@ def run_scenarios(program: Path, top: Path, folder: str, refuted: dict[str, list
 
 
 def scenario_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top = own_files(release, work, "scenarios/library/**/*.textproto")
+    top = own_files(release, work, ["scenarios/library/**/*.textproto", "swarm/*.textproto",
+                                    "*/applications/*/scenarios/*.textproto"], [build.source])
     refuted = release.exceptions("scenarios_that_fail.txt")
     for folder in ("scenarios/library", "swarm"):
         if any((top / folder).rglob("*.textproto")):
             yield folder, partial(run_scenarios, build.wavetank, top, folder, refuted)
     for path in sorted(top.glob("*/applications/*/scenarios")):
-        folder = str(path.relative_to(top))
-        yield folder, partial(run_scenarios, build.application(path.parent.name), top, folder, {})
+        folder, program = str(path.relative_to(top)), build.application(path.parent.name)
+        if any(path.rglob("*.textproto")):
+            yield folder, partial(run_scenarios, program, top, folder, {})
     # These are for other Rafts and for measurements. Many are meant to fail.
     for folder in ("scenarios/systems", "bench/budget"):
         if (top / folder).exists():
@@ -120,7 +124,7 @@ def use_certificates(build: Build, top: Path) -> None:
 
 
 def plan_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top = own_files(release, work, "bench/plans/*.textproto")
+    top = own_files(release, work, ["bench/plans/*.textproto"], [])
     for plan in sorted(top.glob("bench/plans/*.textproto")):
         yield f"plan {plan.name}", partial(begin_plan, build, plan)
     yield "certificates", partial(use_certificates, build, top)
@@ -129,11 +133,10 @@ def plan_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
 def install(build: Build, prefix: Path) -> str:
     """Returns the compiler of the build."""
     run("cmake", "--install", build.folder, "--prefix", prefix)
-    cache = (build.folder / "CMakeCache.txt").read_text()
-    for sanitizers in re.findall(r"^WAVETANK_SANITIZE:\w+=(.+)$", cache, re.MULTILINE):
+    if sanitizers := build.setting("WAVETANK_SANITIZE"):
         os.environ["LDFLAGS"] = f"-fsanitize={sanitizers}"  # the installed library needs them
         os.environ.setdefault("ASAN_OPTIONS", "verify_asan_link_order=0")  # for LD_PRELOAD
-    return str(re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)$", cache, re.MULTILINE)[0])
+    return build.setting("CMAKE_CXX_COMPILER")
 
 
 def compile_project(folder: Path, prefix: Path, compiler: str) -> Path:
@@ -166,11 +169,22 @@ def build_system(build: Build, top: Path, prefix: Path) -> None:
             "--jobs", 1, cwd=folder)
 
 
+def contents(top: Path, pattern: str) -> dict[str, bytes]:
+    return {path.name: path.read_bytes() for path in top.glob(pattern) if path.is_file()}
+
+
 def program_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top, prefix = release.unpack("files", work), work / "prefix"
+    top, prefix = release.unpack("files", work / "own"), work / "prefix"
     if not (top / "tools/examples/jobs").exists():
         return
+    later = later_files(release, work)
+
+    def is_own(pattern: str) -> bool:
+        return all(contents(top, pattern) != contents(other, pattern) for other in later)
+
     compiler = install(build, prefix)
-    yield "the example jobs", partial(build_jobs, top, prefix, compiler)
-    yield "the example of an election", partial(build_election, top, prefix, compiler)
+    if is_own("tools/examples/jobs/*"):
+        yield "the example jobs", partial(build_jobs, top, prefix, compiler)
+    if is_own("*/applications/election/example.cc"):
+        yield "the example of an election", partial(build_election, top, prefix, compiler)
     yield "a Raft in C", partial(build_system, build, top, prefix)
