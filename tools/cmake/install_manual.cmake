@@ -1,6 +1,7 @@
 # Installs the manual, and the files that it and the help texts name: schemas, examples, plans and
 # pictures. Each keeps its path of the sources, so links between them work. It runs at
 # `cmake --install`; `sources` is the top of the repository.
+cmake_policy(SET CMP0009 NEW)  # the search does not follow links
 set(patterns docs/* tools/examples/* bench/plans/* tools/applications/*.textproto
     scenarios/systems/*.textproto bench/compare/*.textproto bench/budget/*
     tools/applications/chat/chat.h tools/applications/job_queue/job_queue.h)
