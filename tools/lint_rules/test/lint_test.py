@@ -3,6 +3,7 @@
 import hashlib
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -101,6 +102,24 @@ class Choice(Repository):
         self.write({f"tools/releases/{folder}/run.sh": BAD_SHELL
                     for folder in ("82b04be", "b4c874ca", "0.2.0", "test")})
         self.expect({"tools/releases/test/run.sh": "SC2086"})
+
+    def test_changed_leaves_out_only_what_the_newest_release_has(self):
+        self.release({"old.sh": BAD_SHELL})
+        self.write({name: BAD_SHELL for name in ("same.sh", "edited.sh", "test/moved.sh")})
+        self.git("add", "-A")
+        self.git("commit", "-m", "newest")
+        commit = subprocess.check_output(["git", "rev-parse", "HEAD"], cwd=self.root, text=True)
+        pin = "tools/releases/0.9.0/release.json"
+        self.write({pin: f'{{"commit": "{commit.strip()}", "date": "2"}}',
+                    "tools/releases/0.8.0/release.json": '{"commit": "abc", "date": "1"}'})
+        self.assertIn("0 files", self.lint(0, "--new", "--changed"))
+        self.git("mv", "test/moved.sh", "test/here.sh")
+        self.write({name: BAD_SHELL + "\n" for name in ("old.sh", "edited.sh", "untracked.sh")})
+        output = self.lint(1, "--new", "--changed")
+        self.assertEqual(set(re.findall(r"(?m)^(\S+\.sh):", output)),
+                         {"edited.sh", "test/here.sh", "untracked.sh"})
+        self.write({pin: f'{{"commit": "{"0" * 40}", "date": "2"}}'})
+        self.assertRegex(self.lint(1, "--new", "--changed"), "(?s)all files are checked.*same.sh")
 
     def test_each_pattern_must_match(self):
         self.assertIn("no source files", self.lint(2))
