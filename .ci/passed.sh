@@ -1,6 +1,7 @@
 # Remembers on which sources each step of .ci/full has passed. Source this file after steps.sh.
 # shellcheck shell=bash
 passed=${logs:?}/passed
+! is_long || passed+=-long
 
 # sources_of STEP: a hash of the files, also of those that are not committed. Markdown counts only for
 # the steps that read it. Outside a git repository there is none, and so nothing is remembered.
@@ -33,7 +34,7 @@ print_table() {
     for name in "$@"; do
         if has_passed "$name"; then
             printf '%-16s %-11s %s\n' "$name" passed "$(<"$passed/$name")"
-            [[ ! -f $logs/$name.log ]] || sed -n 's/^NOT RUN /  &/p' "$logs/$name.log"
+            [[ ! -f $logs/$name.log ]] || sed -nE 's/^(NOT RUN|SEED) /  &/p' "$logs/$name.log"
         elif [[ -f $passed/$name ]]; then
             printf '%-16s %-11s %s\n' "$name" outdated "$(<"$passed/$name")"
             code=1

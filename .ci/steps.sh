@@ -6,13 +6,20 @@ source tools/lib.sh
 
 export WAVETANK_WERROR=1
 logs=out/ci
+# change: .ci/run. gate: .ci/full, whose searches have a budget. long: .ci/full --long.
+form=change
+# The searches of .ci/full begin with this seed, so each run of it tries something new.
+first_seed=${WAVETANK_CI_SEED:-$((SRANDOM % 2000000000 + 2000000))}
 
 # What .ci/run does for each change, and what .ci/full does after that.
 # shellcheck disable=SC2034
-each_change=(packages lint release budget readme page sanitizers mutants-quick)
+each_change=(packages lint release budget readme page mutants-quick sanitizers)
 # shellcheck disable=SC2034
-before_a_release=(headers tsan slow real torture real-bugs rolling-upgrade asan-ubsan clang newest compile-all go
+before_a_release=(headers tsan slow real torture real-bugs rolling-upgrade clang asan-ubsan newest compile-all go
     mutants fuzz determinism package hunt)
+
+is_long() { [[ $form == long ]]; }
+tell_seed() { echo "SEED     $first_seed; to repeat this search: WAVETANK_CI_SEED=$first_seed .ci/full $1"; }
 
 # Also what is optional for tools/test, so that CMake leaves out no test.
 step_packages() {
@@ -24,9 +31,11 @@ step_packages() {
 }
 
 step_lint() {
+    local which=(--new)
+    [[ $form != change ]] || which+=(--changed)
     install_packages
     cmake --preset release --log-level=WARNING
-    tools/lint --new --jobs "$(jobs_number)"
+    tools/lint "${which[@]}" --jobs "$(jobs_number)"
 }
 
 # The longest come first, so that all processors have work until the end.
@@ -34,19 +43,7 @@ sanitized_tests=(core_wire_test sim_histories_test sim_replay_test core_http_tes
     core_tcp_client_test core_server_test core_tcp_test core_tls_test tools_relay_test core_config_test
     core_backup_test)
 
-# Many tests wait for real servers. Meanwhile the idle processors build for the step sanitizers,
-# which reports the errors of that build.
-step_release() {
-    local code=0
-    install_packages
-    (
-        renice -n 19 -p "$BASHPID"
-        build clang-asan "${sanitized_tests[@]}" scenarios_language_test wavetank
-    ) >"$logs/sanitizers-build.log" 2>&1 &
-    tools/test release || code=$?
-    wait
-    return "$code"
-}
+step_release() { tools/test release; }
 
 # The code that meets disks, networks and people's files, and some hundred runs of the simulator.
 # This build is made with clang++, so it also shows that the whole program compiles with it.
@@ -99,16 +96,46 @@ step_go() {
 }
 
 step_real() { tools/real-runs library; }
-step_torture() { tools/real-runs torture; }
+step_torture() {
+    if is_long; then
+        tools/real-runs torture
+    else
+        tell_seed torture
+        tools/real-runs torture 10 "$first_seed"
+    fi
+}
 step_real-bugs() { bench/real-bugs; }
-step_rolling-upgrade() { tools/releases/rolling-upgrade; }
-step_asan-ubsan() { tools/test asan-ubsan; }
-step_clang() { tools/test clang; }
+step_rolling-upgrade() {
+    if is_long; then tools/releases/rolling-upgrade; else tools/releases/rolling-upgrade --newest; fi
+}
+
+# In the gate, these two and determinism use the build of the step sanitizers.
+step_clang() {
+    if is_long; then
+        tools/test clang
+    else
+        install_packages
+        build clang-asan
+    fi
+}
+step_asan-ubsan() {
+    if is_long; then tools/test asan-ubsan; else tools/test clang-asan; fi
+}
+step_determinism() {
+    if is_long; then tools/determinism; else tools/determinism --quick; fi
+}
+
 step_newest() { tools/toolchain newest; }
 step_compile-all() { tools/toolchain compile-all; }
-step_mutants() { tools/mutants; }
-step_fuzz() { tools/fuzz 10; }
-step_determinism() { tools/determinism; }
+step_mutants() {
+    if is_long; then tools/mutants; else tools/mutants --ranges 1; fi
+}
+step_fuzz() {
+    local minutes=1
+    ! is_long || minutes=10
+    tell_seed fuzz
+    tools/fuzz "$minutes" "$first_seed"
+}
 
 # The tuned build gives the digests of the usual one, and its packages work on a bare Debian.
 step_package() {
@@ -127,15 +154,43 @@ step_package() {
 step_hunt() {
     install_packages_of tools/packages tools/slurm/packages
     build release wavetank
-    tools/slurm/long_hunt build/release/wavetank "$logs/hunt" 1 1000000
+    if is_long; then
+        tools/slurm/long_hunt build/release/wavetank "$logs/hunt" 1 1000000
+    else
+        tell_seed hunt
+        tools/slurm/long_hunt build/release/wavetank "$logs/hunt" "$first_seed" $((first_seed + 49999))
+    fi
 }
 
 say_when() { say "[$(date -u +%H:%M:%S)] $*"; }
 
+# Most steps leave a processor idle at times. So, beside the steps from `release` on, the build of
+# `sanitizers` runs with the lowest priority. That step waits for it, and reports its errors.
+begin_sanitized_build() {
+    install_packages
+    set -m # a process group of its own, which can be ended as a whole
+    (
+        renice -n 19 -p "$BASHPID"
+        build clang-asan "${sanitized_tests[@]}" scenarios_language_test wavetank
+    ) >"$logs/sanitizers-build.log" 2>&1 </dev/null &
+    set +m
+    background=$!
+}
+end_sanitized_build() {
+    [[ -n ${background:-} ]] || return 0
+    [[ ${1:-} == --wait ]] || kill -- "-$background" 2>/dev/null || true
+    wait "$background" || true
+    while kill -0 -- "-$background" 2>/dev/null; do sleep 0.1; done
+    background=
+}
+trap end_sanitized_build EXIT
+
 # run_step NAME: the output goes to the terminal and into a log. Exits if the step fails.
 run_step() {
     local code
+    [[ $1 != release || " ${due[*]} " != *" sanitizers "* ]] || begin_sanitized_build
     say_when "step $1"
+    [[ $1 != sanitizers ]] || end_sanitized_build --wait
     # Not `if ! step`: in a condition, bash would go on after a command of the step that fails.
     set +e
     (
@@ -145,22 +200,24 @@ run_step() {
     code=$?
     set -e
     if [[ $code -ne 0 ]]; then
-        say_when "step $1 FAILED; run it again with: .ci/full $1"
+        sed -n '/^SEED /p' "$logs/$1.log"
+        say_when "step $1 FAILED; run it again with: .ci/full $(! is_long || echo '--long ')$1"
         exit 1
     fi
 }
 
-# summary NAME: the tests that the step did not run, and ctest's summary if it has run ctest.
+# summary NAME: the seed of the step, the tests that it did not run, and ctest's summary if it has run ctest.
 summary() {
-    grep -q -e '^NOT RUN ' -e '% tests passed,' "$logs/$1.log" || return 0
+    grep -q -e '^NOT RUN ' -e '^SEED ' -e '% tests passed,' "$logs/$1.log" || return 0
     say_when "summary of $1"
-    sed -n '/^NOT RUN /p' "$logs/$1.log"
+    sed -nE '/^(NOT RUN|SEED) /p' "$logs/$1.log"
     sed -n '/% tests passed,/,/^Total Test time/p' "$logs/$1.log"
 }
 
 # run_steps NAME...: stops at the first step that fails. The summary of `release` comes last.
 run_steps() {
     local name
+    due=("$@")
     mkdir -p "$logs"
     for name in "$@"; do run_step "$name"; done
     summaries "$@"

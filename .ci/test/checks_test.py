@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -53,15 +54,16 @@ class Steps(InFolder):
                        '[ "$WAVETANK_WERROR" = 1 ] && [ "${0##*/}" != "$FAILING" ] || exit 1\n'
                        f'[ "$*" != release ] || printf %s "{SUMMARY}NOT RUN  a: why\nnext\n"\n')
 
-    def ci(self, code, *command, failing=""):
+    def ci(self, code, *command, failing="", seed="7"):
         self.write("calls", "")
         self.output = self.start(code, *command, FAILING=failing, WAVETANK_WERROR="",
+                                 WAVETANK_CI_SEED=seed,
                                  PATH=f"{self.root}/bin:{os.environ['PATH']}")
         return (self.root / "calls").read_text().splitlines()
 
     def test_run_lints_and_tests_and_ends_with_the_summary(self):
         calls = self.ci(0, ".ci/run")
-        self.assertIn("lint --new --jobs 1", calls)
+        self.assertIn("lint --new --changed --jobs 1", calls)
         self.assertIn("test release", calls)
         self.assertIn("mutants --quick", calls)
         self.assertTrue(any(call.startswith("test clang-asan ") for call in calls))
@@ -76,11 +78,42 @@ class Steps(InFolder):
 
     def test_full_does_all_that_run_does_and_more(self):
         run, full = self.ci(0, ".ci/run"), self.ci(0, ".ci/full")
-        self.assertEqual(full[:len(run)], run)
+        self.assertEqual(full[:len(run)], [call.replace(" --changed", "") for call in run])
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain newest",
                      "toolchain compile-all", "rolling-upgrade", "real-runs library",
-                     "bare_debian build/tuned", "1 1000000"):
+                     "bare_debian build/tuned", "test clang-asan\n", "determinism --quick"):
             self.assertIn(more, "\n".join(full[len(run):]))
+
+    def test_searches_have_a_budget_and_tell_their_new_seeds(self):
+        seeds = set()
+        for _ in range(2):
+            calls = self.ci(0, ".ci/full", "torture", "fuzz", "hunt", seed="")
+            seed = int(re.findall(r"WAVETANK_CI_SEED=(\d+) .ci/full hunt", self.output)[-1])
+            self.assertEqual(calls, [
+                f"real-runs torture 10 {seed}", f"fuzz 1 {seed}",
+                f"long_hunt build/release/wavetank out/ci/hunt {seed} {seed + 49999}"])
+            seeds.add(seed)
+        self.assertEqual(len(seeds), 2)
+
+    def test_the_long_forms_are_remembered_apart(self):
+        self.start(0, "git", "init", "-q")
+        self.write(".gitignore", "calls\n")
+        self.ci(0, ".ci/full")
+        self.ci(1, ".ci/full", "--long", "--table")
+        calls = self.ci(0, ".ci/full", "--long")
+        for call in ("real-runs torture", "rolling-upgrade ", "test asan-ubsan", "test clang",
+                     "mutants ", "fuzz 10 7", "determinism ", "lint --new --jobs 1",
+                     "long_hunt build/release/wavetank out/ci/hunt 1 1000000"):
+            self.assertIn(call, calls)
+        self.ci(0, ".ci/full", "--table", "--long")
+
+    def test_no_build_outlives_a_failed_run(self):
+        with (self.root / "tools/lib.sh").open("a") as lib:
+            lib.write('build() { sleep 200 & echo $! >builder; wait; }\n')
+        self.write("tools/test", "#!/bin/sh\nuntil [ -s builder ]; do sleep 0.01; done; exit 1\n")
+        self.ci(1, ".ci/run")
+        status = pathlib.Path("/proc", (self.root / "builder").read_text().strip(), "stat")
+        self.assertTrue(not status.exists() or ") Z " in status.read_text())
 
     def test_full_goes_on_where_it_has_stopped(self):
         self.start(0, "git", "init", "-q")
@@ -95,12 +128,12 @@ class Steps(InFolder):
         self.ci(1, ".ci/full", "--table")
         self.assertRegex(self.output, r"readme +outdated .*\npage +passed")
         self.write("core/new.cc", "new")
-        self.assertIn("fuzz 10", self.ci(0, ".ci/full"))
+        self.assertIn("fuzz 1 7", self.ci(0, ".ci/full"))
         self.ci(1, ".ci/full", "fuzz", failing="fuzz")
         self.ci(1, ".ci/full", "--table")
 
     def test_full_takes_names_of_steps(self):
-        self.assertEqual(self.ci(0, ".ci/full", "fuzz", "newest"), ["fuzz 10", "toolchain newest"])
+        self.assertEqual(self.ci(0, ".ci/full", "fuzz", "newest"), ["fuzz 1 7", "toolchain newest"])
         self.assertEqual(self.ci(64, ".ci/full", "fuzz", "fuzzz"), [])
 
 

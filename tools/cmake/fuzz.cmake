@@ -3,6 +3,7 @@
 # slow; tools/fuzz runs them). It starts with the corpus in the source tree. New inputs are saved in
 # the build folder, so that the next run continues from there.
 set(WAVETANK_FUZZ_MINUTES 1 CACHE STRING "For how long the test of each fuzzer runs")
+set(WAVETANK_FUZZ_SEED 0 CACHE STRING "The seed of each fuzzer; with 0, it chooses one")
 add_custom_target(fuzzers)
 function(wavetank_fuzz target source corpus)
     cmake_parse_arguments(ARG "" "BYTES_MAX" "LIBS;MORE_CORPUS" ${ARGN})
@@ -19,7 +20,7 @@ function(wavetank_fuzz target source corpus)
     file(MAKE_DIRECTORY ${found})
     add_test(NAME ${target}
         COMMAND ${target} -max_total_time=${seconds} -max_len=${ARG_BYTES_MAX} -timeout=10
-                -rss_limit_mb=2048 -print_final_stats=1
+                -seed=${WAVETANK_FUZZ_SEED} -rss_limit_mb=2048 -print_final_stats=1
                 -artifact_prefix=${CMAKE_CURRENT_BINARY_DIR}/${target}_
                 ${found} ${CMAKE_CURRENT_SOURCE_DIR}/${corpus} ${ARG_MORE_CORPUS})
     set_tests_properties(${target} PROPERTIES LABELS slow TIMEOUT ${timeout})
