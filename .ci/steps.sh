@@ -119,7 +119,17 @@ step_clang() {
     fi
 }
 step_asan-ubsan() {
-    if is_long; then tools/test asan-ubsan; else tools/test clang-asan; fi
+    local results=$PWD/build/clang-asan/ctest.xml
+    if is_long; then
+        tools/test asan-ubsan
+        return
+    fi
+    install_packages
+    build clang-asan
+    # The tests of GoogleTest, whose names begin with a capital.
+    ctest --test-dir build/clang-asan -j "$(jobs_number)" -R '^[A-Z]' --no-tests=error \
+        --output-on-failure --output-junit "$results"
+    tools/tests_not_run "$results"
 }
 step_determinism() {
     if is_long; then tools/determinism; else tools/determinism --quick; fi

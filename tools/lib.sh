@@ -92,3 +92,14 @@ build() {
     say "build $preset ${*:-(all targets)}"
     cmake --build "build/$preset" -j "$(jobs_number)" ${1:+--target "$@"}
 }
+
+# run_ctest FOLDER [OPTION...]: a job for each processor, and further ones for the tests that wait
+# (tools/cmake/schedule/needs.cmake).
+run_ctest() {
+    local processors waiting resources=$PWD/$1/test_resources.json
+    processors=$(jobs_number) waiting=$((processors + 1))
+    printf '{"version": {"major": 1, "minor": 0}, "local": [{"waiting": [{"id": "all", "slots": %s}]}]}\n' \
+        "$waiting" >"$resources"
+    ctest --test-dir "$1" -j $((processors + waiting)) --resource-spec-file "$resources" \
+        --no-tests=error --output-on-failure "${@:2}"
+}

@@ -22,6 +22,9 @@ def check(files, *options):
         (root / "tools").mkdir()
         for name in ["readme", "manual_links.py"]:
             shutil.copy(TOOLS / name, root / "tools")
+        shutil.copytree(TOOLS / "releases/promises", root / "tools/releases/promises")
+        (root / "tools/releases/1.0.0").mkdir()
+        (root / "tools/releases/1.0.0/release.json").write_text('{"commit": "0", "date": "1"}')
         done = subprocess.run(
             [sys.executable, root / "tools/readme", "--program", sys.executable, *options],
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)

@@ -81,7 +81,7 @@ class Steps(InFolder):
         self.assertEqual(full[:len(run)], [call.replace(" --changed", "") for call in run])
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain newest",
                      "toolchain compile-all", "rolling-upgrade", "real-runs library",
-                     "bare_debian build/tuned", "test clang-asan\n", "determinism --quick"):
+                     "bare_debian build/tuned", "--test-dir build/clang-asan", "determinism --quick"):
             self.assertIn(more, "\n".join(full[len(run):]))
 
     def test_searches_have_a_budget_and_tell_their_new_seeds(self):

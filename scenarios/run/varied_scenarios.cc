@@ -109,8 +109,8 @@ Result<LoadedScenario> with_free_limits(const Engine& engine, const LoadedScenar
     const MeasureSetup& measure = changed.setup.measure;
     if (measure.limits.empty()) return changed;
     const auto is_this = [&](const MeasureSetup::Variant& variant) {
-        const Result<std::string> text = with_settings(changed.text, variant.settings);
-        return text.ok() && text.value() == changed.text;
+        const auto other = with_combination(engine, changed, {variant.settings, {}});
+        return other.ok() && engine.print(other.value().setup) == engine.print(changed.setup);
     };
     const bool is_given = measure.limits != original.setup.measure.limits;
     std::vector<std::string> settings;

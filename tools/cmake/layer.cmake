@@ -146,7 +146,11 @@ function(wavetank_test name target sources extra_deps)
         list(APPEND extra wavetank_${dep_id})
     endforeach()
     target_link_libraries(${name} PRIVATE ${target} ${extra} GTest::gmock GTest::gtest_main)
-    wavetank_compile_as(${name} test ${ARGN})
+    set(kind test)
+    if(name MATCHES "^(core_wire|sim_kernel)_test$")  # their time goes into the loops of inline functions
+        set(kind cold)
+    endif()
+    wavetank_compile_as(${name} ${kind} ${ARGN})
     target_compile_definitions(${name} PRIVATE
         WAVETANK_SOURCE_DIR="${CMAKE_SOURCE_DIR}" WAVETANK_SHARED_DIR="${CMAKE_SOURCE_DIR}/../shared")
     include(GoogleTest)

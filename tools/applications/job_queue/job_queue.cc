@@ -108,6 +108,36 @@ JobQueue::Index JobQueue::index_of_jobs() const {
     return index;
 }
 
+// Whether the index equals index_of_jobs(). The simulator asks this after each command, so it does
+// not build that one: each set has the right size, and nothing but right members.
+bool JobQueue::index_is_right() const {
+    JobCounts all;
+    std::map<std::string_view, JobCounts> by_tube;
+    std::size_t timed = 0;
+    for (const auto& [id, job] : jobs_) {
+        tally(all, job, true);
+        tally(by_tube[job.tube], job, true);
+        if (!job.timed()) continue;
+        if (!index_.times.contains({job.time, id})) return false;
+        ++timed;
+    }
+    for (const Place& place : index_.places) {
+        const auto job = jobs_.find(std::get<3>(place));
+        if (job == jobs_.end() || place != place_of(job->first, job->second)) return false;
+    }
+    for (const auto& [name, tube] : index_.tallies) {
+        if (!by_tube.contains(name) || by_tube[name] != tube.jobs) return false;
+        if (tube.ready.size() != tube.jobs.ready) return false;
+        for (const JobId id : tube.ready) {
+            const auto job = jobs_.find(id);
+            if (job == jobs_.end() || job->second.status != Status::Ready) return false;
+            if (job->second.tube != name) return false;
+        }
+    }
+    return all == index_.jobs && timed == index_.times.size() &&
+           jobs_.size() == index_.places.size() && by_tube.size() == index_.tallies.size();
+}
+
 JobQueue::JobId JobQueue::first(Status status, std::string_view name) const {
     const auto place = index_.places.lower_bound({status, std::string(name), 0, 0});
     if (place == index_.places.end()) return 0;
@@ -452,7 +482,7 @@ std::string JobQueue::complaint() const {
     for (const auto& [name, tube] : tubes_) expected += tube.total - tube.deleted;
     if (jobs_.size() < expected) return "a job is lost";
     if (jobs_.size() > expected) return "a job is doubled";
-    if (index_ != index_of_jobs()) return "the index does not match the jobs";
+    if (!index_is_right()) return "the index does not match the jobs";
     for (const auto& [id, job] : jobs_) {
         if (job.timed() && job.time <= now_) {
             return fmt::format("job {} should be ready since its time has passed", id);

@@ -106,7 +106,6 @@ class JobQueue final : public Application {
     struct Tally {  // of one tube
         JobCounts jobs;
         std::set<JobId> ready;  // the first one is the oldest
-        friend bool operator==(const Tally&, const Tally&) = default;
     };
     struct Index {
         std::set<Place> places;
@@ -116,9 +115,9 @@ class JobQueue final : public Application {
 
         void add(JobId id, const Job& job);
         void remove(JobId id, const Job& job);
-        friend bool operator==(const Index&, const Index&) = default;
     };
     Index index_of_jobs() const;
+    bool index_is_right() const;
 
     static const char* name_of(Status status);
     static void tally(JobCounts& counts, const Job& job, bool add);

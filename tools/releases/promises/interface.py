@@ -8,7 +8,7 @@ import functools
 import json
 import re
 import tempfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -75,7 +75,7 @@ def xml_facts(subject: str, element: ElementTree.Element) -> Facts:
         yield from xml_facts(subject, child)
 
 
-def option_facts(program: Path, wanted: Iterable[str]) -> Facts:
+def option_facts(program: Path, wanted: dict[str, str]) -> Facts:
     """An option is accepted if the program goes on to refuse the unknown one after it."""
     commands = re.findall(r"^  ([a-z][a-z-]+)  ", run(program, "--help"), re.MULTILINE)
     for command in commands:
@@ -84,11 +84,19 @@ def option_facts(program: Path, wanted: Iterable[str]) -> Facts:
         told = "".join(attempt(program, command, word).stdout for word in ("--help", "--help=all"))
         options = set(re.findall(r"(?<![\w-])--[a-z][a-z-]+", told)) - {"--help"}
         options.update(name.split()[-1] for name in wanted if name.startswith(subject + " --"))
+
+        def accepts(*words: str) -> bool:
+            return "'--unknown-one'" in attempt(program, command, *words, "--unknown-one").stderr
+
+        # Usually one call confirms all options that took a value.
+        known = {each for each in options if wanted.get(f"{subject} {each}") == "takes a value"}
+        if not accepts(*(each + "=1" for each in sorted(known))):
+            known = set()
         for option in sorted(options):
-            for form, kind in ((option + "=1", "takes a value"), (option, "flag")):
-                if "'--unknown-one'" in attempt(program, command, form, "--unknown-one").stderr:
-                    yield f"{subject} {option}", kind
-                    break
+            if option in known or accepts(option + "=1"):
+                yield f"{subject} {option}", "takes a value"
+            elif accepts(option):
+                yield f"{subject} {option}", "flag"
 
 
 def simulator_facts(build: Build, work: Path) -> Facts:
@@ -166,13 +174,13 @@ def server_facts(build: Build, work: Path) -> Facts:
             yield from route_facts(servers, APPLICATION_REQUESTS)
 
 
-def observe(build: Build, work: Path, wanted: Iterable[str] = ()) -> dict[str, str]:
+def observe(build: Build, work: Path, wanted: dict[str, str] | None = None) -> dict[str, str]:
     """`wanted` has subjects to look for, even if the help no longer shows them."""
     programs = [build.wavetank, build.folder / "wavetank_server",
                 *map(build.application, APPLICATIONS)]
     facts = schema_facts(build.source)
     for program in filter(Path.exists, programs):
-        facts.update(option_facts(program, wanted))
+        facts.update(option_facts(program, wanted or {}))
     facts.update(simulator_facts(build, work))
     facts.update(server_facts(build, work))
     return dict(sorted(facts.items()))
@@ -196,7 +204,8 @@ def promised(release: Release) -> dict[str, str]:
 def observed(build: Build) -> dict[str, str]:
     """Once for all releases, because it starts thousands of programs."""
     with tempfile.TemporaryDirectory() as work:
-        return observe(build, Path(work), {each for one in releases() for each in promised(one)})
+        return observe(build, Path(work), dict(fact for one in releases()
+                                               for fact in promised(one).items()))
 
 
 def compare_interface(build: Build, release: Release) -> None:

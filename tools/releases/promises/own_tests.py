@@ -129,6 +129,7 @@ def configure(old: Build, build: Build, today: dict[str, Test]) -> None:
 def registration(name: str, test: Test, failure: list[str], old: Build, build: Build) -> str:
     expected = f'PASS_REGULAR_EXPRESSION [=[{failure[0]}]=]' if failure else ""
     text = (f"add_test(released.{name} {test.command})\n"
+            f"list(APPEND released_tests released.{name})\n"
             f"set_tests_properties(released.{name} PROPERTIES {test.properties} {expected} "
             f'WORKING_DIRECTORY "{old.folder}")\n')
     text = re.sub(f"<build>(?=/{UNDER_TEST})", lambda _: str(old.folder), text)

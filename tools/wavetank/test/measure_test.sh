@@ -209,7 +209,7 @@ limits_of_files() {
     ends 1 run variants.textproto --seed 1 --set 'measure.limit=failover.max < 90ms' --out given
     ends 1 run given/*
     ends 0 run variants.textproto --seed 1 "${short[@]/#/--set=}" --details
-    says 'checked: .*the limit failover.max'
+    says 'checked .*the limit failover.max'
 
     echo "$failover measure { seeds: 100 limit: 'failover.p99 < 2s' }" >seeds.textproto
     ends 0 run seeds.textproto --seeds 1..20
@@ -218,16 +218,17 @@ limits_of_files() {
     ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=
     ends 2 run seeds.textproto --seeds 1..20 --set 'measure.limit=failover.p99 < 3s'
 
-    # One slow seed breaks a limit that holds over the seeds of the file. Another limit does not hold there either.
-    local median seed
+    # Two slow seeds break a limit that holds over the seeds of the file. Another limit does not hold there either.
+    local median seeds seed
     ends 0 measure seeds.textproto --figure failover.median --format csv
-    median=$(awk -F, '$3 == "median" { print int($4) + 1 }' out)
+    median=$(awk -F, '$1 == "failover" && $3 == "median" { print int($4) + 1 }' out)
     sed -i "s/p99 < 2s/median < ${median}ms/" seeds.textproto
     for seed in $(seq 100); do
-        "$program" run seeds.textproto --seed "$seed" --set measure.seeds= >out 2>err || break
+        seeds=$seed..$((seed + 1))
+        "$program" run seeds.textproto --seeds "$seeds" --set measure.seeds= >out 2>err || break
     done
     says '^FAILED .*failover.median'
-    ends 0 run seeds.textproto --seed "$seed"
+    ends 0 run seeds.textproto --seeds "$seeds"
     says "^PASSED .*holds over 100 values .*seeds 1\.\.100"
     sed -i "s/median < ${median}ms/median < 50ms/" seeds.textproto
     ends 1 run seeds.textproto --seeds 1..5
