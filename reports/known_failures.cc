@@ -103,11 +103,19 @@ void KnownFailures::count_limit(const std::string& file, std::string_view messag
     }
 }
 
+void KnownFailures::skip_limit(const std::string& file) {
+    for (Declared& each : declared_) {
+        if ((each.file.empty() || each.file == file) && each.failure.rule == kLimitRule)
+            each.may_be_skipped = true;
+    }
+}
+
 std::vector<std::string> KnownFailures::gone() const {
     std::vector<std::string> sentences;
     for (const Declared& each : declared_) {
         const auto passed = passed_by_file_.find(each.file);
-        if (when_gone_ == WhenGone::Silent || each.runs > 0 || passed == passed_by_file_.end())
+        if (when_gone_ == WhenGone::Silent || each.runs > 0 || each.may_be_skipped ||
+            passed == passed_by_file_.end())
             continue;
         sentences.push_back(printable(
             fmt::format("{}{} did not occur in {} that passed; if it is fixed, remove it",

@@ -42,6 +42,7 @@ class KnownFailures {
         std::string file;   // that declares it; empty: an option, which holds for all runs
         uint64_t runs = 0;  // in which it occurred
         std::map<std::string, Occurrence> by_site = {};
+        bool may_be_skipped = false;  // it is of a limit, and some limit was not checked
     };
 
     // A second declaration of the same rule and message in the same place is ignored.
@@ -53,6 +54,8 @@ class KnownFailures {
     void count(const RunEntry& entry);
     // A limit over many seeds of this file is broken. It counts as one run.
     void count_limit(const std::string& file, std::string_view message);
+    // A limit of this file was not checked, so its known failure is not gone.
+    void skip_limit(const std::string& file);
     // The runs that passed with a known failure.
     uint64_t passed() const { return passed_; }
 

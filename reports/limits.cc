@@ -64,9 +64,9 @@ LimitTally::LimitTally(std::string scenario, std::string file,
     : scenario_(std::move(scenario)),
       file_(std::move(file)),
       known_(std::move(known)),
-      scope_(scope) {
+      scope_(std::move(scope)) {
     for (const FigureLimit& limit : limits) {
-        if (scope.is_for_variants || !limit.bounds_each_value()) limits_.push_back({limit});
+        if (!limit.bounds_each_value()) limits_.push_back({limit});
     }
 }
 
@@ -86,31 +86,33 @@ void LimitTally::add(const RunRecord& record) {
     }
 }
 
-LimitTally::Judged LimitTally::not_checked(const FigureLimit& limit, const std::string& why) const {
+LimitTally::Judged LimitTally::not_checked(const std::string& limit, const std::string& why) const {
     Judged judged;
-    judged.result = result_of(
-        {.text = limit.text, .message = limit.text + " is not checked: " + why}, scenario_, file_);
+    judged.result =
+        result_of({.text = limit, .message = limit + " is not checked: " + why}, scenario_, file_);
+    judged.is_checked = false;
     if (!scope_.is_strict) judged.result.verdict.reset();
     return judged;
 }
 
 std::vector<LimitTally::Judged> LimitTally::judge(bool is_whole, KnownFailures* known) const {
     std::vector<Judged> all;
+    all.reserve(scope_.of_variants.size() + limits_.size());
+    for (const std::string& limit : scope_.of_variants)
+        all.push_back(not_checked(limit, "it is for the variants, which `measure` runs"));
     for (const Tally& each : limits_) {
-        if (scope_.is_for_variants) {
-            all.push_back(not_checked(each.limit, "it is for the variants, which `measure` runs"));
-            continue;
-        }
         JudgedLimit judged = judge_limit(
             each.limit, {values_, is_whole && each.runs == runs_,
                          has_unknown_run_ ? "the verdict of some runs is unknown" : ""});
         accept_if_known(known_, &judged);
         const bool is_broken = judged.verdict == Verdict::Fail;
-        if (runs_ < scope_.seeds && (is_broken || judged.needs_more_seeds)) {
-            all.push_back(
-                not_checked(each.limit, fmt::format("it is for {} seeds, and {} {}", scope_.seeds,
-                                                    is_broken ? "does not hold over" : "has",
-                                                    counted(runs_, "run", "runs"))));
+        const bool lacks_seeds =
+            runs_ < scope_.seeds && std::ranges::count(scope_.given, each.limit.text) == 0;
+        if (lacks_seeds && (is_broken || judged.needs_more_seeds)) {
+            all.push_back(not_checked(each.limit.text,
+                                      fmt::format("it is for {} seeds, and {} {}", scope_.seeds,
+                                                  is_broken ? "does not hold over" : "has",
+                                                  counted(runs_, "run", "runs"))));
             all.back().seeds_to_decide = is_broken ? scope_.seeds : 0;
             continue;
         }
@@ -118,6 +120,7 @@ std::vector<LimitTally::Judged> LimitTally::judge(bool is_whole, KnownFailures* 
         all.push_back(
             {result_of(judged, scenario_, file_), each.limit.for_each_value(), each.worst_seed});
     }
+    if (!std::ranges::all_of(all, &Judged::is_checked)) known->skip_limit(file_);
     return all;
 }
 

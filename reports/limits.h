@@ -33,9 +33,10 @@ FileResult result_of(const JudgedLimit& limit, const std::string& scenario,
 
 // The runs that a file has written its limits for.
 struct LimitScope {
-    bool is_for_variants = false;  // which `run` and `hunt` do not run
-    uint64_t seeds = 0;            // from 1 on; 0: whichever are run
-    bool is_strict = false;        // a limit that is not checked is Unknown
+    std::vector<std::string> of_variants = {};  // limits; `run` and `hunt` do not run variants
+    std::vector<std::string> given = {};  // limits of the command, for whichever seeds it runs
+    uint64_t seeds = 0;                   // of the others, from 1 on; 0: whichever are run
+    bool is_strict = false;               // a limit that is not checked is Unknown
 };
 
 // The limits of one scenario that no single run can judge, with the values of its runs so far.
@@ -51,6 +52,7 @@ class LimitTally {
         // If it is broken: a limit on each value, and the seed that breaks that one the most.
         std::string limit_of_run;
         uint64_t worst_seed = 0;
+        bool is_checked = true;
         // If not 0: too few seeds have broken it. It is not checked until this many are run.
         uint64_t seeds_to_decide = 0;
     };
@@ -64,7 +66,7 @@ class LimitTally {
         uint64_t worst = 0;
         uint64_t worst_seed = 0;
     };
-    Judged not_checked(const FigureLimit& limit, const std::string& why) const;
+    Judged not_checked(const std::string& limit, const std::string& why) const;
 
     std::string scenario_;
     std::string file_;

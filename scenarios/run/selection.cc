@@ -18,6 +18,15 @@
 namespace wavetank {
 namespace {
 
+LimitScope limit_scope_of(const LoadedScenario& file, const Selection& selection) {
+    const MeasureSetup& measure = file.setup.measure;
+    return {.of_variants =
+                limits_are_for_variants(file.setup) ? measure.limits : file.limits_of_variants,
+            .given = file.given_limits,
+            .seeds = measure.names_seeds ? measure.seeds : 0,
+            .is_strict = selection.strict_skipped};
+}
+
 Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& selection,
                                       const std::vector<LoadedScenario>& files,
                                       SelectedScenarios out) {
@@ -45,7 +54,7 @@ Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& sel
                  .seeds = file.seeds,
                  .recorded_seed = file.recorded_seed,
                  .known = file.setup.known_failures,
-                 .strict_skipped = selection.strict_skipped});
+                 .limit_scope = limit_scope_of(file, selection)});
         }
     }
     return out;
@@ -202,6 +211,7 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
     for (LoadedScenario& file : files) {
         const std::string name = file.setup.name;
         const std::vector<KnownFailure> known = file.setup.known_failures;
+        const LimitScope scope = limit_scope_of(file, selection);
         out.scenarios.push_back({.name = name,
                                  .file = file.file,
                                  .words = path_word(file.file) + file.options,
@@ -210,7 +220,7 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
                                  .seeds = file.seeds,
                                  .recorded_seed = file.recorded_seed,
                                  .known = known,
-                                 .strict_skipped = selection.strict_skipped});
+                                 .limit_scope = scope});
     }
     if (out.scenarios.size() == 1) {
         out.head += fmt::format("scenario {} ({})\n", out.scenarios[0].name, out.scenarios[0].file);
@@ -226,14 +236,10 @@ std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios) {
     std::vector<LimitTally> tallies;
     tallies.reserve(scenarios.size());
     for (const Selected& each : scenarios) {
-        std::vector<FigureLimit> limits;
-        LimitScope scope{.is_strict = each.strict_skipped};
-        if (each.setup) {
-            limits = figure_limits_of(*each.setup);
-            scope.is_for_variants = limits_are_for_variants(*each.setup);
-            scope.seeds = each.setup->measure.names_seeds ? each.setup->measure.seeds : 0;
-        }
-        tallies.emplace_back(each.name, each.file, limits, each.known, scope);
+        const bool has_own = each.setup && !limits_are_for_variants(*each.setup);
+        tallies.emplace_back(each.name, each.file,
+                             has_own ? figure_limits_of(*each.setup) : std::vector<FigureLimit>(),
+                             each.known, each.limit_scope);
     }
     return tallies;
 }
@@ -241,6 +247,7 @@ std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios) {
 Selected with_limit(Selected scenario, const std::string& limit) {
     const std::string setting = "measure.limit=" + limit;
     scenario.setup.value().measure.limits = {limit};
+    scenario.limit_scope = {};
     scenario.name += "," + setting;
     scenario.words += words_of(ScenarioChanges{.settings = {setting}});
     scenario.text.reset();

@@ -53,7 +53,7 @@ struct Selected {
     std::vector<uint64_t> seeds = {};  // these two: see LoadedScenario
     std::optional<uint64_t> recorded_seed = {};
     std::vector<KnownFailure> known = {};  // of its file and of the options
-    bool strict_skipped = false;           // see Selection
+    LimitScope limit_scope = {};
 };
 struct SelectedScenarios {
     std::vector<Selected> scenarios;  // at least one

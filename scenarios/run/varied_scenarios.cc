@@ -102,28 +102,48 @@ Result<LoadedScenario> with_combination(const Engine& engine, const LoadedScenar
     return scenario;
 }
 
-// The limits of a file are for its variants and its seeds. But a limit that a setting gives is for
-// the runs of this command, and settings may also make the scenario one of its variants.
-Result<LoadedScenario> with_free_limits(const Engine& engine, const LoadedScenario& original,
-                                        LoadedScenario changed) {
-    const MeasureSetup& measure = changed.setup.measure;
-    if (measure.limits.empty()) return changed;
-    const auto is_this = [&](const MeasureSetup::Variant& variant) {
-        const auto other = with_combination(engine, changed, {variant.settings, {}});
-        return other.ok() && engine.print(other.value().setup) == engine.print(changed.setup);
-    };
-    const bool is_given = measure.limits != original.setup.measure.limits;
-    std::vector<std::string> settings;
-    if (is_given && measure.names_seeds) settings.emplace_back("measure.seeds=");
-    if (limits_are_for_variants(changed.setup) &&
-        (is_given || std::ranges::any_of(measure.variants, is_this)))
-        settings.emplace_back("measure.variant=");
-    if (settings.empty()) return changed;
-    Result<LoadedScenario> freed = with_combination(engine, changed, {settings, {}});
-    if (!freed.ok()) return freed;
-    changed.text = std::move(freed.value().text);
-    changed.setup = std::move(freed.value().setup);
-    return changed;
+// The limits that these settings give, even if the file has the same ones.
+std::vector<std::string> given_limits(const Engine& engine, const LoadedScenario& original,
+                                      const LoadedScenario& changed, Combination combination) {
+    std::vector<std::string> limits = changed.setup.measure.limits;
+    const std::vector<std::string>& own = original.setup.measure.limits;
+    if (own.empty() || limits.empty()) return limits;
+    combination.settings.insert(combination.settings.begin(), "measure.limit=");
+    const Result<LoadedScenario> alone = with_combination(engine, original, combination);
+    if (alone.ok()) return alone.value().setup.measure.limits;
+    // A setting has changed one limit of several.
+    std::erase_if(limits, [&](const auto& limit) { return std::ranges::count(own, limit) > 0; });
+    return limits;
+}
+
+// A run checks no limit that is for variants. But the scenario may equal one of them, which then
+// needs no settings. And given limits are for this run, so the variants and their limits must go.
+Result<LoadedScenario> with_own_limits(const Engine& engine, LoadedScenario scenario) {
+    const MeasureSetup& measure = scenario.setup.measure;
+    if (measure.limits.empty() || !limits_are_for_variants(scenario.setup)) return scenario;
+    const auto same = std::ranges::find_if(measure.variants, [&](const auto& variant) {
+        const auto other = with_combination(engine, scenario, {variant.settings, {}});
+        return other.ok() && engine.print(other.value().setup) == engine.print(scenario.setup);
+    });
+    std::vector<std::string> settings = {"measure.variant=", "measure.limit="};
+    if (same != measure.variants.end()) {
+        settings = {fmt::format("measure.variant[{}].set=", same - measure.variants.begin() + 1)};
+    } else if (scenario.given_limits.empty()) {
+        return scenario;
+    } else {
+        for (const std::string& limit : measure.limits) {
+            if (std::ranges::count(scenario.given_limits, limit) == 0) {
+                scenario.limits_of_variants.push_back(limit);
+            } else {
+                settings.push_back("measure.limit[+]=" + limit);
+            }
+        }
+    }
+    Result<LoadedScenario> changed = with_combination(engine, scenario, {settings, {}});
+    if (!changed.ok()) return changed;
+    scenario.text = std::move(changed.value().text);
+    scenario.setup = std::move(changed.value().setup);
+    return scenario;
 }
 
 // The names of the variants would be false then.
@@ -202,7 +222,14 @@ std::string words_of(const ScenarioChanges& changes) {
 Result<std::vector<LoadedScenario>> varied(const Engine& engine,
                                            std::vector<LoadedScenario> scenarios,
                                            const ScenarioChanges& changes) {
-    if (changes.empty()) return scenarios;
+    if (changes.empty()) {
+        for (LoadedScenario& scenario : scenarios) {
+            Result<LoadedScenario> changed = with_own_limits(engine, std::move(scenario));
+            if (!changed.ok()) return changed.error();
+            scenario = std::move(changed.value());
+        }
+        return scenarios;
+    }
     std::vector<LoadedScenario> all;
     std::set<std::string> notices;
     for (const LoadedScenario& original : scenarios) {
@@ -211,8 +238,11 @@ Result<std::vector<LoadedScenario>> varied(const Engine& engine,
         if (!combinations.ok()) return combinations.error();
         for (const Combination& combination : combinations.value()) {
             Result<LoadedScenario> scenario = with_combination(engine, original, combination);
-            if (scenario.ok() && !changes.with_variants)
-                scenario = with_free_limits(engine, original, std::move(scenario.value()));
+            if (scenario.ok() && !changes.with_variants) {
+                LoadedScenario& changed = scenario.value();
+                changed.given_limits = given_limits(engine, original, changed, combination);
+                scenario = with_own_limits(engine, std::move(changed));
+            }
             if (!scenario.ok()) return scenario.error();
             tell_new_notices(scenario.value().setup, &notices, false);
             all.push_back(std::move(scenario.value()));

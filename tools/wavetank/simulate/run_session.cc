@@ -207,13 +207,16 @@ void RunSession::judge_limits() {
                 result.verdict.reset();
                 result.message = "limit: " + result.name + " is judged by --merge";
             } else if (limit.seeds_to_decide > 0) {
-                if (repeats() && runner_.signal() == 0) decide_limit(scenarios_[i], &limit);
+                if (repeats() && runner_.signal() == 0 && !request_.budget)
+                    decide_limit(scenarios_[i], &limit);
             } else if (result.verdict == Verdict::Fail && !repeats()) {
                 result.verdict = Verdict::Unknown;
                 result.message += "; real times depend on the machine";
             } else if (result.verdict == Verdict::Fail && runner_.signal() == 0) {
                 explain_limit(scenarios_[i], &limit);
             }
+            if (request_.quiet && !request_.is_shard && !limit.is_checked && !result.verdict)
+                program_.err << result_lines({result});
             session_.file_results.push_back(std::move(result));
         }
     }
@@ -227,6 +230,9 @@ void RunSession::decide_limit(const Selected& scenario, LimitTally::Judged* limi
     Selected alone = scenario;
     alone.setup.value().measure.limits = {limit->result.name};
     alone.seeds.clear();
+    alone.limit_scope = {};
+    program_.err << printable(fmt::format("{} is violated so far; running its seeds 1..{}\n",
+                                          limit->result.name, limit->seeds_to_decide));
     RunSession all(program, runner_,
                    {.seeds = {1, limit->seeds_to_decide},
                     .has_seeds = true,
@@ -236,6 +242,13 @@ void RunSession::decide_limit(const Selected& scenario, LimitTally::Judged* limi
     if (all.session_.file_results.empty()) return;
     limit->result = std::move(all.session_.file_results.front());
     limit->result.message += fmt::format(" (with the file's seeds 1..{})", limit->seeds_to_decide);
+    limit->is_checked = true;
+    const auto failed = std::ranges::find_if(
+        all.session_.runs, [](const RunEntry& run) { return run.record.verdict == Verdict::Fail; });
+    if (failed == all.session_.runs.end() || limit->result.verdict == Verdict::Fail) return;
+    limit->result.verdict = Verdict::Unknown;
+    limit->result.message += fmt::format("; seed {} fails", failed->record.seed);
+    limit->result.command = reproduction_command(all.session_, *failed);
 }
 
 // The worst run fails if the bound is for each value. So it is explained like any other failure.

@@ -205,6 +205,14 @@ limits_of_files() {
         ends 2 run variants.textproto --seeds 1..10 --strict-skipped
         ends 1 run variants.textproto --seeds 1..10 --set measure.variant=
         ends 1 run variants.textproto --seeds 1..10 --set 'measure.variant[+]={ name: "as it is" }'
+        ends 1 run variants.textproto --seeds 1..10 --set "measure.limit=$limit"
+        ends 0 run variants.textproto --seeds 1..10 --set 'measure.limit[+]=failover.mean < 9s'
+        says "^SKIPPED .*$limit"
+        says '^PASSED .*failover.mean'
+        ends 0 run variants.textproto --seeds 1..10 --quiet --known-failure "limit: $limit" --strict-known
+        says '^SKIPPED '
+        echo "$failover servers: 3 measure { limit: '$limit' $variant variant { name: 'same' set: 'servers=3' } }" >same.textproto
+        ends 1 run same.textproto --seeds 1..10
     done
     ends 1 run variants.textproto --seed 1 --set 'measure.limit=failover.max < 90ms' --out given
     ends 1 run given/*
@@ -216,7 +224,8 @@ limits_of_files() {
     says '^SKIPPED .*it is for 100 seeds, and has 20 runs'
     ends 2 run seeds.textproto --seeds 1..20 --strict-skipped
     ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=
-    ends 2 run seeds.textproto --seeds 1..20 --set 'measure.limit=failover.p99 < 3s'
+    ends 2 run seeds.textproto --seeds 1..20 --set 'measure.limit=failover.p99 < 2s'
+    ends 0 run seeds.textproto --seeds 1..20 --set 'measure.limit[+]=failover.mean < 9s'
 
     # Two slow seeds break a limit that holds over the seeds of the file. Another limit does not hold there either.
     local median seeds seed
@@ -234,6 +243,8 @@ limits_of_files() {
     ends 1 run seeds.textproto --seeds 1..5
     says '^FAILED .*seeds 1\.\.100'
     says 'how it came about'
+    ends 2 run seeds.textproto --seeds 1..2 --set 'step[4].within=250ms'
+    says '^UNKNOWN .*; seed [0-9]+ fails'
 }
 
 left_out() {
