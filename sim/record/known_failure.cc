@@ -7,12 +7,14 @@ namespace wavetank {
 namespace {
 
 // Users copy the words of a finding into `known_failure`, so a release has promised them. Whoever
-// rewords a finding adds a row here; tools/releases/check --kind texts demands it.
+// rewords a finding adds a row, below the name of the last release that had the earlier words. The
+// newest release comes first. tools/releases/check --kind texts reads these rows.
 struct Rewording {
     std::string_view now;      // each "{}" stands for a number
     std::string_view earlier;  // with the same numbers, in the same order
 };
 constexpr Rewording kRewordings[] = {
+    // The words of 0.2.0
     {"the cluster answered no client operation within ",
      "the leader answered no client operation within "},
     {"server {} has applied up to {} and the leader up to {}",
@@ -47,15 +49,15 @@ std::optional<std::string> take_reworded(const Rewording& words, std::string_vie
     return earlier;
 }
 
-std::string in_earlier_words(std::string_view text) {
+std::string in_earlier_words(const Rewording& words, std::string_view text) {
     std::string out;
     while (!text.empty()) {
-        std::optional<std::string> earlier;
-        for (const Rewording& words : kRewordings) {
-            if (!earlier) earlier = take_reworded(words, &text);
+        if (const std::optional<std::string> earlier = take_reworded(words, &text)) {
+            out += *earlier;
+        } else {
+            out += text.front();
+            text.remove_prefix(1);
         }
-        out += earlier ? std::string_view(*earlier) : text.substr(0, 1);
-        if (!earlier) text.remove_prefix(1);
     }
     return out;
 }
@@ -85,8 +87,12 @@ bool KnownFailure::covers(std::string_view oracle, std::string_view text) const 
     if (message.empty()) return true;
     std::size_t end = text.find('\n');
     if (rule == kCrashRule && end != std::string_view::npos) end = text.find('\n', end + 1);
-    text = text.substr(0, end);
-    return is_part_of(text, *this) || is_part_of(in_earlier_words(text), *this);
+    std::string line(text.substr(0, end));
+    for (const Rewording& words : kRewordings) {
+        if (is_part_of(line, *this)) return true;
+        line = in_earlier_words(words, line);
+    }
+    return is_part_of(line, *this);
 }
 
 }  // namespace wavetank

@@ -25,7 +25,7 @@ def meaning(command: str, output: str) -> list[str]:
     if not SIMULATES.search(command):
         return output.splitlines()
     verdicts = re.findall(r"\b(?:PASS|FAIL|UNKNOWN)\b|^\d$", output, re.M)
-    return sorted(set(verdicts)) or ["some output" if output else "no output"]
+    return list(dict.fromkeys(verdicts)) or ["some output" if output else "no output"]
 
 
 def broken_commands(release: Release, run: Callable[[str, Path], str],

@@ -6,6 +6,7 @@ today's. A test is left out if today's tests have the same one, with the same in
 """
 
 import dataclasses
+import functools
 import hashlib
 import os
 import re
@@ -74,11 +75,21 @@ def unpack(release: Release, today: Path, target: Path) -> set[str]:
     return changed
 
 
+@functools.cache
+def modules_in(source: Path) -> dict[Path, str]:
+    """The files that a script may source or import, with their texts."""
+    return {path: path.read_text(errors="replace") for pattern in ("*.sh", "*.py")
+            for path in source.rglob(pattern)}
+
+
 def reads_changed_file(named: set[str], scripts: set[str], changed: set[str], source: Path) -> bool:
-    """A test reads what its command names, the files that these mention, and all that lies beside
-    or below them, except for C++, documents and the `scripts` that other commands name."""
+    """A test reads what its command names, the files that these or their modules mention, and all
+    beside or below them, except for C++, documents and the `scripts` that other commands name."""
     files = [path for path in named if (source / path).is_file()]
     text = "".join((source / path).read_text(errors="replace") for path in files)
+    modules = dict(modules_in(source))
+    while used := [path for path in modules if f"/{path.name}" in text]:
+        text += "".join(modules.pop(path) for path in used)
     folders = {os.path.dirname(path) if path in files else path for path in named}
     helpers = [PurePosixPath(path) for path in changed - scripts
                if not re.search(r"\.(md|h)$|_test\.cc$|CMakeLists\.txt$", path)]
@@ -101,7 +112,8 @@ def sources_of_library(old: Build, target: str) -> set[str]:
     systems = re.findall(rf"^'?{re.escape(str(old.source))}/(scenarios/systems/\w+)/",
                          run("ninja", "-C", old.folder, "-t", "inputs", target), re.M)
     return {str(file.relative_to(old.source)) for system in set(systems)
-            for file in (old.source / system).rglob("*") if file.suffix not in (".md", ".textproto")}
+            for file in (old.source / system).rglob("*")
+            if file.suffix not in (".md", ".textproto")}
 
 
 def differing(old: Build, tests: dict[str, Test], today: dict[str, Test],

@@ -1,7 +1,7 @@
 """The words of findings. Users copy them into `known_failure`, which matches a part of a message.
 
 They are read from the string literals of the code that can end a run. A release's words must still
-be in a literal of that code: as before, or in the table of sim/record/known_failure.cc.
+be in a literal of that code, or in the rows of REWORDINGS for that release or a later one.
 """
 
 import re
@@ -19,6 +19,7 @@ NO_FINDINGS = re.compile(r"/(test|fuzz|explain|example)/|^scenarios/run/(?!worke
 LITERAL = r'"((?:\\.|[^"\\\n])*)"'
 TOKENS = re.compile(rf"""//[^\n]*|/\*.*?\*/|'(?:\\.|[^'\\\n])'|(?P<text>(?:{LITERAL}\s*)+)""", re.S)
 PLACEHOLDER = re.compile(r"\{[^{}]*\}|%[\d.]*[a-zA-Z]|\\n")
+REWORDINGS = "sim/record/known_failure.cc"
 NOT_FINDINGS = "texts_of_no_finding.txt"
 
 
@@ -32,7 +33,7 @@ def texts_in(code: str) -> Iterator[str]:
 
 def texts_of(source: Path) -> set[str]:
     files = [path for folder in FOLDERS for path in (source / folder).rglob("*")
-             if path.suffix in (".c", ".cc", ".h", ".hpp", ".go")
+             if path.suffix in (".c", ".cc", ".h", ".hpp", ".go") and path != source / REWORDINGS
              and not NO_FINDINGS.search(str(path.relative_to(source)))]
     return {text for path in files for text in texts_in(path.read_text())}
 
@@ -42,11 +43,14 @@ def record_texts(build: Build, _: Path) -> list[str]:
 
 
 def compare_texts(source: Path, release: Release) -> None:
-    now = "\n".join(texts_of(source))
+    table = re.split(r"// The words of (\S+)\n", (source / REWORDINGS).read_text())
+    names = [each.name for each in releases() if each.date >= release.date]
+    rows = "".join(text for name, text in zip(table[1::2], table[2::2]) if name in names)
+    now = "\n".join([*texts_of(source), *texts_in(rows)])
     free = {text for each in releases() for text in each.exceptions(NOT_FINDINGS)}
     gone = [text for text in release.pins()["texts"] if text not in free and text not in now]
     need(not gone, "".join(f"gone: {text}\n" for text in gone) +
-         "Add the words of a finding to kRewordings in sim/record/known_failure.cc. List other "
+         f"Add the words of a finding to kRewordings in {REWORDINGS}. List other "
          f"words in {release.name}/{NOT_FINDINGS}, as TEXT | where they stood.")
 
 

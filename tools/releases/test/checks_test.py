@@ -28,10 +28,12 @@ RELEASE = {
         """,
     "program": '#!/bin/sh\necho "PASS; no leader"\n',
     "sim/finding.cc": 'report("server {} has no " "leader for {}");\n',
+    "sim/record/known_failure.cc": "",
     "docs/guide.md": "```console\n$ build/release/wavetank run file\nPASS; 3 runs\n```\n",
     "README.md": "",
     "tools/test/verdict.sh": '#!/bin/sh\n"$1" | grep PASS\n',
-    "tools/test/words.sh": '#!/bin/sh\n"$1" | grep -f "${0%/*}/../words.txt"\n',
+    "tools/test/words.sh": '#!/bin/sh\n. "${0%/*}/../helper.sh"\n',
+    "tools/helper.sh": '"$1" | grep -f "${0%/*}/../words.txt"\n',
     "tools/words.txt": "no leader\n",
     f"{KIT}/CMakeLists.txt": "add_executable(kit test/kit.c)\nadd_test(NAME kit COMMAND kit)\n",
     f"{KIT}/wavetank/kit.h": "#define ORDER 1\n",
@@ -118,8 +120,10 @@ class Release(unittest.TestCase):
         self.assertIn("-PASS\n+FAIL", self.start(1, *CHECK_MANUAL))
         self.edit("leader for", "head for")
         self.assertIn("gone: has no leader for", self.start(1, *CHECK_TEXTS))
-        self.write("sim/earlier.cc", '{"has no head for", "has no leader for"}')
-        self.start(0, *CHECK_TEXTS)
+        for code, release in ((1, "0.9.0"), (0, "1.0.0")):
+            self.write("sim/record/known_failure.cc",
+                       f'// The words of {release}\n{{"has no head for", "has no leader for"}}')
+            self.start(code, *CHECK_TEXTS)
 
     def test_a_clone_without_the_commit_says_so(self):
         self.pin("0" * 40)
