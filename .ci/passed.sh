@@ -1,7 +1,6 @@
 # Remembers on which sources each step of .ci/full has passed. Source this file after steps.sh.
 # shellcheck shell=bash
 passed=${logs:?}/passed
-! is_long || passed+=-long
 
 # sources_of STEP: a hash of the files, also of those that are not committed. Markdown counts only for
 # the steps that read it. Outside a git repository there is none, and so nothing is remembered.
@@ -10,7 +9,8 @@ sources_of() {
     [[ -e .git ]] || return 0
     [[ " release readme asan-ubsan clang newest " == *" $1 "* ]] || paths+=(':!*.md')
     git ls-files -z --cached --others --exclude-standard -- "${paths[@]}" | LC_ALL=C sort -zu |
-        { xargs -0 sha256sum 2>/dev/null || true; } | sha256sum | cut -c1-12 # some may be deleted
+        { xargs -0 sh -c 'sha256sum "$@"; stat -c %A "$@"' - 2>/dev/null || true; } |
+        sha256sum | cut -c1-12 # some may be deleted
 }
 
 has_passed() { [[ -f $passed/$1 && $(cut -d' ' -f1 "$passed/$1") == "$(sources_of "$1")" ]]; }

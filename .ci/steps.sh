@@ -210,6 +210,7 @@ run_step() {
     code=$?
     set -e
     if [[ $code -ne 0 ]]; then
+        rm -f "$logs/passed/$1" # also if .ci/run has seen it
         sed -n '/^SEED /p' "$logs/$1.log"
         say_when "step $1 FAILED; run it again with: .ci/full $(! is_long || echo '--long ')$1"
         exit 1

@@ -81,7 +81,8 @@ class Steps(InFolder):
         self.assertEqual(full[:len(run)], [call.replace(" --changed", "") for call in run])
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain newest",
                      "toolchain compile-all", "rolling-upgrade", "real-runs library",
-                     "bare_debian build/tuned", "--test-dir build/clang-asan", "determinism --quick"):
+                     "bare_debian build/tuned", "--test-dir build/clang-asan",
+                     "determinism --quick"):
             self.assertIn(more, "\n".join(full[len(run):]))
 
     def test_searches_have_a_budget_and_tell_their_new_seeds(self):
@@ -103,9 +104,21 @@ class Steps(InFolder):
         calls = self.ci(0, ".ci/full", "--long")
         for call in ("real-runs torture", "rolling-upgrade ", "test asan-ubsan", "test clang",
                      "mutants ", "fuzz 10 7", "determinism ", "lint --new --jobs 1",
-                     "long_hunt build/release/wavetank out/ci/hunt 1 1000000"):
+                     "long_hunt build/release/wavetank out/ci/long/hunt 1 1000000"):
             self.assertIn(call, calls)
         self.ci(0, ".ci/full", "--table", "--long")
+
+    def test_a_pass_counts_only_for_the_same_sources_and_until_a_failure(self):
+        self.start(0, "git", "init", "-q")
+        self.write(".gitignore", "calls\n")
+        self.write("tools/fuzz", "#!/bin/sh\ntouch new.cc\n")
+        self.ci(1, ".ci/full")
+        self.assertRegex(self.output, r"(?s)changed meanwhile.*\nfuzz +not passed")
+        self.ci(0, ".ci/full")
+        self.ci(1, ".ci/run", failing="budget")
+        (self.root / "tools/page").chmod(0o700)
+        self.ci(1, ".ci/full", "--table")
+        self.assertRegex(self.output, r"budget +not passed\nreadme +outdated")
 
     def test_no_build_outlives_a_failed_run(self):
         with (self.root / "tools/lib.sh").open("a") as lib:
