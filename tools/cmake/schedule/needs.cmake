@@ -1,6 +1,6 @@
 # What each test needs while it runs; ctest reads this file. A test needs a processor, unless it is
 # listed as waiting. `run_ctest` in tools/lib.sh adds some jobs for those, and they are started first.
-# So a real server never competes with more than one computing test for each processor.
+# So, until the last of them start, they compete with one computing test on each processor.
 
 # These wait for real servers or timers for more than half of their time.
 set(waiting
