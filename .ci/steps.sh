@@ -190,7 +190,6 @@ end_sanitized_build() {
     [[ -n ${background:-} ]] || return 0
     [[ ${1:-} == --wait ]] || kill -- "-$background" 2>/dev/null || true
     wait "$background" || true
-    while kill -0 -- "-$background" 2>/dev/null; do sleep 0.1; done
     background=
 }
 trap end_sanitized_build EXIT

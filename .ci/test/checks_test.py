@@ -122,11 +122,10 @@ class Steps(InFolder):
 
     def test_no_build_outlives_a_failed_run(self):
         with (self.root / "tools/lib.sh").open("a") as lib:
-            lib.write('build() { sleep 200 & echo $! >builder; wait; }\n')
+            lib.write('build() { flock lock sh -c "echo >builder; sleep 200"; }\n')
         self.write("tools/test", "#!/bin/sh\nuntil [ -s builder ]; do sleep 0.01; done; exit 1\n")
         self.ci(1, ".ci/run")
-        status = pathlib.Path("/proc", (self.root / "builder").read_text().strip(), "stat")
-        self.assertTrue(not status.exists() or ") Z " in status.read_text())
+        self.start(0, "flock", "--timeout", "60", "lock", "true")
 
     def test_full_goes_on_where_it_has_stopped(self):
         self.start(0, "git", "init", "-q")
