@@ -23,3 +23,5 @@ add_test(NAME swarm_coverage COMMAND bash -o pipefail -c [[
 
 # This seed draws session limits with which the writes that its profile waits for would fail.
 add_test(NAME swarm_large_backups COMMAND wavetank run --swarm --seed 9051811)
+# In this one, a follower loses its ReadIndex, and its clock stands still until the faults end.
+add_test(NAME swarm_read_with_a_stopped_clock COMMAND wavetank run --swarm --seed 613147668)

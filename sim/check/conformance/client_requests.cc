@@ -56,6 +56,13 @@ Described request_of(ClientId client, uint64_t request) {
     return words;
 }
 
+// Since its last step, a server's clock counts as right. So one that takes no steps has no excuse.
+Instant own_time_of(const ServerShadow& server, Instant now) {
+    const MemoryShadow& memory = server.memory;
+    if (memory.local_time == MemoryShadow::kNoTime) return memory.local_time;
+    return memory.local_time + (now - memory.clock_read_at);
+}
+
 }  // namespace
 
 Described RequestOracle::name_of(const Request& request) {
@@ -129,6 +136,7 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
                                .body = request.body,
                                .members_since = leads ? shadow_.tree.index_of(members) : LogIndex(),
                                .arrived = shadow_.now,
+                               .own_time = own_time_of(server, shadow_.now),
                                .watches = request.known_answer != 0,
                                .begins_snapshot = false,
                                .due = {},
@@ -253,12 +261,18 @@ void RequestOracle::finish() {
     for (const ServerShadow& server : shadow_.servers()) {
         if (!server.memory.running) continue;
         const Duration most = server.options.election_timeout_max * 10;
+        // No timeout of a server ends while its clock stands still.
+        const auto waited = [&](const Request& request) {
+            const Duration passed = shadow_.now - request.arrived;
+            if (request.own_time == MemoryShadow::kNoTime) return passed;
+            return std::min(passed, own_time_of(server, shadow_.now) - request.own_time);
+        };
         const std::optional<Request>& sized = at(server.id).sized;
-        if (sized && shadow_.now - sized->arrived > server.options.election_timeout_max)
+        if (sized && waited(*sized) > server.options.election_timeout_max)
             unanswered(server, *sized);
         for (const Request& request : at(server.id).waiting) {
             // The outcome of a write is known only when the commit index reaches its place again.
-            if (shadow_.now - request.arrived <= most || is_write(request.kind)) continue;
+            if (waited(request) <= most || is_write(request.kind)) continue;
             if (request.watches && request.due) continue;
             // With timers the log never rests, so a slow follower may still be on its way there.
             const bool is_behind = server.memory.applied < request.latest &&

@@ -60,6 +60,7 @@ class RequestOracle {
         LogIndex members_since;        // at a leader: index of the configuration in force when the
                                        // request came
         Instant arrived;               // true time
+        Instant own_time = {};         // the same moment, by the server's clock
         bool watches = false;          // a query that is answered when the answer changes
         bool begins_snapshot = false;  // it has made the server take a snapshot
         uint64_t ticket = 0;

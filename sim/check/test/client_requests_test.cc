@@ -234,6 +234,20 @@ TEST(OperatorRequests, AreAnsweredWithWhatTheCoreSays) {
     EXPECT_NE(forgotten.words().find("has not answered request 1"), std::string::npos);
 }
 
+TEST(OperatorRequests, DoNotAgeWhileTheClockOfTheServerStandsStill) {
+    Requests frozen;
+    frozen.server.memory.running = true;
+    frozen.server.memory.local_time = Instant{} + seconds(5);
+    frozen.server.memory.clock_read_at = frozen.shadow.now;
+    frozen.administer(RequestKind::Transfer, encode(TransferRequest{}), Transfer{7, ServerId()});
+    frozen.server.memory.clock_read_at = frozen.shadow.now = frozen.shadow.now + seconds(60);
+    frozen.oracle.finish();
+    EXPECT_EQ(frozen.words(), "");
+    frozen.shadow.now = frozen.shadow.now + seconds(60);
+    frozen.oracle.finish();
+    EXPECT_NE(frozen.words().find("has not answered request 1"), std::string::npos);
+}
+
 TEST(OperatorRequests, ASnapshotIsPromisedOnlyIfItBegins) {
     for (const bool begins : {false, true}) {
         for (const ReplyStatus status : {ReplyStatus::Ok, ReplyStatus::Refused}) {
