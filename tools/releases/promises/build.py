@@ -152,7 +152,7 @@ def pack(folder: Path, target: Path) -> None:
 
 def build_of(commit: str, only_wavetank: bool = False) -> Build:
     """Builds a commit in out/releases, where it stays for the next time. The program alone is not
-    optimized, which halves the time."""
+    optimized, which saves a third of the time."""
     full = run("git", "rev-parse", "--verify", commit + "^{commit}", cwd=ROOT).strip()
     source = ROOT / "out/releases" / full[:12]
     if not source.exists():
