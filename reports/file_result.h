@@ -1,5 +1,6 @@
-// A result that belongs to a scenario, but to none of its runs: that it was left out, or the
-// verdict of a limit over many seeds. All reports show these beside the runs.
+// A result that belongs to a scenario, but to none of its runs: that it was left out, a note
+// under --strict-notes, or the verdict of a limit over many seeds. All reports show these beside
+// the runs.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 namespace wavetank {
 
 struct FileResult {
-    enum class Kind : uint8_t { LeftOut, Limit, Runs };
+    enum class Kind : uint8_t { LeftOut, Limit, Runs, Note };
     Kind kind = Kind::LeftOut;
     std::string scenario;
     std::string file;

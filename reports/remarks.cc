@@ -2,33 +2,52 @@
 #include "reports/remarks.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 namespace wavetank {
 
 void Remarks::add(const RunRecord& record) {
-    ++runs_;
-    for (const std::string& remark : record.remarks) ++on_steps_[remark];
-    for (const std::string& kind : record.idle_random_faults) ++idle_random_faults_[kind];
+    if (!record.has_account || record.remark_keys.size() != record.remarks.size()) return;
+    const bool is_first = !std::exchange(has_run_, true);
+    std::map<std::string, std::string> notes;
+    for (std::size_t i = 0; i < record.remarks.size(); ++i) {
+        const auto known = notes_.find(record.remark_keys[i]);
+        if (!is_first && known == notes_.end()) continue;
+        // The words must not depend on which run ends first.
+        notes[record.remark_keys[i]] =
+            is_first ? record.remarks[i] : std::min(record.remarks[i], known->second);
+    }
+    notes_ = std::move(notes);
+    if (is_first) idle_random_faults_ = record.idle_random_faults;
+    std::erase_if(idle_random_faults_, [&](const std::string& kind) {
+        return std::ranges::count(record.idle_random_faults, kind) == 0;
+    });
 }
 
 std::vector<std::string> Remarks::lines() const {
     std::vector<std::string> lines;
-    lines.reserve(on_steps_.size());
-    for (const auto& [remark, runs] : on_steps_)
-        lines.push_back(runs == runs_ ? remark
-                                      : fmt::format("{} ({} of {} runs)", remark, runs, runs_));
+    lines.reserve(notes_.size());
+    for (const auto& [key, note] : notes_) lines.push_back(note);
     std::ranges::sort(lines, [](const std::string& a, const std::string& b) {
         return ::strverscmp(a.c_str(), b.c_str()) < 0;
     });
-    std::string kinds;
-    for (const auto& [kind, runs] : idle_random_faults_) {
-        if (runs == runs_) kinds += (kinds.empty() ? "" : ", ") + kind;
-    }
-    if (!kinds.empty()) lines.push_back("nemesis: no run had a fault of the kind " + kinds);
+    lines.erase(std::unique(lines.begin(), lines.end()), lines.end());
+    if (!idle_random_faults_.empty())
+        lines.push_back(fmt::format("nemesis: no run had a fault of the kind {}",
+                                    fmt::join(idle_random_faults_, ", ")));
     return lines;
+}
+
+void Remarks::make_unknown(const std::string& scenario, const std::string& file,
+                           std::vector<FileResult>* results) const {
+    int number = 0;
+    for (const std::string& line : lines())
+        results->push_back({FileResult::Kind::Note, scenario, file,
+                            fmt::format("note {}", ++number), Verdict::Unknown, line});
 }
 
 }  // namespace wavetank

@@ -1,11 +1,12 @@
-// What the runs of one scenario have tested less than its file seems to say.
+// The notes on a scenario: what its file asks for, and none of its runs has done
+// (sim/record/account.h). What only some seeds miss is chance. So more seeds never add a note.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "reports/file_result.h"
 #include "sim/record/run_record.h"
 
 namespace wavetank {
@@ -13,14 +14,16 @@ namespace wavetank {
 class Remarks {
  public:
     void add(const RunRecord& record);
-    // "line 7: ... (3 of 20 runs)", in the order of the file. A random fault is named only if it
-    // has happened in no run, because some seeds of any scenario miss it.
+    // "line 7: ...", in the order of the file.
     std::vector<std::string> lines() const;
+    // For --strict-notes: adds a result with the verdict Unknown for each line.
+    void make_unknown(const std::string& scenario, const std::string& file,
+                      std::vector<FileResult>* results) const;
 
  private:
-    uint64_t runs_ = 0;
-    std::map<std::string, uint64_t> on_steps_;  // both with the number of their runs
-    std::map<std::string, uint64_t> idle_random_faults_;
+    bool has_run_ = false;
+    std::map<std::string, std::string> notes_;  // by their keys
+    std::vector<std::string> idle_random_faults_;
 };
 
 }  // namespace wavetank

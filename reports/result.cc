@@ -380,9 +380,11 @@ static std::string text_of_verdict(const Session& session, const ResultStyle& st
 }
 
 std::string result_text(const Session& session, const ResultStyle& style) {
-    const std::string known = result_lines(session.file_results, style.brief) +
-                              session.known.lines() +
-                              (style.brief ? "" : remark_lines(session, kRemarkLinesMax));
+    const bool is_strict =
+        std::ranges::count(session.file_results, FileResult::Kind::Note, &FileResult::kind) > 0;
+    const std::string known =
+        result_lines(session.file_results, style.brief) + session.known.lines() +
+        remark_lines(session, style.brief || is_strict ? SIZE_MAX : kRemarkLinesMax);
     ResultStyle rest = style;
     rest.lines_after += lines_of(known).size();
     return text_of_verdict(session, rest) + known;

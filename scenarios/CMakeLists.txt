@@ -8,7 +8,10 @@ add_subdirectory(hunt)
 add_subdirectory(systems)
 
 # The tests of releases leave out the files that are still the same here.
-add_test(NAME library COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library --seed 1 --jobs 1)
+add_test(NAME library COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library --seeds 1..3 --strict-notes --jobs 1)
+add_test(NAME guide COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library/guide --seeds 1..200 --strict-notes --jobs 1)
+add_test(NAME tutorial COMMAND wavetank run ${PROJECT_SOURCE_DIR}/tools/examples/two_down.textproto --set servers=5
+         --seeds 1..200 --strict-notes --jobs 1)
 # Without --seeds, each file runs with the seeds that it names.
 add_test(NAME regressions COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/library/regressions --jobs 1)
 

@@ -2,6 +2,7 @@
 #include "reports/ci/overview.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -140,6 +141,7 @@ std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines
 std::string result_lines(const std::vector<FileResult>& results, bool brief) {
     std::string out;
     for (const FileResult& result : results) {
+        if (result.kind == FileResult::Kind::Note) continue;
         const bool is_harmless = result.verdict.value_or(Verdict::Pass) == Verdict::Pass;
         if (is_harmless && (brief || result.kind == FileResult::Kind::LeftOut)) continue;
         const char* word = !result.verdict                   ? "SKIPPED"
@@ -151,22 +153,28 @@ std::string result_lines(const std::vector<FileResult>& results, bool brief) {
         out += indented(brief || result.explanation.empty() ? result.command : result.explanation,
                         "  ");
     }
+    if (std::ranges::count(results, FileResult::Kind::Note, &FileResult::kind) == 0) return out;
+    return out +
+           "--strict-notes allows no note; follow its advice, or write may_be_idle: true if the "
+           "step only waits\n";
+}
+
+std::string note_lines(const Remarks& remarks, const std::string& label) {
+    std::string out;
+    for (const std::string& remark : remarks.lines())
+        out += fmt::format("NOTE {}, {}\n", label, first_line_of(remark));
     return out;
 }
 
 std::string remark_lines(const Session& session, std::size_t lines_max) {
     std::string out;
-    std::size_t lines = 0;
-    for (const Suite& suite : suites_of(session)) {
-        for (const std::string& remark : suite.remarks.lines()) {
-            if (++lines <= lines_max)
-                out += fmt::format("NOTE {}, {}\n", label_of(suite.file, suite.scenario),
-                                   first_line_of(remark));
-        }
-    }
-    if (lines <= lines_max) return out;
-    return out + fmt::format("and {} (run --details prints all)\n",
-                             counted(lines - lines_max, "more note", "more notes"));
+    for (const Suite& suite : suites_of(session))
+        out += note_lines(suite.remarks, label_of(suite.file, suite.scenario));
+    const std::vector<std::string_view> lines = lines_of(out);
+    if (lines.size() <= lines_max) return out;
+    return fmt::format("{}\nand {} (--quiet prints all)\n",
+                       fmt::join(std::span(lines).first(lines_max), "\n"),
+                       counted(lines.size() - lines_max, "more note", "more notes"));
 }
 
 void Overview::add(const std::vector<FailedSeeds>& all) {

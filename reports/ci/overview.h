@@ -37,6 +37,7 @@ std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines
 // not pass, each with its command.
 std::string result_lines(const std::vector<FileResult>& results, bool brief = false);
 // A line "NOTE file, line 7: ..." for each remark of the runs.
+std::string note_lines(const Remarks& remarks, const std::string& label);
 std::string remark_lines(const Session& session, std::size_t lines_max = SIZE_MAX);
 
 struct Overview {

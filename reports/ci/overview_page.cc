@@ -84,6 +84,7 @@ class OverviewPage {
         for (const Overview::CauseRow& cause : overview_.causes) add_cause(body, cause);
         add_results(body, FileResult::Kind::Limit, "Limits over all seeds");
         add_results(body, FileResult::Kind::LeftOut, "Left out");
+        add_results(body, FileResult::Kind::Note, "Notes that --strict-notes does not allow");
         add_scenarios(body);
         page.save(
             out, "",

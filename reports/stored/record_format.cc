@@ -174,6 +174,8 @@ void fill(format::RunRecord& out, const RunRecord& record) {
     }
     out.set_longest_outage_nanos(record.longest_outage.nanos);
     for (const std::string& remark : record.remarks) out.add_remarks(printable(remark));
+    for (const std::string& key : record.remark_keys) out.add_remark_keys(key);
+    out.set_has_account(record.has_account);
     for (const std::string& kind : record.idle_random_faults) out.add_idle_random_faults(kind);
     for (const auto& [name, values] : record.figures) {
         format::Figure& figure = *out.add_figures();
@@ -240,6 +242,8 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
     if (in.has_lease_drift_ppm()) record.lease_drift_ppm = in.lease_drift_ppm();
     record.longest_unavailability = nanoseconds(in.longest_unavailability_nanos());
     record.longest_outage = nanoseconds(in.longest_outage_nanos());
+    record.has_account = in.has_account();
+    record.remark_keys = {in.remark_keys().begin(), in.remark_keys().end()};
     record.remarks = {in.remarks().begin(), in.remarks().end()};
     for (const format::Figure& figure : in.figures()) {
         const auto values =
@@ -311,8 +315,10 @@ void fill(format::Session& out, const Session& session) {
         known.set_runs(json_number(each.runs));
     }
     for (const FileResult& result : session.file_results) {
-        format::FileResult& added =
-            result.kind == FileResult::Kind::LeftOut ? *out.add_left_out() : *out.add_limits();
+        format::FileResult& added = result.kind == FileResult::Kind::LeftOut ? *out.add_left_out()
+                                    : result.kind == FileResult::Kind::Note
+                                        ? *out.add_strict_notes()
+                                        : *out.add_limits();
         added.set_scenario(printable(result.scenario));
         added.set_file(printable(result.file));
         added.set_name(printable(result.name));

@@ -38,8 +38,17 @@ std::string words_of(const Target& target) {
 
 std::string words_of(Expect expect) {
     expect.may_be_nobody = false;
-    if (expect.metric == Metric::Outage) {
-        return fmt::format("no outage{} is longer than {}",
+    if (!expect.parts.empty()) {
+        std::vector<std::string> parts;
+        for (const Expect& part : expect.parts)
+            parts.push_back(part.parts.empty() ? words_of(part)
+                                               : fmt::format("({})", words_of(part)));
+        if (expect.join == Expect::Join::Not) return "it is not true that " + parts.front();
+        return list_of(parts, expect.join == Expect::Join::AllOf ? "and" : "or");
+    }
+    if (is_outage(expect.metric)) {
+        return fmt::format("no outage{}{} is longer than {}",
+                           expect.metric == Metric::Outage ? "" : " of writes",
                            expect.since_mark ? " since the mark" : "",
                            to_string(nanoseconds(static_cast<int64_t>(expect.max))));
     }

@@ -24,7 +24,7 @@ class StepWalk {
             step_ = &step;
             pass_time();
             for (const Expect* question : questions_of(step)) check(*question);
-            if (step.when && step.when->of)
+            if (step.when && (step.when->of || !step.when->parts.empty()))
                 crashed_until_.clear();  // it may wait for their restart
             if (!step.action) continue;
             for (const Target* target : targets_of(*step.action)) check(*target);
@@ -77,6 +77,9 @@ class StepWalk {
     }
 
     void check(const Expect& question) {
+        for (const Expect& part : question.parts) {
+            if (question.join == Expect::Join::AllOf) check(part);
+        }
         if (question.of) return;
         const bool asks_all = question.metric == Metric::Behind && question.min == 0;
         if (asks_all && !crashed_until_.empty() && !question.may_be_nobody) warn(kCaughtUpTrap);

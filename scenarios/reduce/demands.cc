@@ -111,6 +111,15 @@ std::optional<ServerQuestion> without_numbers(std::optional<ServerQuestion> ques
 
 // True if `question` holds whenever `original` does. An exact value must stay as it is.
 bool follows_from(const Expect& question, const Expect& original) {
+    if (question.join != original.join) return false;
+    if (question.join == Expect::Join::Not) return question == original;
+    const auto follows = [&](const Expect& part) {
+        return std::ranges::any_of(original.parts,
+                                   [&](const Expect& from) { return follows_from(part, from); });
+    };
+    if (question.join == Expect::Join::AllOf) return std::ranges::all_of(question.parts, follows);
+    if (question.join == Expect::Join::AnyOf)
+        return std::ranges::equal(question.parts, original.parts, follows_from);
     if (question.metric != original.metric) return false;
     if (without_numbers(question.of) != without_numbers(original.of)) return false;
     const bool only_counts_more = original.since_mark && question.max == UINT64_MAX;

@@ -26,7 +26,10 @@ namespace {
 bool limits(const Setup& setup, Metric metric) {
     return std::any_of(setup.timeline.begin(), setup.timeline.end(), [&](const Step& step) {
         const auto* expected = step.action ? question_of(*step.action) : nullptr;
-        return expected != nullptr && expected->metric == metric && expected->max < UINT64_MAX;
+        return expected != nullptr &&
+               std::ranges::any_of(leaves_of(*expected), [&](const Expect* each) {
+                   return each->metric == metric && each->max < UINT64_MAX;
+               });
     });
 }
 

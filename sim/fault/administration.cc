@@ -196,7 +196,7 @@ void Faults::carry_out(const TransferLeadership& transfer) {
         requests_.ask(*leader, RequestKind::Transfer, encode(TransferRequest{to}), acting_step());
     const ClientReply* answer = request == 0 ? nullptr : world_.answer_to(request);
     if (early && answer != nullptr && answer->status == ReplyStatus::Busy) {
-        early_transfer_ = {*leader, to, acting_step()};
+        early_transfer_ = {*leader, to};
     }
 }
 
@@ -205,9 +205,7 @@ void Faults::repeat_early_transfer() {
     if (world_.node(early_transfer_->leader).is_new_leader()) return;
     const std::optional<EarlyTransfer> early = std::exchange(early_transfer_, std::nullopt);
     trace({FaultEvent::Transfer}, "leadership transfer requested again from", {early->leader});
-    requests_.forget_last_transfer();
-    requests_.ask(early->leader, RequestKind::Transfer, encode(TransferRequest{early->to}),
-                  early->step);
+    requests_.repeat_last_transfer(early->leader, encode(TransferRequest{early->to}));
 }
 
 void Faults::carry_out(const TakeSnapshot& snapshot) {

@@ -305,6 +305,10 @@ struct Expect {
     std::optional<ServerQuestion> of = {};
     // It may hold only because servers are down, or there is no leader or client to ask.
     bool may_be_nobody = false;
+    // Unless this is None, the question is made of `parts`, and has no metric of its own.
+    enum class Join : uint8_t { None, AllOf, AnyOf, Not };
+    Join join = Join::None;
+    std::vector<Expect> parts = {};
     friend bool operator==(const Expect&, const Expect&) = default;
 };
 // From this step on, the run fails after the first event after which `holds` is false. Later steps
@@ -372,9 +376,10 @@ struct Step {
     std::string label;             // for messages, for example "line 12"
     // The step comes later than `at` and `after` say, by a random time below this.
     Duration jitter = {};
-    // Null if it is not from a file. Without effect on a run, like the next member.
+    // Null if it is not from a file. Without effect on a run, like the next members.
     std::shared_ptr<WrittenStep> written = {};
     std::vector<uint32_t> rounds = {};  // of the repeats around it, from 1; the innermost first
+    bool may_be_idle = false;           // it gets no note (sim/record/account.h)
 };
 
 }  // namespace wavetank

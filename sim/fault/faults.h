@@ -251,7 +251,6 @@ class Faults {
     struct EarlyTransfer {
         uint32_t leader;
         ServerId to;
-        std::string step;
     };
     std::optional<EarlyTransfer> early_transfer_;  // see repeat_early_transfer
     std::string problem_;

@@ -46,7 +46,11 @@ Nemesis::Nemesis(World& world, Agenda& agenda, Faults& faults, const NemesisSetu
       clock_ahead_(world.servers()) {}
 
 void Nemesis::start() {
+    for (const NemesisFault& fault : kNemesisFaults) {
+        if (setup_.*fault.weight > 0) entry_of(fault.kind);
+    }
     if (setup_.crash_at_writes > 0) {
+        entry_of_writes();
         world_.set_fate([this](uint32_t position, const Write& write) {
             FaultLog* const log = faults_.ongoing().log();
             const std::size_t logged = log != nullptr ? log->size() : 0;
@@ -83,8 +87,8 @@ void Nemesis::strike() {
     // These strike only when their time is over.
     const bool is_later =
         fault->kind == NemesisKind::SwapDisk || fault->kind == NemesisKind::RollBackDisk;
-    if (end && !is_later) begun_kinds_.insert(fault->kind);
-    if (lags_) begun_kinds_.insert(NemesisKind::LagDisk);
+    if (end && !is_later) entry_of(fault->kind).set_done();
+    if (lags_) entry_of(NemesisKind::LagDisk).set_done();
     if (!end) return;
     if (fault->of == NemesisClass::Request && !setup_.follow_up.never()) follow_up();
     end_after(duration_.sample(world_.chance().draw(ChanceKind::NemesisDuration, 0, ordinal)),
@@ -100,14 +104,15 @@ void Nemesis::end_after(Duration lasts, std::function<void()> end) {
     });
 }
 
-std::vector<std::string> Nemesis::idle_kinds() const {
-    std::vector<std::string> names;
-    for (const NemesisFault& fault : kNemesisFaults) {
-        if (setup_.*fault.weight > 0 && !begun_kinds_.contains(fault.kind))
-            names.emplace_back(fault.name);
-    }
-    if (setup_.crash_at_writes > 0 && !has_struck_a_write_) names.emplace_back("crash_at_writes");
-    return names;
+Account::Entry& Nemesis::entry_of(NemesisKind kind) {
+    return world_.account().enter({Account::Kind::RandomFault, static_cast<uint64_t>(kind)}, [&] {
+        return std::ranges::find(kNemesisFaults, kind, &NemesisFault::kind)->name;
+    });
+}
+
+Account::Entry& Nemesis::entry_of_writes() {
+    return world_.account().enter({Account::Kind::RandomFault, std::size(kNemesisFaults)},
+                                  [] { return "crash_at_writes"; });
 }
 
 void Nemesis::rest() {
@@ -247,7 +252,7 @@ bool Nemesis::dies_at(uint32_t position, const Write& write) {
     const uint64_t bits =
         world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(kind), before);
     if (below(bits, setup_.crash_at_writes + before) != 0 || !may_stop({position})) return false;
-    has_struck_a_write_ = true;
+    entry_of_writes().set_done();
     const Duration down = duration_.sample(detail());
     // Only a crash can leave some parts of a write, and few writes have several.
     const bool has_parts = std::popcount(kind) > 2 || (write.hard_state && !write.append.empty());

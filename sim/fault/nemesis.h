@@ -8,8 +8,6 @@
 #include <map>
 #include <vector>
 
-#include <set>
-#include <string>
 #include "sim/fault/faults.h"
 #include "sim/fault/membership_changes.h"
 #include "sim/fault/nemesis_setup.h"
@@ -26,10 +24,10 @@ class Nemesis {
     // Ends the active faults, and starts no others until `resume`.
     void rest();
     void resume() { rests_ = false; }
-    // The names of the kinds that have a weight, and have not begun so far.
-    std::vector<std::string> idle_kinds() const;
 
  private:
+    Account::Entry& entry_of(NemesisKind kind);
+    Account::Entry& entry_of_writes();
     void plan_next();
     void strike();
     // Ends a fault after this time. Does nothing if it could not start.
@@ -87,8 +85,6 @@ class Nemesis {
     std::map<uint64_t, std::function<void()>> active_;  // what ends each fault, by its number
     uint64_t faults_begun_ = 0;
     std::vector<uint32_t> stopping_;  // by server: the number of faults that stop it, now or soon
-    std::set<NemesisKind> begun_kinds_;
-    bool has_struck_a_write_ = false;
     bool stopped_ = false;
     bool rests_ = false;
     // The server that the last request wants to add, or to make leader.

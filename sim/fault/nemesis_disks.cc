@@ -101,7 +101,7 @@ std::function<void()> Nemesis::begin_roll_back(uint32_t target) {
     faults_.change_disk(target, {.kind = DiskChangeKind::Save});
     return [this, target] {
         if (!may_damage(target)) return;
-        begun_kinds_.insert(NemesisKind::RollBackDisk);
+        entry_of(NemesisKind::RollBackDisk).set_done();
         faults_.change_disk(target, {.kind = DiskChangeKind::RollBack});
         faults_.try_disk(target);
     };
@@ -124,7 +124,7 @@ std::function<void()> Nemesis::begin_swap(uint32_t target) {
         if ((by_copy && kept() != before) || !may_stop({target}) ||
             !faults_.health().may_swap(target))
             return;
-        begun_kinds_.insert(NemesisKind::SwapDisk);
+        entry_of(NemesisKind::SwapDisk).set_done();
         faults_.swap_disk(target, by_copy);
     };
 }

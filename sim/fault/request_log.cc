@@ -4,8 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
+
+#include "core/env/administration.h"
 
 namespace wavetank {
 namespace {
@@ -18,25 +19,64 @@ Reason plain_reason(const std::string& words) {
     return {words, words};
 }
 
+Reason reason_of(const ClientReply& answer, const Reason& obstacle) {
+    if (answer.status == ReplyStatus::Busy) return obstacle;
+    if (answer.status == ReplyStatus::NotLeader)
+        return plain_reason("the server was no longer the leader");
+    if (answer.status == ReplyStatus::Unknown)
+        return plain_reason("its leader was deposed before it was done");
+    return plain_reason(answer.body.empty() ? "the leader refused it" : answer.body);
+}
+
 }  // namespace
 
 uint64_t RequestLog::ask(uint32_t leader, RequestKind kind, std::string_view body,
                          const std::string& step) {
-    Reason obstacle = obstacle_at(leader, kind);
-    const uint64_t number = world_.ask(leader, kind, body);
-    requests_.push_back({kind, step, number, std::move(obstacle)});
-    return number;
+    Request request{.kind = kind,
+                    .step = step,
+                    .obstacle = obstacle_at(leader, kind),
+                    .transfers_before = world_.counts().transfers_done};
+    if (kind == RequestKind::ChangeMembers && !step.empty()) {
+        if (const auto asked = decode_members_request(body)) request.wanted.emplace(asked->members);
+        request.changes_nothing = request.wanted == world_.node(leader).facts().members;
+    }
+    request.number = world_.ask(leader, kind, body);
+    return requests_.emplace_back(std::move(request)).number;
 }
 
 void RequestLog::add_unsent_change(const std::string& step, const std::string& why) {
     requests_.push_back({RequestKind::ChangeMembers, step, 0, plain_reason(why)});
 }
 
-void RequestLog::forget_last_transfer() {
+void RequestLog::repeat_last_transfer(uint32_t leader, std::string_view body) {
     const auto last = std::find_if(requests_.rbegin(), requests_.rend(), [](const Request& each) {
         return each.kind == RequestKind::Transfer;
     });
-    if (last != requests_.rend()) requests_.erase(std::next(last).base());
+    CHECK(last != requests_.rend());
+    last->obstacle = obstacle_at(leader, last->kind);
+    last->number = world_.ask(leader, last->kind, body);
+}
+
+bool RequestLog::is_done(std::size_t position) const {
+    const Request& request = requests_.at(position);
+    if (request.number == 0 || request.changes_nothing) return false;
+    const ClientReply* answer = world_.answer_to(request.number);
+    const ReplyStatus status = answer == nullptr ? ReplyStatus::Unknown : answer->status;
+    if (status != ReplyStatus::Ok && status != ReplyStatus::Unknown) return false;
+    if (request.kind == RequestKind::Transfer)
+        return world_.counts().transfers_done > request.transfers_before;
+    // A library answers for the first server of a change alone.
+    return (status == ReplyStatus::Ok && world_.node(0).capabilities().member_roles) ||
+           request.wanted == world_.committed_configuration().configuration;
+}
+
+std::optional<Reason> RequestLog::refusal_of(std::size_t position) const {
+    const Request& request = requests_.at(position);
+    if (request.changes_nothing) return plain_reason("these were the members already");
+    if (request.number == 0) return request.obstacle;
+    const ClientReply* answer = world_.answer_to(request.number);
+    if (answer == nullptr || answer->status == ReplyStatus::Ok) return std::nullopt;
+    return reason_of(*answer, request.obstacle);
 }
 
 // "the change of line 7": the last request of this kind that has no answer yet.
@@ -81,16 +121,8 @@ std::optional<Reason> RequestLog::why_not(const Request& request, bool depends) 
         if (!depends) return std::nullopt;
         return Reason{which + " has no answer yet", fmt::format("open {}", what)};
     }
-    const ReplyStatus status = answer == nullptr ? ReplyStatus::Busy : answer->status;
-    if (status == ReplyStatus::Ok) return std::nullopt;
-    Reason why = request.obstacle;
-    if (status == ReplyStatus::NotLeader) {
-        why = plain_reason("the server was no longer the leader");
-    } else if (status == ReplyStatus::Unknown) {
-        why = plain_reason("its leader was deposed before it was done");
-    } else if (status != ReplyStatus::Busy) {
-        why = plain_reason(answer->body.empty() ? "the leader refused it" : answer->body);
-    }
+    if (answer != nullptr && answer->status == ReplyStatus::Ok) return std::nullopt;
+    const Reason why = answer == nullptr ? request.obstacle : reason_of(*answer, request.obstacle);
     return Reason{fmt::format("{} was not made: {}", which, why.words),
                   fmt::format("{}: {}", what, why.kind)};
 }

@@ -29,8 +29,15 @@ class RequestLog {
     uint64_t ask(uint32_t leader, RequestKind kind, std::string_view body, const std::string& step);
     // The operator has found a mistake in a change, and does not request it.
     void add_unsent_change(const std::string& step, const std::string& why);
-    // To be called before a transfer is requested again.
-    void forget_last_transfer();
+    // The same as `ask`, but the request takes the place of the last transfer.
+    void repeat_last_transfer(uint32_t leader, std::string_view body);
+
+    // Requests have positions from 0.
+    std::size_t size() const { return requests_.size(); }
+    // A leader may carry out a request, and crash before it answers. So this also asks the cluster.
+    bool is_done(std::size_t position) const;
+    // Why it was not carried out, if that is known.
+    std::optional<Reason> refusal_of(std::size_t position) const;
 
     // Why the last request of a step was not carried out; nothing if it was. If a failed step
     // `depends` on such requests, then earlier ones count too, those that are still open, and
@@ -43,6 +50,9 @@ class RequestLog {
         std::string step;
         uint64_t number = 0;  // zero: it was not sent
         Reason obstacle;      // why it was not sent, or why the leader was busy
+        std::optional<Configuration> wanted = {};
+        bool changes_nothing = false;
+        uint64_t transfers_before = 0;
     };
     Reason obstacle_at(uint32_t leader, RequestKind kind) const;
     std::string unfinished(RequestKind kind) const;

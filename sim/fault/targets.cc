@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <variant>
 
 #include "core/base/check.h"
@@ -134,6 +135,29 @@ std::vector<const Expect*> questions_of(const Step& step) {
                                             step.action ? question_of(*step.action) : nullptr};
     std::erase(questions, nullptr);
     return questions;
+}
+
+std::vector<const Expect*> required_by(const Expect& question) {
+    if (question.join != Expect::Join::AllOf) return {&question};
+    std::vector<const Expect*> all;
+    for (const Expect& part : question.parts)
+        std::ranges::copy(required_by(part), std::back_inserter(all));
+    return all;
+}
+
+std::vector<const Expect*> leaves_of(const Expect& question) {
+    if (question.parts.empty()) return {&question};
+    std::vector<const Expect*> all;
+    for (const Expect& part : question.parts)
+        std::ranges::copy(leaves_of(part), std::back_inserter(all));
+    return all;
+}
+
+std::vector<const Expect*> leaves_of(const Step& step) {
+    std::vector<const Expect*> all;
+    for (const Expect* question : questions_of(step))
+        std::ranges::copy(leaves_of(*question), std::back_inserter(all));
+    return all;
 }
 
 }  // namespace wavetank

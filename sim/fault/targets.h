@@ -54,5 +54,10 @@ std::vector<const Target*> targets_of(const Action& action);
 const Expect* question_of(const Action& action);
 // That one, and the condition of the step.
 std::vector<const Expect*> questions_of(const Step& step);
+// The questions that must all hold for this one: the parts of an AllOf, or else itself.
+std::vector<const Expect*> required_by(const Expect& question);
+// All questions without parts in it, at any depth.
+std::vector<const Expect*> leaves_of(const Expect& question);
+std::vector<const Expect*> leaves_of(const Step& step);
 
 }  // namespace wavetank

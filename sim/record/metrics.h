@@ -80,7 +80,9 @@ enum class Metric : uint8_t {
     DisksRefused,
     ServersReplaced,
     NeedOperator,
-    Outage,  // in nanoseconds; files ask for it with `outage_max`
+    Outage,       // in nanoseconds; files ask for it with `outage_max`
+    WriteOutage,  // the same with `write_outage_max`
+    NewLeader,    // 1 or 0; files ask for it with `new_leader`
 };
 
 struct MetricFacts {
@@ -127,7 +129,13 @@ inline constexpr MetricFacts kMetrics[] = {
     {Metric::NeedOperator, "need_operator", "the number of servers that wait to be replaced",
      false},
     {Metric::Outage, "outage", "the longest outage", true},
+    {Metric::WriteOutage, "write_outage", "the longest outage of writes", true},
+    {Metric::NewLeader, "new_leader", "a leader other than the one at the mark", false},
 };
+
+constexpr bool is_outage(Metric metric) {
+    return metric == Metric::Outage || metric == Metric::WriteOutage;
+}
 
 constexpr const MetricFacts& facts_of(Metric metric) {
     return kMetrics[static_cast<std::size_t>(metric)];
@@ -139,7 +147,7 @@ static_assert([] {
     for (std::size_t i = 0; i < std::size(kMetrics); ++i) {
         if (facts_of(static_cast<Metric>(i)).metric != static_cast<Metric>(i)) return false;
     }
-    return std::size(kMetrics) == static_cast<std::size_t>(Metric::Outage) + 1;
+    return std::size(kMetrics) == static_cast<std::size_t>(Metric::NewLeader) + 1;
 }());
 
 }  // namespace wavetank

@@ -154,10 +154,11 @@ struct RunRecord : RunCounts {
     // Those with a limit that only many runs together can judge.
     FigureValues figures;
     std::string figures_gap;  // see Meter::gap
-    // Steps that have tested less than they seem to. The words are the same for all seeds.
+    // What was asked for and not done (account.h). A run that has ended early does not know that.
+    bool has_account = false;
     std::vector<std::string> remarks;
-    std::vector<std::string>
-        idle_random_faults;  // kinds that a file names, and that did not happen
+    std::vector<std::string> remark_keys;  // one for each; unlike its words, the same for all seeds
+    std::vector<std::string> idle_random_faults;  // their kinds
 
     MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted

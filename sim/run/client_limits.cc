@@ -141,13 +141,35 @@ ClientRules::Setup client_rules_of(const Setup& setup) {
             .pause_max = std::max(largest_latency(setup.workload.backoff), kBackoffMin)};
 }
 
-bool gives_up_too_early(const Setup& setup) {
+Duration slowest_command(const Setup& setup) {
     const Duration there = largest_latency(setup.client_network.latency) +
                            largest_latency(setup.network.latency) + setup.regions.farthest() * 2;
-    const Duration command =
-        there * 2 + largest_latency(setup.disk.write) + turns_of_exchange(setup);
-    return setup.workload.operation_timeout <
-           std::min(command * 2, WorkloadSetup().operation_timeout);
+    return there * 2 + largest_latency(setup.disk.write) + turns_of_exchange(setup);
+}
+
+// A store gets each write only once. If it drops one, only the next operation can be answered.
+Duration probe_timeout(const Setup& setup) {
+    const Duration usual = WorkloadSetup().operation_timeout;
+    if (!setup.system.can().uses_our_machine) return std::min(slowest_command(setup) * 4, usual);
+    return std::max(slowest_command(setup) * 4, usual);
+}
+
+// A command has up to two values, and a link may have to carry it twice.
+uint32_t carried_value_bytes(const Setup& setup) {
+    uint64_t bytes = UINT32_MAX;
+    const auto millis = static_cast<uint64_t>(
+        std::min(setup.options.election_timeout_min, seconds(1)).nanos / milliseconds(1).nanos);
+    const auto limit = [&](uint64_t per_second, uint64_t queue = UINT64_MAX) {
+        if (per_second > 0) bytes = std::min({bytes, per_second / 1000 * millis, queue});
+    };
+    for (const LinkQuality* link : {&setup.network, &setup.client_network})
+        limit(link->bytes_per_second, link->queue_bytes_max);
+    for (const LinkSetup& own : setup.links)
+        limit(own.quality.bytes_per_second, own.quality.queue_bytes_max);
+    limit(setup.disk.bytes_per_second);
+    for (const DiskSetup& own : setup.disks) limit(own.quality.bytes_per_second);
+    if (setup.processor) limit(setup.processor->bytes_per_second);
+    return static_cast<uint32_t>(bytes / 4);
 }
 
 }  // namespace wavetank

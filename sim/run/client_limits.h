@@ -20,8 +20,11 @@ ServiceJudge::Setup service_of(const Setup& setup);
 ClientRules::Setup client_rules_of(const Setup& setup);
 ClientDuties::Setup client_duties_of(const Setup& setup);
 
-// True if the scenario has shortened operation_timeout so far that a new client may never be able
-// to open its session and get an answer.
-bool gives_up_too_early(const Setup& setup);
+// The longest time from a request to its answer, in a healthy cluster.
+Duration slowest_command(const Setup& setup);
+// For one operation of the recovery: enough to open a session and to get an answer.
+Duration probe_timeout(const Setup& setup);
+// The size of a value that all links and disks surely carry, without delaying heartbeats too much.
+uint32_t carried_value_bytes(const Setup& setup);
 
 }  // namespace wavetank

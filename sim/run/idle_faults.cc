@@ -2,6 +2,7 @@
 #include "sim/run/idle_faults.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cstddef>
 #include <cstdint>
@@ -70,6 +71,36 @@ IdleFaults idle_faults_of(const Setup& setup, const World& world, bool nemesis_h
         idle.others.push_back({name_of(setup.links[i]), "its settings applied to no message"});
     }
     return idle;
+}
+
+void enter_idle_settings(const Setup& setup, World& world,
+                         const std::vector<std::string>& left_out) {
+    if (!setup.is_from_file) return;
+    uint64_t number = 0;
+    const auto enter = [&](bool is_idle, const std::string& note) {
+        Account::Entry& entry =
+            world.account().enter({Account::Kind::Settings, number++}, [&] { return note; });
+        if (!is_idle) entry.set_done();
+    };
+    enter(!left_out.empty(),
+          fmt::format("nemesis: the system does not support {}", fmt::join(left_out, ", ")));
+    if (const std::optional<NemesisSetup>& nemesis = setup.nemesis) {
+        const RunCounts& counts = world.counts();
+        const Capabilities& can = world.node(0).capabilities();
+        enter(!has_faults(*nemesis) && nemesis->crash_at_writes == 0,
+              "nemesis: no kind of fault has a weight");
+        enter(nemesis->change_members > 0 && counts.changes_done == 0 &&
+                  !world.committed_configuration().index,
+              "nemesis: no membership change was completed");
+        enter(nemesis->transfer > 0 && can.transfers && counts.transfers_done == 0,
+              "nemesis: no leadership transfer was completed");
+        enter(nemesis->snapshot > 0 && can.simulated && counts.snapshots_taken == 0,
+              "nemesis: no snapshot was taken");
+    }
+    if (!setup.system.can().simulated) return;
+    const std::vector<bool> in_use = links_in_use(setup, world.network());
+    for (std::size_t i = 0; i < in_use.size(); ++i)
+        enter(!in_use[i], name_of(setup.links[i]) + ": its settings applied to no message");
 }
 
 }  // namespace wavetank

@@ -56,8 +56,9 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
       client_rules_(client_rules_of(setup)),
       client_duties_(client_duties_of(setup)) {
     if (!setup.conformance) findings.ignore_conformance();
-    const bool watches = !setup.workload.watches.never() && can_.shows_core;
-    if (setup.judged_by_log || watches) replies_.emplace();
+    const bool may_watch = !setup.workload.watches.never() || !setup.workload.commands.empty();
+    if (may_watch && can_.shows_core) watches_.emplace();
+    if (setup.judged_by_log || (watches_ && !setup.workload.watches.never())) replies_.emplace();
     if (can_.simulated && !can_.shows_core && can_.uses_our_machine) library_log_.emplace();
     const auto begins_cluster = [](const Step& step) {
         return step.action && (std::holds_alternative<RestoreBackup>(*step.action) ||
@@ -111,7 +112,7 @@ void Judge::on_malformed(ServerId server, const std::string& difference) {
 }
 
 void Judge::on_crash(ServerId server) {
-    if (replies_) replies_->watches().on_crash(server);
+    if (watches_) watches_->on_crash(server);
     servers_->on_crash(server);
 }
 
@@ -138,26 +139,39 @@ void Judge::note_request_id(const AppliedEntry& application) {
 }
 
 void Judge::on_request(ServerId server, const ClientRequest& request) {
-    if (replies_) replies_->watches().on_request(server, request);
+    if (watches_) watches_->on_request(server, request);
     servers_->on_request(server, request);
 }
 
 void Judge::on_step(const Observation& now) {
-    if (replies_) follow_watches(now);
+    if (watches_) follow_watches(now);
     servers_->on_step(now);
 }
 
 void Judge::follow_watches(const Observation& now) {
-    Watches& watches = replies_->watches();
+    Watches& watches = watches_.value();
     const ServerId server = now.server;
     if (const auto* read = std::get_if<Read>(now.input)) watches.on_read(server, read->ticket);
     for (const ReadDone& read : now.output->reads) {
         if (read.ok) watches.on_confirmed(server, read.ticket, read.index);
     }
+    const Output& output = *now.output;
+    if (!output.reads.empty() || output.restore || output.apply_from <= output.apply_upto)
+        changed_.push_back(server);
+}
+
+void Judge::judge_watches() {
+    for (const ServerId server : changed_) {
+        const Node& node = world_->node(server.value() - 1);
+        if (node.running())
+            watches_.value().judge(server, node.replica().machine(), node.facts().applied,
+                                   findings_);
+    }
+    changed_.clear();
 }
 
 void Judge::on_reply(ServerId server, const ClientReply& reply) {
-    if (replies_) replies_->watches().on_reply(server, reply);
+    if (watches_) watches_->on_reply(server, reply);
     servers_->on_reply(server, reply);
 }
 
@@ -224,10 +238,7 @@ void Judge::report(const std::optional<std::string>& complaint, ClientId client)
 
 void Judge::finish(const FinalState& state, Checks& checks) {
     servers_->finish(state);
-    for (const FinalState::Server& server : state.servers) {
-        const bool watched = replies_ && state.rests && !restored_ && server.log != nullptr;
-        if (watched) replies_->watches().on_rest(server.id, server.applied);
-    }
+    judge_watches();
     compare_states(state, checks);
 }
 

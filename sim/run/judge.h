@@ -17,6 +17,7 @@
 #include "sim/check/clients/lineage.h"
 #include "sim/check/clients/replies.h"
 #include "sim/check/clients/service.h"
+#include "sim/check/clients/watches.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/oracle_group.h"
 #include "sim/setup/setup.h"
@@ -57,6 +58,7 @@ class Judge final : public Observer, public ClientObserver {
     void on_request(ServerId server, const ClientRequest& request) override;
     void on_reply(ServerId server, const ClientReply& reply) override;
     void on_event(uint64_t number, Instant at) override {
+        if (!changed_.empty()) judge_watches();
         findings_.now(number, at);
         servers_->on_event(number, at);
     }
@@ -90,6 +92,7 @@ class Judge final : public Observer, public ClientObserver {
 
  private:
     WAVETANK_OUTLINE void follow_watches(const Observation& now);
+    WAVETANK_OUTLINE void judge_watches();
     void judge_service();
     void note_request_id(const AppliedEntry& application);
     void compare_states(const FinalState& state, Checks& checks);
@@ -108,6 +111,8 @@ class Judge final : public Observer, public ClientObserver {
     ClientRules client_rules_;
     ClientDuties client_duties_;
     std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch
+    std::optional<Watches> watches_;  // if clients may watch
+    std::vector<ServerId> changed_;   // these may have had to tell watchers in the last event
     // Decides if the search cannot. A library is not run a second time, because it may have global
     // state.
     std::optional<Replies> library_log_;

@@ -41,6 +41,11 @@ bool RecoveryCheck::phase_done() {
                 phase_limit_ = world_.now() + setup_.liveness.commit_within;
             }
             return clients_.read_back();
+        case Phase::Service: {
+            const std::size_t left = service_.value().advance();
+            if (std::exchange(requests_left_, left) != left) enter(phase_, time_for_a_request());
+            return left == 0;
+        }
         case Phase::Operator:
             return parts_.requests.done();
         case Phase::CatchUp:
@@ -74,16 +79,33 @@ bool RecoveryCheck::begin_next_phase() {
             return true;
         case Phase::CatchUp:
             parts_.on_caught_up();
-            // One transfer and two membership changes. An election may follow each of them.
-            enter(Phase::Operator, recovery_time(setup_) * 3);
-            return can_.guards_admin_requests && every_server_can_win(setup_);
+            service_.emplace(setup_, world_, clients_, parts_.seed);
+            enter(Phase::Service, time_for_a_request());
+            return true;
+        case Phase::Service:
+            if (can_.guards_admin_requests && every_server_can_win(setup_)) {
+                // One transfer and two membership changes. An election may follow each of them.
+                enter(Phase::Operator, recovery_time(setup_) * 3);
+                return true;
+            }
+            [[fallthrough]];
         case Phase::Operator:
-            enter(Phase::Rest, owed.caught_up_within);
+            // The slowest member must still store what the recovery itself has written.
+            enter(Phase::Rest, owed.caught_up_within + slowest_exchange(setup_) * 2);
+            next_write_ = world_.now() + setup_.options.election_timeout_max;
             return true;
         case Phase::Rest:
             break;
     }
     return false;
+}
+
+// A short commit_within is meant for the first answer, which needs no certain server. Servers that
+// show no state may not have caught up yet.
+Duration RecoveryCheck::time_for_a_request() const {
+    const LivenessSetup& owed = setup_.liveness;
+    return std::max(owed.commit_within, default_liveness(setup_).commit_within) +
+           (can_.shows_state ? Duration() : owed.caught_up_within);
 }
 
 // A client writes again if the cluster has waited for that during a whole election timeout. Such a
@@ -114,6 +136,9 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
         what = fmt::format("{} keys cannot be read within {}", clients_.keys_unread(),
                            to_string(owed.commit_within));
         subject.add(clients_.probe());
+    } else if (phase_ == Phase::Service) {
+        what = service_.value().missing() + " within " + to_string(time_for_a_request());
+        subject.add(clients_.probe());
     } else if (phase_ == Phase::Operator) {
         what = fmt::format("{}, {} after the operator's first request", parts_.requests.missing(),
                            to_string(recovery_time(setup_) * 3));
@@ -128,11 +153,7 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
                            faults_.replacing() ? "; the operator still replaces a server" : "");
     }
     what += advice_on_no_leader(world_);
-    const bool client_waits =
-        phase_ == Phase::ReadBack || (phase_ == Phase::Commit && !clients_.probe_answered());
-    const bool too_impatient = client_waits && gives_up_too_early(setup_);
-    return {std::move(what), std::move(subject),
-            too_impatient ? "clients.operation_timeout is too short for these latencies" : ""};
+    return {std::move(what), std::move(subject)};
 }
 
 }  // namespace wavetank

@@ -8,6 +8,7 @@
 
 #include "sim/fault/faults.h"
 #include "sim/record/run_record.h"
+#include "sim/run/service_probe.h"
 #include "sim/setup/setup.h"
 #include "sim/timeline/operator_requests.h"
 #include "sim/timeline/questions.h"
@@ -21,18 +22,18 @@ class RecoveryCheck {
     struct Stall {
         std::string what;
         Subject subject;
-        std::string excuse = {};  // why the cluster may not be at fault
     };
     // All must outlive this object.
     struct Parts {
         const Setup& setup;
+        uint64_t seed;
         World& world;
         Agenda& agenda;
         Faults& faults;
         Clients& clients;
         const Questions& questions;
         OperatorRequests& requests;
-        // Called when the members are equal, before the operator's requests.
+        // Called when the members are equal, before the requests of the last phases.
         std::function<void()> on_caught_up;
         // Called once; without a stall if the cluster has recovered.
         std::function<void(std::optional<Stall>)> on_end;
@@ -48,6 +49,7 @@ class RecoveryCheck {
         Commit,    // then an operation answered, and a joint configuration left
         ReadBack,  // then all keys read, with WorkloadSetup::new_keys_every
         CatchUp,   // then all members equal, also replaced ones
+        Service,   // then each kind of request answered
         Operator,  // then the operator's requests must succeed
         Rest,      // then all members equal again
     };
@@ -57,6 +59,7 @@ class RecoveryCheck {
     bool begin_next_phase();
     void enter(Phase phase, Duration limit);
     void write_if_needed();
+    Duration time_for_a_request() const;
     Stall stall() const;
 
     const Parts parts_;
@@ -71,6 +74,8 @@ class RecoveryCheck {
     Instant next_write_;        // see write_if_needed
     uint64_t commit_seen_ = 0;  // by its last call
     std::size_t keys_unread_ = 0;
+    std::optional<ServiceProbe> service_;
+    std::size_t requests_left_ = 0;
 };
 
 }  // namespace wavetank

@@ -41,10 +41,7 @@ Duration slowest_exchange(const Setup& setup) {
 }
 
 Duration recovery_time(const Setup& setup) {
-    Duration patience = setup.options.election_timeout_max;
-    for (const OptionsSetup& own : setup.server_options) {
-        patience = std::max(patience, own.options.election_timeout_max);
-    }
+    const Duration patience = longest_election_timeout(setup);
     const Duration handicap = patience * int64_t{Options::kPriorityMax};
     const Duration election = patience + slowest_exchange(setup) * 3;
     return handicap + election * kElectionsInVain + setup.options.lease_duration * 2;

@@ -20,6 +20,7 @@
 #include "sim/observe/findings.h"
 #include "sim/record/check_reasons.h"
 #include "sim/record/oracles.h"
+#include "sim/run/client_limits.h"
 #include "sim/run/idle_faults.h"
 #include "sim/run/judge.h"
 #include "sim/run/recovery_check.h"
@@ -115,7 +116,7 @@ class Simulation::Impl {
     bool decide_by_log();
     void judge_evidence();
     void judge_figures(RunRecord* record);
-    std::vector<std::string> remarks();
+    void close_account(RunRecord* record);
     bool is_stuck() const {
         return findings_.has_known(kLivenessRule) || findings_.has_known(kProgressRule);
     }
@@ -146,7 +147,8 @@ class Simulation::Impl {
     };
     Figures figures() const;
     std::optional<Figures> until_operator_;
-    RecoveryCheck recovery_{{setup_, world_, agenda_, faults_, clients_, questions_, operator_,
+    RecoveryCheck recovery_{{setup_, seed_, world_, agenda_, faults_, clients_, questions_,
+                             operator_,
                              [this] {
                                  until_operator_ = figures();
                                  effects_.stop();
@@ -155,7 +157,7 @@ class Simulation::Impl {
     Backups backups_{{setup_, world_, agenda_, faults_, clients_, options_.real}};
     Meter meter_{setup_, world_, clients_,
                  options_.figures != nullptr || !setup_.measure.limits.empty()};
-    StepEffects effects_{world_, faults_.ongoing()};
+    StepEffects effects_{world_, faults_};
     std::optional<Nemesis> nemesis_;
     Timeline timeline_;
     StormWatch storm_watch_{world_.network(), storm_cluster_of(setup_)};
@@ -185,15 +187,28 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
                                          : nullptr,
              options.trace),
       clients_(world_, setup.workload, extra_clients_for(setup.timeline),
-               setup.oracles ? &judge_ : nullptr),
-      timeline_({world_, agenda_, faults_, clients_, questions_, findings_, backups_, timing_,
-                 meter_, effects_, setup.beyond_limit, &nemesis_},
+               setup.oracles ? &judge_ : nullptr, probe_timeout(setup)),
+      timeline_({world_,
+                 agenda_,
+                 faults_,
+                 clients_,
+                 questions_,
+                 findings_,
+                 backups_,
+                 timing_,
+                 meter_,
+                 effects_,
+                 {setup.options.heartbeat_interval, longest_election_timeout(setup) * 2,
+                  recovery_time(setup)},
+                 setup.beyond_limit,
+                 &nemesis_},
                 setup.timeline) {
     findings_.tell(options.on_finding);
     findings_.count_inputs_with(&world_.inputs());
     findings_.expect(setup.known_failures);
     if (options.faults != nullptr || setup.nemesis) faults_.log_to(&fault_log_);
     judge_.attach(world_, clients_.history());
+    world_.set_answer_filter(options.answers);
     reset_sometimes();
     apply_link_setups();
     set_distances(setup_, &world_.network());
@@ -358,15 +373,16 @@ void Simulation::Impl::end_of_duration() {
 
 void Simulation::Impl::heal() {
     timeline_.end_of_faults();
-    effects_.end_of_faults();
-    const Step* cut_short = effects_.cut_short();
-    const bool is_harmless = cut_short == nullptr || questions_.clients_can_be_served();
-    meter_.stop(is_harmless ? nullptr : cut_short);
+    const bool can_serve = questions_.clients_can_be_served();
+    if (!can_serve) clients_.close_account();
+    effects_.end_of_faults(can_serve && faults_.ongoing().begun_after(0).empty());
+    meter_.stop(can_serve ? nullptr : effects_.cut_short());
     faults_are_over_ = true;
     if (nemesis_) nemesis_->stop();
     if (setup_.oracles) judge_.on_conditions(false);
     answered_ = clients_.counts().ok;
     idle_faults_ = idle_faults_of(setup_, world_, fault_log_.size() > 0);
+    enter_idle_settings(setup_, world_, faults_left_out_);
     if (!setup_.liveness.owed && !setup_.beyond_limit) {
         phase_ = Phase::Over;
         return;
@@ -394,8 +410,8 @@ void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
 }
 
 void Simulation::Impl::fail_liveness(RecoveryCheck::Stall stall) {
-    auto& [what, subject, excuse] = stall;
-    if (excuse.empty()) excuse = timing_.excuse("");
+    auto& [what, subject] = stall;
+    const std::string excuse = timing_.excuse("");
     if (!excuse.empty()) return findings_.unknown(kLivenessRule, what + "; " + excuse);
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
@@ -500,6 +516,10 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
         checks.skipped("the service to clients during the faults",
                        "no operation was answered until the faults had ended");
     }
+    if (recovery_judged_ && largest_value(setup_) > carried_value_bytes(setup_)) {
+        checks.skipped("values of the full size in the recovery",
+                       "a link, disk or processor may be too slow for them");
+    }
     if (can_.guards_admin_requests && !every_server_can_win(setup_)) {
         checks.skipped("admin requests after the recovery",
                        "some servers are too slow to win an election");
@@ -575,13 +595,24 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     for (Check& check : checks.take()) record->checks.push_back(std::move(check));
 }
 
-// In a run that has ended early, a fault may not have had the time for its effect.
-std::vector<std::string> Simulation::Impl::remarks() {
-    std::vector<std::string> all = timeline_.remarks();
-    if (!faults_are_over_ || phase_ != Phase::Over) return all;
+// In a run that has ended early, a fault may not have had the time for its effect. Nobody has asked
+// for what the swarm draws.
+void Simulation::Impl::close_account(RunRecord* record) {
+    const bool is_whole = faults_are_over_ && phase_ == Phase::Over && !timeline_.is_cut_short();
+    if (!is_whole || !setup_.is_from_file) return;
     effects_.stop();
-    for (std::string& remark : effects_.remarks()) all.push_back(std::move(remark));
-    return all;
+    timeline_.end_of_run();
+    record->has_account = true;
+    for (const auto& [key, entry] : world_.account().entries()) {
+        if (entry.is_done()) continue;
+        if (key.first == Account::Kind::RandomFault) {
+            record->idle_random_faults.push_back(entry.note());
+            continue;
+        }
+        record->remarks.push_back(entry.note());
+        record->remark_keys.push_back(
+            fmt::format("{}.{}", static_cast<int>(key.first), key.second));
+    }
 }
 
 RunRecord Simulation::Impl::finish() {
@@ -609,9 +640,7 @@ RunRecord Simulation::Impl::finish() {
     record.highest_term = of_scenario.term;
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
-    record.remarks = remarks();
-    if (nemesis_ && faults_are_over_ && setup_.is_from_file)
-        record.idle_random_faults = nemesis_->idle_kinds();
+    close_account(&record);
     record.missed_targets = timeline_.missed_targets();
     if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
     record.missed_targets.steps += idle_faults_.allowed.steps;

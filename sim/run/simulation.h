@@ -17,8 +17,9 @@
 
 namespace wavetank {
 
-class Observer;     // sim/observe/observation.h
-class RealServers;  // sim/setup/real_servers.h
+class AnswerFilter;  // sim/world/world.h
+class Observer;      // sim/observe/observation.h
+class RealServers;   // sim/setup/real_servers.h
 
 // The longest time that a scenario may plan: 57 years.
 constexpr Duration kRunMax = seconds(int64_t{500'000} * 3600);
@@ -47,6 +48,8 @@ struct RunOptions {
     bool judges_history_so_far = false;
     // The servers of a setup with SystemSetup::real. Such a run does not repeat.
     RealServers* real = nullptr;
+    // If set, decides which answers leave the servers, to show that the run misses the others.
+    AnswerFilter* answers = nullptr;
 };
 
 class Simulation {

@@ -246,8 +246,10 @@ Needs needs_of(const Expect& question) {
         case OperationsOpen:
         case SessionsExpired:
         case Outage:
+        case WriteOutage:
             return {};
         case Leader:
+        case NewLeader:
         case Leaders:
         case Voters:
         case HighestTerm:
@@ -330,7 +332,7 @@ Needs needs_of(const NemesisFault& fault) {
 
 Needs needs_of(const Step& step, const Setup& setup) {
     Needs needs = step.action ? std::visit(ActionNeeds{setup}, *step.action) : Needs{};
-    for (const Expect* question : questions_of(step)) add_needs(needs_of(*question), &needs);
+    for (const Expect* question : leaves_of(step)) add_needs(needs_of(*question), &needs);
     for (Need& need : needs) need.step = &step;
     return needs;
 }
@@ -385,7 +387,7 @@ std::string unmet_need_of_questions(const Setup& setup) {
     for (const Step& step : setup.timeline) {
         const auto* invoke = step.action ? std::get_if<Invoke>(&*step.action) : nullptr;
         bool needs_keys = invoke != nullptr && invoke->key;
-        for (const Expect* question : questions_of(step)) {
+        for (const Expect* question : leaves_of(step)) {
             if (!question->of) continue;
             needs_keys |= question->of->is_about_key();
             const std::optional<Need> need = first_unmet(needs_of(*question), can);

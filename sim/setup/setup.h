@@ -166,4 +166,9 @@ struct Setup {
     MeasureSetup measure;
 };
 
+// The largest election_timeout_max of all servers.
+Duration longest_election_timeout(const Setup& setup);
+// The limits for a file that gives none. They grow with election timeouts above 500 ms.
+LivenessSetup default_liveness(const Setup& setup);
+
 }  // namespace wavetank

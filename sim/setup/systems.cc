@@ -27,14 +27,12 @@ void leave_out_impossible_faults(Setup* setup) {
 
 const Step* step_with_transfers(const Setup& setup) {
     const auto waits = [](const Expect* question) {
-        return question != nullptr && question->metric == Metric::TransfersDone &&
-               question->min > 0;
+        return question->metric == Metric::TransfersDone && question->min > 0;
     };
     for (const Step& step : setup.timeline) {
-        if (step.when && waits(&*step.when)) return &step;
+        if (std::ranges::any_of(leaves_of(step), waits)) return &step;
         if (!step.action) continue;
         if (std::holds_alternative<TransferLeadership>(*step.action)) return &step;
-        if (waits(question_of(*step.action))) return &step;
     }
     return nullptr;
 }

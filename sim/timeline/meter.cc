@@ -78,7 +78,7 @@ void Meter::look() {
     looked_at_ = now;
     had_leader_ = has_leader();
     if (!began_ && (had_leader_ || is_disturbed_)) {
-        clients_.outages().count_from(now);
+        clients_.count_outages_from(now);
         if (now >= Instant{} + setup_.measure.warmup) begin();
     }
     looks_ = takes_all_ || !is_warm_;

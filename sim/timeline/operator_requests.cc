@@ -5,9 +5,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/hash.h"
 #include "core/client/members_change.h"
+#include "core/env/backup_messages.h"
+#include "sim/observe/words.h"
 #include "sim/world/members.h"
 
 namespace wavetank {
@@ -80,7 +83,7 @@ void OperatorRequests::change_role(uint32_t leader, const Configuration& members
     const Configuration& committed = world_.committed_configuration().configuration;
     const auto& role = to_voter ? committed.voters() : committed.learners();
     if (members == committed && std::binary_search(role.begin(), role.end(), subject_)) {
-        advance(to_voter ? Stage::Done : Stage::Promotion);
+        advance(to_voter ? Stage::Answers : Stage::Promotion);
         return;
     }
     if (!may_ask_again(patience())) return;
@@ -89,10 +92,39 @@ void OperatorRequests::change_role(uint32_t leader, const Configuration& members
                      to_voter ? MemberRole::Voter : MemberRole::Learner);
     if (!wanted.ok()) return;
     if (wanted.value().members.voters.empty()) {
-        advance(Stage::Done);
+        advance(Stage::Answers);
     } else {
         faults_.ask_for(wanted.value());
     }
+}
+
+// A server is busy with a snapshot only for a while.
+std::optional<OperatorRequests::Asked> OperatorRequests::unanswered() const {
+    for (const auto& [asked, number] : world_.last_requests()) {
+        if (!world_.node(asked.second).running()) continue;
+        const ClientReply* answer = world_.answer_to(number);
+        if (answer == nullptr) return asked;
+        if (asked.first == RequestKind::TakeSnapshot && answer->status == ReplyStatus::Busy)
+            return asked;
+    }
+    return std::nullopt;
+}
+
+// Returns true if none is left. These requests change neither the members nor the leader.
+bool OperatorRequests::get_answers(uint32_t leader) {
+    const std::optional<Asked> asked = unanswered();
+    if (!asked) return true;
+    if (std::exchange(repeated_, asked) != asked) ask_at_ = world_.now();
+    if (!may_ask_again(patience())) return false;
+    const auto [kind, position] = *asked;
+    const ServerFacts facts = world_.node(leader).facts();
+    std::string body;
+    if (kind == RequestKind::ChangeMembers)
+        body = encode(MembersRequest{facts.members_index, facts.members.members()});
+    if (kind == RequestKind::Transfer) body = encode(TransferRequest{world_.node(position).id()});
+    if (kind == RequestKind::ReadSnapshot) body = encode(SnapshotPieceRequest{});
+    world_.ask(position, kind, body);
+    return false;
 }
 
 bool OperatorRequests::done() {
@@ -110,15 +142,15 @@ bool OperatorRequests::done() {
         case Stage::Demotion:
         case Stage::Promotion:
             if (!subject_) {
-                advance(Stage::Done);
+                advance(Stage::Answers);
             } else {
                 change_role(*leader, members, stage_ == Stage::Promotion);
             }
             break;
-        case Stage::Done:
-            return true;
+        case Stage::Answers:
+            break;
     }
-    return stage_ == Stage::Done;
+    return stage_ == Stage::Answers && get_answers(*leader);
 }
 
 std::string OperatorRequests::missing() const {
@@ -132,10 +164,13 @@ std::string OperatorRequests::missing() const {
             return fmt::format("server {} does not become a learner", subject);
         case Stage::Promotion:
             return fmt::format("server {} does not become a voter again", subject);
-        case Stage::Done:
-            return "";
+        case Stage::Answers:
+            break;
     }
-    return "";
+    const std::optional<Asked> asked = unanswered();
+    if (!asked) return "there is no leader";
+    return fmt::format("server {} does not answer the request \"{}\"", asked->second + 1,
+                       words_of_wish({.kind = asked->first}));
 }
 
 }  // namespace wavetank

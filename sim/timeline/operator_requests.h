@@ -1,9 +1,11 @@
 // Requests of a simulated operator. During the whole run it sometimes asks a server for its status.
 // When the cluster has healed, it asks for a leadership transfer, a membership change that changes
 // nothing, the demotion of a voter to a learner, and its promotion. All of these must succeed,
-// because a cluster must also be operable and not only serve clients.
+// because a cluster must also be operable and not only serve clients. At last it repeats each kind
+// of request at each server that has not answered the last one.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "sim/fault/faults.h"
@@ -28,8 +30,11 @@ class OperatorRequests {
     std::string missing() const;
 
  private:
-    enum class Stage : uint8_t { Transfer, SameMembers, Demotion, Promotion, Done };
+    enum class Stage : uint8_t { Transfer, SameMembers, Demotion, Promotion, Answers };
 
+    using Asked = World::LastRequests::key_type;
+    std::optional<Asked> unanswered() const;
+    bool get_answers(uint32_t leader);
     void ask_for_status();
     void advance(Stage next);
     Duration patience() const;
@@ -44,6 +49,7 @@ class OperatorRequests {
     Stage stage_ = Stage::Transfer;
     ServerId subject_;  // the voter that is the target of the requests
     Instant ask_at_;
+    std::optional<Asked> repeated_;
     uint64_t looks_ = 0;
     // In deliveries, not in events: a request ends a turn, and must come at the same moment when
     // shrink has replaced random faults by steps.

@@ -29,7 +29,8 @@ uint64_t Questions::now_of(Metric metric) const {
         case Metric::NeedOperator:
             return waiting_for_the_operator();
         case Metric::Outage:
-            return outage_since(outages_from_);
+        case Metric::WriteOutage:
+            return outage_since(metric, outages_from_);
         default:
             return of_the_leader(metric);
     }
@@ -49,6 +50,10 @@ uint64_t Questions::of_the_leader(Metric metric) const {
     if (!leader) return 0;
     const Configuration& members = world_.node(*leader).facts().members;
     if (metric == Metric::Leader) return *leader + 1;
+    if (metric == Metric::NewLeader) {
+        const bool is_other = *leader + 1 != marks_[static_cast<std::size_t>(Metric::Leader)];
+        return is_other && world_.node(*leader).facts().term > marked_term_ ? 1 : 0;
+    }
     if (metric == Metric::Voters) return members.voters().size();
     if (metric == Metric::Learners) return members.learners().size();
     CHECK(metric == Metric::Joint);
@@ -80,12 +85,14 @@ std::vector<ServerId> Questions::behind() const {
     return behind;
 }
 
-uint64_t Questions::outage_since(Instant time) const {
-    return static_cast<uint64_t>(clients_.outages().longest(time, world_.now()).length().nanos);
+uint64_t Questions::outage_since(Metric metric, Instant time) const {
+    return static_cast<uint64_t>(outages(metric).longest(time, world_.now()).length().nanos);
 }
 
 uint64_t Questions::answer(Metric metric, bool since_mark) const {
-    if (metric == Metric::Outage && since_mark) return outage_since(marked_at_);
+    if (is_outage(metric) && since_mark) return outage_since(metric, marked_at_);
+    if (metric == Metric::OperationsOk && since_mark)
+        return clients_.answers_since(mark_of_clients_);
     const uint64_t now = now_of(metric);
     if (!since_mark) return now;
     const uint64_t before = marks_[static_cast<std::size_t>(metric)];
@@ -100,6 +107,16 @@ bool Questions::holds(const Expect& question) const {
 void Questions::mark() {
     marked_at_ = world_.now();
     for (std::size_t i = 0; i < std::size(marks_); ++i) marks_[i] = now_of(static_cast<Metric>(i));
+    mark_of_clients_ = clients_.mark();
+    const auto leader = current_leader(world_);
+    marked_term_ = leader ? world_.node(*leader).facts().term : Term();
+    // To hear later of what a crashed server had reached is no progress.
+    const auto raise = [this](Metric metric, uint64_t reached) {
+        uint64_t& marked = marks_[static_cast<std::size_t>(metric)];
+        marked = std::max(marked, reached);
+    };
+    raise(Metric::HighestTerm, world_.reached_before_crashes().led.value());
+    raise(Metric::Commit, world_.reached_before_crashes().commit.value());
 }
 
 bool Questions::connected(uint32_t a, uint32_t b) const {
@@ -141,6 +158,16 @@ bool Questions::majority_healthy() const {
         if (majority_among(configuration, in_group)) return true;
     }
     return false;
+}
+
+bool Questions::leader_is_healthy() const {
+    if (!world_.node(0).capabilities().shows_state) return majority_healthy();
+    const auto leader = current_leader(world_);
+    if (!leader || !world_.node(*leader).working()) return false;
+    std::vector<bool> reached(world_.servers());
+    for (uint32_t i = 0; i < world_.servers(); ++i)
+        reached[i] = world_.node(i).working() && (i == *leader || connected(i, *leader));
+    return majority_among(present_configuration(world_), reached);
 }
 
 Instant Questions::disks_slow_until() const {

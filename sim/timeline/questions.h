@@ -14,13 +14,18 @@ namespace wavetank {
 
 class Questions {
  public:
-    Questions(const World& world, const Clients& clients) : world_(world), clients_(clients) {}
+    Questions(const World& world, Clients& clients) : world_(world), clients_(clients) {}
 
     // The present value of the metric. With `since_mark`: its increase since the mark, or since the
     // start if there is none.
     uint64_t answer(Metric metric, bool since_mark) const;
     bool holds(const Expect& question) const;
     void mark();
+    Instant marked_at() const { return marked_at_; }
+    // Requires is_outage(metric).
+    const Outages& outages(Metric metric) const {
+        return metric == Metric::Outage ? clients_.outages() : clients_.write_outages();
+    }
     // Earlier outages no longer count, except for questions with `since_mark`.
     void forget_outages() { outages_from_ = world_.now(); }
 
@@ -29,6 +34,9 @@ class Questions {
     bool majority_healthy() const;
     // True if, in addition, every link has its normal quality and clients reach all servers.
     bool clients_can_be_served() const;
+    // True if the leader works, and exchanges messages with a working majority. For a system that
+    // shows no leader: majority_healthy().
+    bool leader_is_healthy() const;
     // The drift of the slowest clock, or zero if none is slow.
     int64_t slowest_drift_ppm() const;
     // Until when slow disks are busy with earlier writes, also after they were repaired.
@@ -64,12 +72,14 @@ class Questions {
     uint64_t of_running_servers(Metric metric) const;
     uint64_t waiting_for_the_operator() const;
     std::vector<std::string> differences(uint32_t leader) const;
-    uint64_t outage_since(Instant time) const;
+    uint64_t outage_since(Metric metric, Instant time) const;
     bool connected(uint32_t a, uint32_t b) const;
 
     const World& world_;
-    const Clients& clients_;
+    Clients& clients_;
     uint64_t marks_[std::size(kMetrics)] = {};
+    std::size_t mark_of_clients_ = 0;
+    Term marked_term_;  // of the leader at the mark
     Instant marked_at_;
     Instant outages_from_;
 };

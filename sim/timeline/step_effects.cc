@@ -10,13 +10,23 @@
 namespace wavetank {
 namespace {
 
+constexpr std::size_t kRequestsKept = 16;
+
 bool may_do_nothing(const Action& action) {
+    if (std::holds_alternative<Invoke>(action)) return false;  // its target is only asked first
     const auto* change = std::get_if<ChangeMembership>(&action);
     const auto* transfer = std::get_if<TransferLeadership>(&action);
     return (change != nullptr && change->may_be_nobody) ||
            (transfer != nullptr && transfer->may_be_nobody) ||
            std::ranges::any_of(targets_of(action), &Target::may_be_nobody);
 }
+
+std::string note_on(const Step& step, const std::string& why) {
+    return fmt::format("{}: the step had no effect: {}", place_in_file(step), why);
+}
+
+template <class Kind, class... Kinds>
+concept among = (std::is_same_v<Kind, Kinds> || ...);
 
 }  // namespace
 
@@ -26,24 +36,33 @@ std::string place_in_file(const Step& step) {
     return fmt::format("line {}{}", step.written->line, label.empty() ? "" : " (" + label + ")");
 }
 
-// The other actions either act at once, or their step fails.
-std::optional<StepEffects::Sign> StepEffects::sign_of(const Action& action) {
-    using std::holds_alternative;
-    if (holds_alternative<ChangeMembership>(action)) return Sign::Changes;
-    if (holds_alternative<TransferLeadership>(action)) return Sign::Transfers;
-    if (holds_alternative<TakeSnapshot>(action)) return Sign::Snapshots;
-    if (holds_alternative<ReplaceServer>(action)) return Sign::Replacements;
-    if (fault_role_of(action) != FaultRole::Begins) return std::nullopt;
-    if (holds_alternative<Pause>(action) || holds_alternative<ChangeClock>(action))
-        return Sign::Uptime;
-    if (holds_alternative<Partition>(action)) return Sign::Hindered;
-    if (holds_alternative<StallDisk>(action)) return Sign::StalledWrites;
-    if (const auto* links = std::get_if<ChangeLinks>(&action))
-        return links->change == LinkChange::Quality ? Sign::Sent : Sign::Hindered;
-    const auto* disk = std::get_if<ChangeDisk>(&action);
-    if (disk == nullptr || facts_of(disk->change.kind).needs_stop) return std::nullopt;
-    return disk->change.kind == DiskChangeKind::Slow ? Sign::Writes : Sign::DiskErrors;
-}
+// There is no default, so a new action does not compile before it says how its effect is seen.
+struct StepEffects::SignOf {
+    Sign operator()(const ChangeMembership&) const { return Sign::Changes; }
+    Sign operator()(const TransferLeadership&) const { return Sign::Transfers; }
+    Sign operator()(const TakeSnapshot&) const { return Sign::Snapshots; }
+    Sign operator()(const ReplaceServer&) const { return Sign::Replacements; }
+    Sign operator()(const StartCampaign&) const { return Sign::Leadership; }
+    Sign operator()(const Invoke&) const { return Sign::Answers; }
+    Sign operator()(const among<Pause, ChangeClock> auto&) const { return Sign::Uptime; }
+    Sign operator()(const Partition&) const { return Sign::Hindered; }
+    Sign operator()(const StallDisk&) const { return Sign::StalledWrites; }
+    Sign operator()(const ChangeLinks& links) const {
+        if (fault_role_of(links) != FaultRole::Begins) return Sign::None;
+        return links.change == LinkChange::Quality ? Sign::Sent : Sign::Hindered;
+    }
+    Sign operator()(const ChangeDisk& disk) const {
+        if (fault_role_of(disk) != FaultRole::Begins || facts_of(disk.change.kind).needs_stop)
+            return Sign::None;
+        return disk.change.kind == DiskChangeKind::Slow ? Sign::Writes : Sign::DiskErrors;
+    }
+    Sign operator()(
+        const among<Crash, Restart, Resume, HealNetwork, WipeDisk, ReleaseDisk, SwapDisk,
+                    MakeBackup, RestoreBackup, Recover, RunClients, RunNemesis, Mark, Choose,
+                    Expect, Always, MeasureFigure> auto&) const {
+        return Sign::None;
+    }
+};
 
 const char* StepEffects::words_without(Sign sign) {
     switch (sign) {
@@ -57,12 +76,17 @@ const char* StepEffects::words_without(Sign sign) {
             return "nothing was written to these disks in that time";
         case Sign::DiskErrors:
             return "no server got an error from its disk, or found damage";
+        case Sign::Leadership:
+            return "none of these servers won the election; to depose a leader, write transfer";
+        case Sign::Answers:
+            return "no write was answered before the recovery";
         case Sign::Changes:
-            return "no other configuration was committed";
+            return "these members were not committed";
         case Sign::Transfers:
             return "no leadership transfer was completed";
         case Sign::Snapshots:
             return "no snapshot was taken";
+        case Sign::None:
         case Sign::Replacements:
             break;
     }
@@ -84,94 +108,125 @@ uint64_t StepEffects::count(Sign sign, const OngoingFaults::Place& place,
             return world_.node(place.from).drive().syncs();
         case Sign::DiskErrors:
             return world_.node(place.from).drive().errors();
-        case Sign::Changes:
-            return counts.changes_done + world_.committed_configuration().index.value();
-        case Sign::Transfers:
-            return counts.transfers_done;
+        case Sign::Leadership:
+            return awaits_election() && current_leader(world_) == place.from ? 1 : 0;
         case Sign::Snapshots:
             return counts.snapshots_taken;
         case Sign::Replacements:
+            return counts.servers_replaced;
+        case Sign::Changes:  // these two: see RequestLog
+        case Sign::Transfers:
+        case Sign::Answers:  // the client closes the entry
+        case Sign::None:
             break;
     }
-    return counts.servers_replaced;
+    return 0;
 }
 
-void StepEffects::before_action() {
+void StepEffects::before_action(const Step& step, bool is_denied) {
     look();
+    entry_ = nullptr;
+    if (!step.written) return;
     last_fault_ = ongoing_.last_number();
+    requests_before_ = requests_.size();
     counts_ = world_.counts();
+    const Action& action = step.action.value();
+    const Sign sign = std::visit(SignOf(), action);
+    if (sign == Sign::None || step.may_be_idle || may_do_nothing(action)) return;
+    // The messages and snapshots of real servers are not counted here.
+    const bool is_unseen = sign == Sign::Hindered || sign == Sign::Sent || sign == Sign::Snapshots;
+    if (is_unseen && !world_.node(0).capabilities().simulated) return;
+    entry_ = &world_.account().enter({Account::Kind::Effect, step.written->number},
+                                     [&] { return note_on(step, words_without(sign)); });
+    if (is_denied) entry_->set_done();
 }
 
 void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& servers) {
     const Action& action = step.action.value();
-    const std::optional<Sign> sign = sign_of(action);
     const std::optional<Duration> span = planned_span_of(action);
-    if (!step.written || (!sign && !span)) return;
+    const bool is_open = entry_ != nullptr && !entry_->is_done();
+    if (!step.written || (!is_open && !span)) return;
     const std::vector<OngoingFaults::Fault> faults = ongoing_.begun_after(last_fault_);
     if (span) timed_[step.written->number] = {&step, world_.now() + *span, faults};
-    if (!sign || may_do_nothing(action)) return;
-    const bool of_links = sign == Sign::Hindered || sign == Sign::Sent;
-    // The messages and snapshots of real servers are not counted here.
-    if (!world_.node(0).capabilities().simulated && (of_links || sign == Sign::Snapshots)) return;
+    if (!is_open) return;
+    const Sign sign = std::visit(SignOf(), action);
     Watched& watched =
-        watched_.try_emplace(step.written->number, Watched{&step, *sign}).first->second;
-    if (watched.had_effect) return;
-    if (watched.probes.empty()) open_.push_back(&watched);
+        open_.try_emplace(step.written->number, Watched{&step, sign, entry_}).first->second;
     const auto add = [&](const OngoingFaults::Place& place) -> Probe& {
-        return watched.probes[place] = {count(*sign, place, counts_)};
+        return watched.probes[place] = {count(sign, place, counts_)};
     };
-    if (*sign >= Sign::Changes) {
+    if (sign == Sign::Changes || sign == Sign::Transfers) {
+        if (requests_.size() > requests_before_) watched.requests.push_back(requests_before_);
+    } else if (sign == Sign::Leadership) {
+        campaigns_end_ = world_.now() + world_.node(0).options().election_timeout_max;
+        for (const uint32_t position : servers) add({.from = position});
+    } else if (sign > Sign::Leadership) {
         add({});
-    } else if (faults.empty() && !of_links) {
+    } else if (faults.empty() && sign != Sign::Hindered && sign != Sign::Sent) {
         for (const uint32_t position : servers) add({.from = position});
     } else {
         for (const OngoingFaults::Fault& fault : faults) add(fault.place).only_during = fault;
     }
 }
 
-void StepEffects::look() {
-    std::erase_if(open_, [&](Watched* watched) {
-        std::erase_if(watched->probes, [&](const auto& each) {
-            const auto& [place, probe] = each;
-            watched->had_effect |= count(watched->sign, place, world_.counts()) > probe.before;
-            return probe.only_during && !ongoing_.is_ongoing(*probe.only_during);
-        });
-        if (watched->had_effect) watched->probes.clear();
-        return watched->probes.empty();
+void StepEffects::look_at(Watched& watched) const {
+    // Of many rounds, the first may be under way while the others are refused.
+    if (watched.requests.size() > kRequestsKept)
+        watched.requests.erase(watched.requests.begin() + 1);
+    for (const std::size_t request : watched.requests) {
+        if (requests_.is_done(request)) watched.entry->set_done();
+    }
+    std::erase_if(watched.probes, [&](const auto& each) {
+        const auto& [place, probe] = each;
+        if (count(watched.sign, place, world_.counts()) > probe.before) watched.entry->set_done();
+        if (watched.sign == Sign::Leadership) return !awaits_election();
+        return probe.only_during && !ongoing_.is_ongoing(*probe.only_during);
     });
 }
 
-void StepEffects::end_of_faults() {
+void StepEffects::look() {
+    for (auto each = open_.begin(); each != open_.end();) {
+        Watched& watched = each->second;
+        look_at(watched);
+        const bool is_over =
+            watched.entry->is_done() || (watched.probes.empty() && watched.requests.empty());
+        each = is_over ? open_.erase(each) : std::next(each);
+    }
+    if (open_.empty()) campaigns_end_ = {};
+}
+
+void StepEffects::give_up(Sign first) {
+    look();
+    std::erase_if(open_, [&](const auto& each) {
+        const Watched& watched = each.second;
+        if (watched.sign < first) return false;
+        for (const std::size_t request : watched.requests) {
+            if (const std::optional<Reason> why = requests_.refusal_of(request))
+                watched.entry->close(Account::Outcome::Refused, note_on(*watched.step, why->words));
+        }
+        return true;
+    });
+}
+
+void StepEffects::end_of_faults(bool can_serve) {
+    if (!can_serve) give_up(Sign::Leadership);
     const auto goes_on = [&](const OngoingFaults::Fault& fault) {
         return ongoing_.is_ongoing(fault);
     };
     std::erase_if(timed_, [&](const auto& each) {
         return each.second.end <= world_.now() || std::ranges::none_of(each.second.faults, goes_on);
     });
-}
-
-void StepEffects::stop() {
-    look();
-    open_.clear();
-}
-
-std::vector<std::string> StepEffects::remarks() const {
-    std::vector<std::string> remarks;
-    for (const auto& [number, watched] : watched_) {
-        if (watched.had_effect) continue;
-        remarks.push_back(fmt::format("{}: the step had no effect: {}",
-                                      place_in_file(*watched.step), words_without(watched.sign)));
-    }
     for (const auto& [number, timed] : timed_) {
+        const Step& step = *timed.step;
         // Earlier rounds of a repeat have had their time.
-        if (std::ranges::any_of(timed.step->rounds, [](uint32_t round) { return round > 1; }))
-            continue;
-        remarks.push_back(fmt::format(
-            "{}: the recovery ended this fault before its {} were over; set a longer duration",
-            place_in_file(*timed.step),
-            to_string(planned_span_of(timed.step->action.value()).value())));
+        const auto is_later = [](uint32_t round) { return round > 1; };
+        if (step.may_be_idle || std::ranges::any_of(step.rounds, is_later)) continue;
+        world_.account().enter({Account::Kind::Span, number}, [&] {
+            return fmt::format(
+                "{}: the recovery ended this fault before its {} were over; set a longer duration",
+                place_in_file(step), to_string(planned_span_of(step.action.value()).value()));
+        });
     }
-    return remarks;
 }
 
 }  // namespace wavetank

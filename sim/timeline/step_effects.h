@@ -1,6 +1,6 @@
-// Finds the steps of a file whose fault or request had no effect: a cut link on which nothing was
-// sent, or a disk that fails calls which nobody makes. Each kind has a count that grows when a
-// server meets it. This only reads these counts, so a run is the same with and without it.
+// Enters the actions of a file's steps into the account, and closes each as done when it has had an
+// effect. A cut link on which nothing is sent has none, and neither has a refused request. Each
+// kind has a count that grows with its effect. This only reads, so a run is the same without it.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/fault/ongoing_faults.h"
+#include "sim/fault/faults.h"
 
 namespace wavetank {
 
@@ -19,33 +19,39 @@ std::string place_in_file(const Step& step);
 class StepEffects {
  public:
     // Both must outlive this object, and so must all steps.
-    StepEffects(const World& world, const OngoingFaults& ongoing)
-        : world_(world), ongoing_(ongoing) {}
+    StepEffects(World& world, Faults& faults)
+        : world_(world), ongoing_(faults.ongoing()), requests_(faults.requests()) {}
 
     // To be called just before and after the action of a step. `servers` are those of its target.
-    void before_action();
+    // `is_denied`: the file expects that it has no effect.
+    void before_action(const Step& step, bool is_denied);
+    // That of the present action; null if it has none.
+    Account::Entry* entry() const { return entry_; }
     void after_action(const Step& step, const std::vector<uint32_t>& servers);
-    // To be called after each event in which a fault may have ended.
+    // To be called after each event in which a fault may have ended, or awaits_election().
     void look();
-    // To be called before the recovery ends the faults.
-    void end_of_faults();
+    bool awaits_election() const { return world_.now() < campaigns_end_; }
+    // To be called before the recovery ends the faults. Unless the cluster `can_serve` already,
+    // a request that is done later has needed the recovery, and does not count.
+    void end_of_faults(bool can_serve);
     // To be called before the recovery makes requests of its own. Nothing counts afterwards.
-    void stop();
+    void stop() { give_up(Sign::None); }
 
     // A step whose fault was ended before the time that it names; null if there is none.
     const Step* cut_short() const { return timed_.empty() ? nullptr : timed_.begin()->second.step; }
-    // Requires stop(). A step in a repeat is named only if no round had an effect.
-    std::vector<std::string> remarks() const;
 
  private:
     enum class Sign : uint8_t {
+        None,  // the action takes effect at once, or its step fails
         Uptime,
         Hindered,
         Sent,
         StalledWrites,
         Writes,
         DiskErrors,
-        // Those of requests, which belong to the whole cluster.
+        // Those of requests.
+        Leadership,
+        Answers,
         Changes,
         Transfers,
         Snapshots,
@@ -58,7 +64,8 @@ class StepEffects {
     struct Watched {
         const Step* step = nullptr;
         Sign sign = Sign::Uptime;
-        bool had_effect = false;
+        Account::Entry* entry = nullptr;
+        std::vector<std::size_t> requests = {};  // positions in the RequestLog
         std::map<OngoingFaults::Place, Probe> probes = {};
     };
     struct Timed {
@@ -66,17 +73,23 @@ class StepEffects {
         Instant end;
         std::vector<OngoingFaults::Fault> faults;
     };
-    static std::optional<Sign> sign_of(const Action& action);
+    struct SignOf;
+    void look_at(Watched& watched) const;
+    // Effects with this sign or a later one no longer count.
+    void give_up(Sign first);
     static const char* words_without(Sign sign);
     uint64_t count(Sign sign, const OngoingFaults::Place& place, const RunCounts& counts) const;
 
-    const World& world_;
+    World& world_;
     const OngoingFaults& ongoing_;
-    uint64_t last_fault_ = 0;  // these two: before the action
+    const RequestLog& requests_;
+    uint64_t last_fault_ = 0;  // these three: before the action
+    std::size_t requests_before_ = 0;
     RunCounts counts_;
-    std::map<uint32_t, Watched> watched_;  // these two: by WrittenStep::number
+    Account::Entry* entry_ = nullptr;
+    Instant campaigns_end_;
+    std::map<uint32_t, Watched> open_;  // these two: by WrittenStep::number
     std::map<uint32_t, Timed> timed_;
-    std::vector<Watched*> open_;  // those that have probes
 };
 
 }  // namespace wavetank

@@ -128,13 +128,14 @@ bool lacks_progress(const FailedQuestion& failed) {
     const Expect& question = failed.question;
     if (is_about_members(question)) return true;
     if (!question.of) {
-        if (asks_for_metric(question, {Metric::OperationsOpen, Metric::Outage}))
+        if (asks_for_metric(question,
+                            {Metric::OperationsOpen, Metric::Outage, Metric::WriteOutage}))
             return failed.too_high;
         return !failed.too_high &&
                asks_for_metric(
                    question, {Metric::Leader, Metric::Leaders, Metric::HighestTerm, Metric::Commit,
                               Metric::OperationsOk, Metric::ChangesDone, Metric::TransfersDone,
-                              Metric::LeaseReads, Metric::ServersReplaced});
+                              Metric::LeaseReads, Metric::ServersReplaced, Metric::NewLeader});
     }
     if (question.of->kind == ServerQuestion::Kind::IsNot) return false;
     if (question.of->kind != ServerQuestion::Kind::Is) return !failed.too_high;
@@ -156,8 +157,9 @@ std::optional<Reason> trouble_of_cluster(const FailedQuestion& failed, const Wor
         return Reason{"no server has won an election yet", "no election yet"};
     }
     const Expect& question = failed.question;
-    const bool is_told = asks_for_metric(question, {Metric::Leader, Metric::Leaders}) ||
-                         (question.of && question.of->target.kind == TargetKind::Leader);
+    const bool is_told =
+        asks_for_metric(question, {Metric::Leader, Metric::Leaders, Metric::NewLeader}) ||
+        (question.of && question.of->target.kind == TargetKind::Leader);
     return is_told ? std::nullopt : std::optional(Reason{"there is no leader", "no leader"});
 }
 
@@ -219,8 +221,8 @@ std::vector<Reason> reasons_for(const FailedQuestion& failed, const World& world
         return reason.has_value();
     };
     if (lacks_progress(failed)) add(trouble_of_cluster(failed, world));
-    const bool lacks_answers =
-        asks_for_metric(question, {failed.too_high ? Metric::Outage : Metric::OperationsOk});
+    const bool lacks_answers = failed.too_high ? is_outage(question.metric)
+                                               : asks_for_metric(question, {Metric::OperationsOk});
     if (lacks_answers && reasons.empty()) add(trouble_of_clients(world, clients));
     if (asks_for_metric(question, {Metric::Leaders}) && failed.too_high)
         add(several_leaders(world));

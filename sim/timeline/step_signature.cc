@@ -12,6 +12,10 @@ StepSignature::StepSignature(Demand demand, const Expect& question)
     add_choice(question.since_mark ? 1 : 0);
     add_amount(question.min);
     if (question.max != UINT64_MAX) add_amount(question.max);
+    for (const Expect& part : question.parts) {
+        key_ += fmt::format(" {}({})", static_cast<int>(question.join),
+                            StepSignature(demand, part).key());
+    }
     if (!question.of) return;
     const ServerQuestion& of = *question.of;
     key_ += fmt::format(" of {} {} {} '{}' '{}'", static_cast<int>(of.target.kind),

@@ -21,37 +21,6 @@ std::string without_digits(std::string text) {
     return text;
 }
 
-constexpr std::size_t kServersToldMax = 5;
-
-Duration as_time(uint64_t nanos) {
-    return nanoseconds(static_cast<int64_t>(nanos));
-}
-
-std::string range_words(const Expect& expect) {
-    if (expect.metric == Metric::Outage) return "at most " + to_string(as_time(expect.max));
-    if (expect.min == expect.max) return fmt::format("{}", expect.min);
-    if (expect.max == UINT64_MAX) return fmt::format("at least {}", expect.min);
-    if (expect.min == 0) return fmt::format("at most {}", expect.max);
-    return fmt::format("{}..{}", expect.min, expect.max);
-}
-
-std::string question_words(const Expect& expect) {
-    std::string subject = name_of(expect.metric);
-    if (expect.of) {
-        const ServerQuestionWords words = server_question_words(expect);
-        subject = words.subject;
-        if (expect.of->kind != ServerQuestion::Kind::Number) {
-            return fmt::format("{} {} {}", subject, words.infinitive, words.object);
-        }
-    } else if (expect.metric == Metric::Leader) {
-        if (expect.max == 0) return "no leader";
-        if (expect.min == 1 && expect.max == UINT64_MAX) return "a leader";
-        if (expect.min == expect.max) return fmt::format("server {} to be the leader", expect.min);
-    }
-    return fmt::format("{}{} to be {}", subject, expect.since_mark ? " since the mark" : "",
-                       range_words(expect));
-}
-
 // What the step has asked for.
 std::string demand_words(Demand demand, const Step& step, const Expect& question) {
     const std::string what = question_words(question);
@@ -68,33 +37,9 @@ std::string demand_words(Demand demand, const Step& step, const Expect& question
     return "expected " + what;
 }
 
-bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers) {
-    return question.of ? servers.holds(question) : cluster.holds(question);
-}
-
-// The answer to a question: "it is 3", "server 2 is down, server 3 is a follower in term 2".
-std::string answer_words(const Expect& question, const Questions& cluster,
-                         const ServerQuestions& servers) {
-    if (!question.of) {
-        const uint64_t value = cluster.answer(question.metric, question.since_mark);
-        if (question.metric == Metric::Outage) return "it has reached " + rounded(as_time(value));
-        if (question.metric != Metric::Leader) return fmt::format("it is {}", value);
-        return value == 0 ? "there is no leader" : fmt::format("server {} is the leader", value);
-    }
-    std::vector<uint32_t> told = servers.failing(question);
-    if (told.empty()) told = servers.asked(question);
-    if (told.empty()) return why_nobody(question.of->target);
-    std::string words;
-    for (std::size_t i = 0; i < std::min(told.size(), kServersToldMax); ++i) {
-        words += fmt::format("{}server {} {}", i == 0 ? "" : ", ", told[i] + 1,
-                             servers.seen_at(told[i], question));
-    }
-    if (told.size() <= kServersToldMax) return words;
-    return fmt::format("{}, and {} more", words, told.size() - kServersToldMax);
-}
-
 // True for a state that a cluster usually leaves within a round trip.
 bool is_fleeting(const Expect& question) {
+    if (!question.parts.empty()) return std::ranges::any_of(question.parts, is_fleeting);
     if (question.of) {
         const bool is_state = question.of->kind == ServerQuestion::Kind::Is;
         return is_state && question.of->state == ServerState::Candidate;
@@ -114,7 +59,7 @@ bool is_fleeting(const Expect& question) {
 // For a count that a faster machine would have reached.
 const char* excuse_of_speed(const Expect& question, uint64_t value) {
     constexpr uint64_t kSlowerMax = 10;
-    if (question.metric == Metric::Outage) return kMachineMayBeSlow;
+    if (is_outage(question.metric)) return kMachineMayBeSlow;
     const bool is_work =
         question.metric == Metric::OperationsOk || question.metric == Metric::Commit;
     const bool is_near = value > 0 && value < question.min && value >= question.min / kSlowerMax;
@@ -136,6 +81,11 @@ std::string labelled(const Step& step, const std::string& what) {
 
 Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
     : parts_(parts), steps_(std::move(steps)) {}
+
+void Timeline::start() {
+    claims_.start();
+    advance();
+}
 
 void Timeline::remind(Instant when) {
     if (reminder_ <= when) return;
@@ -167,10 +117,11 @@ bool Timeline::due(const Step& step) {
     if (!condition_started_) {
         condition_started_ = true;
         condition_since_ = parts_.world.now();
+        claims_.on_waiting(position_);
     }
     if (condition_is_true(step)) {
         note_servers(step, *step.when);
-        note_if_vacuous(step, *step.when);
+        claims_.on_held(position_, *step.when);
         return true;
     }
     repeat_transfer(*step.when);
@@ -209,26 +160,33 @@ bool Timeline::condition_is_true(const Step& step) {
 // This one does so only while the next step waits for the result, because a scenario
 // may also be about the refusal.
 void Timeline::repeat_transfer(const Expect& awaited) {
-    if (position_ == 0) return;
+    for (const Expect& part : awaited.parts) repeat_transfer(part);
+    if (position_ == 0 || !awaited.parts.empty()) return;
     const std::optional<Action>& before = steps_[position_ - 1].action;
-    const bool awaits_result = awaited.metric == Metric::Leader ||
-                               awaited.metric == Metric::HighestTerm ||
-                               awaited.metric == Metric::TransfersDone;
+    const bool awaits_result =
+        awaited.metric == Metric::Leader || awaited.metric == Metric::NewLeader ||
+        awaited.metric == Metric::HighestTerm || awaited.metric == Metric::TransfersDone;
     if (awaited.of && awaited.of->is_about_key()) return;
     if (awaits_result && before && std::holds_alternative<TransferLeadership>(*before)) {
         parts_.faults.repeat_early_transfer();
     }
 }
 
-Timeline::Failure Timeline::failure_of(Demand demand, const Step& step, const Expect& question,
+Timeline::Failure Timeline::failure_of(Demand demand, const Step& step, const Expect& whole,
                                        const Questions& cluster,
                                        const ServerQuestions& servers) const {
+    const Expect question = deciding_part(whole, cluster, servers);
     Failure failure{fmt::format("{}; {}", demand_words(demand, step, question),
                                 answer_words(question, cluster, servers))};
     StepSignature signature(demand, question);
     FailedQuestion failed{question};
     std::string advice;
-    if (!question.of) {
+    if (!question.parts.empty()) {
+        for (const Expect& part : question.parts) {
+            if (question.join != Expect::Join::AnyOf || !failure.excuse.empty()) break;
+            failure.excuse = failure_of(demand, step, part, cluster, servers).excuse;
+        }
+    } else if (!question.of) {
         const uint64_t value = cluster.answer(question.metric, question.since_mark);
         signature.add_amount(value);
         failed.too_high = value > question.max;
@@ -262,9 +220,11 @@ void Timeline::advance() {
         if (log_.begun() == position_) log_.begin_next();
         if (!due(step)) return;
         // The action may undo what this event has broken, or break what the next step repairs.
-        end_watches([&](const Watch& watch) {
-            return !watch.always.until.empty() && watch.always.until == step.label;
-        });
+        end_watches(
+            [&](const Watch& watch) {
+                return !watch.always.until.empty() && watch.always.until == step.label;
+            },
+            step.when.has_value());
         if (position_ == steps_.size()) return;
         condition_started_ = false;
         previous_done_ = parts_.world.now();
@@ -282,43 +242,53 @@ void Timeline::trace_step(const Step& step) {
 }
 
 // An outage grows between two events, so its bound is checked once more.
-void Timeline::end_watches(const std::function<bool(const Watch&)>& ends) {
-    watches_.remove_if([&](const Watch& watch) {
-        return watch.always.holds.metric != Metric::Outage && ends(watch);
+void Timeline::end_watches(const std::function<bool(const Watch&)>& ends, bool is_awaited) {
+    watches_.remove_if([&](Watch& watch) {
+        if (!ends(watch)) return false;
+        if (!is_outage(watch.question.metric) || check(watch)) claims_.on_held(watch, is_awaited);
+        return true;
     });
     look();
-    watches_.remove_if(ends);
 }
 
 void Timeline::look() {
-    if (parts_.faults.campaigns().under_way()) parts_.faults.campaigns().look();
-    watches_.remove_if([&](const Watch& watch) {
-        const Expect& question = watch.always.holds;
-        if (is_true(question, watch.cluster, watch.servers)) {
-            if (always_vacuous_.contains(position_of(watch.step)) &&
-                why_vacuous(question, parts_.world, parts_.clients, watch.cluster, watch.servers) ==
-                    nullptr) {
-                always_vacuous_.erase(position_of(watch.step));
-            }
-            return parts_.clients.counts().ok > watch.answers_max;
-        }
-        if (has_new_failure_ && is_cut_short_) return true;
-        // The statuses of real servers are from different moments.
-        if (parts_.timing.refresh() && is_true(question, watch.cluster, watch.servers)) {
-            const std::string demand = demand_words(Demand::AllTheTime, watch.step, question);
-            parts_.findings.unknown(
-                kTimelineRule,
-                labelled(
-                    watch.step,
-                    demand + "; one look at the servers did not show that, but the next one did"),
-                number_of(watch.step));
-            return false;
-        }
-        if (fail(watch.step, failure_of(Demand::AllTheTime, watch.step, question, watch.cluster,
-                                        watch.servers)))
-            leave_out_the_rest();
+    Campaigns& campaigns = parts_.faults.campaigns();
+    if (campaigns.under_way()) campaigns.look();
+    if (parts_.effects.awaits_election()) parts_.effects.look();
+    if (claims_.has_pending()) claims_.look();
+    watches_.remove_if([&](Watch& watch) { return !check(watch); });
+    is_watching_ = !watches_.empty() || campaigns.under_way() || claims_.has_pending() ||
+                   parts_.effects.awaits_election();
+}
+
+const char* Timeline::why_vacuous_now(const Watch& watch) const {
+    return why_vacuous(deciding_part(watch.question, watch.cluster, watch.servers), parts_.world,
+                       parts_.clients, watch.cluster, watch.servers);
+}
+
+// Returns false if the watch is over.
+bool Timeline::check(Watch& watch) {
+    const Step& step = steps_[watch.step];
+    const Expect& question = watch.question;
+    if (is_true(question, watch.cluster, watch.servers)) {
+        if (watch.vacuous != nullptr) watch.vacuous = why_vacuous_now(watch);
+        return !watch.last_outage ||
+               watch.last_outage == watch.cluster.outages(question.metric).open_since();
+    }
+    if (has_new_failure_ && is_cut_short_) return false;
+    // The statuses of real servers are from different moments.
+    if (parts_.timing.refresh() && is_true(question, watch.cluster, watch.servers)) {
+        const std::string demand = demand_words(Demand::AllTheTime, step, question);
+        parts_.findings.unknown(
+            kTimelineRule,
+            labelled(step,
+                     demand + "; one look at the servers did not show that, but the next one did"),
+            number_of(step));
         return true;
-    });
+    }
+    if (fail(step, failure_of(Demand::AllTheTime, step, question, watch.cluster, watch.servers)))
+        leave_out_the_rest();
+    return false;
 }
 
 void Timeline::leave_out_the_rest() {
@@ -328,32 +298,27 @@ void Timeline::leave_out_the_rest() {
 
 bool Timeline::finished() const {
     return position_ >= steps_.size() && !busy_ &&
-           std::ranges::none_of(watches_,
-                                [](const Watch& watch) { return watch.always.lasts.has_value(); });
+           std::ranges::none_of(watches_, [&](const Watch& watch) {
+               return watch.always.lasts || claims_.may_still_break(watch.question, previous_done_);
+           });
 }
 
 void Timeline::end_of_faults() {
-    for (Watch& watch : watches_) {
-        if (watch.always.holds.metric != Metric::Outage || watch.always.also_in_recovery) continue;
-        if (parts_.clients.outages().is_open()) watch.answers_max = parts_.clients.counts().ok;
-    }
-    watches_.remove_if([](const Watch& watch) {
-        return !watch.always.also_in_recovery && watch.answers_max == UINT64_MAX;
+    watches_.remove_if([&](Watch& watch) {
+        if (watch.always.also_in_recovery) return false;
+        claims_.on_held(watch, false);
+        if (!is_outage(watch.question.metric)) return true;
+        const Outages& outages = watch.cluster.outages(watch.question.metric);
+        watch.last_outage = outages.open_since();
+        return !outages.is_open();
     });
+    claims_.end_of_cause();
 }
 
-void Timeline::note_if_vacuous(const Step& step, const Expect& question) {
-    if (!step.written) return;
-    if (const char* why =
-            why_vacuous(question, parts_.world, parts_.clients, parts_.questions, servers_))
-        vacuous_.emplace(place_in_file(step) + ": " + why);
-}
-
-std::vector<std::string> Timeline::remarks() const {
-    std::set<std::string> all = vacuous_;
-    for (const auto& [position, why] : always_vacuous_)
-        all.insert(place_in_file(steps_[position]) + ": " + why);
-    return {all.begin(), all.end()};
+void Timeline::end_of_run() {
+    for (const Watch& watch : watches_) {
+        if (watch.always.also_in_recovery) claims_.on_held(watch, true);
+    }
 }
 
 FailedTimeline Timeline::with_broken_limit(const std::string& story,
@@ -377,8 +342,7 @@ void Timeline::begin(const Step& step, const Action& any) {
         using Kind = std::decay_t<decltype(action)>;
         if constexpr (std::is_same_v<Kind, RunClients>) {
             parts_.clients.run(action.run);
-            parts_.clients.outages().set_stopped(!action.run, parts_.world.now(),
-                                                 parts_.world.counts().events);
+            parts_.clients.stop_outages(!action.run);
         } else if constexpr (std::is_same_v<Kind, Mark>) {
             parts_.questions.mark();
             servers_.mark();
@@ -412,6 +376,7 @@ void Timeline::give_names(const Action& action, const Faults::Actor& actor) {
 }
 
 void Timeline::note_servers(const Step& step, const Expect& question) {
+    for (const Expect& part : question.parts) note_servers(step, part);
     if (!question.of) return;
     log_.add_selection(position_of(step), question.of->target, servers_.asked(question));
 }
@@ -423,13 +388,15 @@ void Timeline::carry_out(const Step& step) {
     Faults::Actor actor{reference_to(step), servers_.names()};
     parts_.faults.act_for(&actor);
     parts_.meter.on_step(step);
-    parts_.effects.before_action();
+    claims_.before_action(position_of(step));
+    parts_.effects.before_action(step, step.written && claims_.denies(position_of(step)));
     begin(step, *step.action);
     parts_.effects.after_action(
         step, actor.selected.empty() ? std::vector<uint32_t>() : actor.selected[0].positions);
     parts_.faults.act_for(nullptr);
     parts_.faults.log_to(log);
     give_names(*step.action, actor);
+    claims_.after_action(position_of(step));
     for (const auto& [target, positions] : actor.selected) {
         log_.add_selection(position_of(step), target, positions);
     }
@@ -449,7 +416,7 @@ void Timeline::carry_out(const Invoke& invoke, const Step& step) {
             invoke.key ? call_of({KvFunction::Put, *invoke.key, invoke.value.value_or("")})
                        : parts_.clients.extra_command(fmt::format("t{}", i % 8),
                                                       fmt::format("{}.{}", position_of(step), i));
-        const Client::Extra operation{command, first, invoke.stick};
+        const Client::Extra operation{command, first, invoke.stick, parts_.effects.entry()};
         if (!invoke.concurrent) {
             parts_.clients.invoke_in_turn(operation);
         } else if (!parts_.clients.invoke_now(operation)) {
@@ -478,7 +445,7 @@ void Timeline::carry_out(const Expect& expect, const Step& step) {
         return;
     }
     note_servers(step, expect);
-    note_if_vacuous(step, expect);
+    claims_.on_held(position_of(step), expect);
     if (!parts_.world.tracing()) return;
     parts_.world.trace({TraceKind::Check, {}, {}},
                        fmt::format("expects {}: {}", question_words(expect),
@@ -499,12 +466,14 @@ void Timeline::carry_out(const Always& always, const Step& step) {
                            fmt::format("expects {} from now on", question_words(question)));
     }
     has_watched_ = true;
-    watches_.push_back({step, always, cluster, servers_});
-    const char* why = why_vacuous(question, parts_.world, parts_.clients, cluster, servers_);
-    if (why != nullptr && step.written) always_vacuous_[position_of(step)] = why;
+    for (const Expect* part : required_by(question)) {
+        watches_.push_back(
+            {{position_of(step), *part, cluster, servers_, parts_.world.now()}, always});
+        watches_.back().vacuous = why_vacuous_now(watches_.back());
+    }
     if (!always.lasts) return;
     parts_.agenda.at(parts_.world.now() + *always.lasts, [this, &step] {
-        end_watches([&](const Watch& watch) { return &watch.step == &step; });
+        end_watches([&](const Watch& watch) { return watch.step == position_of(step); });
     });
 }
 
@@ -513,7 +482,7 @@ void Timeline::carry_out(const MeasureFigure& measure, const Step& step) {
         return parts_.meter.record(measure.name, parts_.world.now() - marks_[measure.since]);
     const Expect& question = *measure.question;
     const bool holds = is_true(question, parts_.questions, servers_);
-    if (holds && measure.is_share) note_if_vacuous(step, question);
+    claims_.on_held(position_of(step), question);
     const uint64_t value = measure.is_share
                                ? (holds ? 100 : 0)
                                : parts_.questions.answer(question.metric, question.since_mark);
@@ -558,6 +527,7 @@ std::size_t Timeline::position_of(const Step& step) const {
 
 // Returns false for a known failure after which the run goes on.
 bool Timeline::fail(const Step& step, const Failure& failure) {
+    claims_.on_failed(position_of(step));
     log_.set_failed(position_of(step), moment());
     const std::string message =
         labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));

@@ -3,20 +3,20 @@
 // expectation that is not met, and an event after which the question of an Always is false.
 #pragma once
 
+#include <functional>
 #include <list>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include <functional>
-#include <set>
 #include "sim/fault/faults.h"
 #include "sim/fault/nemesis.h"
 #include "sim/observe/findings.h"
 #include "sim/record/run_record.h"
 #include "sim/setup/real_servers.h"
 #include "sim/timeline/backups.h"
+#include "sim/timeline/claims.h"
 #include "sim/timeline/meter.h"
 #include "sim/timeline/questions.h"
 #include "sim/timeline/server_questions.h"
@@ -39,12 +39,13 @@ class Timeline {
         Timing& timing;
         Meter& meter;
         StepEffects& effects;
+        Claims::Times times;
         bool beyond_limit = false;  // see Setup
         std::optional<Nemesis>* nemesis = nullptr;
     };
     Timeline(const Parts& parts, std::vector<Step> steps);
 
-    void start() { advance(); }
+    void start();
     // Carries out all steps that are due. To be called after each event while waiting() is true.
     void advance();
     // True while a step waits for a condition. Any event can make it true.
@@ -52,9 +53,10 @@ class Timeline {
     // Checks the questions of the Always steps. To be called last after each event while watching()
     // is true.
     void look();
-    bool watching() const { return !watches_.empty() || parts_.faults.campaigns().under_way(); }
+    bool watching() const { return is_watching_; }
     bool has_watched() const { return has_watched_; }
-    // True after the last step, and after the time of each Always that has one.
+    // True after the last step, and after the time of each Always that has one. Those without
+    // a time wait until a fault of the last step has had the time to act.
     bool finished() const;
     // True if the steps after a failed one were left out.
     bool is_cut_short() const { return is_cut_short_; }
@@ -64,19 +66,16 @@ class Timeline {
     std::optional<FailedTimeline> failure(const std::string& story) const;
     // The same for a run whose steps have passed, but that has broken a limit.
     FailedTimeline with_broken_limit(const std::string& story, const std::string& fact) const;
-    // About conditions that were vacuous (vacuous_conditions.h).
-    std::vector<std::string> remarks() const;
+    // To be called before the account is read.
+    void end_of_run();
     const MissedTargets& missed_targets() const { return missed_targets_; }
 
  private:
-    // An Always that is in force. It has the mark and the names of the moment at which it began.
-    struct Watch {
-        const Step& step;
+    // A part of an Always that is in force.
+    struct Watch : Claims::Span {
         const Always& always;
-        Questions cluster;
-        ServerQuestions servers;
-        // After the faults, a bound on an open outage stays until there are more answers than this.
-        uint64_t answers_max = UINT64_MAX;
+        // After the faults, a bound on an open outage stays until that outage is over.
+        std::optional<Instant> last_outage = {};
     };
     // See FailedTimeline.
     struct Failure {
@@ -96,7 +95,7 @@ class Timeline {
     void begin(const Step& step, const Action& action);
     void give_names(const Action& action, const Faults::Actor& actor);
     void note_servers(const Step& step, const Expect& question);
-    Failure failure_of(Demand demand, const Step& step, const Expect& question,
+    Failure failure_of(Demand demand, const Step& step, const Expect& whole,
                        const Questions& cluster, const ServerQuestions& servers) const;
     void carry_out(const Always& always, const Step& step);
     void carry_out(const Invoke& invoke, const Step& step);
@@ -104,8 +103,9 @@ class Timeline {
     void carry_out(const Expect& expect, const Step& step);
     void carry_out(const RunNemesis& order, const Step& step);
     void carry_out(const MeasureFigure& measure, const Step& step);
-    void note_if_vacuous(const Step& step, const Expect& question);
-    void end_watches(const std::function<bool(const Watch&)>& ends);
+    const char* why_vacuous_now(const Watch& watch) const;
+    bool check(Watch& watch);
+    void end_watches(const std::function<bool(const Watch&)>& ends, bool is_awaited = false);
     Backups::Done wait_for(const Step& step);
     bool fail(const Step& step, const Failure& failure);
     void leave_out_the_rest();
@@ -119,8 +119,11 @@ class Timeline {
     const std::vector<Step> steps_;
     ServerQuestions servers_{parts_.world};
     StepLog log_{steps_};
+    Claims claims_{
+        {parts_.world, parts_.clients, parts_.questions, servers_, steps_, parts_.times}};
     std::list<Watch> watches_;
     std::optional<Failure> first_failure_;  // a known one only if there is no other
+    bool is_watching_ = false;
     bool has_watched_ = false;
     bool was_late_ = false;  // a step on real servers, so the later ones are not at their times
     bool has_new_failure_ = false;
@@ -133,8 +136,6 @@ class Timeline {
     Instant condition_since_;
     bool condition_started_ = false;
     MissedTargets missed_targets_;
-    std::set<std::string> vacuous_;
-    std::map<std::size_t, const char*> always_vacuous_;  // by position: vacuous at each look so far
     std::map<std::string, Instant> marks_;  // by name; the last one also without a name
 };
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
@@ -19,7 +20,7 @@ StackPool& stacks_of_thread() {
 }
 
 ClientSession::Options session_options(const World& world, const WorkloadSetup& setup,
-                                       uint32_t position) {
+                                       uint32_t position, Duration timeout_min) {
     ClientSession::Options options;
     options.client = ClientId(position + 1);
     for (uint32_t i = 0; i < world.servers(); ++i) {
@@ -27,9 +28,14 @@ ClientSession::Options session_options(const World& world, const WorkloadSetup& 
         options.servers.push_back(world.node((position + i) % world.servers()).id());
     }
     options.request_timeout = setup.request_timeout;
-    options.operation_timeout = setup.operation_timeout;
+    options.operation_timeout = std::max(setup.operation_timeout, timeout_min);
     options.keep_alive = setup.keep_alive;
     return options;
+}
+
+Account::Entry& entry_of_watches(World& world) {
+    return world.account().enter({Account::Kind::Watches, 0},
+                                 [] { return "clients: no watch was told of a change"; });
 }
 
 }  // namespace
@@ -39,7 +45,9 @@ Client::Client(Clients& owner, uint32_t position, SharedSession& shared, Kind ki
       position_(position),
       kind_(kind),
       generator_(owner.setup_, owner.world_.chance(), position, kind.reads_only),
-      session_(*this, shared, session_options(owner.world_, owner.setup_, position)),
+      session_(*this, shared,
+               session_options(owner.world_, owner.setup_, position,
+                               kind.is_probe ? owner.probe_timeout_ : Duration())),
       fiber_(stacks_of_thread(), [this] { live(); }) {
     if (owner.setup_.commands.empty()) return;
     text_.emplace(owner.setup_, owner.world_.chance(), position, kind.reads_only);
@@ -51,6 +59,7 @@ Instant Client::now() {
 
 void Client::send(ServerId to, const ClientRequest& request) {
     if (owner_.observer_ != nullptr) owner_.observer_->on_ask(position_, to, request);
+    request_ = request.request;
     owner_.world_.request(position_, to, request);
 }
 
@@ -75,8 +84,12 @@ void Client::wait(Instant deadline, bool replies) {
 }
 
 std::optional<ClientReply> Client::receive(Instant deadline) {
+    if (patience_ > Duration()) deadline = now() + patience_;
     while (inbox_.empty()) {
-        if (now() >= deadline) return std::nullopt;
+        if (now() >= deadline) {
+            patience_ = {};
+            return std::nullopt;
+        }
         wait(deadline, true);
     }
     ClientReply reply = std::move(inbox_.front());
@@ -125,6 +138,10 @@ void Client::wake() {
 void Client::on_reply(ClientReply reply) {
     if (!hears_) return;  // the reply came too late
     if (owner_.observer_ != nullptr) owner_.observer_->on_answer(position_, reply);
+    if (reply.request == request_) {
+        answered_in_ = owner_.world_.reply_sent_in();
+        if (std::exchange(patience_, {}) > Duration()) attempt_.first_reply = reply.status;
+    }
     inbox_.push_back(std::move(reply));
     if (wants_reply_) fiber_.resume();
 }
@@ -188,31 +205,60 @@ void Client::live() {
         if (!waiting_.empty()) {
             const Waiting next = waiting_.front();
             waiting_.pop_front();
-            if (next.operation.first) session_.prefer(next.operation.first);
-            session_.stick(next.operation.stick);
-            carry_out(next.operation.command, next.counted, now());
+            carry_out(next.operation, next.counted);
         } else if (may_draw()) {
             const Instant due = next_due();
             rest_until(due);
-            if (!owner_.running_) continue;
-            ++operations_;
-            Call call = draw();
-            if (call.kind == Call::Kind::Watch) {
-                if (owner_.watch(position_, call)) continue;
-                call.kind = Call::Kind::Query;
-            }
-            carry_out(call, false, owner_.setup_.rate > 0 ? due : now());
+            if (owner_.running_) carry_out_drawn(owner_.setup_.rate > 0 ? due : now());
         } else {
             rest_until_woken();
         }
     }
 }
 
-std::optional<std::string> Client::talk(bool read_only, const std::string& command) {
-    uint32_t repeats = kind_.draws && !read_only ? owner_.setup_.repeats : 0;
+void Client::carry_out_drawn(Instant due) {
+    ++operations_;
+    Call call = draw();
+    if (call.kind == Call::Kind::Watch) {
+        if (owner_.watch(position_, call)) return;
+        call.kind = Call::Kind::Query;
+    }
+    const std::size_t kind = text_ ? text_->last_kind() : generator_.last_kind();
+    if (!carry_out(call, false, due, owner_.enter(kind)) && call.read_only())
+        owner_.unanswered_reads_[kind] = std::move(call);
+}
+
+void Client::carry_out(const Extra& operation, bool counted) {
+    if (operation.first) session_.prefer(operation.first);
+    session_.stick(operation.stick);
+    patience_ = operation.patience;
+    attempt_ = {};
+    if (operation.keeps_alive && counted) --owner_.counts_.open;
+    attempt_.answered = operation.keeps_alive
+                            ? probe_keep_alive()
+                            : carry_out(operation.command, counted, now(), operation.entry);
+}
+
+// "The session has expired" is an answer, too.
+bool Client::probe_keep_alive() {
+    const uint64_t expired = session_.expired();
+    open_ = true;
+    const bool is_kept = talking([this] { return session_.open() && session_.keep_alive(); });
+    open_ = false;
+    return is_kept || session_.expired() > expired;
+}
+
+std::optional<std::string> Client::talk(const Call& call) {
+    const bool read_only = call.read_only();
+    const std::string& command = call.body;
+    // No query has this answer, so the server must tell the present one at once.
+    if (kind_.is_probe && call.kind == Call::Kind::Watch)
+        return talking([&] { return session_.watch(command, "\xff?outdated"); });
+    const bool is_as_drawn = kind_.draws || patience_ > Duration();
+    uint32_t repeats = is_as_drawn && !read_only ? owner_.setup_.repeats : 0;
     // Sometimes the client makes a mistake and uses the same request id for two commands. The
     // server must refuse the second one.
-    const bool careless = invoked_ % 16 == 0 && command != command_before_;
+    const bool careless = kind_.draws && invoked_ % 16 == 0 && command != command_before_;
     const uint64_t number = careless ? invoked_ - 1 : invoked_;
     command_before_ = command;
     const std::string id = repeats > 0 ? fmt::format("{}/{}", position_, number) : "";
@@ -226,8 +272,10 @@ std::optional<std::string> Client::talk(bool read_only, const std::string& comma
     }
 }
 
-void Client::carry_out(const Call& call, bool counted, Instant due) {
-    owner_.outages_.on_begin(now());
+bool Client::carry_out(const Call& call, bool counted, Instant due, Account::Entry* entry) {
+    const Instant began = now();
+    owner_.outages_.on_begin(began);
+    if (!call.read_only()) owner_.write_outages_.on_begin(began);
     if (owner_.timer_ != nullptr) owner_.timer_->on_begin(position_, call.read_only(), due);
     open_ = true;
     if (!counted) ++owner_.counts_.open;
@@ -239,7 +287,7 @@ void Client::carry_out(const Call& call, bool counted, Instant due) {
         owner_.observer_->on_invoke(operations[place]);
     }
 
-    const std::optional<std::string> reply = talk(call.read_only(), call.body);
+    const std::optional<std::string> reply = talk(call);
     if (reply && text_) text_->heard(*reply);
 
     open_ = false;
@@ -248,7 +296,10 @@ void Client::carry_out(const Call& call, bool counted, Instant due) {
     const bool refused = !session_.refused().empty();
     CHECK(!ok || !refused);
     ++(ok ? owner_.counts_.ok : refused ? owner_.counts_.fail : owner_.counts_.info);
+    owner_.counts_.last_was_given_up = !ok && !refused;
+    if (ok) owner_.count_answer(began, answered_in_, entry);
     owner_.outages_.on_end(ok, now(), owner_.world_.counts().events);
+    if (!call.read_only()) owner_.write_outages_.on_end(ok, now(), owner_.world_.counts().events);
     if (owner_.timer_ != nullptr) owner_.timer_->on_end(position_, ok);
     if (owner_.observer_ != nullptr) {
         const CommandName name = session_.name();
@@ -258,11 +309,13 @@ void Client::carry_out(const Call& call, bool counted, Instant due) {
                                  reply.value_or(""), now());
         owner_.observer_->on_complete(operations[place]);
     }
-    if (ok && position_ + 1 == owner_.clients_.size()) {
+    if (ok && kind_.is_probe) {
         owner_.probe_answered_ = true;
         owner_.unread_.erase(call.body);
+    } else if (ok && call.kind == Call::Kind::Watch) {
+        wait_for_change(call.body, *reply);
     }
-    if (ok && call.kind == Call::Kind::Watch) wait_for_change(call.body, *reply);
+    return ok;
 }
 
 // Waiting is no fault of the cluster, so only the history records it.
@@ -271,13 +324,16 @@ void Client::wait_for_change(const std::string& question, const std::string& kno
     const std::size_t place =
         history.invoke(ClientId(position_ + 1), ++invoked_, {Call::Kind::Query, question}, now());
     const auto changed = talking([&] { return session_.watch(question, known); });
+    if (changed) entry_of_watches(owner_.world_).set_done();
     const auto outcome = changed ? OperationOutcome::Ok : OperationOutcome::Fail;
     history.complete(place, outcome, changed.value_or(""), now());
 }
 
-Clients::Clients(World& world, const WorkloadSetup& setup, uint32_t extra, ClientObserver* observer)
+Clients::Clients(World& world, const WorkloadSetup& setup, uint32_t extra, ClientObserver* observer,
+                 Duration probe_timeout)
     : world_(world),
       setup_(setup),
+      probe_timeout_(probe_timeout),
       think_(setup.think),
       backoff_(setup.backoff),
       observer_(observer),
@@ -297,7 +353,7 @@ Clients::Clients(World& world, const WorkloadSetup& setup, uint32_t extra, Clien
     // Numbers of clients that do not exist, so that its random decisions are its own.
     const auto number = static_cast<uint32_t>(clients_.size());
     if (!setup.commands.empty()) extra_text_.emplace(setup_, world.chance(), number);
-    add(clients_.size() - 1, {}, sessions_.emplace_back());
+    add(clients_.size() - 1, {.is_probe = true}, sessions_.emplace_back());
     world_.set_client_port(this);
 }
 
@@ -348,6 +404,37 @@ void Clients::run(bool running) {
     }
 }
 
+void Clients::count_outages_from(Instant time) {
+    for (Outages* each : {&outages_, &write_outages_}) each->count_from(time);
+}
+
+void Clients::stop_outages(bool stopped) {
+    for (Outages* each : {&outages_, &write_outages_})
+        each->set_stopped(stopped, world_.now(), world_.counts().events);
+}
+
+Account::Entry* Clients::enter(std::size_t kind) {
+    if (setup_.may_be_unanswered) return nullptr;
+    return &world_.account().enter({Account::Kind::Operations, kind}, [&] {
+        return fmt::format(
+            "clients: no {} was answered before the recovery; if that is intended, add "
+            "may_be_unanswered: true",
+            name_of_kind(setup_, kind));
+    });
+}
+
+std::size_t Clients::mark() {
+    marks_.push_back({world_.counts().events, counts_.ok});
+    return marks_.size() - 1;
+}
+
+void Clients::count_answer(Instant began, uint64_t sent_in, Account::Entry* entry) {
+    if (entry != nullptr && keeps_account_) entry->set_done();
+    counts_.newest_answered = std::max(counts_.newest_answered.value_or(began), began);
+    for (std::size_t i = marks_.size() - 1; i > 0 && marks_[i].event >= sent_in; --i)
+        ++marks_[i].earlier;
+}
+
 uint64_t Clients::sessions_expired() const {
     uint64_t sum = 0;
     for (const auto& client : clients_) sum += client ? client->sessions_expired() : 0;
@@ -361,6 +448,7 @@ Call Clients::extra_command(const std::string& key, const std::string& value) {
 
 bool Clients::watch(std::size_t position, const Call& call) {
     const std::size_t at = first_watcher(setup_) + position;
+    if (!setup_.may_be_unanswered) entry_of_watches(world_);
     // It only reads, so it needs no session of its own.
     if (!clients_[at]) add(at, {}, *session_of_extra_).begin();
     if (!clients_[at]->idle()) return false;

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -56,6 +57,7 @@ class Client final : public ClientTransport {
         bool draws = false;  // draws operations of the workload, in addition to extra ones
         bool reads_only = false;
         bool opens_early = false;  // opens its session before the first operation
+        bool is_probe = false;
     };
     Client(Clients& owner, uint32_t position, SharedSession& shared, Kind kind);
 
@@ -64,7 +66,17 @@ class Client final : public ClientTransport {
         Call command;
         ServerId first;  // the first server to ask; zero for any
         bool stick = false;
+        Account::Entry* entry = nullptr;  // is done when the operation is answered
+        // Only for the probe. It waits so long for the first server; zero: as for any other.
+        Duration patience = {};
+        bool keeps_alive = false;  // instead of `command`
     };
+    // Of the last extra operation.
+    struct Attempt {
+        bool answered = false;
+        std::optional<ReplyStatus> first_reply = {};  // within Extra::patience
+    };
+    const Attempt& attempt() const { return attempt_; }
     void invoke(Extra operation);
     void begin() { fiber_.resume(); }
     void wake();
@@ -87,10 +99,14 @@ class Client final : public ClientTransport {
  private:
     void live();
     // Returns the reply of the state machine, or nothing if the outcome is unknown.
-    std::optional<std::string> talk(bool read_only, const std::string& command);
+    std::optional<std::string> talk(const Call& call);
     Call draw();
+    void carry_out_drawn(Instant due);
     // `counted` is true if the operation already counts as open.
-    void carry_out(const Call& call, bool counted, Instant due);
+    void carry_out(const Extra& operation, bool counted);
+    // Returns true if it was answered.
+    bool carry_out(const Call& call, bool counted, Instant due, Account::Entry* entry);
+    bool probe_keep_alive();
     // When its next drawn operation is due.
     Instant next_due();
     void wait_for_change(const std::string& question, const std::string& known);
@@ -128,6 +144,10 @@ class Client final : public ClientTransport {
     uint64_t operations_ = 0;  // drawn operations
     uint64_t invoked_ = 0;     // drawn and extra operations
     std::string command_before_;
+    uint64_t request_ = 0;      // the number of the last one
+    uint64_t answered_in_ = 0;  // the event in which a server sent the answer to it
+    Duration patience_;         // see Extra; zero after the first wait
+    Attempt attempt_;
     Fiber fiber_;  // must be last: its destructor unwinds code that uses all other members
 };
 
@@ -138,6 +158,8 @@ class Clients final : public ClientPort {
         uint64_t fail = 0;  // refused, so without effect
         uint64_t info = 0;
         uint64_t open = 0;
+        bool last_was_given_up = false;
+        std::optional<Instant> newest_answered = {};  // when that operation began
     };
 
     // The number of clients that a world needs for this workload and `extra` extra clients.
@@ -147,8 +169,10 @@ class Clients final : public ClientPort {
     // The number of the scenario's client or reader at this position, from 1. A watcher has that of
     // its client, and the extra clients and the probe have that of the first one.
     static uint32_t number_at(const WorkloadSetup& setup, uint32_t position);
-    // `observer` may be null. Then no history is recorded.
-    Clients(World& world, const WorkloadSetup& setup, uint32_t extra, ClientObserver* observer);
+    // `observer` may be null. Then no history is recorded. The probe gives up an operation after
+    // `probe_timeout`, if that is longer than the timeout of the others.
+    Clients(World& world, const WorkloadSetup& setup, uint32_t extra, ClientObserver* observer,
+            Duration probe_timeout = {});
     // Starts all clients.
     void start();
     // `timer` must outlive all operations.
@@ -180,12 +204,23 @@ class Clients final : public ClientPort {
     bool read_back();
     std::size_t keys_unread() const { return unread_.size(); }
     ClientId probe() const { return ClientId(clients_.size()); }
+    Client& prober() { return *clients_.back(); }
+    // For each kind, the last read of the workload that got no answer.
+    const std::map<std::size_t, Call>& unanswered_reads() const { return unanswered_reads_; }
+    // Later answers do not count in the account.
+    void close_account() { keeps_account_ = false; }
+    // answers_since() of the result is the number of operations that servers answer from now on.
+    std::size_t mark();
+    uint64_t answers_since(std::size_t mark) const { return counts_.ok - marks_[mark].earlier; }
     // True if no operation is open.
     bool quiet() const { return counts_.open == 0; }
 
     const History& history() const { return history_; }
     const Counts& counts() const { return counts_; }
-    Outages& outages() { return outages_; }
+    // See Outages.
+    void count_outages_from(Instant time);
+    void stop_outages(bool stopped);
+    const Outages& write_outages() const { return write_outages_; }
     const Outages& outages() const { return outages_; }
     // How many times a client learned that its session had expired.
     uint64_t sessions_expired() const;
@@ -209,12 +244,16 @@ class Clients final : public ClientPort {
     Client& add(std::size_t position, Client::Kind kind, SharedSession& shared);
     // Returns false if the watcher of the client at this position still waits.
     bool watch(std::size_t position, const Call& call);
+    // Null if the scenario allows that no operation is answered.
+    Account::Entry* enter(std::size_t kind);
+    void count_answer(Instant began, uint64_t sent_in, Account::Entry* entry);
     // With a rate: the time of the next operation, and leaving out those before `time`.
     Instant next_by_rate() const;
     void skip_until(Instant time);
 
     World& world_;
     const WorkloadSetup setup_;
+    const Duration probe_timeout_;
     LatencySampler think_;
     LatencySampler backoff_;
     ClientObserver* observer_;
@@ -224,6 +263,14 @@ class Clients final : public ClientPort {
     History history_;
     Counts counts_;
     Outages outages_;
+    Outages write_outages_;
+    struct Marked {
+        uint64_t event = 0;
+        uint64_t earlier = 0;  // answers that were sent until then, and have arrived by now
+    };
+    std::vector<Marked> marks_ = {{}};
+    std::map<std::size_t, Call> unanswered_reads_;
+    bool keeps_account_ = true;
     bool running_ = true;
     bool probe_answered_ = false;
     std::set<std::string> unread_;  // the queries of read_back

@@ -1,6 +1,7 @@
 // Draws functions by their weights, and then keys and values.
 #include "sim/workload/generator.h"
 
+#include <algorithm>
 #include <array>
 #include <sstream>
 #include <utility>
@@ -15,7 +16,61 @@ std::string padded(std::string value, uint32_t bytes) {
     return value;
 }
 
+// By KvFunction, from 1.
+std::array<uint32_t, 5> weights_of(const OperationMix& mix) {
+    const auto& [get, put, append, cas, erase] = mix;
+    return {get, put, append, cas, erase};
+}
+
+std::vector<SampleCall> key_value_samples(const WorkloadSetup& setup) {
+    const auto value = [&](KvFunction writer) {
+        return padded(name_of(writer), setup.value_bytes);
+    };
+    std::vector<SampleCall> samples;
+    const auto add = [&](KvFunction function) {
+        KvCommand command{.function = function, .key = "probe"};
+        if (function != KvFunction::Get && function != KvFunction::Delete)
+            command.value = value(function);
+        if (function == KvFunction::CompareAndSet) command.expected = value(KvFunction::Put);
+        samples.push_back({static_cast<std::size_t>(function), call_of(command)});
+    };
+    add(KvFunction::Put);
+    // In this order the cas succeeds, and the append has a value to extend.
+    constexpr KvFunction kOthers[] = {KvFunction::CompareAndSet, KvFunction::Append,
+                                      KvFunction::Delete};
+    const auto weights = weights_of(setup.mix);
+    static_assert(std::size(kOthers) + 2 == std::tuple_size_v<decltype(weights)>);
+    for (const KvFunction function : kOthers) {
+        if (setup.clients == 0 || weights[static_cast<std::size_t>(function) - 1] == 0) continue;
+        if (function == KvFunction::Delete) add(KvFunction::Get);
+        add(function);
+    }
+    add(KvFunction::Get);
+    if (setup.watches.never()) return samples;
+    add(KvFunction::Get);
+    samples.back().call.kind = Call::Kind::Watch;
+    return samples;
+}
+
 }  // namespace
+
+std::string name_of_kind(const WorkloadSetup& setup, std::size_t kind) {
+    if (setup.commands.empty()) return name_of(static_cast<KvFunction>(kind));
+    if (kind >= setup.commands.size()) return "query";  // see TextGenerator
+    const std::string& text = setup.commands[kind];
+    return std::string("\"").append(text, text.find(' ') + 1).append("\"");
+}
+
+std::vector<SampleCall> sample_calls(WorkloadSetup setup, const Chance& chance, uint32_t client) {
+    if (setup.commands.empty()) return key_value_samples(setup);
+    setup.keys = 1;
+    std::vector<SampleCall> samples = TextGenerator(setup, chance, client).one_of_each();
+    if (samples.back().call.read_only() || (setup.readers == 0 && !setup.for_key_value))
+        return samples;
+    for (SampleCall& read : TextGenerator(setup, chance, client, true).one_of_each())
+        samples.push_back(std::move(read));
+    return samples;
+}
 
 std::string name_of_key(uint64_t set, uint64_t key) {
     if (set == 0) return std::string("k").append(std::to_string(key));
@@ -24,8 +79,7 @@ std::string name_of_key(uint64_t set, uint64_t key) {
 
 KvFunction KvGenerator::draw_function() {
     if (reads_only_) return KvFunction::Get;
-    const OperationMix& mix = setup_.mix;
-    const std::array<uint32_t, 5> weights = {mix.get, mix.put, mix.append, mix.cas, mix.erase};
+    const auto weights = weights_of(setup_.mix);
     uint64_t total = 0;
     for (const uint32_t weight : weights) total += weight;
     if (total == 0) return KvFunction::Put;
@@ -78,6 +132,7 @@ KvCommand KvGenerator::next() {
 
 Call KvGenerator::next_call() {
     const KvCommand command = next();
+    last_kind_ = static_cast<std::size_t>(command.function);
     Call call = call_of(command);
     const bool may_watch = command.function == KvFunction::Get && !setup_.watches.never();
     if (may_watch && setup_.watches.happens(bits())) call.kind = Call::Kind::Watch;
@@ -129,7 +184,17 @@ const CommandTemplate& TextGenerator::draw(const Urn& urn) {
     uint64_t drawn = below(bits(), urn.total);
     auto position = urn.positions.begin();
     while (drawn >= templates_[*position].weight) drawn -= templates_[*position++].weight;
+    last_kind_ = *position;
     return templates_[*position];
+}
+
+std::vector<SampleCall> TextGenerator::one_of_each() {
+    std::vector<SampleCall> samples;
+    for (const std::size_t kind : all_.positions) {
+        if (templates_[kind].weight > 0) samples.push_back({kind, encoded(fill(templates_[kind]))});
+    }
+    std::ranges::stable_sort(samples, {}, [](const SampleCall& each) { return each.call.kind; });
+    return samples;
 }
 
 void TextGenerator::heard(std::string_view reply) {

@@ -18,6 +18,18 @@ namespace wavetank {
 // "k3", and in a set of keys other than zero "17.k3".
 std::string name_of_key(uint64_t set, uint64_t key);
 
+// The kinds of operation of a workload have numbers: that of the KvFunction, or the position of the
+// template. This is the name of one: "put", or the template in quotes.
+std::string name_of_kind(const WorkloadSetup& setup, std::size_t kind);
+
+struct SampleCall {
+    std::size_t kind = 0;
+    Call call;
+};
+// One call of each kind that the clients may draw, all for one key, and with values of their size.
+// Reads follow the writes. The key-value store is always written and read. `client` must not exist.
+std::vector<SampleCall> sample_calls(WorkloadSetup setup, const Chance& chance, uint32_t client);
+
 class KvGenerator {
  public:
     // With `reads_only` it draws only gets.
@@ -32,6 +44,7 @@ class KvGenerator {
     KvCommand next();
     // The same as a call, and a part of the gets are watches.
     Call next_call();
+    std::size_t last_kind() const { return last_kind_; }
 
  private:
     uint64_t bits() { return chance_.draw(ChanceKind::ClientChoice, client_, ordinal_++); }
@@ -50,6 +63,7 @@ class KvGenerator {
     uint64_t ordinal_ = 0;
     uint64_t value_ordinal_ = 0;
     uint64_t key_set_ = 0;
+    std::size_t last_kind_ = 0;
     // Appends by key, since this client's last put or delete. Only for keys that have any.
     std::map<uint64_t, uint32_t> appends_;
 };
@@ -70,6 +84,9 @@ class TextGenerator {
     // Never a query, unless there are only queries.
     Call next_command() { return encoded(fill(draw(commands_))); }
     void use_keys(uint64_t set) { key_set_ = set; }
+    std::size_t last_kind() const { return last_kind_; }
+    // One call of each template that next() may draw, with the commands first.
+    std::vector<SampleCall> one_of_each();
     // The last reply to this client.
     void heard(std::string_view reply);
 
@@ -96,6 +113,7 @@ class TextGenerator {
     uint64_t ordinal_ = 0;
     uint64_t unique_ = 0;
     uint64_t key_set_ = 0;
+    std::size_t last_kind_ = 0;
     std::string reply_ = "0";
 };
 

@@ -38,6 +38,7 @@ class Outages {
     }
 
     bool is_open() const { return waiting_ > 0 || gave_up_; }
+    Instant open_since() const { return since_; }
     // Only the time from `from` on counts.
     Span longest(Instant from, Instant now) const {
         from = std::max(from, start_);

@@ -74,6 +74,7 @@ Duration Node::uptime() const {
 
 void Node::crash() {
     CHECK(running());
+    world_.before_crash(facts());
     earlier_uptime_ = uptime();
     running_ = paused_ = marked_for_crash_ = dies_now_ = false;
     before_crash_ = BeforeCrash{};
@@ -158,6 +159,7 @@ void Node::on_message(const PeerMessage& message) {
 void Node::on_request(const ClientRequest& request) {
     handle_or_die([&] {
         if (world_.observer() != nullptr) world_.observer()->on_request(id(), request);
+        if (AnswerFilter* filter = world_.answer_filter()) filter->on_request(request);
         server_->request(request);
     });
 }
@@ -233,6 +235,8 @@ bool Node::message_leaves() {
 
 void Node::reply(ClientReply reply) {
     if (before_crash_.sends != UINT64_MAX) return;
+    AnswerFilter* const filter = world_.answer_filter();
+    if (filter != nullptr && !filter->passes(world_, id(), reply)) return;
     if (world_.observer() != nullptr) world_.observer()->on_reply(id(), reply);
     world_.reply(position_, std::move(reply));
 }

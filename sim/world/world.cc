@@ -254,6 +254,7 @@ void World::deliver_reply(const QueuedEvent& event) {
         if (tracing()) {
             trace({TraceKind::Client, {}, nodes_[flight.from]->id()}, words_of(flight.reply));
         }
+        reply_sent_in_ = flight.sent_in;
         client_port_->on_reply(flight.client, std::move(flight.reply));
     }
     reply_flights_.give_back(event.subject);
@@ -342,9 +343,15 @@ void World::reply(uint32_t from, ClientReply reply) {
         ReplyFlight& flight = reply_flights_[number];
         flight.from = from;
         flight.client = client;
+        flight.sent_in = counts_.events;
         flight.reply = reply;
         push(arrivals.at[copy], {EventKind::ClientReply, number, cluster_});
     }
+}
+
+void World::before_crash(const ServerFacts& facts) {
+    if (facts.leads()) reached_.led = std::max(reached_.led, facts.term);
+    reached_.commit = std::max(reached_.commit, facts.commit);
 }
 
 void World::count_news(const News& news) {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@
 #include "sim/kernel/slab.h"
 #include "sim/network/network.h"
 #include "sim/observe/observation.h"
+#include "sim/record/account.h"
 #include "sim/record/metrics.h"
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
@@ -37,6 +39,14 @@ class ClientPort {
     virtual void on_timer(uint32_t client, uint32_t token) = 0;
 };
 
+// Stands around the servers, and may keep their answers from the oracles and from those who asked.
+class AnswerFilter {
+ public:
+    virtual ~AnswerFilter() = default;
+    virtual void on_request(const ClientRequest& request) = 0;
+    virtual bool passes(const World& world, ServerId from, const ClientReply& reply) = 0;
+};
+
 struct WorldSetup {
     uint32_t servers = 0;
     uint32_t clients = 0;
@@ -52,6 +62,8 @@ class World {
     World(const WorldSetup& setup, uint64_t seed, Observer* observer, TraceSink* trace);
 
     void set_client_port(ClientPort* port) { client_port_ = port; }
+    void set_answer_filter(AnswerFilter* filter) { answer_filter_ = filter; }
+    AnswerFilter* answer_filter() const { return answer_filter_; }
 
     // --- The run ---
     // Handles the next event. `any` is false if there was none. A Control event is left to the
@@ -67,6 +79,7 @@ class World {
     Instant time_of_next_event() { return queue_.empty() ? Instant::never() : queue_.first().at; }
     Instant now() const { return now_; }
     const RunCounts& counts() const { return counts_; }
+    Account& account() { return account_; }
     uint64_t digest() const { return digest_.value(); }
     void push(Instant at, EventQueue::What what) { queue_.push(at, what); }
     const Chance& chance() const { return chance_; }
@@ -78,6 +91,14 @@ class World {
         applied_ = index;
         return true;
     }
+
+    // What servers had reached when they crashed, and the cluster cannot lose.
+    struct Reached {
+        Term led;
+        LogIndex commit;
+    };
+    const Reached& reached_before_crashes() const { return reached_; }
+    void before_crash(const ServerFacts& facts);
 
     // --- Nodes; positions count from 0, server ids from 1 ---
     uint32_t servers() const { return static_cast<uint32_t>(nodes_.size()); }
@@ -114,6 +135,9 @@ class World {
     uint64_t ask(uint32_t position, RequestKind kind, std::string_view body);
     // The server's reply, or null if there is none yet.
     const ClientReply* answer_to(uint64_t request) const;
+    // The number of the last request of each kind to each server, by its position.
+    using LastRequests = std::map<std::pair<RequestKind, uint32_t>, uint64_t>;
+    const LastRequests& last_requests() const { return last_requests_; }
     bool take_snapshot(uint32_t position);
 
     // --- Network; endpoints are the servers' positions, then the clients' ---
@@ -132,6 +156,8 @@ class World {
     // `words` describe it; empty if the library does not, or if there is no trace.
     void send_bytes(uint32_t from, ServerId to, std::string_view message, std::string words = {});
     void reply(uint32_t from, ClientReply reply);
+    // In ClientPort::on_reply: the event in which the server sent that reply.
+    uint64_t reply_sent_in() const { return reply_sent_in_; }
     // `client` is the position. The request's ClientId must be position + 1.
     void request(uint32_t client, ServerId to, const ClientRequest& request);
     void stepped(const Raft& raft, const Input& input, const Output& output, StepPart part);
@@ -214,6 +240,7 @@ class World {
     struct ReplyFlight {
         uint32_t from = 0;
         uint32_t client = 0;
+        uint64_t sent_in = 0;
         ClientReply reply;
     };
 
@@ -285,6 +312,11 @@ class World {
     Slab<BytesFlight> bytes_flights_;
     Slab<RequestFlight> request_flights_;
     Slab<ReplyFlight> reply_flights_;
+    uint64_t reply_sent_in_ = 0;
+    AnswerFilter* answer_filter_ = nullptr;
+    LastRequests last_requests_;
+    Reached reached_;
+    Account account_;
 };
 
 }  // namespace wavetank

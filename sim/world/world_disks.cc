@@ -14,6 +14,7 @@ std::optional<Error> World::change_disk(uint32_t position, const DiskChange& cha
     if (change.kind == DiskChangeKind::Lose && tracing()) {
         trace_fault(*nodes_[position], FaultKind::Disk, "has lost its disk");
     }
+    if (change.kind == DiskChangeKind::Restore) reached_ = {};
     const bool clone = change.kind == DiskChangeKind::Clone;
     ++condition_version_;
     return nodes_[position]->change_disk(change, clone ? nodes_[change.from].get() : nullptr);
@@ -47,6 +48,7 @@ void World::wipe(uint32_t position, bool create) {
     if (tracing()) trace_fault(node, FaultKind::Disk, "its disk is replaced by an empty one");
     node.wipe();
     if (!create) return;
+    reached_ = {};
     if (tracing()) trace_fault(node, FaultKind::Disk, "it is created as if the cluster were new");
     node.replace_disk({.configuration = founders_, .hard_state = {.unproven = true}}, Payload());
 }
@@ -57,6 +59,7 @@ void World::begin_cluster(const Configuration& founders, LogIndex applied) {
     founders_ = founders;
     committed_ = {LogIndex(), founders_};
     applied_ = applied;
+    reached_ = {};
 }
 
 void World::begin_cluster(const Recovered& founder, const Payload& data) {

@@ -15,6 +15,7 @@ uint64_t World::ask(uint32_t position, RequestKind kind, std::string_view body) 
     request.client = kOperator;
     request.request = operator_requests_.size();
     request.kind = kind;
+    last_requests_[{kind, position}] = request.request;
     request.body = Payload::copy_of(body);
     round_trip(request);
     Processor* processor = node.processor();

@@ -83,6 +83,10 @@ struct FlagQuestion {
 inline constexpr FlagQuestion kFlagQuestions[] = {
     {"leader_exists", true, {.metric = Metric::Leader, .min = 1}, "there is a leader"},
     {"no_leader", true, {.metric = Metric::Leader, .max = 0}, "there is no leader"},
+    {"new_leader",
+     true,
+     {.metric = Metric::NewLeader, .min = 1},
+     "another server leads than at the mark"},
     {"one_leader",
      true,
      {.metric = Metric::Leaders, .min = 1, .max = 1},
@@ -98,6 +102,10 @@ inline constexpr FlagQuestion kFlagQuestions[] = {
      {.metric = Metric::Joint, .max = 0},
      "the leader's configuration is not joint"},
 };
+
+// The fields whose blocks are the parts of a condition.
+inline constexpr EnumName<Expect::Join> kJoins[] = {
+    {"all_of", Expect::Join::AllOf}, {"any_of", Expect::Join::AnyOf}, {"not", Expect::Join::Not}};
 
 // A condition with a number: a metric must be at least, at most or exactly this number.
 enum class Bound : uint8_t { Least, Most, Exact };

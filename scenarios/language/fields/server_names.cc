@@ -7,6 +7,7 @@
 
 #include "core/base/text.h"
 #include "core/config/suggest.h"
+#include "scenarios/language/fields/names.h"
 
 namespace wavetank {
 namespace {
@@ -27,6 +28,9 @@ void find_targets(const Block& block, std::vector<Block>* targets) {
     }
     if (block.knows("holds") && block.has("holds")) find_targets(block.child("holds"), targets);
     if (!block.knows("caught_up")) return;
+    for (const auto& join : kJoins) {
+        for (const Block& part : block.children(join.name)) find_targets(part, targets);
+    }
     for (const char* field : {"server", "key"}) {
         if (block.has(field)) find_targets(block.child(field), targets);
     }

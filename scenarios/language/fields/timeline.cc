@@ -32,12 +32,42 @@ std::string capitals(std::string_view name) {
     return text;
 }
 
+const char* field_of_outage(Metric metric) {
+    return metric == Metric::Outage ? "outage_max" : "write_outage_max";
+}
+
+bool bounds_outage(const Expect& question) {
+    return is_outage(question.metric) || std::ranges::any_of(question.parts, bounds_outage);
+}
+
+// Returns the name of the question: that of the parts, or else `question`.
+std::string read_parts(const Block& block, std::string question, Expect* expect) {
+    for (const auto& [name, join] : kJoins) {
+        if (!block.has(name)) continue;
+        if (!question.empty() && question != name) {
+            block.error(
+                name,
+                fmt::format("{} and {} are two questions; write all_of [{{ ... }}, {{ ... }}]",
+                            question, name));
+        }
+        question = name;
+        expect->join = join;
+        for (const Block& part : block.children(name))
+            read_fields(part, &expect->parts.emplace_back());
+        if (join != Expect::Join::AllOf && bounds_outage(*expect))
+            block.error(name,
+                        fmt::format("a bound on outages goes with all_of, but not with {}", name));
+    }
+    return question;
+}
+
 // The conditions that allow since_mark: their names, or their metrics if they have no name.
 std::string what_counts_up() {
     std::vector<std::string> names;
     for (const MetricFacts& metric : kMetrics) {
         if (!metric.counts_up) continue;
-        std::string name = metric.metric == Metric::Outage ? "outage_max" : capitals(metric.name);
+        std::string name =
+            is_outage(metric.metric) ? field_of_outage(metric.metric) : capitals(metric.name);
         for (const NumberQuestion& question : kNumberQuestions) {
             if (question.metric == metric.metric) name = question.name;
         }
@@ -124,6 +154,7 @@ class Timeline {
                         .line = static_cast<uint32_t>(block.place().line),
                         .repeat = around});
         if (block.read("label", &step.label)) step.written->label = step.label;
+        block.read("may_be_idle", &step.may_be_idle);
         read_time(block, around != nullptr, &step);
         names_.add_step(block);
         const std::string action = block.chosen("action");
@@ -208,7 +239,7 @@ class Timeline {
         if (block.has("when")) {
             read_fields(block.child("when"), &step->when.emplace());
             check_mark(block.child("when"));
-            if (step->when->metric == Metric::Outage) {
+            if (bounds_outage(*step->when)) {
                 block.error("when",
                             "waiting cannot shorten an outage; write always { holds { outage_max: "
                             "... } }, or expect");
@@ -223,12 +254,17 @@ class Timeline {
     }
 
     void check_mark(const Block& condition) {
-        bool since_mark = false;
-        condition.read("since_mark", &since_mark);
-        if (since_mark && marks_.empty()) {
-            condition.error("since_mark",
-                            "since_mark, but no step before has a mark; add a step "
-                            "{ mark {} }");
+        for (const char* field : {"since_mark", "new_leader"}) {
+            bool needs_mark = false;
+            if (condition.knows(field)) condition.read(field, &needs_mark);
+            if (!needs_mark || !marks_.empty()) continue;
+            condition.error(
+                field, fmt::format("{}, but no step before has a mark; add a step {{ mark {{}} }}",
+                                   field));
+        }
+        for (const auto& join : kJoins) {
+            if (!condition.knows(join.name)) return;
+            for (const Block& part : condition.children(join.name)) check_mark(part);
         }
     }
 
@@ -289,7 +325,7 @@ class Timeline {
 }  // namespace
 
 void read_fields(const Block& block, Expect* expect) {
-    const std::string question = block.chosen("question");
+    const std::string question = read_parts(block, block.chosen("question"), expect);
     if (question.empty()) {
         block.missing(fmt::format(
             "{0} asks nothing; write for example {0} {{ leader_exists: true }}", block.name()));
@@ -302,8 +338,10 @@ void read_fields(const Block& block, Expect* expect) {
         if (question == known.name) read_number_question(block, known, expect);
     }
     if (question == "metric") read_general_question(block, expect);
-    if (Duration outage; block.read("outage_max", &outage))
-        *expect = {.metric = Metric::Outage, .max = static_cast<uint64_t>(outage.nanos)};
+    for (const Metric metric : {Metric::Outage, Metric::WriteOutage}) {
+        if (Duration outage; block.read(field_of_outage(metric), &outage))
+            *expect = {.metric = metric, .max = static_cast<uint64_t>(outage.nanos)};
+    }
     if (question == "server") read_server_condition(block.child("server"), expect);
     if (question == "key") read_key_condition(block.child("key"), expect);
     for (const char* field : {"min", "max"}) {
@@ -329,7 +367,10 @@ void print_metric(Metric metric, TextTree* tree) {
 
 void read_since_mark(const Block& block, Expect* expect) {
     block.read("since_mark", &expect->since_mark);
-    if (expect->since_mark && !facts_of(expect->metric).counts_up) {
+    if (expect->since_mark && !expect->parts.empty()) {
+        block.error("since_mark",
+                    "since_mark belongs to a single question; move it into that block");
+    } else if (expect->since_mark && !facts_of(expect->metric).counts_up) {
         block.error("since_mark",
                     fmt::format("since_mark makes no sense for this question; it is for what "
                                 "counts up: {}",
@@ -351,10 +392,14 @@ TextTree print_fields(const Expect& expect, const Expect& usual, const Schema& s
         tree.add(known.name, known.value);
         return tree;
     }
-    if (expect.of) {
+    if (!expect.parts.empty()) {
+        const char* name =
+            std::ranges::find(kJoins, expect.join, &EnumName<Expect::Join>::value)->name;
+        for (const Expect& part : expect.parts) tree.add(name, print_fields(part, usual, schema));
+    } else if (expect.of) {
         print_server_question(expect, &tree);
-    } else if (expect.metric == Metric::Outage) {
-        tree.add("outage_max", nanoseconds(static_cast<int64_t>(expect.max)));
+    } else if (is_outage(expect.metric)) {
+        tree.add(field_of_outage(expect.metric), nanoseconds(static_cast<int64_t>(expect.max)));
     } else if (const NumberQuestion* known = number_question_of(expect)) {
         tree.add(known->name, known->bound == Bound::Most ? expect.max : expect.min);
     } else {
@@ -382,6 +427,7 @@ TextTree print_step(const Step& step, const LinkQuality& network) {
         tree.add("when", print_fields(*step.when, {}, *scenario::Condition::descriptor()));
         if (step.within != Step().within) tree.add("within", step.within);
     }
+    if (step.may_be_idle) tree.add("may_be_idle", true);
     if (has_own_label(step)) tree.add("label", step.label);
     if (step.action) {
         PrintedAction action = print_action(*step.action, network);

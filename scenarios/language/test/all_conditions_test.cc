@@ -38,6 +38,7 @@ const std::string kDiskLost = kCalm + "lose_disk { @3 }; ";
 const std::string kRefused = kDiskLost + "restart { @3 }; ";
 const std::string kReplaced = kDiskLost + "replace_server { @3 }; after: '3s' wait {}; ";
 const std::string kDark = kBusy + "crash { @* restart_after: '1s' }; after: '3s' wait {}; ";
+const std::string kReaders = "clients { readers: 2 }" + kBusy;
 
 struct Case {
     const char* covers;  // names of the schema
@@ -73,6 +74,17 @@ const Case kCases[] = {
     {"outage_max", "outage_max: '1s'", kBusy, kDark},
     {"outage_max", "outage_max: '1s' since_mark: true", kDark + "mark {}" + kSettle,
      kBusy + "mark {}; crash { @* }; after: '2s' wait {}; "},
+    {"write_outage_max", "write_outage_max: '100ms'", kReaders + "wait {}; after: '1s' wait {}; ",
+     kReaders +
+         "stall_disk { target { followers: true } }; after: '1s' expect { outage_max: '200ms' }; "},
+    {"new_leader", "new_leader: true", kCalm + "mark {}; transfer {}" + kSettle,
+     kTransferred + "mark {}; partition { shape: ISOLATE @2 }; "},
+    {"new_leader", "new_leader: true", kCalm + "crash { @1 }; mark {}; after: '1s' wait {}; ",
+     kTwoLeaders + "mark {}; crash { @2 }; "},
+    {"all_of", "all_of [{ leader_is: 2 }, { one_leader: true }]", kTransferred, kTwoLeaders},
+    {"any_of", "any_of [{ leader_is: 3 }, { server { @3 is: DOWN } }]", kThirdDown, kCalm},
+    {"not", "not { leader_is: 1 }", kTransferred, kCalm},
+    {"not", "not { any_of [{ committed: 2 }, { no_leader: true }] }", kCalm, kWritten},
     {"since_mark", "operations_ok: 1 since_mark: true", kBusy + "mark {}" + kSettle,
      kBusy + "mark {}; "},
     {"metric min LEADER", "metric: LEADER min: 2", kTransferred, kCalm},

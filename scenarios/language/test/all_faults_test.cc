@@ -41,8 +41,8 @@ const Case kCases[] = {
     {kCalm + "crash { @3 }; ", "restart { @3 }", "expect { server { @3 is: UP } }", kCalm},
     {kBusy, "pause { @3 }", kThirdFallsBehind, kAllDown},
     {kBusy + "pause { @3 }; ", "resume { @3 }", kThirdGoesOn, kBusy},
-    {kBusy + "crash { @1 }; ", "campaign { target { servers: [2, 3] } }",
-     "after: '1us' expect { server { @2 is: CANDIDATE } }", kAllDown},
+    {kBusy + "crash { @1 }; ", "campaign { @2 }",
+     "after: '1us' expect { server { @2 is: CANDIDATE } }; after: '50ms' wait {}", kAllDown},
     {kBusy, "partition { shape: ISOLATE @3 }", kThirdFallsBehind, kAllDown},
     {kBusy, "cut { from { servers: 1 } to { servers: 3 } }", kThirdFallsBehind, kAllDown},
     {kBusy, "cut { from { servers: 3 } to { servers: 1 } both_ways: true }", kThirdFallsBehind,
@@ -120,9 +120,9 @@ TEST(AllFaults, ActOrSayThatTheyDidNot) {
 
 TEST(AllFaults, HaveACase) {
     // These fields of a step do nothing to the cluster.
-    std::set<std::string> covered = {"at",     "after", "jitter",  "when",   "within",
-                                     "label",  "mark",  "measure", "expect", "always",
-                                     "choose", "wait",  "repeat"};
+    std::set<std::string> covered = {"at",     "after", "jitter",  "when",       "within",
+                                     "label",  "mark",  "measure", "expect",     "always",
+                                     "choose", "wait",  "repeat",  "may_be_idle"};
     for (const Case& each : kCases) covered.insert(each.action.substr(0, each.action.find(' ')));
     EXPECT_THAT(covered, testing::ContainerEq(fields_in_schema("Step")));
 }

@@ -175,6 +175,8 @@ step { at: "1s" after: "2s" when { leader_exists: true } within: "1s" label: "fi
 step { jitter: "5ms" mark { name: "begin" } }
 step { measure { name: "waited" since: "begin" } }
 step { measure { name: "terms" metric: TERM since_mark: true } }
+step { may_be_idle: true expect { all_of { new_leader: true } all_of { write_outage_max: "1s" } } }
+step { expect { any_of { not { no_leader: true } } any_of { voters: 3 } } }
 step { measure { name: "short" holds { outage_max: "1s" may_be_nobody: true } } }
 step { expect { server { target { all: true } entry { index: 2 term: 3 } } } }
 step { expect { server { target { all: true } log: [1, 3] } } }

@@ -12,6 +12,7 @@
 #include "core/config/deployment.h"
 #include "scenarios/language/fields/actions.h"
 #include "scenarios/language/parse.h"
+#include "scenarios/language/test/whole_language.h"
 #include "sim/run/simulation.h"
 
 namespace wavetank {
@@ -191,23 +192,72 @@ Result<Setup> small_scenario(const std::string& steps) {
     return parse_scenario("disk { storage: LOG_FILES } " + rest, "example");
 }
 
+// For the recipes that state something: steps with which that is true, and others with which it is
+// not. The recipe stands at the %. Others may need steps before them.
+const std::map<std::string, std::pair<std::string, std::string>> kContexts = {
+    {"\"within 3 s another server leads\"",
+     {"partition { shape: ISOLATE target { leader: true } }; %",
+      "crash { target { random_followers: 1 } }; %"}},
+    {"\"nothing is answered now\"", {"crash { @* }; %", "crash { @1 }; %"}},
+    {"\"no new election since the mark\"",
+     {"crash { target { random_followers: 1 } }; %", "crash { target { leader: true } }; %"}},
+    {"\"all servers have caught up\"", {"crash { @3 restart_after: '1s' }; %", "crash { @3 }; %"}},
+    {"\"writes never stop for more than 2 s\"",
+     {"%; crash { target { leader: true } }", "%; stall_disk { target { followers: true } }"}},
+    {"\"no client waits longer than 2 s\"",
+     {"%; crash { target { leader: true } }; at: '3s' wait {}",
+      "%; stall_disk { target { followers: true } }; at: '3s' wait {}"}},
+    {"\"server 3 never leads\"",
+     {"server_priority { server: 3 priority: 0 } | %; crash { target { leader: true } }",
+      "%; transfer { to { servers: 3 } }"}},
+    {"\"all servers get this write\"", {"%", "pause { @3 }; %"}},
+    {"all servers that are down start again", {"crash { @* }; %", ""}},
+    {"a server that restarts after 2 s", {"%; after: '2s' wait {}", ""}},
+};
+
+Setup recipe_in(const std::string& context, const std::string& recipe) {
+    const bool is_first =
+        recipe.find("campaign") != std::string::npos || recipe == "clients { count: 0 }";
+    std::string text = context;
+    text.insert(text.find('|') + 1, is_first ? "" : "when { operations_ok: 20 } mark {}; ");
+    text = std::regex_replace(from_shorthand(text), std::regex(R"(step \{ +% \})"), recipe);
+    if (!recipe.starts_with("servers: 5 ")) text += "servers: 5 ";
+    const bool has_load = recipe.starts_with("clients");
+    if (!has_load) text += "clients { count: 1 readers: 1 } ";
+    const auto setup =
+        parse_scenario(text + "story: 's' duration: " + (has_load ? "'300ms'" : "'1500ms'"), "f");
+    EXPECT_TRUE(setup.ok()) << text << setup.error().message;
+    return setup.value();
+}
+
 // The table "How to say it" in the guide: what stands there can be copied.
 TEST(ProtoExamples, LinesOfTheGuide) {
-    const std::regex row(R"(^\| .* \| `(.*)` \|$)");
+    const std::regex row(R"(^\| (.*) \| `(.*)` \|$)");
     int tried = 0;
     bool in_table = false;
     for (const std::string& line : lines_of_file("docs/scenarios.md")) {
         if (line.starts_with("## ")) in_table = line == "## How to say it";
         std::smatch match;
         if (!in_table || !std::regex_match(line, match, row)) continue;
-        std::string text = match[1].str();
-        if (text.find("since_mark") != std::string::npos) text = "step { mark {} } " + text;
-        if (text.find("servers: 5 ") != 0) text = "servers: 5 " + text;
-        const auto setup = parse_scenario("story: \"s\" " + text, "example");
-        EXPECT_TRUE(setup.ok()) << line << "\n" << (setup.ok() ? "" : setup.error().message);
+        SCOPED_TRACE(line);
+        const std::string words = match[1].str();
+        const std::string context = kContexts.contains(words) ? kContexts.at(words).first : "%";
+        EXPECT_EQ(result_of_seeds(recipe_in(context, match[2].str()), 200), "pass");
         ++tried;
+        if (!words.starts_with('"')) continue;
+        const auto untrue = recipe_in(kContexts.at(words).second, match[2].str());
+        EXPECT_EQ(run_simulation(untrue, 1).verdict, Verdict::Fail);
     }
     EXPECT_GE(tried, 15);
+}
+
+TEST(ProtoExamples, ActionsPassWithManySeeds) {
+    for (const ActionExample& example : examples_of_actions()) {
+        wavetank::Setup setup = small_scenario(example.steps).value();
+        setup.duration = milliseconds(3500);
+        setup.workload.think.spread = milliseconds(50);
+        EXPECT_EQ(result_of_seeds(setup, 200), "pass") << example.steps;
+    }
 }
 
 // Takes the last action of this name out of the timeline; its step still waits. `wait` and `repeat`

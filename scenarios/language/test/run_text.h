@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "reports/remarks.h"
 #include "scenarios/language/parse.h"
 #include "sim/run/simulation.h"
 
@@ -30,6 +31,19 @@ inline std::string outcome_of(const RunRecord& record) {
 }
 inline std::string outcome_of_text(const std::string& text) {
     return outcome_of(run_simulation(setup_of_text(text), 1));
+}
+
+// The same for the seeds from 1 on. If all pass, but have notes: a line "NOTE ..." for each.
+inline std::string result_of_seeds(const Setup& setup, uint64_t seeds) {
+    Remarks remarks;
+    for (uint64_t seed = 1; seed <= seeds; ++seed) {
+        const RunRecord record = run_simulation(setup, seed);
+        if (record.verdict != Verdict::Pass) return outcome_of(record);
+        remarks.add(record);
+    }
+    std::string notes;
+    for (const std::string& line : remarks.lines()) notes += "NOTE " + line + "\n";
+    return notes.empty() ? "pass" : notes;
 }
 
 }  // namespace wavetank

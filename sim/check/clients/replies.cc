@@ -65,10 +65,8 @@ struct Window {
 
 class Replay {
  public:
-    Replay(const Log& log, const Watches& watches, const std::vector<Operation>& history,
-           Findings& findings)
+    Replay(const Log& log, const std::vector<Operation>& history, Findings& findings)
         : log_(log),
-          watches_(watches),
           history_(history),
           findings_(findings),
           windows_(history.size()),
@@ -83,7 +81,6 @@ class Replay {
         for (std::size_t place = 0; place <= log_.size() && findings_.empty(); ++place) {
             if (place > 0) apply(fresh, place);
             answer_queries(fresh, place);
-            if (place > 0) watches_.judge(fresh, log_[place - 1].index, findings_);
         }
     }
 
@@ -275,7 +272,6 @@ class Replay {
 
     const char* name_ = "";
     const Log& log_;
-    const Watches& watches_;
     const std::vector<Operation>& history_;
     Findings& findings_;
     std::vector<Window> windows_;            // by operation
@@ -315,9 +311,9 @@ void Replies::on_library_apply(const AppliedEntry& entry, When when) {
 void Replies::judge(std::unique_ptr<Machine> fresh, const std::vector<Operation>& history,
                     Findings& findings) const {
     const MakeMachine model = fresh->model();
-    Replay(log_, watches_, history, findings).run(*fresh, "the application alone");
+    Replay(log_, history, findings).run(*fresh, "the application alone");
     if (model == nullptr || !findings.empty()) return;
-    Replay(log_, watches_, history, findings).run(*model(), "the model");
+    Replay(log_, history, findings).run(*model(), "the model");
 }
 
 }  // namespace wavetank

@@ -4,7 +4,6 @@
 //   - Every reply that a client got must be the one of the fresh state machine at this place.
 //   - The order must respect real time: if a command was answered before another one was sent, it
 //     stands before it in the log.
-//   - Clients that wait for another answer get it (watches.h).
 //   - For every answered query there must be a place in the log where the fresh state machine gives
 //     the same answer. The place must be after all commands and queries that were answered before
 //     the query was sent, and before all commands that were sent after its answer.
@@ -22,7 +21,6 @@
 
 #include "core/application/machine.h"
 #include "core/raft/entry.h"
-#include "sim/check/clients/watches.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
 #include "sim/record/history.h"
@@ -50,7 +48,6 @@ class Replies {
     void on_apply_again(const AppliedEntry& entry, When when = {});
     // The same for a library. It applies only commands, so indexes may be missing.
     void on_library_apply(const AppliedEntry& entry, When when = {});
-    Watches& watches() { return watches_; }
     // Called at the end. `fresh` has applied nothing. A finding has the event in which its entry
     // was first applied, and the commands that led to it.
     void judge(std::unique_ptr<Machine> fresh, const std::vector<Operation>& history,
@@ -58,7 +55,6 @@ class Replies {
 
  private:
     std::vector<Applied> log_;
-    Watches watches_;
 };
 
 }  // namespace wavetank

@@ -38,20 +38,17 @@ void Watches::on_reply(ServerId id, const ClientReply& reply) {
     std::erase_if(server.waiting, is_answered);
 }
 
-void Watches::judge(const Machine& fresh, LogIndex index, Findings& findings) const {
-    for (const auto& [id, server] : servers_) {
-        if (server.applied != index) continue;
-        for (const auto& [request, ticket, confirmed] : server.waiting) {
-            if (!confirmed || *confirmed > index) continue;
-            const std::string answer = fresh.query(request.body.bytes());
-            if (digest_of_answer(answer) == request.known_answer) continue;
-            findings.report(kReplies,
-                            "server {} has applied the log up to index {}, where the answer to "
-                            "'{}' is '{}'; but it does not tell client {}, which waits for another "
-                            "answer than its last one",
-                            id, index, words_of_command(request.body.bytes()),
-                            words_of_command(answer), request.client);
-        }
+void Watches::judge(ServerId id, const Machine& machine, LogIndex index, Findings& findings) {
+    for (auto& [request, ticket, confirmed, judged] : servers_[id].waiting) {
+        if (!confirmed || *confirmed > index || std::exchange(judged, index) == index) continue;
+        const std::string answer = machine.query(request.body.bytes());
+        if (digest_of_answer(answer) == request.known_answer) continue;
+        findings.report(kReplies,
+                        "server {} has applied the log up to index {}, where the answer to "
+                        "'{}' is '{}'; but it does not tell client {}, which waits for another "
+                        "answer than its last one",
+                        id, index, words_of_command(request.body.bytes()), words_of_command(answer),
+                        request.client);
     }
 }
 

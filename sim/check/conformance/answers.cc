@@ -13,7 +13,16 @@ namespace {
 
 // A server compares logs again as soon as it has its vote back, before its disk shows that.
 bool must_accept_log(const Shadow& shadow, const ServerStep& step, Campaign campaign) {
-    if (step.server.disk.unsynced_count > 0 || step.before.in_turn) campaign.two_voters = false;
+    const DiskShadow& disk = step.server.disk;
+    const auto vote_of = [](const HardState& state) {
+        return std::tie(state.joined, state.unproven, state.put_back);
+    };
+    for (std::size_t i = 0; i < disk.unsynced_count; ++i) {
+        const UnsyncedWrite& write = *disk.unsynced[i];
+        if (write.has_hard_state && vote_of(write.hard_state) != vote_of(disk.hard_state))
+            campaign.two_voters = false;
+    }
+    if (step.before.in_turn) campaign.two_voters = false;
     return oracles::is_up_to_date(shadow, step.server, campaign);
 }
 

@@ -149,7 +149,6 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
 void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
                             const Observation& now) {
     const Input& input = *now.input;
-    if (std::holds_alternative<BeginSnapshot>(input)) requests.handled->begins_snapshot = true;
     uint64_t ticket = 0;
     const auto* propose = std::get_if<Propose>(&input);
     if (propose != nullptr && !is_own(*propose)) ticket = propose->ticket;
@@ -221,6 +220,11 @@ void RequestOracle::become_due(Requests& requests, uint64_t ticket, ReplyStatus 
 }
 
 void RequestOracle::follow(const ServerShadow& server, Requests& requests, const Observation& now) {
+    for (std::optional<Request>* request : {&requests.handled, &requests.sized}) {
+        if (!*request) continue;
+        (*request)->has_waited = true;
+        (*request)->begins_snapshot |= std::holds_alternative<BeginSnapshot>(*now.input);
+    }
     if (requests.handled) pass_on(server, requests, now);
     // The server may process a slice of a snapshot first.
     if (requests.handled && requests.handled->arrived < shadow_.now) {
@@ -250,6 +254,10 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
         const auto query = std::ranges::find(requests.waiting, read.ticket, &Request::ticket);
         if (query == requests.waiting.end() || query->kind != RequestKind::Query) continue;
         query->latest = std::max(read.index, server.memory.applied.next());
+        const bool is_old = std::min(requests.stepped_at, now.clock.local) - requests.applied_at >
+                            server.options.election_timeout_min / 2;
+        if (is_old && !query->watches && server.memory.role == Role::Leader)
+            query->index = query->latest;
     }
     for (const ChangeDone& done : output.changes) due(done.ticket, reply_to_operator(done.status));
     for (const TransferDone& done : output.transfers) {
@@ -306,7 +314,11 @@ void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
         requests.handled.reset();
         return;
     }
-    if (requests.sized && is_it(*requests.sized)) return requests.sized.reset();
+    if (requests.sized && is_it(*requests.sized)) {
+        requests.sized->has_waited = true;
+        judge_at_once(server, requests, *requests.sized, reply);
+        return requests.sized.reset();
+    }
     // If there are several copies of the request, prefer one that is due and whose status fits this
     // reply.
     const auto is_due = [&](const Request& request) {
@@ -354,7 +366,7 @@ std::string RequestOracle::no_reason(const ServerShadow& server, const Requests&
                                      const Request& request, ReplyStatus status) const {
     const RequestKind kind = request.kind;
     if (status == ReplyStatus::Busy) {
-        if (asks_for_snapshot(kind)) return "";
+        if (asks_for_snapshot(kind) && request.has_waited) return "";
         if (!is_read(kind) && !is_write(kind)) return "its core has not seen it";
         const auto waiting =
             static_cast<uint64_t>(std::ranges::count_if(requests.waiting, [&](const Request& r) {

@@ -6,7 +6,9 @@
 // stay without an answer only if its client no longer waits for it, as a later request of the
 // session says. NotLeader names the leader that the server hears from. A client that opens a
 // session gets the id of that session. A client is not told that its session is open when the
-// session has ended. A repeated command whose reply is stored gets no new entry.
+// session has ended. A repeated command whose reply is stored gets no new entry. At a leader, a
+// query that can see the time waits for a new entry if the last one is half an election timeout
+// old.
 //
 // Requests of operators reach the core unchanged. The exception is a membership change that was
 // based on an older configuration than the one in force. The operator gets the result that the core
@@ -45,7 +47,13 @@ class RequestOracle {
     // Called when the shadow shows the state after the step.
     void on_step(const ServerShadow& server, const Observation& now) {
         Requests& requests = servers_[server];
-        if (requests.handled || !requests.waiting.empty()) follow(server, requests, now);
+        if (shadow_.queries_see_time() && requests.applied != server.memory.applied) {
+            requests.applied = server.memory.applied;
+            requests.applied_at = std::max(requests.stepped_at, now.clock.local);
+        }
+        if (requests.handled || requests.sized || !requests.waiting.empty())
+            follow(server, requests, now);
+        requests.stepped_at = now.clock.local;
     }
     void on_reply(ServerId server, const ClientReply& reply);
 
@@ -70,6 +78,7 @@ class RequestOracle {
         LogIndex index;
         // A query may wait for this entry, which tells the state machine the time.
         LogIndex latest = {};
+        bool has_waited = false;  // for the size of its snapshot, during a step of the core
     };
     struct Requests {
         std::optional<Request> sized;    // waits until the size of its snapshot is known
@@ -77,6 +86,10 @@ class RequestOracle {
         std::vector<Request> waiting;    // passed to the core
         std::size_t due = 0;             // the number of them whose outcome is known
         bool dying = false;
+        LogIndex applied;    // these two: only if queries see the time
+        Instant applied_at;  // by the server's clock
+        // The step before. The server may have used its time, and the clock may have jumped since.
+        Instant stepped_at;
     };
 
     // "request 3 of client 4 (get k1)"

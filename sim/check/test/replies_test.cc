@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "core/server/session_command.h"
+#include "sim/check/clients/watches.h"
 
 namespace wavetank {
 namespace {
@@ -63,12 +64,12 @@ class RepliesTest : public testing::Test {
     }
     void watch(ServerId server, const std::string& known) {
         begin_watch(server, known);
-        replies_.watches().on_confirmed(server, 1, LogIndex(7));
+        watches_.on_confirmed(server, 1, LogIndex(7));
     }
     void begin_watch(ServerId server, const std::string& known) {
-        replies_.watches().on_request(
+        watches_.on_request(
             server, {.client = ClientId(1), .request = 1, .known_answer = digest_of_answer(known)});
-        replies_.watches().on_read(server, 1);
+        watches_.on_read(server, 1);
     }
     std::string found() {
         Findings findings;
@@ -76,6 +77,16 @@ class RepliesTest : public testing::Test {
         return findings.empty() ? "" : findings.kept().front().message;
     }
 
+    // Server 1 has applied the log up to `index`. Its commands begin at 7.
+    std::string found_at(uint64_t index) {
+        Counter machine;
+        for (uint64_t i = 7; i <= index; ++i) machine.apply({});
+        Findings findings;
+        watches_.judge(ServerId(1), machine, LogIndex(index), findings);
+        return findings.empty() ? "" : findings.kept().front().message;
+    }
+
+    Watches watches_;
     Replies replies_;
     History history_;
     uint64_t index_ = 6;  // the log begins later than at 1
@@ -168,28 +179,21 @@ TEST_F(RepliesTest, AppliesAgainAfterDisksWereRestored) {
 }
 
 TEST_F(RepliesTest, AWatchCountsFromTheIndexOfItsRead) {
-    apply(1);
-    apply(2);
     begin_watch(ServerId(1), "1");
-    replies_.watches().on_rest(ServerId(1), LogIndex(8));
-    EXPECT_EQ(found(), "") << "the read is not confirmed";
-    replies_.watches().on_confirmed(ServerId(1), 1, LogIndex(9));
-    EXPECT_EQ(found(), "") << "its index is not applied";
-    replies_.watches().on_confirmed(ServerId(1), 1, LogIndex(8));
-    EXPECT_THAT(found(), HasSubstr("does not tell client 1"));
+    EXPECT_EQ(found_at(8), "") << "the read is not confirmed";
+    watches_.on_confirmed(ServerId(1), 1, LogIndex(9));
+    EXPECT_EQ(found_at(8), "") << "its index is not applied";
+    watches_.on_confirmed(ServerId(1), 1, LogIndex(8));
+    EXPECT_THAT(found_at(8), HasSubstr("does not tell client 1"));
 }
 
 TEST_F(RepliesTest, ClientsAreToldOfChanges) {
-    apply(1);
     watch(ServerId(1), "1");
     watch(ServerId(2), "1");
-    apply(2);
-    replies_.watches().on_rest(ServerId(1), LogIndex(7));
-    EXPECT_EQ(found(), "") << "server 1 has not applied the second command, and server 2 is down";
-    replies_.watches().on_rest(ServerId(1), LogIndex(8));
-    EXPECT_THAT(found(), HasSubstr("does not tell client 1"));
-    replies_.watches().on_reply(ServerId(1), {.client = ClientId(1), .request = 1});
-    EXPECT_EQ(found(), "");
+    EXPECT_EQ(found_at(7), "") << "server 1 has not applied the second command";
+    EXPECT_THAT(found_at(8), HasSubstr("does not tell client 1"));
+    watches_.on_reply(ServerId(1), {.client = ClientId(1), .request = 1});
+    EXPECT_EQ(found_at(9), "");
 }
 
 }  // namespace

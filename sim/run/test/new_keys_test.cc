@@ -29,8 +29,8 @@ TEST(NewKeys, EachSetHasItsTimeAndIsReadAfterTheRecovery) {
             EXPECT_EQ(std::stoll(key), 7 + operation.invoked_at.nanos / seconds(1).nanos);
         }
     }
-    const std::map<std::string, int> once = {{"7.k0", 1}, {"7.k1", 1}, {"8.k0", 1},
-                                             {"8.k1", 1}, {"9.k0", 1}, {"9.k1", 1}};
+    const std::map<std::string, int> once = {{"7.k0", 1}, {"7.k1", 1}, {"8.k0", 1}, {"8.k1", 1},
+                                             {"9.k0", 1}, {"9.k1", 1}, {"probe", 1}};
     EXPECT_EQ(reads, once);
     EXPECT_EQ(simulation.finish().verdict, Verdict::Pass);
 }

@@ -173,7 +173,7 @@ TEST(Simulation, HistoryIsOfEveryClient) {
         }
     }
     for (uint64_t client = 1; client <= 3; ++client) EXPECT_GT(of_client[client], 3U);
-    EXPECT_EQ(of_client[4], 1U) << "the probe";
+    EXPECT_EQ(of_client[4], 7U) << "the probe, with each kind of operation";
 }
 
 TEST(Simulation, DescribesAServer) {
@@ -284,12 +284,12 @@ TEST(Liveness, NoLeaderIsReported) {
     EXPECT_LT(record.ended, Instant{} + seconds(7));
 }
 
-TEST(Liveness, AClientWithoutPatienceProvesNothing) {
+TEST(Liveness, TheProbeHasItsOwnPatience) {
     wavetank::Setup setup = calm_setup();
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(10)};
     setup.workload.operation_timeout = milliseconds(40);
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Unknown) << what_was_found(record);
+    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
 }
 
 TEST(Liveness, AnUnansweredOperationIsReported) {
@@ -301,7 +301,7 @@ TEST(Liveness, AnUnansweredOperationIsReported) {
     EXPECT_TRUE(
         has_finding(record, "liveness", "the leader answered no client operation within 10s"))
         << what_was_found(record);
-    EXPECT_EQ(record.operations_info, 3U) << "the probe asks again every five seconds";
+    EXPECT_EQ(record.operations_info, 1U) << "the probe waits as long as these links need";
 }
 
 TEST(Liveness, ServersThatStayBehindAreReported) {

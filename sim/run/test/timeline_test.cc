@@ -145,7 +145,7 @@ TEST_F(TimelineTest, InvokesOperations) {
               .action = Expect{.metric = Metric::OperationsOk, .min = 9, .max = 9}}});
     EXPECT_EQ(record.verdict, Verdict::Pass)
         << (record.findings.empty() ? "" : record.findings[0].message);
-    EXPECT_EQ(record.operations_ok, 10U) << "and the probe's";
+    EXPECT_EQ(record.operations_ok, 12U) << "and three of the probe";
 }
 
 TEST_F(TimelineTest, CarriesOutEveryFault) {

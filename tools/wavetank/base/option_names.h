@@ -119,6 +119,7 @@ inline constexpr FlagOption kSkewClocks{"skew-clocks"};
 inline constexpr FlagOption kSpread{"spread"};
 inline constexpr FlagOption kStopOnFailure{"stop-on-failure"};
 inline constexpr FlagOption kStrictKnown{"strict-known"};
+inline constexpr FlagOption kStrictNotes{"strict-notes"};
 inline constexpr FlagOption kStrictSkipped{"strict-skipped"};
 inline constexpr FlagOption kSwarm{"swarm"};
 inline constexpr TextOption kSystem{"system"};

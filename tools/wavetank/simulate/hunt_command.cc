@@ -192,11 +192,13 @@ std::string hunt_json(const Overview& overview, const std::vector<KnownCause>& c
                                  {"file", printable(cause.file)}});
     }
     for (const FileResult& result : overview.file_results) {
-        all[result.kind == FileResult::Kind::LeftOut ? "left_out" : "limits"].push_back(
-            {{"file", printable(result.file)},
-             {"name", printable(result.name)},
-             {"verdict", outcome_of(result)},
-             {"message", printable(result.message)}});
+        all[result.kind == FileResult::Kind::LeftOut ? "left_out"
+            : result.kind == FileResult::Kind::Note  ? "notes"
+                                                     : "limits"]
+            .push_back({{"file", printable(result.file)},
+                        {"name", printable(result.name)},
+                        {"verdict", outcome_of(result)},
+                        {"message", printable(result.message)}});
     }
     return all.dump(1) + "\n";
 }
@@ -207,7 +209,11 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
     const uint64_t runs = results.runs();
     const VerdictCounts& counts = hunt.counts();
     const bool judged = (request.others.empty() ? counts.passed + counts.failed : runs) > 0;
-    const char* doubt = session.interrupted ? "; interrupted" : judged ? "" : "; no run was judged";
+    std::string doubt = session.interrupted ? "; interrupted" : judged ? "" : "; no run was judged";
+    for (const Overview::ScenarioRow& row : hunt.rows()) {
+        if (doubt.empty() && row.counts.unknown > 0 && row.counts.passed + row.counts.failed == 0)
+            doubt = fmt::format("; no run of {} was judged", label_of(row.file, row.scenario));
+    }
     std::vector<KnownCause> causes = results.causes();
     const std::vector<FailedSeeds> failures = hunt.failures();
     if (const auto& error = results.read_error()) {
@@ -244,8 +250,10 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
     }
     print_unknown(program, hunt);
     print_novelty(program, hunt.novelty());
-    const std::string lines =
+    std::string lines =
         overview.notes + failure_lines(failures) + result_lines(session.file_results);
+    for (const Overview::ScenarioRow& row : overview.scenarios)
+        lines += note_lines(row.remarks, label_of(row.file, row.scenario));
     if (!lines.empty()) program.out << "\n" << lines;
     if (problem) program.err << *problem << "\n";
     return problem && overview.verdict == Verdict::Pass ? kExitNotWritten
@@ -293,6 +301,10 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     session.interrupted = runner.signal() != 0;
     session.file_results = selected.value().skipped;
     if (searches) std::ranges::move(hunt.judge_limits(), std::back_inserter(session.file_results));
+    if (option::kStrictNotes.in(arguments)) {
+        for (const Overview::ScenarioRow& row : hunt.rows())
+            row.remarks.make_unknown(row.scenario, row.file, &session.file_results);
+    }
     const int code =
         report_hunt(program, request.value(), hunt, results.value(), std::move(session));
     program.out << selected.value().left_out;
@@ -335,6 +347,7 @@ examples:
     row::as_for_run(option::kKnownFailure),
     row::as_for_run(option::kEndAtKnown),
     row::as_for_run(option::kStrictKnown),
+    row::as_for_run(option::kStrictNotes),
     row::as_for_run(option::kStrictSkipped),
     row::as_for_run(option::kJunitFlavor),
     row::text(R"(
@@ -342,8 +355,8 @@ Each new cause takes up to a minute more, to shrink and explain it. A known
 failure is counted, but is not reported as a cause.
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 2 no run was judged; 64 wrong usage; 74 the folder cannot be used,
-or a report could not be written
+are causes; 2 a scenario was not judged; 64 wrong usage; 74 the folder cannot be
+used, or a report could not be written
 )"),
 };
 

@@ -135,6 +135,9 @@ examples:
     row::option(option::kEndAtKnown, "",
                 "end a run at a known failure, so that it causes no further failures"),
     row::option(option::kStrictKnown, "", "fail if a known failure does not occur in any run"),
+    row::option(option::kStrictNotes, "",
+                "the verdict is unknown if there is a note: in all seeds, a step tested nothing or "
+                "had no effect"),
     row::option(option::kStrictSkipped, "",
                 "the verdict is unknown if a scenario is left out, because the system lacks what "
                 "it needs, or if a limit is not checked"),
@@ -175,9 +178,9 @@ examples:
                 "run nothing; read the results of all parts, which --json wrote to DIR/*.json. If "
                 "runs are missing, the verdict is unknown"),
     row::option(option::kCoverage, "", "also print how many runs reached each rare code path"),
-    row::option(
-        option::kQuiet, "",
-        "print only the verdict, a line for each failing file, and a command for each cause"),
+    row::option(option::kQuiet, "",
+                "print only the verdict, the notes, a line for each failing file, and a command "
+                "for each cause"),
     row::option(option::kKeep, "N",
                 "--out keeps only the N shortest runs of each cause, or all, and moves older "
                 "folders to DIR/earlier"),

@@ -131,6 +131,7 @@ Result<RunRequest> read_run_request(const Arguments& given) {
     request.print_scenario = option::kPrintScenario.in(given);
     if (const auto error = read_seeds(given, request)) return *error;
     request.stop_on_failure = option::kStopOnFailure.in(given);
+    request.strict_notes = option::kStrictNotes.in(given);
     request.strict_known = option::kStrictKnown.in(given);
     request.coverage = option::kCoverage.in(given);
     request.details = option::kDetails.in(given);

@@ -27,6 +27,7 @@ struct RunRequest {
     bool one_of_seeds = false;  // --seeds has one number, which a user may take for a count
     bool is_shard = false;
     bool strict_known = false;
+    bool strict_notes = false;
     bool print_scenario = false;
     bool stop_on_failure = false;
     bool coverage = false;

@@ -470,6 +470,13 @@ int RunSession::run() {
     prepare_folders();
     if (runner_.signal() == 0 && repeats()) explain_the_rest();
     judge_limits();
+    // Another shard may have done what this one has not.
+    if (request_.strict_notes && request_.is_shard) {
+        program_.err << "warning: with --shard, only --merge --strict-notes judges the notes\n";
+    } else if (request_.strict_notes) {
+        for (const Suite& suite : suites_of(session_))
+            suite.remarks.make_unknown(suite.scenario, suite.file, &session_.file_results);
+    }
     session_.stopped_by_signal = runner_.signal() != 0;
     const std::optional<std::string> problem = write_reports();
     print_result();

@@ -401,6 +401,42 @@ TEST_F(CiTest, TheRecipesForAnApplicationAndARaftKeepAnEarlyFailure) {
     }
 }
 
+TEST_F(CiTest, ANoteIsRedOnlyWithStrictNotes) {
+    write("idle.textproto",
+          R"(story: "x" duration: "1s" step { at: "1s" expect { metric: TERM min: 0 } })");
+    const auto has_note = HasSubstr("NOTE idle.textproto, line 1: ");
+    const Ended plain = real("run idle.textproto --quiet");
+    EXPECT_EQ(plain.code, 0);
+    EXPECT_THAT(plain.out, has_note);
+    const std::string strict = "run idle.textproto --seeds 1..4 --strict-notes";
+    EXPECT_EQ(real(strict + " --shard 1/2 --json parts/1.json").code, 0);
+    EXPECT_EQ(real(strict + " --shard 2/2 --json parts/2.json").code, 0);
+    for (const std::string& command :
+         {strict, strict + " --merge parts",
+          std::string("hunt idle.textproto --duration 1s --strict-notes")}) {
+        const Ended red = real(command + " --junit a.xml");
+        EXPECT_EQ(red.code, 2) << command;
+        EXPECT_THAT(red.out, AllOf(StartsWith("UNKNOWN"), has_note));
+        EXPECT_THAT(read("a.xml"), HasSubstr("<error message=\"line 1: "));
+    }
+}
+
+TEST_F(CiTest, WhatOneSeedHasDoneGetsNoNote) {
+    write("some.textproto",
+          R"(story: "x" duration: "0s" step { at: "1s" transfer { to { servers: 3 } } })");
+    std::set<int> codes;
+    for (int seed = 1; seed <= 8; ++seed)
+        codes.insert(real("run some.textproto --strict-notes --seed " + std::to_string(seed)).code);
+    EXPECT_THAT(codes, ElementsAre(0, 2));
+    EXPECT_EQ(real("run some.textproto --strict-notes --seeds 1..8").code, 0);
+}
+
+TEST_F(CiTest, AHuntDoesNotPassAFileThatItCouldNotJudge) {
+    write("a.textproto", R"(story: "x" duration: "1s" oracles: false)");
+    write("b.textproto", R"(story: "x" duration: "1s")");
+    EXPECT_EQ(real("hunt a.textproto b.textproto --duration 1s").code, 2);
+}
+
 // The programs that would install, download or compile only write down their calls.
 TEST_F(CiTest, TheRecipeBuildsThePackageOnce) {
     write_program("bin/apt-get", "echo \"$*\" >>calls");

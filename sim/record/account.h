@@ -1,0 +1,56 @@
+// The account of all that a scenario asks for: operations of clients, actions and conditions of
+// steps, and random faults. Each is entered when it is asked for, and counts as not done until
+// somebody closes it as done. So a case that nobody has thought of gives a note, not a silent PASS.
+//
+// All rounds of a step, and all operations of a kind, share one entry. Nothing in a run depends on
+// the account. reports/remarks.h joins the accounts of all seeds.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+
+namespace wavetank {
+
+class Account {
+ public:
+    enum class Kind : uint8_t { Operations, Watches, Effect, Span, Claim, RandomFault, Settings };
+    // With a number that is the same for all seeds.
+    using Key = std::pair<Kind, uint64_t>;
+    // An entry keeps the last of these that it has had.
+    enum class Outcome : uint8_t { Open, WithoutEffect, Refused, Done };
+
+    class Entry {
+     public:
+        bool is_done() const { return outcome_ == Outcome::Done; }
+        void set_done() { outcome_ = Outcome::Done; }
+        void close(Outcome outcome, std::string note) {
+            if (outcome <= outcome_) return;
+            outcome_ = outcome;
+            note_ = std::move(note);
+        }
+        // What the user is told unless it is done. For a random fault, only its name.
+        const std::string& note() const { return note_; }
+
+     private:
+        friend class Account;
+        Outcome outcome_ = Outcome::Open;
+        std::string note_;
+    };
+
+    // `note` returns the words for the case that the entry stays open. It is called only the first
+    // time. The result is valid as long as the account.
+    template <class Words>
+    Entry& enter(Key key, const Words& note) {
+        const auto [place, is_new] = entries_.try_emplace(key);
+        if (is_new) place->second.note_ = note();
+        return place->second;
+    }
+    const std::map<Key, Entry>& entries() const { return entries_; }
+
+ private:
+    std::map<Key, Entry> entries_;
+};
+
+}  // namespace wavetank

@@ -1,0 +1,136 @@
+// Each function first takes a combined condition apart.
+#include "sim/timeline/conditions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/text.h"
+
+namespace wavetank {
+namespace {
+
+constexpr std::size_t kServersToldMax = 5;
+
+Duration as_time(uint64_t nanos) {
+    return nanoseconds(static_cast<int64_t>(nanos));
+}
+
+std::string range_words(const Expect& expect) {
+    if (is_outage(expect.metric)) return "at most " + to_string(as_time(expect.max));
+    if (expect.min == expect.max) return fmt::format("{}", expect.min);
+    if (expect.max == UINT64_MAX) return fmt::format("at least {}", expect.min);
+    if (expect.min == 0) return fmt::format("at most {}", expect.max);
+    return fmt::format("{}..{}", expect.min, expect.max);
+}
+
+bool is_plain(const Expect& question) {
+    return question.parts.empty() && !question.of;
+}
+
+}  // namespace
+
+bool asks_for_any_leader(const Expect& question) {
+    if (!is_plain(question) || question.min != 1) return false;
+    return question.metric == Metric::Leaders ||
+           (question.metric == Metric::Leader && question.max == UINT64_MAX);
+}
+
+bool stays_true(const Expect& question) {
+    return facts_of(question.metric).counts_up && question.max == UINT64_MAX;
+}
+
+Expect deciding_part(const Expect& question, const Questions& cluster,
+                     const ServerQuestions& servers) {
+    if (question.parts.empty()) return question;
+    if (question.join == Expect::Join::Not) {
+        Expect part = deciding_part(question.parts.front(), cluster, servers);
+        const bool has_one_limit = (part.min == 0) != (part.max == UINT64_MAX);
+        if (!is_plain(part) || !has_one_limit || part.metric == Metric::NewLeader) return question;
+        // The missing limit wraps around, and is then missing on the other side.
+        part.max = std::exchange(part.min, part.max + 1) - 1;
+        return part;
+    }
+    const bool decides = question.join == Expect::Join::AnyOf;
+    std::optional<Expect> found;
+    for (const Expect& part : question.parts) {
+        if (is_true(part, cluster, servers) == decides && (!found || (decides && stays_true(part))))
+            found = deciding_part(part, cluster, servers);
+    }
+    return found.value_or(question);
+}
+
+std::string question_words(const Expect& expect) {
+    if (!expect.parts.empty()) {
+        const char* between = expect.join == Expect::Join::AllOf ? ", and " : ", or ";
+        std::string words;
+        for (const Expect& part : expect.parts)
+            words += (words.empty() ? "" : between) + question_words(part);
+        if (expect.join != Expect::Join::Not) return "(" + words + ")";
+        return "the opposite of " + (words.starts_with('(') ? words : "(" + words + ")");
+    }
+    if (expect.metric == Metric::NewLeader) return facts_of(expect.metric).words;
+    std::string subject = name_of(expect.metric);
+    if (expect.of) {
+        const ServerQuestionWords words = server_question_words(expect);
+        subject = words.subject;
+        if (expect.of->kind != ServerQuestion::Kind::Number) {
+            return fmt::format("{} {} {}", subject, words.infinitive, words.object);
+        }
+    } else if (expect.metric == Metric::Leader) {
+        if (expect.max == 0) return "no leader";
+        if (expect.min == 1 && expect.max == UINT64_MAX) return "a leader";
+        if (expect.min == expect.max) return fmt::format("server {} to be the leader", expect.min);
+    }
+    return fmt::format("{}{} to be {}", subject, expect.since_mark ? " since the mark" : "",
+                       range_words(expect));
+}
+
+bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers) {
+    const auto holds = [&](const Expect& part) { return is_true(part, cluster, servers); };
+    switch (question.join) {
+        case Expect::Join::AllOf:
+            return std::ranges::all_of(question.parts, holds);
+        case Expect::Join::AnyOf:
+            return std::ranges::any_of(question.parts, holds);
+        case Expect::Join::Not:
+            return std::ranges::none_of(question.parts, holds);
+        case Expect::Join::None:
+            break;
+    }
+    return question.of ? servers.holds(question) : cluster.holds(question);
+}
+
+std::string answer_words(const Expect& question, const Questions& cluster,
+                         const ServerQuestions& servers) {
+    if (!question.parts.empty()) {
+        std::string words;
+        for (const Expect& part : question.parts) {
+            std::string own = answer_words(part, cluster, servers);
+            if (own.starts_with("it ")) own.replace(0, 2, name_of(part.metric));
+            if (!words.ends_with(own)) words += (words.empty() ? "" : ", and ") + own;
+        }
+        return words;
+    }
+    if (question.metric == Metric::NewLeader)
+        return answer_words({.metric = Metric::Leader}, cluster, servers);
+    if (!question.of) {
+        const uint64_t value = cluster.answer(question.metric, question.since_mark);
+        if (is_outage(question.metric)) return "it has reached " + rounded(as_time(value));
+        if (question.metric != Metric::Leader) return fmt::format("it is {}", value);
+        return value == 0 ? "there is no leader" : fmt::format("server {} is the leader", value);
+    }
+    std::vector<uint32_t> told = servers.failing(question);
+    if (told.empty()) told = servers.asked(question);
+    if (told.empty()) return why_nobody(question.of->target);
+    std::string words;
+    for (std::size_t i = 0; i < std::min(told.size(), kServersToldMax); ++i) {
+        words += fmt::format("{}server {} {}", i == 0 ? "" : ", ", told[i] + 1,
+                             servers.seen_at(told[i], question));
+    }
+    if (told.size() <= kServersToldMax) return words;
+    return fmt::format("{}, and {} more", words, told.size() - kServersToldMax);
+}
+
+}  // namespace wavetank

@@ -1,0 +1,29 @@
+// The conditions of steps: whether one holds, and its words for messages. A condition is a question
+// about the cluster (questions.h) or about servers (server_questions.h), or is made of other ones.
+#pragma once
+
+#include <string>
+
+#include "sim/timeline/questions.h"
+#include "sim/timeline/server_questions.h"
+
+namespace wavetank {
+
+bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers);
+// The part that makes a condition true, or false. That is the whole if it needs all its parts. The
+// negation of a limit becomes the opposite limit.
+Expect deciding_part(const Expect& question, const Questions& cluster,
+                     const ServerQuestions& servers);
+
+// "a leader", "term to be at least 2".
+std::string question_words(const Expect& expect);
+// "it is 3", "server 2 is down, server 3 is a follower in term 2".
+std::string answer_words(const Expect& question, const Questions& cluster,
+                         const ServerQuestions& servers);
+
+// True for leader_exists and one_leader, which a leader satisfies until it knows of its fault.
+bool asks_for_any_leader(const Expect& question);
+// True for a lower limit of something that only grows.
+bool stays_true(const Expect& question);
+
+}  // namespace wavetank
