@@ -46,6 +46,14 @@ bool Raft::may_campaign() const {
 }
 
 void Raft::election_timeout() {
+    // It could not store a new term, but its refusals would carry that term, and end the pre-votes
+    // of the others (known bug P20, scenarios/bugs).
+    if (writes_.any_in_flight() && now_ - disk_moved_at_ >= options_.election_timeout_min) {
+        SOMETIMES("a campaign waits for the disk");
+        if (leader_) become_follower(current_term(), ServerId());
+        election_deadline_ = Instant::never();
+        return;
+    }
     if (hard_state_.unproven && role_ == Role::PreCandidate &&
         quorum::vote_result(configuration(), votes_) == quorum::VoteResult::Won) {
         return start_campaign(false);  // no other voter has objected in time
@@ -113,7 +121,7 @@ void Raft::become_leader() {
     for (LogIndex i = commit_index_.next(); i <= log_.last_index(); i = i.next()) {
         lead_->uncommitted_bytes += log_.entry_at(i).payload.size();
     }
-    lead_->disk_moved_at = now_;
+    disk_moved_at_ = now_;
     news_.add(BecameLeader{current_term()});
     const bool first = !log_.last_index();
     log_clock_.lead(current_term(), first ? current_term() : log_.last_term(),

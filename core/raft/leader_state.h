@@ -57,7 +57,6 @@ struct LeaderState {
 
     Instant heartbeat_deadline;
     Instant quorum_deadline;  // next check of the quorum and of our own disk
-    Instant disk_moved_at;    // a write was last finished, or the first of several was started
     // What the next drain does: send a message to every peer; the same, because followers wait for
     // the commit index; check for all peers whether entries can be sent.
     bool heartbeat_due = false;

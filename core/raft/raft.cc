@@ -169,7 +169,7 @@ void Raft::on(const Wake&) {
 void Raft::wake_leader() {
     if (now_ >= lead_->quorum_deadline) check_quorum();
     if (role_ != Role::Leader) return;
-    if (writes_.any_in_flight() && now_ - lead_->disk_moved_at >= options_.election_timeout_max) {
+    if (writes_.any_in_flight() && now_ - disk_moved_at_ >= options_.election_timeout_max) {
         // No other server notices this, because heartbeats do not need the disk.
         SOMETIMES("a leader whose disk does not respond steps down");
         step_down(StepDownReason::DiskStalled, current_term());
@@ -187,7 +187,8 @@ void Raft::wake_leader() {
 void Raft::on(const Written& written) {
     const bool snapshot_was_durable = writes_.done(snapshot_write_);
     if (!writes_.written(written.upto)) return;  // not issued since this server was started
-    if (role_ == Role::Leader) lead_->disk_moved_at = now_;
+    disk_moved_at_ = now_;
+    if (election_deadline_ == Instant::never()) election_deadline_ = now_;
     send_deferred_messages();
     // Our own entries count when they are durable.
     if (role_ == Role::Leader) {
@@ -332,7 +333,7 @@ inline Instant Raft::next_deadline() const {
     if (role_ == Role::Leader) {
         deadline = std::min(lead_->heartbeat_deadline, lead_->quorum_deadline);
         if (writes_.any_in_flight()) {
-            deadline = std::min(deadline, lead_->disk_moved_at + options_.election_timeout_max);
+            deadline = std::min(deadline, disk_moved_at_ + options_.election_timeout_max);
         }
         if (lead_->deferred_until) deadline = std::min(deadline, deferral_deadline());
     }
@@ -345,9 +346,7 @@ void Raft::drain(Output& output) {
     output.clear();
     if (!ended()) {
         if (writes_.anything_unissued(log_.last_index())) {
-            if (role_ == Role::Leader && !writes_.any_in_flight()) {
-                lead_->disk_moved_at = now_;
-            }
+            if (!writes_.any_in_flight()) disk_moved_at_ = now_;
             writes_.issue({hard_state_, log_}, options_.writes_in_flight_max, output.write);
         }
         if (role_ == Role::Leader) {

@@ -421,8 +421,9 @@ class Raft {
     uint64_t epoch_ = 0;
 
     // Followers and candidates: when to start an election. Unused by leaders.
-    Instant election_deadline_;
-    Instant last_leader_contact_;      // with the current leader; valid while leader_ is set
+    Instant election_deadline_;    // never: it has passed, and the campaign waits for the disk
+    Instant disk_moved_at_;        // a write was last finished, or the first of several was started
+    Instant last_leader_contact_;  // with the current leader; valid while leader_ is set
     uint64_t election_ordinal_ = 0;    // number of random timeouts drawn so far
     uint32_t fruitless_timeouts_ = 0;  // timeouts since the last contact with a leader; they reduce
                                        // the delay of low priorities

@@ -150,6 +150,29 @@ void draw_changes_behind_disk(Draws& draws, Setup* setup) {
     setup->nemesis = nemesis;
 }
 
+void draw_lasting_fault(Draws& draws, Setup* setup) {
+    constexpr Weight kLasting[] = {&NemesisSetup::stall_disk,  &NemesisSetup::stall_disk,
+                                   &NemesisSetup::lag_disk,    &NemesisSetup::pause,
+                                   &NemesisSetup::one_way,     &NemesisSetup::half_dead_link,
+                                   &NemesisSetup::clock_freeze};
+    draw_short_timeouts(draws, setup);
+    for (uint32_t i = 0; i < 3; ++i) {
+        setup->regions.all.push_back({"r" + std::to_string(i + 1), {}, {}});
+        for (uint32_t other = 0; other < i; ++other) {
+            const auto time =
+                static_cast<int64_t>(draws.between("lasting.round_trip", {1, 8}, i + other));
+            setup->regions.round_trips.push_back({other, i, milliseconds(time)});
+        }
+    }
+    setup->duration = seconds(4);
+    NemesisSetup nemesis;
+    nemesis.*draws.one_of("lasting.fault", kLasting) = 1;
+    nemesis.interval = uniform(milliseconds(300), milliseconds(600));
+    nemesis.duration = uniform(setup->duration, setup->duration * 2);
+    nemesis.active_max = 1;
+    setup->nemesis = nemesis;
+}
+
 void draw_lossy_compaction(Draws& draws, Setup* setup) {
     setup->options = Options();
     setup->options.snapshot_entries = draws.scaled("lossy_compaction.entries", {1, 8});

@@ -10,7 +10,8 @@ std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 256, draw_nemesis},
+        {"mixed faults", 236, draw_nemesis},
+        {"lasting fault", 20, draw_lasting_fault, {3, 3, 5}, Memory},
         {"one operation", 185, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
         {"lagging disk", 140, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
         {"interrupted snapshots", 120, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},

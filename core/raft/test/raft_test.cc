@@ -34,12 +34,21 @@ TEST(DeferredMessages, ASingleServerLeadsOnlyAfterItsVoteIsDurable) {
     EXPECT_EQ(core.commit(), 1U);
 }
 
+// The campaign waits for the first of two writes, and begins while the second is in flight.
+void campaign_behind_a_write(OneCore& core) {
+    core.recv(2, append_entries({.term = 1, .terms = {1}}));
+    core.recv(2, append_entries({.term = 1, .terms = {1, 1}}));
+    core.wake();
+    EXPECT_TRUE(core.sent<PreVote>().empty());
+    core.sync();
+    core.wake();
+    core.recv(3, PreVoteReply{Term(1), Term(2), true});
+}
+
 // The entries that RequestVote mentions must be durable as well.
 TEST(DeferredMessages, VoteIsRequestedOnlyAfterTheLogIsDurable) {
     OneCore core({.term = 1, .slow_disk = true});
-    core.recv(2, append_entries({.term = 1, .terms = {1, 1}}));
-    core.wake();
-    core.recv(3, PreVoteReply{Term(1), Term(2), true});
+    campaign_behind_a_write(core);
     ASSERT_EQ(core.open_writes.size(), 2U);
     core.sync();
     EXPECT_TRUE(core.sent<RequestVote>().empty());
@@ -157,7 +166,9 @@ TEST(DeferredMessages, OwnVoteIsDroppedWhenTheCampaignIsOver) {
 // be continued.
 TEST(DeferredMessages, OwnVoteOfAnAbandonedRoundIsDropped) {
     OneCore core({.term = 1, .slow_disk = true});
-    core.become_candidate();
+    campaign_behind_a_write(core);
+    core.wake();
+    core.sync();
     core.wake();
     ASSERT_EQ(core.raft.role(), Role::PreCandidate);
     core.sync();

@@ -76,6 +76,13 @@ void TimerOracle::follow_events(const ServerStep& step, Timers& timers) {
                                  server.id, step.now.current_term, rounded(waited),
                                  timers.began_with, rounded(timers.least));
             }
+            if (timers.disk_stalls(server)) {
+                findings_.report(
+                    kElectionTimeout,
+                    "server {} (term {}) campaigns, although its disk has finished no write for {}",
+                    server.id, step.now.current_term,
+                    rounded(server.memory.local_time - timers.disk_moved));
+            }
             ++timers.fruitless;
             timers.votes.clear();
             begin_timeout(step, timers, "asked for pre-votes");
@@ -192,6 +199,10 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
         timers.leader_is_silent = true;
         return;
     }
+    if (timers.disk_stalls(server)) {
+        timers.leader_is_silent |= step.woken();
+        return;
+    }
     findings_.report(
         kElectionTimeout,
         "server {} ({}, term {}) has heard no leader for {}, since it has {}, and its timer is "
@@ -256,6 +267,13 @@ void TimerOracle::on_step(const ServerStep& step, bool forwards) {
         timers.running = true;
         begin_timeout(step, timers, "started");
     }
+    const Instant now = step.server.memory.local_time;
+    if (const auto* done = step.handled ? std::get_if<Written>(step.now.input) : nullptr) {
+        if (timers.disk_stalls(step.server))
+            timers.most = std::max(timers.most, now - timers.since);
+        timers.written = std::max(timers.written, done->upto);
+        timers.disk_moved = now;
+    }
     if (step.before.role == Role::Candidate || step.before.role == Role::PreCandidate) {
         count_votes(step, timers);
     }
@@ -266,9 +284,9 @@ void TimerOracle::on_step(const ServerStep& step, bool forwards) {
         judge_follower(step, timers, forwards);
     }
     if (step.woken() || !step.only_commit_events) judge_disk(step, timers);
-    const bool first = step.now.output->write.id && step.server.disk.unsynced_count == 1;
-    const bool done = step.handled && std::holds_alternative<Written>(*step.now.input);
-    if (first || done) timers.disk_moved = step.server.memory.local_time;
+    if (!step.now.output->write.id) return;
+    if (timers.written >= timers.issued) timers.disk_moved = now;
+    timers.issued = step.now.output->write.id;
 }
 
 }  // namespace wavetank

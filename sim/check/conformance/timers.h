@@ -17,7 +17,8 @@
 // --- Stalled disk ---
 //
 // A leader steps down if its disk finishes nothing for the maximum election timeout. It gives this
-// reason in no other case.
+// reason in no other case. No server asks for pre-votes while its disk has finished nothing for the
+// minimum election timeout. A campaign that is due then begins with the next finished write.
 //
 // All of these actions need a wake-up. So the oracle also checks the deadline that the server asks
 // for: a server that is never woken would do nothing more, and so nothing wrong. All times are by
@@ -60,6 +61,13 @@ class TimerOracle {
         Instant heartbeat;            // the leader's last heartbeat to all members
         bool heartbeat_due = false;   // at the next drain
         Instant disk_moved;           // a write was done, or the first one was issued
+        WriteId issued;
+        WriteId written;
+
+        bool disk_stalls(const ServerShadow& server) const {
+            return written < issued &&
+                   server.memory.local_time - disk_moved >= server.options.election_timeout_min;
+        }
     };
 
     void begin_timeout(const ServerStep& step, Timers& timers, const char* with);
