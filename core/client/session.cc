@@ -23,6 +23,7 @@ ClientSession::ClientSession(ClientTransport& transport, SharedSession& shared, 
 }
 
 void ClientSession::prefer(ServerId server) {
+    std::erase(in_vain_, server);  // the caller's choice is no hint
     const auto found = std::find(options_.servers.begin(), options_.servers.end(), server);
     if (found != options_.servers.end()) {
         current_ = static_cast<std::size_t>(found - options_.servers.begin());
@@ -152,14 +153,28 @@ void ClientSession::try_next_server() {
     if (!options_.stick) current_ = (current_ + 1) % options_.servers.size();
 }
 
+// Outdated hints may lead in a circle, also through a silent server. So no server gets a third turn
+// before each one has had its first.
+void ClientSession::leave_circle() {
+    const std::vector<ServerId>& servers = options_.servers;
+    if (options_.stick) return in_vain_.clear();
+    if (std::ranges::count(in_vain_, servers[current_]) < 2) return;
+    const auto left_out = std::ranges::find_if(
+        servers, [&](ServerId id) { return std::ranges::count(in_vain_, id) == 0; });
+    if (left_out == servers.end()) return in_vain_.clear();
+    prefer(*left_out);
+}
+
 // Selects the leader that the server has named. False if it named none, itself, or a server that we
 // do not know.
 bool ClientSession::follow_hint(const ClientReply& reply) {
     const ServerId asked = options_.servers[current_];
     if (options_.stick) return false;
     if (!reply.leader || reply.leader == asked) return false;
-    prefer(reply.leader);
-    return options_.servers[current_] == reply.leader;
+    const auto named = std::ranges::find(options_.servers, reply.leader);
+    if (named == options_.servers.end()) return false;
+    current_ = static_cast<std::size_t>(named - options_.servers.begin());
+    return true;
 }
 
 // The next reply to the newest request. Replies to earlier requests are dropped.
@@ -173,6 +188,7 @@ std::optional<ClientReply> ClientSession::await_reply(Instant deadline) {
 // The reply to `request`, which must be the newest one; nothing if there is none until `give_up`.
 std::optional<ClientReply> ClientSession::ask(ClientRequest request, Instant give_up) {
     std::optional<ClientReply> reply = ask_until_decided(std::move(request), give_up);
+    if (reply) in_vain_.clear();
     const auto words = [&](ReplyStatus status) {
         return reply && reply->status == status ? reply->body : std::string();
     };
@@ -191,9 +207,13 @@ std::optional<ClientReply> ClientSession::ask_until_decided(ClientRequest reques
         if (request.session && request.session == shared_.id()) {
             request.unacknowledged = shared_.unacknowledged();
         }
-        transport_.send(options_.servers[current_], request);
+        if (!in_vain_.empty()) leave_circle();
+        const ServerId asked = options_.servers[current_];
+        transport_.send(asked, request);
         const Instant patience = std::min(give_up, transport_.now() + options_.request_timeout);
         std::optional<ClientReply> reply = await_reply(patience);
+        if (!reply || reply->status == ReplyStatus::NotLeader || reply->leader != asked)
+            in_vain_.push_back(asked);
         if (!reply) {
             SOMETIMES("a client gets no answer and tries the next server");
             try_next_server();

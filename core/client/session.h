@@ -99,6 +99,7 @@ class ClientSession {
     std::optional<ClientReply> ask_until_decided(ClientRequest request, Instant give_up);
     bool in_session(const std::optional<ClientReply>& reply, SessionId session);
     void try_next_server();
+    void leave_circle();
     bool follow_hint(const ClientReply& reply);
     std::optional<ClientReply> await_reply(Instant deadline);
 
@@ -111,6 +112,8 @@ class ClientSession {
     std::string forbidden_;
     std::string refused_;
     std::size_t current_ = 0;  // position in options_.servers
+    // The servers that were asked in vain, since the last answer or since all have had their turn.
+    std::vector<ServerId> in_vain_;
 };
 
 }  // namespace wavetank

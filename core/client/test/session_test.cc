@@ -311,6 +311,7 @@ TEST_F(SessionTest, ARequestIdIsRefusedForAnotherCommand) {
 TEST_F(SessionTest, HintsInACircleAreFollowedWithPauses) {
     transport_.servers[1] = says(ReplyStatus::NotLeader, 2);
     transport_.servers[2] = says(ReplyStatus::NotLeader, 1);
+    transport_.servers[3] = says(ReplyStatus::NotLeader, 1);
     EXPECT_EQ(call(), std::nullopt);
     EXPECT_GE(transport_.pauses.size(), transport_.asked.size() / 2 - 1);
 }
@@ -497,6 +498,26 @@ TEST_F(SessionTest, CloseGivesTheSessionUp) {
     transport_.servers.clear();
     EXPECT_FALSE(session_.close()) << "nobody answers";
     EXPECT_FALSE(shared_.id());
+}
+
+// Each of four servers is silent, or names any one of them. Only the fifth answers.
+TEST(Session, ReachesEveryServerWhateverTheHintsSay) {
+    for (uint32_t hints = 0; hints < 5 * 5 * 5 * 5; ++hints) {
+        FakeTransport transport;
+        for (uint32_t id = 1, rest = hints; id <= 4; ++id, rest /= 5) {
+            if (rest % 5 > 0) transport.servers[id] = says(ReplyStatus::NotLeader, rest % 5);
+        }
+        transport.servers[5] = says(ReplyStatus::Ok);
+        SharedSession shared;
+        ClientSession session(
+            transport, shared,
+            {.client = ClientId(1),
+             .servers = {ServerId(1), ServerId(2), ServerId(3), ServerId(4), ServerId(5)},
+             .request_timeout = milliseconds(100),
+             .operation_timeout = milliseconds(150)});
+        while (!session.call(true, "question") && transport.asked.size() < 20) continue;
+        ASSERT_LE(transport.asked.size(), 9U) << hints;
+    }
 }
 
 }  // namespace

@@ -31,10 +31,10 @@ hashicorp_stops(transfers 7..9)
 add_test(NAME hashicorp_replaces_servers COMMAND wavetank run lost_one_after_the_other --seeds 1..5
          --system ${systems}/hashicorp_slow_heartbeats.so --jobs 1 WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME hashicorp_commits_what_it_never_compared COMMAND wavetank run
-         ${CMAKE_CURRENT_SOURCE_DIR}/failing_disks.textproto --seed 5
+         ${CMAKE_CURRENT_SOURCE_DIR}/failing_disks.textproto --seed 17
          --system ${systems}/hashicorp_slow_heartbeats.so)
 set_tests_properties(hashicorp_commits_what_it_never_compared PROPERTIES
-    PASS_REGULAR_EXPRESSION "different entries at index")
+    PASS_REGULAR_EXPRESSION "commits another entry")
 # The adapter must keep the library's contracts.
 function(hashicorp_passes name seeds)
     add_test(NAME hashicorp_passes_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${name}.textproto

@@ -42,5 +42,5 @@ finding "a term falls" late_messages plain 1..50 'the term of server . fell'
 finding "two leaders" late_messages slow_log 10..300 'has two leaders|two different entries|commits another entry'
 finding "a leadership transfer never ends" transfers slow_heartbeats 1..40 'the leader answered no client'
 finding "the same snapshot is sent for ever" snapshots slow_heartbeats 81..400 'the leader answered no client'
-finding "wrong commits after a disk error" failing_disks slow_heartbeats 1..100 'different entries at index'
+finding "wrong commits after a disk error" failing_disks slow_heartbeats 1..100 'commits another entry'
 exit $missing

@@ -16,13 +16,15 @@ ClientRules::ClientRules(const Setup& setup)
       pause_max_(setup.pause_max),
       servers_(setup.servers),
       clients_(setup.clients),
-      open_(clients_.size()) {}
+      open_(clients_.size()),
+      tried_(clients_.size()) {}
 
 std::optional<std::string> ClientRules::on_request(uint64_t client, ServerId to,
                                                    const ClientRequest& request, Instant now) {
     if (client >= clients_.size()) return std::nullopt;
     const Asked before =
         std::exchange(clients_[client], Asked{.request = request.request, .server = to, .at = now});
+    if (std::ranges::count(tried_[client], to) < 2) tried_[client].push_back(to);
     if (before.request != request.request) return judge_first(client, request);
     if (before.answer && before.answered_at == now) clients_[client].at_once = before.at_once + 1;
     return judge_repetition(client, before);
@@ -69,7 +71,8 @@ std::optional<std::string> ClientRules::judge_repetition(uint64_t client,
                            now.request, now.at_once);
     }
     const bool sent_on = before.hint && before.hint != before.server;
-    if (sent_on && now.server != before.hint) {
+    if (sent_on && now.server != before.hint &&
+        std::ranges::count(tried_[client], before.hint) < 2) {
         return fmt::format("client {} was referred to server {}, but asks server {}", client + 1,
                            before.hint.value(), now.server.value());
     }
@@ -95,6 +98,7 @@ std::optional<std::string> ClientRules::on_complete(uint64_t client, bool ok, In
                                                     Instant now) {
     if (client >= clients_.size()) return std::nullopt;
     open_[client] = Open();
+    if (ok) tried_[client].clear();
     if (ok || clients_[client].decided) return std::nullopt;
     const Duration silence = now - clients_[client].at;
     const Duration patience = now - invoked;

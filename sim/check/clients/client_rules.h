@@ -1,8 +1,8 @@
 // Checks how clients talk to the cluster (core/client/session.h). A client repeats its request
 // until it has an answer or its time is over, and stops then. If a server does not answer or lead,
-// the client asks another one. If a server names the leader, the client asks the leader. It may
-// repeat a request once without a pause, and must pause before the next repetition. A client that
-// breaks these rules may still get its answers, but late.
+// the client asks another one. If a server names the leader, the client asks the leader, unless it
+// has done so twice in vain. It may repeat a request once without a pause, and must pause before
+// the next repetition. A client that breaks these rules may still get its answers, but late.
 //
 // A command also says from which number on the client still wants replies. Without this, servers
 // would keep all replies and at last accept no more commands.
@@ -59,7 +59,8 @@ class ClientRules {
     const Duration pause_max_;
     const uint32_t servers_;
     std::vector<Asked> clients_;
-    std::vector<Open> open_;  // by client
+    std::vector<Open> open_;                    // by client
+    std::vector<std::vector<ServerId>> tried_;  // by client, since its last successful operation
 };
 
 }  // namespace wavetank
