@@ -24,6 +24,8 @@ struct Command {
     SessionId session;      // of the client; a client has a new session after the old one expired
 };
 
+inline constexpr const char* kKeyValueName = "wavetank";  // its application_name()
+
 class Machine;
 // Makes a state machine in its first state.
 using MakeMachine = std::unique_ptr<Machine> (*)();
@@ -58,8 +60,8 @@ class Machine {
     virtual bool allows_other_threads() const { return false; }
 
     // If you override this, data directories, backups and servers carry the name, and refuse those
-    // with another one. By default it is the name of the class, which is only used in messages and
-    // recordings, so a class can be renamed.
+    // with another one. By default it is the name of the class, which can be renamed as long as its
+    // examples keep their verbs.
     virtual std::string application_name() const { return class_name_; }
     // The name that the application has chosen; empty if it has only that of its class.
     std::string chosen_name() const { return is_named_by_class_ ? "" : application_name(); }

@@ -20,6 +20,8 @@ inline std::string refuse(std::string_view why) {
 // mark, because replies are part of the replicated state, and earlier releases give the same one.
 inline constexpr std::string_view kNoKeyValueCommand =
     "this is a key-value store, and this is not one of its commands";
+inline constexpr std::string_view kMayBeDoneElsewhere =
+    "but the command is in the log, so servers with the right program carry it out";
 
 // The reason, if this reply is a refusal.
 inline std::optional<std::string> refusal_in(std::string_view reply) {

@@ -89,6 +89,12 @@ bool read_about(std::string_view bytes, Backup& backup) {
 
 }  // namespace
 
+std::optional<Error> refuse_pipe(const std::string& path) {
+    std::error_code unknown;
+    if (path != "-" && !fs::is_fifo(path, unknown)) return std::nullopt;
+    return Error{path + " is a pipe, but a backup is read more than once; use a file"};
+}
+
 bool is_backup_file(const std::string& path) {
     std::error_code failure;
     if (!fs::is_regular_file(path, failure)) return false;
@@ -99,6 +105,7 @@ bool is_backup_file(const std::string& path) {
 
 Result<Backup> read_backup(const std::string& path, const EachPart& each_part) {
     std::error_code failure;
+    if (auto error = refuse_pipe(path)) return *std::move(error);
     const uint64_t bytes = fs::file_size(path, failure);
     if (failure) return Error{fmt::format("cannot read {}: {}", path, failure.message())};
     PartReader in(path, bytes);
@@ -118,6 +125,7 @@ Result<Backup> read_backup(const std::string& path, const EachPart& each_part) {
                 fmt::format("{} is damaged or cut off, after byte {} of {}", path, at, bytes)};
         }
         if (name == kStatePart) {
+            backup.state.origin = decode_origin(backup.state.data);
             backup.state.data.swap(content);
         } else if (each_part) {
             if (auto error = each_part(name, content)) return *std::move(error);
@@ -127,6 +135,7 @@ Result<Backup> read_backup(const std::string& path, const EachPart& each_part) {
 
 Result<std::unique_ptr<BackupWriter>> BackupWriter::open(const std::string& given) {
     std::error_code failure;
+    if (auto error = refuse_pipe(given)) return *std::move(error);
     std::string path = given;
     for (int links = 0; links < 40 && fs::is_symlink(path, failure); ++links) {
         path = fs::path(path).parent_path() / fs::read_symlink(path, failure);
@@ -179,6 +188,9 @@ Result<uint64_t> BackupWriter::finish(const Backup& backup) {
     Encoder about;
     about.bytes(backup.state.application).u64(backup.cluster);
     put_log_base(about.u64(static_cast<uint64_t>(backup.made_at)), backup.state.last);
+    if (backup.state.origin) {
+        if (auto error = add(kStatePart, encode(*backup.state.origin))) return *std::move(error);
+    }
     if (auto error = add(kStatePart, backup.state.data)) return *std::move(error);
     if (auto error = add(kAboutPart, about.view())) return *std::move(error);
     const std::string part = unfinished(path_);

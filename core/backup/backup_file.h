@@ -6,7 +6,9 @@
 // Integers are little-endian. The check of a part covers its name, its content and the check before
 // it. The application's parts come first. Then "/state" has the data of the state, and "/about"
 // ends the file (core/base/bytes.h): bytes application, u64 cluster, u64 time of the backup in
-// seconds since 1970, and the last entry (core/raft/log_base_bytes.h).
+// seconds since 1970, and the last entry (core/raft/log_base_bytes.h). If there are two parts
+// "/state", the first is the origin (origin.h). Releases up to 0.3.0 keep only the last one, so
+// they can read such a file.
 #pragma once
 
 #include <cstdint>
@@ -56,6 +58,7 @@ class BackupWriter {
     bool finished_ = false;
 };
 
+std::optional<Error> refuse_pipe(const std::string& path);
 // True if the file begins like a backup of any version.
 bool is_backup_file(const std::string& path);
 

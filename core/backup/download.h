@@ -21,6 +21,9 @@ class Download {
         RequestKind kind;
         std::string body;
     };
+    // With an index, the cluster is not asked for one.
+    explicit Download(std::optional<LogIndex> at_least) : confirmed_(at_least) {}
+    Download() = default;
     // Requires !done().
     Request next() const;
     // Takes the body of the Ok to that request. An error if no correct server sends it.

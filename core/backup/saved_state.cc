@@ -14,11 +14,11 @@ Error cannot_load() {
 }  // namespace
 
 std::optional<Error> load_saved(const SavedState& saved, ReplicatedState& state) {
-    if (state.machine().excludes_name(saved.application)) {
+    if (const auto other = other_application(state.machine(), saved.application, saved.origin)) {
         return Error{fmt::format(
             "the state belongs to the application {0}, and this program is {1}: use the program of "
             "{0}",
-            saved.application, state.machine().application_name())};
+            *other, state.machine().application_name())};
     }
     if (!state.load(saved.data)) return cannot_load();
     return std::nullopt;

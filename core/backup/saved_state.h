@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "core/backup/origin.h"
 #include "core/base/result.h"
 #include "core/raft/durable.h"
 #include "core/server/replicated_state.h"
@@ -14,9 +15,10 @@
 namespace wavetank {
 
 struct SavedState {
-    std::string application;  // Machine::chosen_name
-    LogBase last;             // the last entry whose effects it contains
-    std::string data;         // as in a snapshot (core/server/replicated_state.h)
+    std::string application;            // Machine::chosen_name
+    LogBase last;                       // the last entry whose effects it contains
+    std::string data;                   // as in a snapshot (core/server/replicated_state.h)
+    std::optional<Origin> origin = {};  // unknown up to release 0.3.0
 };
 
 // Loads it into `state`. An error if it is of another application, or of a newer release of it.

@@ -14,4 +14,7 @@ namespace wavetank {
 // other servers. Suspends.
 std::optional<ServerStatus> ask_status(ClientSession& session, ServerId server);
 
+// True if it has applied all entries that the leader had when it gave this status.
+bool has_caught_up(const ServerStatus& member, const ServerStatus& leader);
+
 }  // namespace wavetank

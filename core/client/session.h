@@ -86,6 +86,10 @@ class ClientSession {
     const std::string& refused() const { return refused_; }
     // The number of times that this lane was told that the session has expired.
     uint64_t expired() const { return expired_; }
+    // Lets this time pass. Suspends.
+    void rest(Duration time) {
+        for (const Instant end = transport_.now() + time; transport_.receive(end);) continue;
+    }
     // Selects the server that the next call asks first.
     void prefer(ServerId server);
     void stick(bool on) { options_.stick = on; }

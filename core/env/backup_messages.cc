@@ -42,4 +42,22 @@ std::optional<SnapshotPieceReply> decode_snapshot_piece_reply(std::string_view b
     return in.finished() ? std::optional(reply) : std::nullopt;
 }
 
+std::string encode(const FolderReply& reply) {
+    return Encoder()
+        .bytes(kAskForFolder)
+        .bytes(reply.origin)
+        .u8(reply.is_lost ? 1 : 0)
+        .rest(encode(reply.status))
+        .take();
+}
+
+std::optional<FolderReply> decode_folder_reply(std::string_view bytes) {
+    Decoder in(bytes);
+    if (in.bytes() != kAskForFolder) return std::nullopt;
+    const std::string origin(in.bytes());
+    const bool is_lost = in.u8() != 0;
+    const std::optional<ServerStatus> status = decode_server_status(in.rest());
+    return status ? std::optional(FolderReply{origin, is_lost, *status}) : std::nullopt;
+}
+
 }  // namespace wavetank

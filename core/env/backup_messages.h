@@ -5,6 +5,7 @@
 //   reply to ConfirmIndex  u64 index
 //   ReadSnapshot           u64 at_least, u64 offset
 //   its reply              bytes application, last, u64 bytes, u64 digest, rest data
+//   reply to kAskForFolder bytes kAskForFolder, bytes origin, u8 is_lost, rest status
 //   last                   as in core/raft/log_base_bytes.h
 #pragma once
 
@@ -13,6 +14,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/env/administration.h"
 #include "core/raft/snapshot.h"
 
 namespace wavetank {
@@ -29,6 +31,7 @@ struct SnapshotPieceRequest {
 std::string encode(const SnapshotPieceRequest& request);
 std::optional<SnapshotPieceRequest> decode_snapshot_piece_request(std::string_view bytes);
 
+inline constexpr uint64_t kBackupPieceBytesMax = 1 << 20;
 struct SnapshotPieceReply {
     std::string application;  // Machine::chosen_name
     LogBase last;
@@ -38,5 +41,15 @@ struct SnapshotPieceReply {
 };
 std::string encode(const SnapshotPieceReply& reply);
 std::optional<SnapshotPieceReply> decode_snapshot_piece_reply(std::string_view bytes);
+
+// The body of a request for the Status. Releases up to 0.3.0 answer with the status alone.
+inline constexpr std::string_view kAskForFolder = "folder";
+struct FolderReply {
+    std::string origin;    // as in core/backup/origin.h
+    bool is_lost = false;  // the server has only its memory left
+    ServerStatus status;
+};
+std::string encode(const FolderReply& reply);
+std::optional<FolderReply> decode_folder_reply(std::string_view bytes);
 
 }  // namespace wavetank

@@ -44,6 +44,10 @@ class Environment {
     // By how much the server's files can grow.
     static constexpr uint64_t kNoKnownLimit = UINT64_MAX;
     virtual uint64_t free_bytes() { return kNoKnownLimit; }
+    // The room within these files that the next snapshot can use.
+    virtual uint64_t reusable_bytes() { return 0; }
+    // True: an exception in a query is its refusal. Otherwise the exception reaches the host.
+    virtual bool refuses_throwing_queries() const { return false; }
 
     // Tracer: receives the output of each step before it is carried out, each applied entry, and
     // each snapshot that replaced the state machine's state.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/application/refuse.h"
 #include "core/client/ask_status.h"
 #include "core/http/event_stream.h"
 #include "core/http/header_fields.h"
@@ -45,7 +46,9 @@ bool has_word(std::string_view list, std::string_view word) {
     return false;
 }
 
-std::string no_answer(ServerId self) {
+// A server that has lost its disk refuses its status.
+std::string no_answer(ServerId self, const ClientSession& session) {
+    if (!session.refused().empty()) return session.refused();
     return fmt::format("server {} does not answer its own gateway", self.value());
 }
 
@@ -113,6 +116,7 @@ const Routes::Route Routes::kRoutes[] = {
     {"/livez", false, "GET, HEAD", "", Purpose::Probe, Route::Of::All, &Routes::live, nullptr},
     {"/readyz", false, "GET, HEAD", "", Purpose::Probe, Route::Of::All, &Routes::ready, nullptr},
     {"/healthz", false, "GET, HEAD", "", Purpose::Probe, Route::Of::All, &Routes::ready, nullptr},
+    {"/settledz", false, "GET, HEAD", "", Purpose::Look, Route::Of::All, &Routes::settled, nullptr},
     {"/metrics", false, "GET, HEAD", "", Purpose::Look, Route::Of::All, &Routes::metrics, nullptr},
 };
 
@@ -141,7 +145,7 @@ void Routes::handle(const HttpRequest& request, const Done& done) {
     if (route == nullptr || route->of == other) {
         return done(refusal(
             404, fmt::format("there is nothing at this path; the paths are {}, /v1/members, "
-                             "/v1/transfer, /livez, /readyz and /metrics",
+                             "/v1/transfer, /livez, /readyz, /settledz and /metrics",
                              setup_.text ? "/v1/command, /v1/query/QUERY" : "/v1/kv/KEY")));
     }
     if (!has_word(route->allowed, request.method)) {
@@ -173,7 +177,7 @@ void Routes::handle(const HttpRequest& request, const Done& done) {
 }
 
 std::string Routes::trouble(ClientSession& session, const std::optional<ServerStatus>& own) const {
-    if (!own) return no_answer(setup_.self);
+    if (!own) return no_answer(setup_.self, session);
     if (own->configuration.all().empty()) return "it waits to be added to the cluster";
     if (!own->configuration.contains(own->server)) return "it is not a member of the cluster";
     if (!own->leader) return "it knows no leader: is there a majority?";
@@ -290,6 +294,8 @@ void Routes::command(const Call& call) {
     const auto job = [this, body = call.request.body, request_id = call.request_id,
                       done = call.done](ClientSession& session) {
         const auto reply = session.call(false, body, request_id);
+        if (reply == kNoKeyValueCommand)
+            return done(refusal(502, fmt::format("{}; {}", *reply, kMayBeDoneElsewhere)));
         if (reply) return done(answer_of(*reply));
         no_reply(session, false, request_id, done);
     };
@@ -416,12 +422,14 @@ void Routes::change(ServerId first, RequestKind kind, const std::string& wanted,
 // --- This server ---
 
 // Does not depend on the other servers: if they have a problem, restarting this one would not help.
+// Nor must a server be restarted that has lost its disk: its memory may be the last copy.
 void Routes::live(const Call& call) {
     const auto job = [this, done = call.done](ClientSession& session) {
         const Duration disk = setup_.server_counts().disk_silence;
-        if (!ask_status(session, setup_.self)) {
-            done(unavailable(no_answer(setup_.self)));
-        } else if (disk >= setup_.disk_patience) {
+        const bool answers = ask_status(session, setup_.self).has_value();
+        if (!answers && session.refused().empty()) {
+            done(unavailable(no_answer(setup_.self, session)));
+        } else if (answers && disk >= setup_.disk_patience) {
             done(
                 unavailable(fmt::format("the disk has finished no write for {}", to_string(disk))));
         } else {
@@ -434,13 +442,47 @@ void Routes::live(const Call& call) {
 void Routes::ready(const Call& call) {
     const auto job = [this, done = call.done](ClientSession& session) {
         const auto status = ask_status(session, setup_.self);
-        if (!status) return done(unavailable(no_answer(setup_.self)));
+        if (!status) return done(unavailable(no_answer(setup_.self, session)));
         const std::string why = trouble(session, status);
         HttpAnswer answer{.status = why.empty() ? 200U : 503U, .body = health_json(*status, why)};
         if (!why.empty()) answer.fields.emplace_back("Retry-After", "1");
         done(answer);
     };
     begin(Purpose::Probe, job, call.done);
+}
+
+std::string Routes::why_unsettled(ClientSession& session) const {
+    constexpr int kLooks = 10;  // under load, each server is a little behind
+    const auto leader = leader_status(session);
+    if (!leader) return "there is no leader";
+    if (leader->configuration.joint()) return "the members are changing";
+    const auto is_behind = [&](ServerId id) {
+        for (int look = 0; look < kLooks && setup_.servers.contains(id); ++look) {
+            const auto status = ask_status(session, id);
+            if (!status || has_caught_up(*status, *leader)) return !status;
+            session.rest(milliseconds(25));
+        }
+        return true;
+    };
+    if (is_behind(setup_.self)) return "it has not caught up";
+    const std::vector<ServerId>& voters = leader->configuration.voters();
+    std::vector<uint32_t> behind;
+    for (const ServerId id : voters) {
+        if (is_behind(id)) behind.push_back(id.value());
+    }
+    // With one or two voters, no moment is better than that at which all have caught up.
+    if (behind.empty() || (behind.size() + 1) * 2 < voters.size()) return "";
+    return fmt::format("these voters are down or behind: {}", fmt::join(behind, ", "));
+}
+
+void Routes::settled(const Call& call) {
+    const auto job = [this, done = call.done](ClientSession& session) {
+        const auto status = ask_status(session, setup_.self);
+        std::string why = trouble(session, status);
+        if (why.empty()) why = why_unsettled(session);
+        done(why.empty() ? HttpAnswer{.body = health_json(status.value(), why)} : unavailable(why));
+    };
+    begin(Purpose::Look, job, call.done);
 }
 
 void Routes::metrics(const Call& call) {

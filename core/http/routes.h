@@ -77,6 +77,9 @@ class Routes {
     void transfer(const Call& call);
     void live(const Call& call);
     void ready(const Call& call);
+    // May the next server stop?
+    void settled(const Call& call);
+    std::string why_unsettled(ClientSession& session) const;
     void metrics(const Call& call);
 
     void run(const KvCommand& command, bool raw, const std::string& request_id, const Done& done);

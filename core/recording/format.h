@@ -62,7 +62,7 @@ enum class RecordingTag : uint8_t {
     NoEntries = 19,
     Piece = 20,  // payload
     NoPiece = 21,
-    Syncs = 22,  // number; also the answer to Environment::free_bytes
+    Syncs = 22,  // number; also the answer to Environment::free_bytes and reusable_bytes
 
     Digest = 32,  // u64; see turn_digest.h
 };

@@ -30,6 +30,9 @@ class RecordedReplica final : private Environment {
     void handle(const Input& input);
     void request(const ClientRequest& request);
     void release();
+    std::optional<LogBase> save_all(std::string& out) {
+        return replica_->save_all(out);
+    }  // not recorded
 
  private:
     bool begin_input();
@@ -60,6 +63,8 @@ class RecordedReplica final : private Environment {
     }
     uint64_t syncs() override { return noted(host_.syncs()); }
     uint64_t free_bytes() override { return noted(host_.free_bytes()); }
+    uint64_t reusable_bytes() override { return noted(host_.reusable_bytes()); }
+    bool refuses_throwing_queries() const override { return host_.refuses_throwing_queries(); }
     void stepped(const Raft& raft, const Input& input, const Output& output) override {
         host_.stepped(raft, input, output);
     }

@@ -65,6 +65,9 @@ class Replica {
     // Begins a snapshot of the present state, for an operator. False if another snapshot is being
     // taken or transferred, or if nothing was applied since the last one.
     bool take_snapshot();
+    // For a server that has lost its disk: applies the rest of its log, committed or not, and saves
+    // the state. Returns the last entry in it, if there is one. The replica is stuck afterwards.
+    std::optional<LogBase> save_all(std::string& out);
 
     ServerStatus status() const;
     const Raft& raft() const { return raft_; }
@@ -137,6 +140,7 @@ class Replica {
     WAVETANK_OUTLINE void take_reads();
     LogIndex index_to_read(const WaitingRead& read, LogIndex confirmed);
     void answer_due_writes(bool just_applied);
+    std::string query(const WaitingRead& read) const;
     void answer_due_reads();
     WAVETANK_OUTLINE void give_up_reads();
     void watch(WaitingRead read);

@@ -1,4 +1,5 @@
 // Requests of clients: when they are proposed or read, and when they are answered.
+#include "core/application/refuse.h"
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
 #include "core/env/backup_messages.h"
@@ -54,6 +55,16 @@ void Replica::request(const ClientRequest& request) {
             return;
         case RequestKind::Status:
             return;  // answered above
+    }
+}
+
+// If a query ended its server, the client would carry it to the next one.
+std::string Replica::query(const WaitingRead& read) const {
+    if (!environment_.refuses_throwing_queries()) return state_.query(read.question.bytes());
+    try {
+        return state_.query(read.question.bytes());
+    } catch (const std::exception& thrown) {
+        return refuse(std::string("the query has thrown an exception: ") + thrown.what());
     }
 }
 
@@ -234,7 +245,7 @@ void Replica::answer_due_reads() {
             reply(read, ReplyStatus::Ok, encode_confirmed_index(applied_));
             continue;
         }
-        std::string answer = state_.query(read.question.bytes());
+        std::string answer = query(read);
         if (read.known_answer == digest_of_answer(answer)) {
             watch(read);
         } else {
@@ -250,7 +261,7 @@ void Replica::watch(WaitingRead read) {
     std::erase_if(watches_, same_client);
     if (watches_.size() == kWatchesMax) {
         const WaitingRead& oldest = watches_.front();
-        reply(oldest, ReplyStatus::Ok, state_.query(oldest.question.bytes()));
+        reply(oldest, ReplyStatus::Ok, query(oldest));
         watches_.pop_front();
     }
     watches_.push_back(std::move(read));
@@ -260,7 +271,7 @@ void Replica::watch(WaitingRead read) {
 // from every later state.
 void Replica::answer_watches() {
     std::erase_if(watches_, [this](const WaitingRead& watch) {
-        std::string answer = state_.query(watch.question.bytes());
+        std::string answer = query(watch);
         if (watch.known_answer == digest_of_answer(answer)) return false;
         SOMETIMES("a watch is answered");
         reply(watch, ReplyStatus::Ok, std::move(answer));

@@ -7,6 +7,7 @@
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
 #include "core/env/backup_messages.h"
+#include "core/server/absent_payloads.h"
 #include "core/server/replica.h"
 
 namespace wavetank {
@@ -66,6 +67,8 @@ void Replica::size_slice() {
     if (!done) return;
     const std::unique_ptr<Sizing> sized = std::move(sizing_);
     const uint64_t free = environment_.free_bytes();
+    if (free < room_for(sized->bytes))
+        sized->bytes -= std::min(sized->bytes, environment_.reusable_bytes() / 64 * 63);
     if (free >= room_for(sized->bytes)) return begin_asked_snapshot(sized->request);
     reply(sized->request, ReplyStatus::Refused, no_room(raft_.id(), free, sized->bytes));
 }
@@ -130,7 +133,6 @@ void Replica::write_slice() {
 }
 
 void Replica::read_for_backup(const ClientRequest& request) {
-    constexpr uint64_t kPieceBytesMax = 1 << 20;
     const auto wanted = decode_snapshot_piece_request(request.body.bytes());
     if (!wanted) return reply(request, ReplyStatus::Refused, "the request names no piece");
     const std::optional<SnapshotMeta> meta = raft_.snapshot();
@@ -139,8 +141,9 @@ void Replica::read_for_backup(const ClientRequest& request) {
         return ask_for_snapshot(request);
     }
     const uint64_t offset = std::min(wanted->offset, meta->bytes);
-    const uint64_t size = std::min(
-        {meta->bytes - offset, uint64_t{raft_.options().snapshot_piece_bytes}, kPieceBytesMax});
+    const uint64_t size =
+        std::min({meta->bytes - offset, uint64_t{raft_.options().snapshot_piece_bytes},
+                  kBackupPieceBytesMax});
     // A snapshot that is being taken would replace this one too soon, and it may not be durable
     // yet.
     std::optional<Payload> piece;
@@ -159,6 +162,24 @@ void Replica::read_for_backup(const ClientRequest& request) {
                                     .digest = meta->digest,
                                     .data = piece->bytes()}));
     step(SnapshotRead{.last = offset + size == meta->bytes});
+}
+
+// Another server may have acknowledged entries that are not known to be committed here.
+std::optional<LogBase> Replica::save_all(std::string& out) {
+    stuck_ = true;
+    give_up_sizing();
+    if (snapshot_) give_up_snapshot();
+    const Log& log = raft_.log();
+    while (log.in_memory(applied_.next())) {
+        EntryRange next = log.range(applied_.next(), {1, kSizedAtOnce});
+        if (!read_absent_payloads(environment_, next)) break;
+        applied_ = applied_.next();
+        state_.apply(applied_, next[0]);
+    }
+    if (!applied_ || !log.knows_chain(applied_)) return std::nullopt;
+    state_.freeze();
+    while (!state_.save_some(out, kSizedAtOnce)) continue;
+    return log.base_at(applied_);
 }
 
 // The core does not need this snapshot any more.

@@ -7,6 +7,7 @@
 #include "core/service/joining/announced.h"
 #include "core/service/no_leader.h"
 #include "core/service/talk.h"
+#include "core/tcp/last_copy.h"
 
 namespace wavetank {
 namespace {
@@ -118,8 +119,8 @@ std::optional<ServerStatus> status_of(const Deployed& deployed, ServerId server,
     return status;
 }
 
-std::vector<ServerStatus> statuses_of(const Deployed& deployed, const OperatorLog& log) {
-    std::vector<ServerStatus> answers;
+void talk_to_each(const Deployed& deployed, const OperatorLog& log,
+                  const std::function<void(ClientSession&, ServerId)>& talk) {
     const auto loop = ClientLoop::make(client_setup(deployed, log));
     SharedSession shared;
     for (const ServerId server : loop->servers_from(0)) {
@@ -129,10 +130,18 @@ std::vector<ServerStatus> statuses_of(const Deployed& deployed, const OperatorLo
                                    .servers = {server},
                                    .request_timeout = kComplaintPatience,
                                    .operation_timeout = kComplaintPatience});
-            if (auto status = ask_status(session, server)) answers.push_back(*std::move(status));
+            talk(session, server);
         });
     }
     loop->run();
+}
+
+std::vector<ServerStatus> statuses_of(const Deployed& deployed, const OperatorLog& log) {
+    std::vector<ServerStatus> answers;
+    talk_to_each(deployed, log, [&](ClientSession& session, ServerId server) {
+        if (auto status = ask_status(session, server)) answers.push_back(*std::move(status));
+        if (!session.refused().empty()) log(session.refused());
+    });
     return answers;
 }
 
@@ -140,7 +149,10 @@ std::string complaints_about(const Deployed& deployed, bool with_cause) {
     std::string lines;
     const std::vector<ServerStatus> answers =
         statuses_of(deployed, [&](const std::string& line) { lines += line + "\n"; });
-    return with_cause ? lines + why_no_leader(answers) : lines;
+    // The usual advice would end the last copy.
+    return with_cause && lines.find(kHasLostDisk) == std::string::npos
+               ? lines + why_no_leader(answers)
+               : lines;
 }
 
 }  // namespace wavetank

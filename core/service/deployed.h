@@ -60,6 +60,10 @@ struct Patience {
 void talk_to(const Deployed& deployed, Patience patience,
              const std::function<void(ClientSession&)>& talk);
 
+// Runs `talk` for all servers at once, each with a session that waits a second for that server.
+void talk_to_each(const Deployed& deployed, const OperatorLog& log,
+                  const std::function<void(ClientSession&, ServerId)>& talk);
+
 // The status that this server reports; nothing if it does not answer within `patience`.
 std::optional<ServerStatus> status_of(const Deployed& deployed, ServerId server, Duration patience);
 // The same of all servers that answer within a second. `log` gets the reasons of the others.

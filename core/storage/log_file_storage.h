@@ -49,6 +49,10 @@ class LogFileStorage final : public Store {
     std::optional<Error> name_application(const std::string& name) override {
         return database_->name_application(name);
     }
+    Result<std::string> origin() override { return database_->origin(); }
+    std::optional<Error> set_origin(const std::string& record) override {
+        return database_->set_origin(record);
+    }
     void set_identity(const StoredIdentity& identity) override {
         database_->set_identity(identity);
     }
@@ -63,6 +67,10 @@ class LogFileStorage final : public Store {
         return seal_due() ? std::optional(SqliteStorage::kIdleBeforeSeal) : std::nullopt;
     }
     std::optional<Error> seal() override;
+    std::optional<Error> lost_file() override {
+        const std::optional<Error> of_database = database_->lost_file();
+        return of_database ? of_database : log_->lost_file();
+    }
 
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override {
         return log_->entries().read_entries(first, count);
@@ -74,6 +82,7 @@ class LogFileStorage final : public Store {
         const std::optional<Error>& of_log = log_->entries().damage();
         return of_log ? of_log : database_->damage();
     }
+    uint64_t reusable_bytes() override { return database_->reusable_bytes(); }
     uint64_t syncs() const override { return database_->syncs() + log_->syncs(); }
 
  private:

@@ -55,6 +55,7 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(const Setup& setup, LogContent 
 // A process that was killed may have left data in the system's cache only.
 std::optional<Error> LogFiles::begin(const std::vector<std::string>& others) {
     if (auto error = setup_.directory->sync()) return error;
+    for (const File& each : files_) each.file->watch(each.last_batch);
     if (!files_.empty()) {
         if (auto error = renew_last_batch()) return error;
     }
@@ -104,6 +105,13 @@ Result<std::unique_ptr<LogFiles>> LogFiles::create(const Setup& setup, const Rec
         log.value()->publish();
     }
     return log;
+}
+
+std::optional<Error> LogFiles::lost_file() const {
+    for (const File& each : files_) {
+        if (auto loss = each.file->loss()) return loss;
+    }
+    return std::nullopt;
 }
 
 void LogFiles::end_run() {

@@ -49,6 +49,8 @@ class LogFiles {
     // Writes an empty batch if the last one is not empty.
     std::optional<Error> seal();
     bool seal_due() const { return seal_due_; }
+    // See Store. Spare files hold nothing, and are made again.
+    std::optional<Error> lost_file() const;
 
     // The last batch that is no seal. Damage to a seal loses nothing, so nobody refers to seals.
     const LogPlace& last() const { return last_content_; }

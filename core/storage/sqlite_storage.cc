@@ -124,6 +124,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open(const Setup& setup) {
                                  setup.page_bytes)};
     }
     std::unique_ptr<SqliteStorage> storage(new SqliteStorage);
+    storage->directory_ = setup.directory;
     storage->vfs_ = GatheringVfs::over(setup.vfs);
     if (!storage->vfs_) return Error{fmt::format("SQLite knows no VFS \"{}\"", setup.vfs)};
     const SqliteDatabase::Place place{setup.directory + "/raft.db", storage->vfs_->name()};
@@ -150,6 +151,22 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open(const Setup& setup) {
     if (!reader.ok()) return refusal(setup, reader.error());
     storage->reader_ = std::move(reader.value());
     return storage;
+}
+
+std::optional<Error> SqliteStorage::lost_file() {
+    if (files_.empty()) {
+        for (const char* name : {"/raft.db", "/raft.db-wal", "/raft.lock", "/raft.db-shm"})
+            files_.emplace_back(directory_ + name);
+    }
+    for (const NamedFile& file : files_) {
+        if (auto loss = file.loss()) return loss;
+    }
+    if (const char* path = vfs_->overwritten()) return overwritten_file(path);
+    // SQLite takes an older index of its log for the commit of another program. It maps that file
+    // in parts of 32 KiB, and would get a SIGBUS from a shorter one.
+    if (files_.back().is_shorter_than(32 << 10) || writer_->has_foreign_commit())
+        return overwritten_file(directory_ + "/raft.db or raft.db-shm");
+    return std::nullopt;
 }
 
 Result<Recovered> SqliteStorage::recover() {

@@ -22,11 +22,13 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "core/raft/durable.h"
 #include "core/storage/conversion/version_1.h"
+#include "core/storage/files/lost_files.h"
 #include "core/storage/sqlite/gathering_vfs.h"
 #include "core/storage/storage_reader.h"
 #include "core/storage/storage_writer.h"
@@ -71,9 +73,13 @@ class SqliteStorage final : public Store {
 
     Result<Recovered> recover() override;
     void limit_recovered_bytes(uint64_t bytes_max) override { recovered_bytes_max_ = bytes_max; }
-    Result<std::string> application() override { return writer_->application(); }
+    Result<std::string> application() override { return writer_->text_record(kApplicationRecord); }
     std::optional<Error> name_application(const std::string& name) override {
-        return writer_->name_application(name);
+        return writer_->put_text_record(kApplicationRecord, name);
+    }
+    Result<std::string> origin() override { return writer_->text_record(kOriginRecord); }
+    std::optional<Error> set_origin(const std::string& record) override {
+        return writer_->put_text_record(kOriginRecord, record);
     }
     void set_identity(const StoredIdentity& identity) override { writer_->set_identity(identity); }
 
@@ -122,6 +128,8 @@ class SqliteStorage final : public Store {
     std::optional<Error> seal() override { return writer_->seal(); }
 
     // See Store.
+    std::optional<Error> lost_file() override;
+    uint64_t reusable_bytes() override { return reader_->reusable_bytes(); }
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override {
         return reader_->read_entries(first, count);
     }
@@ -140,6 +148,8 @@ class SqliteStorage final : public Store {
     std::unique_ptr<StorageWriter> writer_;
     std::unique_ptr<StorageReader> reader_;
     uint64_t recovered_bytes_max_ = 0;
+    std::string directory_;
+    std::vector<NamedFile> files_;
 };
 
 }  // namespace wavetank

@@ -109,6 +109,19 @@ std::optional<Payload> StorageReader::read_snapshot(LogIndex index, Payload::Par
     return found;
 }
 
+// The pieces of earlier snapshots are deleted while the next one is written.
+uint64_t StorageReader::reusable_bytes() {
+    const auto number = [this](const char* query) {
+        const Result<int64_t> found = database_.integer(query);
+        return found.ok() ? static_cast<uint64_t>(found.value()) : 0;
+    };
+    const std::optional<StoredState> now = state();
+    const uint64_t pieces = number("SELECT ifnull(sum(length(content)), 0) FROM pieces");
+    const uint64_t needed = now && now->snapshot ? now->snapshot->bytes : 0;
+    return number("PRAGMA freelist_count") * number("PRAGMA page_size") + pieces -
+           std::min(pieces, needed);
+}
+
 std::optional<Payload> StorageReader::pieces(const StoredSnapshot& snapshot, Payload::Part wanted) {
     if (wanted.size == 0) return Payload();
     Payload::Buffer buffer = Payload::buffer(wanted.size);

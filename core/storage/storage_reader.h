@@ -22,6 +22,7 @@ class StorageReader {
     // See Store.
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count);
     std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part);
+    uint64_t reusable_bytes();
     const std::optional<Error>& damage() const { return damage_; }
 
  private:

@@ -221,13 +221,12 @@ Result<StoredState> read_state(SqliteDatabase& database) {
     return read_record<StoredState>(database, 2, "state", &decode_state);
 }
 
-Result<std::string> read_application(SqliteDatabase& database) {
-    const Result<int64_t> there = database.integer(
-        fmt::format("SELECT count(*) FROM records WHERE id = {}", kApplicationRecord));
+Result<std::string> read_application(SqliteDatabase& database, int64_t record) {
+    const Result<int64_t> there =
+        database.integer(fmt::format("SELECT count(*) FROM records WHERE id = {}", record));
     if (!there.ok()) return there.error();
     if (there.value() == 0) return std::string();
-    return read_record<std::string>(database, kApplicationRecord, "application",
-                                    &decode_application);
+    return read_record<std::string>(database, record, "application", &decode_application);
 }
 
 Result<StorageContent> read_storage(SqliteDatabase& database, uint64_t payload_bytes_max) {

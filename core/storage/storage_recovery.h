@@ -37,7 +37,7 @@ Error recovery_error(const Error& why, Recovery what);
 Result<StoredIdentity> read_identity(SqliteDatabase& database);
 Result<StoredState> read_state(SqliteDatabase& database);
 // Empty if the database has no such record.
-Result<std::string> read_application(SqliteDatabase& database);
+Result<std::string> read_application(SqliteDatabase& database, int64_t record = kApplicationRecord);
 // Not verified. `name` is for the error.
 Result<std::string> read_record_bytes(SqliteDatabase& database, int64_t id, const char* name);
 

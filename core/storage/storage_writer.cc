@@ -94,16 +94,23 @@ Result<WriteId> StorageWriter::commit(std::span<const Write> writes) {
     return writes.back().id;
 }
 
-Result<std::string> StorageWriter::application() {
-    Result<std::string> name = read_application(database_);
+Result<std::string> StorageWriter::text_record(int64_t id) {
+    Result<std::string> name = read_application(database_, id);
     if (name.ok()) return name;
     return recovery_error(name.error(),
                           database_.refused() ? Recovery::Refused : Recovery::Damaged);
 }
 
-std::optional<Error> StorageWriter::name_application(const std::string& name) {
-    next_application_ = name;
+std::optional<Error> StorageWriter::put_text_record(int64_t id, const std::string& text) {
+    next_text_ = {id, text};
     return transact({});
+}
+
+bool StorageWriter::has_foreign_commit() {
+    if (failure_) return false;  // a rollback may change the version, too
+    const Result<int64_t> version = database_.integer("PRAGMA data_version");
+    if (version.ok() && !data_version_) data_version_ = version.value();
+    return version.ok() && version.value() != data_version_;
 }
 
 std::optional<Error> StorageWriter::begin_log_files() {
@@ -167,9 +174,9 @@ bool StorageWriter::carry_out(std::span<const Write> writes, bool sealed) {
         if (!apply(write)) return false;
     }
     if (!flush_run()) return false;
-    if (const auto name = std::exchange(next_application_, std::nullopt)) {
-        const std::string record = encode_application(*name);
-        if (!put_record_.bind(1, kApplicationRecord).bind(2, record).run()) return false;
+    if (const auto text = std::exchange(next_text_, std::nullopt)) {
+        const std::string record = encode_application(text->second);
+        if (!put_record_.bind(1, text->first).bind(2, record).run()) return false;
     }
     if (!is_seal && old_runs_ && !delete_old_runs()) return false;
     if (new_state && !put_state()) return false;

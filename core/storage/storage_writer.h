@@ -41,8 +41,10 @@ class StorageWriter {
     // refused a call.
     bool found_damage() const { return !verified_ && !database_.refused(); }
     Result<WriteId> commit(std::span<const Write> writes);
-    Result<std::string> application();
-    std::optional<Error> name_application(const std::string& name);
+    Result<std::string> text_record(int64_t id);
+    std::optional<Error> put_text_record(int64_t id, const std::string& text);
+    // True if another connection has changed the database since the first call.
+    bool has_foreign_commit();
     void set_identity(const StoredIdentity& identity) { next_identity_ = identity; }
     // See storage_schema.h.
     Result<bool> has_log_files() { return wavetank::has_log_files(database_); }
@@ -106,9 +108,9 @@ class StorageWriter {
     bool recovered_ = false;
     StoredState state_;
     std::optional<StoredIdentity> next_identity_;  // for the next transaction with a snapshot
-    std::optional<std::string> next_application_;  // for the next transaction
-    LogIndex last_;                                // last index of the log
-    uint64_t chain_ = 0;                           // digest of the log up to last_
+    std::optional<std::pair<int64_t, std::string>> next_text_;  // for the next transaction
+    LogIndex last_;                                             // last index of the log
+    uint64_t chain_ = 0;                                        // digest of the log up to last_
     EntryRunWriter run_;    // entries of this transaction that are not in a row yet
     bool old_runs_ = true;  // there may be runs before the base
 
@@ -117,6 +119,7 @@ class StorageWriter {
     int frames_due_ = 0;           // at this number of frames the next checkpoint is due
     bool checkpoint_due_ = false;  // the last transaction sealed the log for a checkpoint
     bool seal_due_ = false;        // the last transaction was not a seal
+    std::optional<int64_t> data_version_;
     std::optional<Error> failure_;
 };
 

@@ -31,6 +31,9 @@ class Store {
     virtual std::optional<Error> name_application(const std::string& /*name*/) {
         return std::nullopt;
     }
+    // The same for a record that releases up to 0.3.0 ignore (core/backup/origin.h).
+    virtual Result<std::string> origin() { return std::string(); }
+    virtual std::optional<Error> set_origin(const std::string& /*record*/) { return std::nullopt; }
     // The next commit with a snapshot also stores this identity, in the same step.
     virtual void set_identity(const StoredIdentity& /*identity*/) {}
 
@@ -50,6 +53,9 @@ class Store {
     // Makes it possible to detect later damage to the data that is durable now. An error is final,
     // as for `commit`.
     virtual std::optional<Error> seal() { return std::nullopt; }
+    // Names a file that was deleted, renamed or replaced since the first call. Commits may still
+    // succeed then, but the next start would miss them. Not called during a commit.
+    virtual std::optional<Error> lost_file() { return std::nullopt; }
 
     // `count` entries from `first` on, but not beyond the end of the log chunk (LogChunk) that
     // contains `first`. Nothing if one of them does not exist or is damaged. This and the following
@@ -60,6 +66,8 @@ class Store {
     virtual std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) = 0;
     // The first damage found while reading. A server whose disk is damaged must stop.
     virtual std::optional<Error> damage() const { return std::nullopt; }
+    // The room within its files that the next snapshot can use.
+    virtual uint64_t reusable_bytes() { return 0; }
     // The number of file syncs. Can be called from any thread.
     virtual uint64_t syncs() const { return 0; }
 };

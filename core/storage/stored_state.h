@@ -69,6 +69,7 @@ std::optional<StoredState> decode_state(std::string_view bytes);
 
 // The name of the application is a record of its own, which release b4c874ca ignores.
 inline constexpr int64_t kApplicationRecord = 5;
+inline constexpr int64_t kOriginRecord = 6;  // encoded like that one
 std::string encode_application(std::string_view name);
 std::optional<std::string> decode_application(std::string_view bytes);
 

@@ -197,8 +197,8 @@ std::optional<Error> Acceptor::welcome(Incoming& incoming, const Frame& frame) {
             forget(*before->second);
         }
         servers_[server] = &incoming;
-        if (setup_.greeting) {
-            CHECK(append_frame(*setup_.greeting, incoming.connection->out()).ok());
+        for (const Message& each : setup_.greeting) {
+            CHECK(append_frame(each, incoming.connection->out()).ok());
             incoming.unflushed = true;
             unflushed_.push_back(&incoming);
         }

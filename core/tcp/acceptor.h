@@ -53,7 +53,7 @@ class Acceptor {
         // The maximum number of bytes that these connections make us store, in incomplete frames
         // and unread replies. Beyond this, the connection with the most bytes is closed.
         std::size_t held_bytes_max = 256 << 20;
-        std::optional<Message> greeting = {};  // the first message to a server
+        std::vector<Message> greeting = {};  // the first messages to a server
     };
 
     Acceptor(tcp::acceptor socket, Setup setup, User& user, const OperatorLog& log);

@@ -3,9 +3,13 @@
 
 #include <fmt/format.h>
 
-#include "core/base/hash.h"
-
 namespace wavetank {
+namespace {
+
+// The index of a greeting that follows the traits. Releases up to 0.3.0 send 1.
+constexpr LogIndex kAfterTraits(2);
+
+}  // namespace
 
 // No server accepts a proposal in term 0.
 bool is_greeting(const Message& message) {
@@ -13,18 +17,18 @@ bool is_greeting(const Message& message) {
     return reply != nullptr && reply->accepted && !reply->term;
 }
 
-Greetings::Greetings(std::string application, OperatorLog log)
-    : application_(std::move(application)),
-      digest_(application_.empty() ? 0 : hash_bytes(application_) | 1),
-      log_(std::move(log)) {}
+Greetings::Greetings(const Machine& machine, OperatorLog log)
+    : application_(machine.application_name()), traits_(traits_of(machine)), log_(std::move(log)) {}
 
-Message Greetings::ours() const {
-    return ForwardProposalReply{Term(), digest_, true, LogIndex(1)};
+// No server has a lease in term 0.
+std::vector<Message> Greetings::ours() const {
+    return {ReadIndexReply{Term(), traits_.verbs, false, LogIndex(traits_.class_name), true},
+            ForwardProposalReply{Term(), traits_.chosen_name, true, kAfterTraits}};
 }
 
 // The index has the term, and the voters in its lowest byte.
 Message Greetings::with(const LeaderClaim& claim) const {
-    return ForwardProposalReply{Term(), digest_, true,
+    return ForwardProposalReply{Term(), traits_.chosen_name, true,
                                 LogIndex(claim.term.value() << 8 | claim.voters)};
 }
 
@@ -37,9 +41,18 @@ std::optional<LeaderClaim> claim_in(ServerId from, const Message& message) {
 }
 
 bool Greetings::admit(ServerId from, const Message& message) {
+    if (const auto* told = std::get_if<ReadIndexReply>(&message);
+        told != nullptr && told->by_lease && !told->term) {
+        theirs_[from] = {.class_name = told->index.value(), .verbs = told->context};
+        return false;
+    }
     if (!is_greeting(message)) return !foreign_.contains(from);
-    const uint64_t theirs = std::get<ForwardProposalReply>(message).context;
-    if (digest_ == 0 || theirs == 0 || theirs == digest_) {
+    if (claim_in(from, message)) return false;
+    const auto& greeting = std::get<ForwardProposalReply>(message);
+    // What an earlier release does not tell is taken to fit.
+    ApplicationTraits theirs = greeting.index == kAfterTraits ? theirs_[from] : traits_;
+    theirs.chosen_name = greeting.context;
+    if (is_same_application(traits_, theirs)) {
         foreign_.erase(from);
     } else if (foreign_.insert(from).second) {
         log_(

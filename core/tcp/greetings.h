@@ -7,12 +7,17 @@
 //   release refuses them, so it gets messages without them.
 //
 // For that release, a greeting is the reply to a request that it has not made, which it ignores.
+// The same holds for the message before it, which has the traits of an application that may have no
+// name.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
+#include "core/backup/origin.h"
 #include "core/raft/messages.h"
 #include "core/tcp/operator_log.h"
 #include "core/tcp/rivals.h"
@@ -24,10 +29,9 @@ std::optional<LeaderClaim> claim_in(ServerId from, const Message& message);
 
 class Greetings {
  public:
-    // An application without a name fits every other one.
-    Greetings(std::string application, OperatorLog log);
+    Greetings(const Machine& machine, OperatorLog log);
 
-    Message ours() const;
+    std::vector<Message> ours() const;
     // A greeting that also says that we lead. Release 0.2.0 takes it for a usual one.
     Message with(const LeaderClaim& claim) const;
     // False for a greeting, and for all messages of a server of another application.
@@ -35,9 +39,10 @@ class Greetings {
 
  private:
     const std::string application_;
-    const uint64_t digest_;  // zero: no name
+    const ApplicationTraits traits_;
     const OperatorLog log_;
     std::set<ServerId> foreign_;
+    std::map<ServerId, ApplicationTraits> theirs_;
 };
 
 }  // namespace wavetank

@@ -59,8 +59,9 @@ void Peer::tell_too_large(const std::string& complaint) {
 
 // The queue is sent by `flush`, which is called at the end of each turn of the loop.
 void Peer::on_open() {
-    if (!greeting_) return;
-    CHECK(append_frame(*greeting_, dialer_.connection().out()).ok());
+    if (greeting_.empty()) return;
+    for (const Message& each : greeting_)
+        CHECK(append_frame(each, dialer_.connection().out()).ok());
     dialer_.connection().flush();
 }
 

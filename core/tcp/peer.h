@@ -29,7 +29,7 @@ class Peer final : private Dialer::User {
     // connection is lost.
     void connect() { dialer_.want(); }
     // The first message on each connection that we open.
-    void greet_with(std::optional<Message> greeting) { greeting_ = std::move(greeting); }
+    void greet_with(std::vector<Message> greeting) { greeting_ = std::move(greeting); }
     // The server has moved to this address.
     void move_to(const Address& address);
     void send(Message message);
@@ -55,7 +55,7 @@ class Peer final : private Dialer::User {
     // Before this time, messages that are too large are not logged again.
     std::chrono::steady_clock::time_point silent_until_;
     bool has_theirs_ = false;  // `theirs` was not null at the last flush
-    std::optional<Message> greeting_;
+    std::vector<Message> greeting_;
     Dialer dialer_;
 };
 

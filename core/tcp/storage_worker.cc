@@ -13,6 +13,9 @@ namespace {
 // Larger batches follow each other closely. The loop prepares the next one while the other thread
 // commits, which gains more than the wake-ups cost.
 constexpr uint64_t kQuickBytesMax = 64 << 10;
+// A look at the files takes some tens of microseconds.
+constexpr std::chrono::milliseconds kBetweenLooks{50};
+constexpr std::chrono::milliseconds kBetweenIdleLooks{1000};
 
 }  // namespace
 
@@ -147,16 +150,39 @@ bool StorageWorker::wait(std::vector<Write>& writes) {
         if (seal_after) {
             wake_.wait_until(lock, std::min(seal_at, now + held_up_));
         } else {
-            sleeps_ = true;
-            wake_.wait(lock);
-            sleeps_ = false;
+            sleep(lock);
         }
     }
     return false;
 }
 
+void StorageWorker::sleep(std::unique_lock<std::mutex>& lock) {
+    if (const Clock::time_point due = looked_at_ + kBetweenIdleLooks; Clock::now() < due) {
+        sleeps_ = true;
+        wake_.wait_until(lock, due);
+        sleeps_ = false;
+        return;
+    }
+    busy_ = true;
+    lock.unlock();
+    const std::optional<Error> loss = look_at_files();
+    if (loss) events_.failed(durable_.next(), *loss);
+    lock.lock();
+    busy_ = failed_ = loss.has_value();
+}
+
+std::optional<Error> StorageWorker::look_at_files() {
+    looked_at_ = Clock::now();
+    std::optional<Error> loss = store_.lost_file();
+    has_lost_file_ = loss.has_value();
+    return loss;
+}
+
 Result<WriteId> StorageWorker::timed_commit(const std::vector<Write>& writes) {
     const Clock::time_point began = Clock::now();
+    if (began - looked_at_ >= kBetweenLooks) {
+        if (auto loss = look_at_files()) return *std::move(loss);
+    }
     Result<WriteId> upto = store_.commit(writes);
     if (!upto.ok()) return upto;
     if (store_.commits_at_once(writes)) {

@@ -2,7 +2,8 @@
 //
 // Writes submitted during a commit are queued, and the next commit includes all of them. So the
 // batches grow with the load, and no write waits for a timer. After a short time without writes it
-// seals the store; then it sleeps until the next write.
+// seals the store; then it sleeps until the next write. Before commits and while it is idle, it
+// looks now and then for files that the store has lost. A loss counts as a failed write.
 //
 // On a fast disk, waking the thread and the loop in turn costs as much as the sync. So the loop may
 // commit by itself. If the disk stalls meanwhile, the two threads change places: the worker's
@@ -61,6 +62,8 @@ class StorageWorker {
     // True until the commit of the loop's own thread has returned.
     bool held_up();
 
+    // True if the last event was about a lost file.
+    bool has_lost_file() const { return has_lost_file_; }
     // The number of durable writes.
     uint64_t writes() const { return durable_writes_.load(std::memory_order_relaxed); }
 
@@ -82,6 +85,8 @@ class StorageWorker {
     Result<WriteId> timed_commit(const std::vector<Write>& writes);
     bool commit(std::vector<Write>& writes);
     bool seal();
+    std::optional<Error> look_at_files();
+    void sleep(std::unique_lock<std::mutex>& lock);
 
     Store& store_;
     const Events events_;
@@ -93,13 +98,15 @@ class StorageWorker {
     std::vector<Write> queued_;
     Loop loop_ = Loop::Runs;
     bool busy_ = true;     // the worker's thread uses the store, or has ended
-    bool sleeps_ = false;  // without a time limit
-    bool failed_ = false;  // a commit of the loop
+    bool sleeps_ = false;  // until its next look at the files
+    bool failed_ = false;  // a commit of the loop, or a look
     bool ending_ = false;
     Clock::time_point since_;  // the beginning of the loop's commit, or the end of the last one
     std::atomic<uint64_t> durable_writes_ = 0;
+    std::atomic<bool> has_lost_file_ = false;
     // These belong to the thread that uses the store.
     WriteId durable_;
+    Clock::time_point looked_at_;
     Clock::duration usual_commit_{};  // a moving average
     std::vector<Write> here_;         // the writes that the loop commits
     std::thread thread_;

@@ -13,10 +13,12 @@
 #include "core/backup/claim.h"
 #include "core/base/check.h"
 #include "core/base/text.h"
+#include "core/env/backup_messages.h"
 #include "core/process/durable_file.h"
 #include "core/recording/recorded_replica.h"
 #include "core/tcp/acceptor.h"
 #include "core/tcp/greetings.h"
+#include "core/tcp/last_copy.h"
 #include "core/tcp/peer.h"
 #include "core/tcp/role_log.h"
 #include "core/tcp/roster/roster_service.h"
@@ -30,6 +32,8 @@ namespace {
 
 // Handling a request takes about as long as this many bytes of its body.
 constexpr uint64_t kRequestBytes = 256;
+// For so long after a request for a snapshot, a failure of the disk may be its result.
+constexpr Duration kAfterSnapshot = seconds(3);
 
 uint64_t random_seed() {
     std::random_device device;
@@ -67,7 +71,11 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     ClockReading now() override { return request_time_ ? *request_time_ : clock_.now(); }
     void set_deadline(Instant deadline) override;
     void send(Send& send) override;
-    void reply(ClientReply reply) override { acceptor_.reply(reply); }
+    void reply(ClientReply reply) override {
+        if (reply.status == ReplyStatus::Refused && !replica_->taking_snapshot())
+            serves_snapshot_until_ = {};
+        acceptor_.reply(reply);
+    }
     void write(Write& write) override { writes_.push_back(std::exchange(write, Write{})); }
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override {
         auto entries = store_->read_entries(first, count);
@@ -85,6 +93,8 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         const std::filesystem::space_info space = std::filesystem::space(directory_, unknown);
         return unknown || space.capacity == 0 ? kNoKnownLimit : space.available;
     }
+    uint64_t reusable_bytes() override { return store_->reusable_bytes(); }
+    bool refuses_throwing_queries() const override { return true; }
     void stepped(const Raft& raft, const Input&, const Output& output) override;
     void applied(const Applied&) override { look_at_session_limits(); }
     void restored(const SnapshotMeta& snapshot, uint64_t) override;
@@ -93,13 +103,13 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     bool knows(ServerId server) override { return peers_.contains(server); }
     void on_message(ServerId from, Message&& message) override {
         const bool is_for_core = greetings_.admit(from, message);
-        if (isolated_) return;
+        if (isolated_ || last_copy_) return;
         if (is_for_core) return handle(Recv{from, std::move(message)});
         if (const auto theirs = claim_in(from, message)) look_for_split(*theirs);
     }
     void on_request(const ClientRequest& request) override;
     void on_roster_request(const ClientRequest& request, const CertificateName* caller) override {
-        if (!roster_service_) return on_request(request);
+        if (!roster_service_ || last_copy_) return on_request(request);
         roster_service_->request(request, caller, clock_.now().local);
     }
 
@@ -118,6 +128,9 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     void on_written(WriteId upto);
     void on_write_failed(WriteId id, const Error& why);
     void stop_if(const std::optional<Error>& problem);
+    void stop_for_disk(const char* verb, const Error& why);
+    void keep_last_copy();
+    void claim_store();
     void look_for_damage();
     void look_for_fork();
     LeaderClaim our_claim() const;
@@ -172,6 +185,10 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     std::atomic<int64_t> silent_since_ =
         0;  // local clock, see Counts::disk_silence; 0 if no write is pending
     std::optional<Error> failure_;
+    std::optional<Error> disk_failure_;  // if that is the cause of `failure_`
+    Instant serves_snapshot_until_;
+    std::unique_ptr<LastCopy> last_copy_;
+    Origin origin_;
     bool stopping_ = false;
     Instant stop_by_ = Instant::never();
     struct {
@@ -199,7 +216,7 @@ RealServer::RealServer(Setup setup)
       log_(setup.log),
       companion_(setup.companion),
       role_log_(setup.log),
-      greetings_(setup.machine->chosen_name(), setup.log),
+      greetings_(*setup.machine, setup.log),
       rivals_(setup.options.election_timeout_max),
       founders_(setup.recovered.configuration),
       clock_(setup.clock_error),
@@ -280,7 +297,7 @@ Result<bool> RealServer::run() {
     if (failure_) return *failure_;
     recorded_->start();
     look_for_refused_snapshot();
-    if (!failure_) stop_if(claim(*store_, replica_->machine()));
+    if (!failure_) claim_store();
     if (failure_) return *failure_;
     const Duration silence = StorageWorker::silence_max(replica_->raft().options());
     worker_ = std::make_unique<StorageWorker>(*store_, storage_events(), silence / 4, silence);
@@ -292,12 +309,39 @@ Result<bool> RealServer::run() {
         if (written || goes_on()) take_turn(written);
     }
     worker_->submit(writes_);
-    acceptor_.close();
     for (const auto& [server, peer] : peers_) peer->close();
     show_counts();
+    if (disk_failure_ && !stopping_) keep_last_copy();
+    acceptor_.close();
     worker_.reset();  // makes the writes that it already has durable
     if (failure_) return *failure_;
     return true;
+}
+
+void RealServer::claim_store() {
+    stop_if(claim(*store_, replica_->machine()));
+    const Result<Origin> origin = note_start(*store_, random_seed());
+    if (!origin.ok()) return stop_if(origin.error());
+    origin_ = origin.value();
+}
+
+void RealServer::keep_last_copy() {
+    const bool is_known = worker_->has_lost_file();
+    recorded_->hold();
+    handle(WriteFailed{last_write_});  // a leader steps down, and waiting clients learn of it
+    recorded_->release();
+    show_counts();
+    worker_.reset();
+    const std::optional<Error> loss = is_known ? disk_failure_ : store_->lost_file();
+    if (!loss && clock_.now().local >= serves_snapshot_until_) return;
+    const std::string why = fmt::format(
+        "server {} {}, and acknowledges nothing more: {}. If the others have no leader, run "
+        "`backup` first: the data may be only in its memory. Then replace it, or mend the disk and "
+        "restart it (docs/data.md)",
+        id_.value(), kHasLostDisk, loss.value_or(disk_failure_.value()).message);
+    log_("ERROR: " + why);
+    last_copy_ = std::make_unique<LastCopy>(*recorded_, why);
+    for (acceptor_.flush(); !stopping_; acceptor_.flush()) io_->run_one();
 }
 
 StorageWorker::Events RealServer::storage_events() {
@@ -348,6 +392,8 @@ void RealServer::take_turn(std::optional<WriteId> written) {
     if (roster_service_) roster_service_->turn(turn_time);
     recorded_->release();
     if (turn_time >= next_claim_) claim_leadership(turn_time);
+    if (turn_time < serves_snapshot_until_ && replica_->taking_snapshot())
+        serves_snapshot_until_ = turn_time + kAfterSnapshot;
     look_for_fork();
     look_for_refused_snapshot();
     look_for_unreadable_data();
@@ -361,12 +407,19 @@ void RealServer::take_turn(std::optional<WriteId> written) {
 
 void RealServer::handle(const Input& input) {
     ++counts_.steps;
-    recorded_->handle(input);
+    if (!last_copy_) recorded_->handle(input);
 }
 
 void RealServer::on_request(const ClientRequest& request) {
     ++counts_.steps;
     if (!request_time_) request_time_ = clock_.now();
+    if (request.kind == RequestKind::Status && request.body.bytes() == kAskForFolder) {
+        const FolderReply folder{encode(origin_), last_copy_ != nullptr, replica_->status()};
+        return reply({request.client, request.request, ReplyStatus::Ok, {}, {}, encode(folder)});
+    }
+    if (last_copy_) return reply(last_copy_->answer(request));
+    if (request.kind == RequestKind::ReadSnapshot || request.kind == RequestKind::TakeSnapshot)
+        serves_snapshot_until_ = request_time_->local + kAfterSnapshot;
     if (request.kind == RequestKind::ChangeMembers) return gate_->request(request);
     recorded_->request(request);
     group_bytes_ += request.body.size() + kRequestBytes;
@@ -399,8 +452,14 @@ void RealServer::on_written(WriteId upto) {
 
 void RealServer::on_write_failed(WriteId id, const Error& why) {
     handle(WriteFailed{id});
+    stop_for_disk("write to", why);
+}
+
+void RealServer::stop_for_disk(const char* verb, const Error& why) {
+    if (failure_) return;
+    disk_failure_ = why;
     failure_ = Error{
-        fmt::format("server {} cannot write to its disk and stops: {}", id_.value(), why.message)};
+        fmt::format("server {} cannot {} its disk and stops: {}", id_.value(), verb, why.message)};
 }
 
 // After a start or a long backlog, the allocator would keep the memory of the log for ever.
@@ -416,10 +475,7 @@ void RealServer::return_memory() {
 }
 
 void RealServer::look_for_damage() {
-    const std::optional<Error> damage = store_->damage();
-    if (!damage || failure_) return;
-    failure_ = Error{
-        fmt::format("server {} cannot read its disk and stops: {}", id_.value(), damage->message)};
+    if (const std::optional<Error> damage = store_->damage()) stop_for_disk("read", *damage);
 }
 
 void RealServer::look_for_fork() {
@@ -481,12 +537,10 @@ void RealServer::look_for_refused_snapshot() {
 // The remaining reason for a replica to be stuck: the store has noticed no damage, but has returned
 // nothing, or other data than it was given.
 void RealServer::look_for_unreadable_data() {
-    if (!replica_->stuck() || failure_) return;
-    failure_ = Error{
-        fmt::format("server {} cannot read its disk and stops: an entry or its snapshot is missing "
-                    "there, or differs from what was written. Check the disk, and replace the "
-                    "server (docs/real-hosts.md)",
-                    id_.value())};
+    if (!replica_->stuck()) return;
+    stop_for_disk("read",
+                  Error{"an entry or its snapshot is missing there, or differs from what was "
+                        "written. Check the disk, and replace the server (docs/real-hosts.md)"});
 }
 
 void RealServer::begin_to_stop() {

@@ -11,7 +11,8 @@
 // that takes long (storage_worker.h). So "the loop's thread" is one thread at a time.
 //
 // A failed write is final: the server reports it and stops. Somebody must check the disk before the
-// server is started again.
+// server is started again. If a file is lost, or the disk fails in a request for a snapshot, the
+// process stays until it is stopped (last_copy.h).
 #pragma once
 
 #include <functional>

@@ -58,6 +58,12 @@ class ReplayedServer final : private Environment {
     std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) override;
     uint64_t syncs() override;
     uint64_t free_bytes() override;
+    // Release 0.3.0 did not ask for this.
+    uint64_t reusable_bytes() override {
+        const uint64_t recorded = free_bytes();
+        return recorded == kNoKnownLimit ? 0 : recorded;
+    }
+    bool refuses_throwing_queries() const override { return true; }
     void stepped(const Raft& raft, const Input& input, const Output& output) override;
     void held(const Raft& raft, const Input& input) override;
     void applied(const Applied& what) override;

@@ -63,7 +63,7 @@ class KvMachine final : public Machine {
     [[nodiscard]] bool load(std::string_view saved) override;
     uint64_t digest() const override { return digest_; }
     bool depends_on_time() const override { return false; }
-    std::string application_name() const override { return "wavetank"; }
+    std::string application_name() const override { return kKeyValueName; }
     bool allows_other_threads() const override { return true; }
     std::size_t size() const { return values_.size(); }
 

@@ -6,6 +6,7 @@
 
 #include "core/application/application.h"
 #include "core/applications/key_value/kv.h"
+#include "core/backup/backup_file.h"
 #include "core/server/session_command.h"
 #include "core/storage/test/test_directory.h"
 
@@ -25,6 +26,10 @@ class Tally : public Application {
 };
 
 class RenamedTally final : public Tally {};
+class Scale final : public Tally {
+ public:
+    std::vector<std::string> examples() const override { return {"1 weigh"}; }
+};
 class NamedTally final : public Tally {
  public:
     std::string application_name() const override { return "tally"; }
@@ -67,6 +72,38 @@ TEST_F(ClaimTest, TheNameOfAClassIsNotStored) {
     ASSERT_FALSE(claim(*store_, *tally_));
     open();
     EXPECT_EQ(store_->application().value(), "");
+}
+
+TEST_F(ClaimTest, AClassWithoutANameIsKnownByItsVerbs) {
+    ASSERT_FALSE(claim(*store_, *tally_));
+    open();
+    EXPECT_THAT(refusal(key_value_), testing::HasSubstr("belongs to the application Tally"));
+    EXPECT_THAT(refusal(*make_machine<Scale>()), testing::HasSubstr("the application Tally"));
+    EXPECT_EQ(refusal(*make_machine<RenamedTally>()), "");
+    EXPECT_EQ(refusal(*make_machine<NamedTally>()), "");
+}
+
+TEST_F(ClaimTest, ABackupIsGuardedLikeAFolder) {
+    logged("count");
+    ReplicatedState state(make_machine<Tally>());
+    SavedState saved = replay(data_, "", state).value();
+    saved.origin = origin_of(*tally_);
+    const std::string path = folder_.path() + "/backup";
+    ASSERT_TRUE(BackupWriter::open(path).value()->finish({saved}).ok());
+    saved = read_backup(path).value().state;
+    ReplicatedState renamed(make_machine<RenamedTally>());
+    ReplicatedState other(make_machine<Scale>());
+    EXPECT_FALSE(load_saved(saved, renamed));
+    EXPECT_TRUE(load_saved(saved, other));
+    EXPECT_TRUE(load_saved({"Note", saved.last, saved.data}, other));
+}
+
+TEST_F(ClaimTest, AFolderKnowsItsStarts) {
+    ASSERT_FALSE(claim(*store_, *tally_));
+    ASSERT_TRUE(note_start(*store_, 7).ok());
+    open();
+    ASSERT_FALSE(claim(*store_, *make_machine<RenamedTally>()));
+    EXPECT_THAT(note_start(*store_, 8).value().starts, testing::ElementsAre(8, 7));
 }
 
 // Release 0.2.0 has stored the name of the class.

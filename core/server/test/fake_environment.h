@@ -74,6 +74,7 @@ struct FakeDisk {
 class FakeEnvironment final : public Environment {
  public:
     ClockReading now() override { return clock; }
+    bool refuses_throwing_queries() const override { return true; }
     void set_deadline(Instant when) override { deadline = when; }
     void send(Send& send) override { sends.push_back(std::move(send)); }
     void reply(ClientReply reply) override { replies.push_back(std::move(reply)); }

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/application/application.h"
+#include "core/application/refuse.h"
 #include "core/raft/payload_budget.h"
 #include "core/server/test/fake_environment.h"
 
@@ -746,6 +748,33 @@ TEST_F(ReplicaWithLongLogTest, StopsIfTheDiskCannotBeRead) {
     sync();
     EXPECT_TRUE(replica_->stuck());
     EXPECT_EQ(environment_.applications.size(), 2U);
+}
+
+TEST_F(ReplicaTest, AQueryThatThrowsIsRefused) {
+    struct Numbers : Application {
+        std::string apply(const Command&) override { return ""; }
+        std::string query(std::string_view text) const override {
+            return std::to_string(std::stoi(std::string(text)));
+        }
+        void state(Archive&) override {}
+        std::vector<std::string> examples() const override { return {"1 ?1"}; }
+    };
+    replica_.emplace(environment_, setup(), make_machine<Numbers>());
+    replica_->start();
+    lead();
+    read(1, Payload::copy_of("no number"));
+    acknowledge();
+    EXPECT_TRUE(refusal_in(reply().body));
+}
+
+TEST_F(ReplicaTest, TheLastCopyHasEntriesThatAreNotKnownToBeCommitted) {
+    another_leads(0, {entry(Term(1), opening()), entry(Term(1), opening())}, 1);
+    sync();
+    std::string saved;
+    EXPECT_EQ(replica_->save_all(saved).value().index, LogIndex(2));
+    ReplicatedState state(std::make_unique<KvMachine>());
+    ASSERT_TRUE(state.load(saved));
+    EXPECT_EQ(state.sessions().size(), 2U);
 }
 
 }  // namespace

@@ -8,7 +8,6 @@
 #include <thread>
 
 #include "core/backup/claim.h"
-#include "core/backup/download.h"
 #include "core/process/ownership.h"
 #include "core/service/deployed.h"
 #include "core/service/server_store.h"
@@ -21,37 +20,14 @@ constexpr int kBackupRoundsMax = 10;
 
 }  // namespace
 
-Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
-    Download download;
-    std::optional<Error> problem;
-    bool silent = false;
-    talk_to(cluster, {.request = std::min(patience, seconds(2)), .operation = patience},
-            [&](ClientSession& session) {
-                while (!download.done() && !problem && !silent) {
-                    const Download::Request request = download.next();
-                    const auto reply = session.administer(request.kind, request.body);
-                    silent = !reply;
-                    if (silent) return;
-                    const bool ok = reply->status == ReplyStatus::Ok;
-                    problem = ok ? download.take(reply->body) : Error{reply->body};
-                }
-            });
-    if (problem) return *problem;
-    if (!silent) return std::move(download.state());
-    return Error{fmt::format(
-        "no answer within {}. A backup needs a leader, and servers of a release that has this "
-        "command\n{}",
-        to_string(patience), complaints_about(cluster))};
-}
-
 Result<GatheredState> gather_state(MakeMachine machine, const Deployed& cluster, Duration patience,
                                    const DataBeside& beside, BackupWriter& writer) {
     DataBeside::Names lost_before;
     for (int round = 0; round < kBackupRoundsMax; ++round) {
-        Result<SavedState> saved = download_state(cluster, patience);
+        Result<ClusterState> saved = state_for_backup(cluster, patience);
         if (!saved.ok()) return saved.error();
         ReplicatedState state(machine());
-        if (auto error = load_saved(saved.value(), state)) return *error;
+        if (auto error = load_saved(saved.value().state, state)) return *error;
         Result<DataBeside::Names> lost = DataBeside::Names();
         if (beside.save) lost = beside.save(cluster, state.machine(), writer);
         if (!lost.ok()) return lost.error();

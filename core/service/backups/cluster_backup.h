@@ -8,10 +8,9 @@
 #include "core/backup/backup_file.h"
 #include "core/backup/founding.h"
 #include "core/config/deployment.h"
+#include "core/service/backups/cluster_state.h"
 
 namespace wavetank {
-
-struct Deployed;
 
 // What an application adds if it keeps data beside its replicated state.
 // The data consists of named parts that never change. All three functions are set, or none.
@@ -28,12 +27,8 @@ struct DataBeside {
     std::function<Names(const std::string& data, const Machine& state)> lacking;
 };
 
-// The state of a running cluster, with every command that was answered before this call. Each
-// request may take `patience`. Blocks.
-Result<SavedState> download_state(const Deployed& cluster, Duration patience);
-
 struct GatheredState {
-    SavedState state;
+    ClusterState found;
     DataBeside::Names lost;  // parts that it needs, and that no server has
 };
 // Downloads a state that `machine` can load, and adds its parts to `writer`.

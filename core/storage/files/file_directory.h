@@ -29,6 +29,10 @@ class FileDirectory {
         virtual std::optional<Error> write(uint64_t offset, std::string_view bytes) = 0;
         virtual std::optional<Error> sync() = 0;
         virtual Result<uint64_t> size() = 0;
+        // Why the next `open` would not find what was written. For the thread that writes.
+        virtual std::optional<Error> loss() { return std::nullopt; }
+        // From now on, it is also a loss if the header at this place changes by itself.
+        virtual void watch(uint64_t /*offset*/) {}
     };
     using FileRef = std::shared_ptr<File>;
 

@@ -10,6 +10,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "core/storage/files/lost_files.h"
+
 namespace wavetank {
 namespace {
 
@@ -38,14 +40,15 @@ class SystemFile final : public FileDirectory::File {
         return done;
     }
     std::optional<Error> write(uint64_t offset, std::string_view bytes) override {
-        while (!bytes.empty()) {
-            const ssize_t count =
-                ::pwrite(file_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+        samples_.forget(offset, bytes.size());
+        for (std::size_t done = 0; done < bytes.size();) {
+            const ssize_t count = ::pwrite(file_, bytes.data() + done, bytes.size() - done,
+                                           static_cast<off_t>(offset + done));
             if (count < 0 && errno == EINTR) continue;
             if (count <= 0) return refused("write to", path_);
-            offset += static_cast<uint64_t>(count);
-            bytes.remove_prefix(static_cast<std::size_t>(count));
+            done += static_cast<std::size_t>(count);
         }
+        samples_.wrote(offset, bytes.substr(0, WriteSamples::kHeadBytes));
         return std::nullopt;
     }
     std::optional<Error> sync() override {
@@ -57,10 +60,22 @@ class SystemFile final : public FileDirectory::File {
         if (::fstat(file_, &about) != 0) return refused("find the size of", path_);
         return static_cast<uint64_t>(about.st_size);
     }
+    void watch(uint64_t offset) override {
+        std::string head(WriteSamples::kHeadBytes, '\0');
+        if (read(offset, head).ok()) samples_.wrote(offset, head);
+    }
+    std::optional<Error> loss() override {
+        const auto reads = [this](uint64_t offset, std::span<char> out) {
+            return read(offset, out).ok();
+        };
+        return samples_.are_gone(reads) ? overwritten_file(path_) : name_.loss();
+    }
 
  private:
     const int file_;
     const std::string path_;
+    const NamedFile name_{path_};
+    WriteSamples samples_;
 };
 
 }  // namespace

@@ -10,12 +10,15 @@
 #include <new>
 #include <vector>
 
+#include "core/storage/files/lost_files.h"
+
 namespace wavetank {
 
 struct GatheringVfs::Registered {
     sqlite3_vfs vfs{};  // must be first: SQLite passes its address
     sqlite3_vfs* below = nullptr;
     std::atomic<uint64_t> syncs = 0;
+    std::vector<sqlite3_file*> written;  // the open files that were written to
 };
 
 namespace {
@@ -31,6 +34,9 @@ struct OpenFile {
     bool gathers;  // true for a write-ahead log
     sqlite3_int64 offset;
     std::vector<char> gathered;  // to be written at `offset`
+    const char* path;
+    std::vector<sqlite3_file*>* written;
+    std::optional<WriteSamples> samples = {};  // while it is in that list
 };
 
 // Rounded up, so that the file after it is aligned as well.
@@ -45,14 +51,29 @@ sqlite3_file* below(sqlite3_file* file) {
     return reinterpret_cast<sqlite3_file*>(reinterpret_cast<char*>(file) + kOwnBytes);
 }
 
+int write_below(sqlite3_file* base, std::string_view bytes, sqlite3_int64 offset) {
+    OpenFile& file = opened(base);
+    if (!file.samples) {
+        file.samples.emplace();
+        file.written->push_back(base);
+    }
+    const auto at = static_cast<uint64_t>(offset);
+    file.samples->forget(at, bytes.size());
+    const int code = below(base)->pMethods->xWrite(below(base), bytes.data(),
+                                                   static_cast<int>(bytes.size()), offset);
+    // A page has no checksum, so all of it is kept.
+    if (code == SQLITE_OK)
+        file.samples->wrote(at, file.gathers ? bytes.substr(0, WriteSamples::kHeadBytes) : bytes);
+    return code;
+}
+
 int write_gathered(sqlite3_file* base) {
     OpenFile& file = opened(base);
     int code = SQLITE_OK;
     for (std::size_t at = 0; at < file.gathered.size() && code == SQLITE_OK; at += kWriteMax) {
         const std::size_t size = std::min(kWriteMax, file.gathered.size() - at);
-        code = below(base)->pMethods->xWrite(below(base), file.gathered.data() + at,
-                                             static_cast<int>(size),
-                                             file.offset + static_cast<sqlite3_int64>(at));
+        code = write_below(base, {file.gathered.data() + at, size},
+                           file.offset + static_cast<sqlite3_int64>(at));
     }
     file.gathered.clear();
     return code;
@@ -74,19 +95,20 @@ auto pass_by(sqlite3_file* base, Arguments... arguments) {
 int close(sqlite3_file* base) {
     const int written = write_gathered(base);
     const int closed = below(base)->pMethods->xClose(below(base));
+    if (opened(base).samples) std::erase(*opened(base).written, base);
     opened(base).~OpenFile();
     return written != SQLITE_OK ? written : closed;
 }
 
 int write(sqlite3_file* base, const void* bytes, int size, sqlite3_int64 offset) {
     OpenFile& file = opened(base);
-    if (!file.gathers) return pass_by<&sqlite3_io_methods::xWrite>(base, bytes, size, offset);
+    const char* begin = static_cast<const char*>(bytes);
+    if (!file.gathers) return write_below(base, {begin, static_cast<std::size_t>(size)}, offset);
     const auto end = file.offset + static_cast<sqlite3_int64>(file.gathered.size());
     if (offset != end || file.gathered.size() >= kGatheredMax) {
         if (const int code = write_gathered(base); code != SQLITE_OK) return code;
         file.offset = offset;
     }
-    const char* begin = static_cast<const char*>(bytes);
     file.gathered.insert(file.gathered.end(), begin, begin + size);
     return SQLITE_OK;
 }
@@ -96,6 +118,13 @@ int sync(sqlite3_file* base, int flags) {
     return pass<&sqlite3_io_methods::xSync>(base, flags);
 }
 
+int cut_off(sqlite3_file* base, sqlite3_int64 size) {
+    const int code = pass<&sqlite3_io_methods::xTruncate>(base, size);
+    if (auto& samples = opened(base).samples)
+        samples->forget(static_cast<uint64_t>(size), INT64_MAX);
+    return code;
+}
+
 using Io = sqlite3_io_methods;
 
 constexpr Io kMethods = {
@@ -103,7 +132,7 @@ constexpr Io kMethods = {
     .xClose = close,
     .xRead = pass<&Io::xRead>,
     .xWrite = write,
-    .xTruncate = pass<&Io::xTruncate>,
+    .xTruncate = cut_off,
     .xSync = sync,
     .xFileSize = pass<&Io::xFileSize>,
     .xLock = pass_by<&Io::xLock>,
@@ -136,7 +165,7 @@ struct GatheringVfsCalls {
             return code;
         }
         const bool gathers = (flags & SQLITE_OPEN_WAL) != 0;
-        new (base) OpenFile{{&kMethods}, &self.syncs, gathers, 0, {}};
+        new (base) OpenFile{{&kMethods}, &self.syncs, gathers, 0, {}, name, &self.written};
         return SQLITE_OK;
     }
 };
@@ -164,6 +193,18 @@ std::unique_ptr<GatheringVfs> GatheringVfs::over(const std::string& below) {
 
 GatheringVfs::~GatheringVfs() {
     sqlite3_vfs_unregister(&registered_->vfs);
+}
+
+const char* GatheringVfs::overwritten() const {
+    for (sqlite3_file* file : registered_->written) {
+        const auto read = [file](uint64_t offset, std::span<char> out) {
+            const int code = pass_by<&Io::xRead>(file, out.data(), static_cast<int>(out.size()),
+                                                 static_cast<sqlite3_int64>(offset));
+            return code == SQLITE_OK || code == SQLITE_IOERR_SHORT_READ;
+        };
+        if (opened(file).samples.value().are_gone(read)) return opened(file).path;
+    }
+    return nullptr;
 }
 
 uint64_t GatheringVfs::syncs() const {

@@ -25,6 +25,8 @@ class GatheringVfs {
 
     const std::string& name() const { return name_; }  // its name in SQLite
     uint64_t syncs() const;                            // so far; can be called from any thread
+    // The path of a file that lacks what was written to it, or null. For the thread that writes.
+    const char* overwritten() const;
 
  private:
     friend struct GatheringVfsCalls;

@@ -78,7 +78,8 @@ TEST(MovedServerTest, ACopyOfAServerIsSentNothingWhileTheServerIsThere) {
         boost::system::error_code ended;
         asio::read(copy, asio::dynamic_buffer(heard), ended);
         std::string greeted = handshake(leader);
-        ASSERT_TRUE(append_frame(Greetings("wavetank", {}).ours(), greeted).ok());
+        for (const Message& each : Greetings(*make_machine<KvMachine>(), {}).ours())
+            ASSERT_TRUE(append_frame(each, greeted).ok());
         ASSERT_EQ(heard, greeted);
     }
 }

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/applications/key_value/kv.h"
 #include "core/tcp/greetings.h"
 
 namespace wavetank {
@@ -53,8 +54,8 @@ TEST(Rivals, OneTermIsAProofAtOnce) {
 }
 
 TEST(Rivals, AGreetingCarriesTheClaim) {
-    const Greetings greetings("kv", [](const std::string&) {});
-    EXPECT_FALSE(claim_in(ServerId(4), greetings.ours()));
+    const Greetings greetings(KvMachine(), [](const std::string&) {});
+    EXPECT_FALSE(claim_in(ServerId(4), greetings.ours().back()));
     const LeaderClaim claim = claim_in(ServerId(4), greetings.with(kLaterLeader)).value();
     EXPECT_EQ(claim.term, kLaterLeader.term);
     EXPECT_EQ(claim.voters, 3);

@@ -15,7 +15,8 @@ set(waiting
 set(long
     real_runs "release_(.*_plans|interface|programs|servers)" operator_bench bench_with_servers hosts_cluster
     "(chat|job_queue)_scenarios" swarm_coverage "library$" "mit_labs_(years|verdicts)" install_prefix "tidy$"
-    http_behind_nginx "lint.TypeScript" "SystemTest.NewProjects")
+    http_behind_nginx "lint.TypeScript" "SystemTest.NewProjects" SickServers.A operator_files
+    "guide$" "ProtoExamples.(Lines|ActionsPass)")
 
 foreach(kind waiting long)
     list(JOIN ${kind} "|" pattern)

@@ -23,9 +23,16 @@ if(wavetank_IS_TOP_LEVEL)
     endforeach()
     set_tests_properties(hosts_silent_link PROPERTIES LABELS slow)
     foreach(part backup restore different_backups owners recover two_recoveries create adopt members remove bench
-            empty_founders torture job query_time descriptors odd_hosts local_cluster failure_folders)
+            empty_founders torture job query_time descriptors odd_hosts local_cluster failure_folders
+            backup_in_free_pages last_copy settled)
         add_test(NAME operator_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/operator_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:job_queue>)
         set_tests_properties(operator_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+    endforeach()
+    add_library(failing_files MODULE test/failing_files.c)
+    foreach(fault deleted renamed replaced overwritten failing)
+        add_test(NAME operator_files_${fault} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/lost_files_test.sh ${fault}
+                 $<TARGET_FILE:wavetank> $<TARGET_FILE:failing_files>)
+        set_tests_properties(operator_files_${fault} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
     endforeach()
 endif()

@@ -2,7 +2,9 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "core/base/text.h"
@@ -27,9 +29,26 @@ std::string words_of(const Backup& backup) {
                        backup.state.last.index.value(), backup.state.last.term.value());
 }
 
+// Up to release 0.3.0, nothing tells whether a longer log continues a shorter one.
+std::optional<Error> keep_earlier(const Program& program, const std::string& target) {
+    namespace fs = std::filesystem;
+    std::string kept = target + ".earlier";
+    std::error_code failure;
+    for (int number = 2; fs::exists(kept, failure); ++number)
+        kept = fmt::format("{}.earlier{}", target, number);
+    fs::create_hard_link(fs::canonical(target, failure), kept, failure);
+    if (failure) fs::copy_file(target, kept, failure);
+    if (failure)
+        return Error{fmt::format("cannot keep {} as {}: {}", target, kept, failure.message())};
+    program.err << fmt::format(
+        "{} is of another release, and cannot be compared, so it is kept as {}\n", target, kept);
+    return std::nullopt;
+}
+
 // A cluster that was made anew by mistake has no data, and its backup would replace the good one.
-std::optional<Error> refuse_replacement(const Arguments& given, const std::string& target,
-                                        const Backup& next) {
+std::optional<Error> refuse_replacement(const Program& program, const Arguments& given,
+                                        const std::string& target, const Backup& next,
+                                        const std::vector<uint64_t>& starts) {
     if (option::kYes.in(given) || !is_backup_file(target)) return std::nullopt;
     const Result<Backup> before = read_backup(target);
     if (!before.ok()) return std::nullopt;
@@ -38,11 +57,17 @@ std::optional<Error> refuse_replacement(const Arguments& given, const std::strin
         before.value().cluster == next.cluster && old.index <= next.state.last.index &&
         old.term <= next.state.last.term &&
         (old.index != next.state.last.index || old.chain == next.state.last.chain);
-    if (continues) return std::nullopt;
-    return Error{fmt::format(
-        "{} is a backup of {}. The new one would be of {}, and so of another cluster or history. "
-        "Name another file, or add --yes to replace it",
-        target, words_of(before.value()), words_of(next))};
+    const std::optional<Origin>& then = before.value().state.origin;
+    if (continues && (old.index == next.state.last.index || (!then && starts.empty())))
+        return std::nullopt;
+    if (continues && (!then || starts.empty())) return keep_earlier(program, target);
+    if (continues && then && std::ranges::find_first_of(starts, then->starts) != starts.end())
+        return std::nullopt;
+    return Error{
+        fmt::format("{} is a backup of {}. The new one would be of {}, but does not continue it: "
+                    "it is of another cluster or history. "
+                    "Name another file, or add --yes to replace it",
+                    target, words_of(before.value()), words_of(next))};
 }
 
 }  // namespace
@@ -73,14 +98,23 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
                                                "name another file",
                                                lost.size(), target)});
     }
-    const Backup backup{std::move(gathered.value().state), cluster.value().cluster, now};
-    if (auto error = refuse_replacement(given, target, backup))
+    ClusterState& found = gathered.value().found;
+    const Backup backup{std::move(found.state), cluster.value().cluster, now};
+    if (auto error = refuse_replacement(program, given, target, backup, found.starts))
         return backup_failed(program, *error);
     const Result<uint64_t> bytes = writer.value()->finish(backup);
     if (!bytes.ok()) return backup_failed(program, bytes.error());
     program.out << fmt::format("{}: {}, {} bytes, verified\n", target, words_of(backup),
                                bytes.value());
-    if (lost.empty()) return kExitPassed;
+    if (found.rescued_from) {
+        program.err << fmt::format(
+            "the cluster has no leader; this is the memory of server {}, which has lost its disk. "
+            "{}\n",
+            found.rescued_from.value(),
+            found.is_complete ? "It has every answered command"
+                              : "Other servers may have later commands; see `recover`");
+    }
+    if (lost.empty()) return found.is_complete ? kExitPassed : kExitNotWritten;
     program.err << fmt::format("it lacks {} parts that no server has any more, such as {}\n",
                                lost.size(), lost.front());
     return kExitNotWritten;

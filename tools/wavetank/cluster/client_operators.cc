@@ -10,6 +10,7 @@
 #include "core/client/members_change.h"
 #include "core/service/deployed.h"
 #include "core/service/no_leader.h"
+#include "core/tcp/last_copy.h"
 #include "tools/cluster/kept_process.h"
 #include "tools/wavetank/base/json_output.h"
 
@@ -202,8 +203,11 @@ int show_status(const Program& program, const Deployed& deployment, std::string*
         answered.push_back(*status);
     }
     for (const std::string& line : table_lines(rows)) program.out << line << "\n";
-    program.out << remarks << why_no_leader(answered);
-    if (silent) program.err << complaints_about(deployment, false);
+    const std::string complaints = silent ? complaints_about(deployment, false) : "";
+    program.out << remarks;
+    if (leader != nullptr || complaints.find(kHasLostDisk) == std::string::npos)
+        program.out << why_no_leader(answered);
+    program.err << complaints;
     return leader != nullptr && why_split(answered).empty() ? kExitPassed : kExitFailed;
 }
 

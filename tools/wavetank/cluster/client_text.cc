@@ -124,6 +124,10 @@ Result<int> send_text(const Program& program, const ClientCall& call) {
             refusal += fmt::format("\n'{}' is a query; write: ask {}", verb_of(text), text);
         }
     });
+    if (verb != "ask" && reply == kNoKeyValueCommand) {
+        program.err << *reply << "; " << kMayBeDoneElsewhere << "\n";
+        return kExitUnknown;
+    }
     if (!reply || !refusal.empty()) return no_answer(program, call, refusal);
     program.out << *reply << "\n";
     return kExitPassed;

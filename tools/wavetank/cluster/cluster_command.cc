@@ -6,8 +6,10 @@
 #include <filesystem>
 
 #include "core/base/text.h"
+#include "core/client/ask_status.h"
 #include "core/config/suggest.h"
 #include "core/discovery/message.h"
+#include "core/process/deadline.h"
 #include "core/process/durable_file.h"
 #include "core/service/joining/roster_client.h"
 #include "core/tcp/sockets/address.h"
@@ -64,10 +66,41 @@ int restore_each(const Program& program, const ClusterCall& call, const LocalClu
     return kExitPassed;
 }
 
+// The words of the first running server of the call that has lost its disk.
+std::optional<Error> lost_disk(const ClusterCall& call, const LocalCluster& cluster) {
+    std::optional<Error> loss;
+    for (const ServerId id : call.servers) {
+        const DeployedServer* server = cluster.deployment().find(id);
+        if (loss || server == nullptr || server->port == 0 || !cluster.process(id).find()) continue;
+        talk_to(cluster.deployment(), {.operation = seconds(1)}, [&](ClientSession& session) {
+            if (!ask_status(session, id) && !session.refused().empty())
+                loss = Error{session.refused()};
+        });
+    }
+    return loss;
+}
+
+// Until then, the next server must not stop. One that hears no leader would never catch up.
+bool await_catch_up(const LocalCluster& cluster, ServerId id, const ServerStatus& leader,
+                    const Deadline& deadline) {
+    bool done = !leader.configuration.contains(id);
+    const Deadline contact(cluster.deployment().options.election_timeout_max);
+    talk_to(cluster.deployment(), {.operation = seconds(2)}, [&](ClientSession& session) {
+        while (!done && !deadline.passed()) {
+            const auto status = ask_status(session, id);
+            if (status && !status->leader && contact.passed()) return;
+            done = status && has_caught_up(*status, leader);
+            if (!done) session.rest(milliseconds(20));
+        }
+    });
+    return done;
+}
+
 int start(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
     if (!call.restore.empty()) {
         if (const int code = restore_each(program, call, cluster); code != kExitPassed) return code;
     }
+    if (const auto loss = lost_disk(call, cluster)) return not_done(program, *loss);
     if (const auto problem = refuse_empty_founders(call, cluster))
         return not_done(program, *problem);
     if (call.cuttable || cluster.cuttable()) {
@@ -98,6 +131,12 @@ int start(const Program& program, const ClusterCall& call, const LocalCluster& c
     }
     const Result<ServerStatus> leader = cluster.await_leader(call.timeout);
     if (!leader.ok()) return not_done(program, leader.error());
+    const Deadline deadline(call.timeout);
+    for (const ServerId id : call.servers) {
+        if (await_catch_up(cluster, id, leader.value(), deadline)) continue;
+        program.err << fmt::format("warning: server {} has not caught up; stop no other one yet\n",
+                                   id.value());
+    }
     program.out << fmt::format("server {} leads term {}\n", leader.value().server.value(),
                                leader.value().term.value());
     return kExitPassed;
@@ -128,6 +167,10 @@ int end(const Program& program, const ClusterCall& call, const LocalCluster& clu
     // can cancel the stop that LeakSanitizer waits for.
     if (signal != SIGKILL) {
         for (const ServerId id : call.servers) cluster.process(id).signal(SIGCONT);
+        const auto loss = lost_disk(call, cluster);
+        if (loss && (call.for_all || !cluster.await_leader(seconds(3)).ok()))
+            return not_done(program, Error{loss->message +
+                                           "\nTo end it all the same, write kill instead of stop"});
     }
     const int code = send_signal(program, call, cluster, signal);
     for (const ServerId id : call.servers) {
@@ -382,9 +425,8 @@ int run_where_reached(const Program& program, const Verb& verb, ClusterCall call
     if (unreached) {
         not_done(program, *unreached);
         std::erase_if(call.servers, [&](ServerId id) { return cluster.check_hosts({id}); });
-        if (verb.run == remove_files || (call.servers.empty() && verb.run != status)) {
+        if (call.servers.empty() && verb.run != status && verb.run != remove_files)
             return kExitFailed;
-        }
     }
     const int code = verb.run(program, call, cluster);
     if (const auto lost = cluster.check_hosts(call.servers)) return not_done(program, *lost);
@@ -567,7 +609,7 @@ Then type the following; with --cuttable, 'stop' and 'start', not 'reload':
   wavetank cluster start --dir DIR 4
   wavetank client --cluster DIR/cluster.textproto member add 4
 
-start waits until the servers answer and there is a leader. stop, kill and
+start waits for a leader, and until the servers have caught up. stop, kill and
 resume also reach servers that are no longer in the cluster's file,
 DIR/cluster.textproto. If it or a certificate is unusable, they only warn.
 

@@ -44,7 +44,13 @@ int remove_files(const Program& program, const ClusterCall& call, const LocalClu
         return not_done(program, Error{fmt::format("{} runs; first: wavetank cluster stop --dir {}",
                                                    cluster.name_of_server(id), call.directory)});
     }
-    if (const auto error = cluster.clear_hosts()) return not_done(program, *error);
+    if (const auto error = cluster.clear_hosts()) {
+        return not_done(
+            program,
+            Error{fmt::format("{}\nRepeat this command when that host works again. If it is gone "
+                              "for good, remove {}: the other hosts have no files of this cluster",
+                              error->message, call.directory)});
+    }
     program.out << fmt::format("the hosts have no files of this cluster; {} can be removed\n",
                                call.directory);
     return kExitPassed;

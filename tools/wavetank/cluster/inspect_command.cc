@@ -176,6 +176,7 @@ Result<int> run_inspect(const Program& program, const Arguments& arguments) {
         return Error{"give the directory or the database of one server"};
     }
     const std::string& path = arguments.words.front();
+    if (auto error = refuse_pipe(path)) return *error;
     if (is_backup_file(path)) {
         return run_with_json(program, arguments, [&](const Program& shown, std::string* json) {
             return inspect_backup(shown, path, json);

@@ -30,7 +30,11 @@ Result<int> restore_with(const Program& program, const Arguments& given, const D
     const Result<RestoreCall> read = read_restore_call(given);
     if (!read.ok()) return read.error();
     const RestoreCall& call = read.value();
-    const Result<Backup> backup = read_backup(call.backup);
+    Result<Backup> backup = read_backup(call.backup);
+    if (backup.ok() && option::kAdopt.in(given)) {
+        backup.value().state.application.clear();
+        backup.value().state.origin.reset();
+    }
     if (backup.ok() && backup.value().cluster == call.deployment.cluster) {
         return Error{fmt::format(
             "the backup is of cluster {}, and {} has the same number. Write a new one there "
@@ -65,6 +69,7 @@ serve', without --create. If it is interrupted, give the same command again.
                 "must be new, so that servers and clients of the old cluster are refused"),
     row::option(option::kId, "N", "the id of this server in FILE"),
     row::option(option::kDir, "DIR", "a folder without the data of a server"),
+    row::option(option::kAdopt, "", "take the backup of an application that has been renamed"),
     row::text(R"(
 examples:
   wavetank restore monday.backup --cluster new.textproto --id 1 --dir data/1

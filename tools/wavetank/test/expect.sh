@@ -25,3 +25,5 @@ eventually() {
 is_silent_on() {
     ! grep -qE -- "$1" out err || fail "something matches: $1"
 }
+# No file in the folder disk has changed for 0.3 s.
+is_at_rest() { [[ -z $(find disk -type f -mmin -0.005) ]]; }

@@ -68,6 +68,12 @@ cluster() {
     says 'server 2 on host b does not run'
     echo 'no cluster' >>far/cluster.textproto
     ends 0 cluster kill --dir far
+    ip -n c link set eth0 down
+    ends 1 cluster remove --dir far --timeout 3s
+    says 'gone for good'
+    no_data a || fail "host a was not cleaned"
+    ip -n c link set eth0 up
+    ip neighbour flush dev switch
     ends 0 cluster remove --dir far
     nothing_left
 

@@ -81,8 +81,63 @@ backup() {
         ends 1 backup --cluster file saved
         says 'another cluster or history'
     done
+    for _ in $(seq 40); do client put other value; done
+    ends 1 backup --cluster file saved
+    says 'another cluster or history'
     cmp saved good
     ends 0 backup --cluster file saved --yes
+    client put other value
+    ends 0 backup --cluster file saved
+    down 1 && cp -a disk/1 disk/copy && up 1
+    client put other value
+    ends 0 backup --cluster file saved
+    down 1 && rm -r disk/1 && mv disk/copy disk/1 && up 1
+    for _ in 1 2 3; do client put other value; done
+    ends 1 backup --cluster file saved
+    ends 64 inspect <(cat saved)
+    says 'is a pipe'
+}
+
+# The third snapshot takes the pages of the first.
+backup_in_free_pages() {
+    with_data
+    for _ in 1 2; do client put other value && ends 0 backup --cluster file saved; done
+    client put other value
+    fill 6000
+    ends 0 backup --cluster file saved
+}
+
+last_copy() {
+    ends 0 cluster start --dir disk/c --servers 1 --timeout 60s
+    ln -s disk/c/cluster.textproto file
+    cp disk/c/1/log-000001 older
+    for key in $(seq 20); do client put "large$key" "$(printf '%0100000d' 0)"; done
+    for name in raft.db-shm log-000001; do
+        ends 0 cluster kill --dir disk/c
+        ends 0 cluster start --dir disk/c --timeout 60s
+        eventually is_at_rest
+        if [[ $name == log* ]]; then cp older disk/c/1/$name; else : >disk/c/1/$name; fi
+        eventually grep -q "$name was overwritten" disk/c/1.log
+        for verb in start stop; do
+            ends 1 cluster $verb --dir disk/c
+            says 'has lost its disk'
+        done
+        ends 0 backup --cluster file saved
+    done
+}
+
+answers() { [[ $(curl -s -o out -w '%{http_code}' "http://127.0.0.1:710$2/$3") == "$1" ]]; }
+settled() {
+    with_three
+    eventually answers 200 1 settledz
+    down 3
+    for key in $(seq 20); do client put "large$key" "$(printf '%0100000d' 0)"; done
+    eventually answers 200 1 readyz
+    answers 503 1 settledz || fail "a second server must not stop"
+    tc qdisc add dev lo root tbf rate 8mbit burst 128kb latency 50ms
+    up 3
+    eventually answers 200 3 settledz
+    has_equal_logs || fail "server 3 is still behind"
 }
 
 restore() {

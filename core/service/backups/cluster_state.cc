@@ -1,0 +1,134 @@
+// The state comes in pieces, by admin requests.
+#include "core/service/backups/cluster_state.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/backup/download.h"
+#include "core/env/backup_messages.h"
+#include "core/service/deployed.h"
+
+namespace wavetank {
+namespace {
+
+using Folders = std::vector<FolderReply>;
+
+// `server` is zero for the one that confirms the index.
+Result<SavedState> download_from(ServerId server, const Deployed& cluster, Duration patience) {
+    Download download = server ? Download(LogIndex()) : Download();
+    std::optional<Error> problem;
+    bool silent = false;
+    talk_to(cluster, {.request = std::min(patience, seconds(2)), .operation = patience},
+            [&](ClientSession& session) {
+                session.prefer(server);
+                while (!download.done() && !problem && !silent) {
+                    const Download::Request request = download.next();
+                    // A snapshot may end its server, for lack of memory. It would end the next one,
+                    // too.
+                    session.stick(request.kind == RequestKind::ReadSnapshot);
+                    const auto reply = session.administer(request.kind, request.body);
+                    silent = !reply;
+                    if (silent) return;
+                    const bool ok = reply->status == ReplyStatus::Ok;
+                    problem = ok ? download.take(reply->body) : Error{reply->body};
+                }
+            });
+    if (problem) return *problem;
+    if (!silent) return std::move(download.state());
+    const char* why =
+        download.next().kind == RequestKind::ReadSnapshot
+            ? "No other server is asked for a snapshot, because that request may have ended this "
+              "one"
+            : "A backup needs a leader, and servers of a release that has this command";
+    return Error{fmt::format("no answer within {}. {}\n{}", to_string(patience), why,
+                             complaints_about(cluster))};
+}
+
+Folders folders_of(const Deployed& cluster) {
+    Folders folders;
+    talk_to_each(
+        cluster, [](const std::string&) {},
+        [&](ClientSession& session, ServerId) {
+            const auto reply = session.administer(RequestKind::Status, kAskForFolder);
+            if (auto folder = reply ? decode_folder_reply(reply->body) : std::nullopt)
+                folders.push_back(*std::move(folder));
+        });
+    return folders;
+}
+
+// True if no entry can be committed without one of these servers.
+bool is_in_each_majority(const std::vector<ServerId>& servers, const Configuration& members) {
+    const auto among = std::ranges::count_if(
+        members.voters(), [&](ServerId id) { return std::ranges::count(servers, id) > 0; });
+    return static_cast<std::size_t>(among) * 2 >= members.voters().size();
+}
+
+// Paper 5.4.1: of such servers, the one with the most up-to-date log has all committed entries.
+std::optional<ClusterState> rescue(const Deployed& cluster, const Folders& folders,
+                                   Duration patience) {
+    const auto rank = [](const SavedState& state) {
+        return std::pair(state.last.term, state.last.index);
+    };
+    std::optional<ClusterState> best;
+    Configuration members;
+    std::vector<ServerId> whole;
+    for (const FolderReply& folder : folders) {
+        if (!folder.is_lost) continue;
+        Result<SavedState> saved = download_from(folder.status.server, cluster, patience);
+        if (!saved.ok()) continue;
+        if (folder.status.joined && saved.value().last.index == folder.status.last)
+            whole.push_back(folder.status.server);
+        if (best && rank(saved.value()) <= rank(best->state)) continue;
+        best = ClusterState{std::move(saved.value()), folder.status.server};
+        members = folder.status.configuration;
+    }
+    if (best) best->is_complete = !members.joint() && is_in_each_majority(whole, members);
+    return best;
+}
+
+// A server without a leader may be left over from an earlier cluster of this number.
+void add_origin(const Folders& folders, ClusterState* found) {
+    std::optional<Origin>& all = found->state.origin;
+    for (const FolderReply& folder : folders) {
+        const std::optional<Origin> own = decode_origin(folder.origin);
+        const bool takes_part =
+            folder.is_lost ? bool(found->rescued_from) : bool(folder.status.leader);
+        if (!own || own->starts.empty() || !takes_part) continue;
+        if (!all) all = Origin{own->name, own->traits};
+        all->starts.push_back(own->starts.front());
+        found->starts.insert(found->starts.end(), own->starts.begin(), own->starts.end());
+    }
+}
+
+}  // namespace
+
+Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
+    return download_from(ServerId(), cluster, patience);
+}
+
+Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience) {
+    Folders folders = folders_of(cluster);
+    const auto has_leader = [&] {
+        return std::ranges::any_of(folders, [](const FolderReply& each) {
+            return !each.is_lost && each.status.role == Role::Leader;
+        });
+    };
+    std::optional<ClusterState> found;
+    if (!has_leader()) found = rescue(cluster, folders, patience);
+    if (!found || !found->is_complete) {
+        found.reset();
+        Result<SavedState> saved = download_state(cluster, patience);
+        if (!saved.ok() || !has_leader()) folders = folders_of(cluster);
+        if (saved.ok()) {
+            found = ClusterState{std::move(saved.value())};
+        } else if (!has_leader()) {
+            found = rescue(cluster, folders, patience);
+        }
+        if (!found) return saved.error();
+    }
+    add_origin(folders, &*found);
+    return *std::move(found);
+}
+
+}  // namespace wavetank
