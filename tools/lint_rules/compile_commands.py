@@ -60,6 +60,8 @@ class CompileCommands:
     def __init__(self, runner: Runner) -> None:
         prepare(runner)
         self._root = runner.root
+        self._public = [f"-I{runner.root / folder}" for folder in PUBLIC_HEADERS]
+        self._public += ["-isystem", str(runner.build / "library/include")]
         self._commands: dict[pathlib.Path, Command] = {}
         for entry in json.loads((runner.build / "compile_commands.json").read_text()):
             command = Command(entry["directory"], flags_of(entry["command"], entry["file"]))
@@ -85,6 +87,5 @@ class CompileCommands:
                     and (other.suffix == ".c") == (source.language == Language.C)]
             if near:
                 directory, flags, _ = max(near, key=lambda each: (each[:2], each[2][:2]))[-1]
-                return Command(directory, flags + [f"-I{self._root / public}"
-                                                   for public in PUBLIC_HEADERS])
+                return Command(directory, flags + self._public)
         return None

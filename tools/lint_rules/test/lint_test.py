@@ -191,6 +191,12 @@ class Cpp(Repository):
         self.write({"b.cc": include, "c.cc": include + "using n::f;\n"})
         self.expect({"c.cc": "misc-unused-using-decls"})
 
+    def test_a_header_finds_the_published_ones_whichever_flags_it_borrows(self):
+        self.write({"a.cc": "int a;\n", "kit.h": "#include <wavetank/published.h>\n",
+                    "build/release/library/include/wavetank/published.h": ""})
+        self.configure("a.cc")
+        self.lint(0, "--new")
+
     def test_a_file_that_cannot_be_checked_is_a_finding(self):
         self.release({"old.h": "#error broken\n"})
         self.write({"broken.cc": '#include "old.h"\n', "forgotten.cc": "int a;\n"})
