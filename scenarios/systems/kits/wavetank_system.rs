@@ -292,6 +292,8 @@ extern "C" {
     fn wt_store_truncate(store: *mut RawStore, index: u64);
     fn wt_store_snapshot(store: *mut RawStore, index: u64, term: u64, data: Bytes);
     fn wt_store_compact(store: *mut RawStore, index: u64);
+    fn wt_store_commit(store: *const RawStore) -> u64;
+    fn wt_store_set_commit(store: *mut RawStore, index: u64);
     fn wt_store_reset(store: *mut RawStore, index: u64);
 }
 
@@ -508,6 +510,12 @@ impl Store {
     pub fn snapshot(&self) -> Option<Snapshot<'_>> {
         let RawStored(index, term, data) = self.get().snapshot;
         (index != 0).then(|| Snapshot { index, term, data: data.get() })
+    }
+    pub fn commit(&self) -> u64 {
+        unsafe { wt_store_commit(self.raw) }
+    }
+    pub fn set_commit(&mut self, index: u64) {
+        unsafe { wt_store_set_commit(self.raw, index) }
     }
     pub fn set_vote(&mut self, term: u64, vote: u32) {
         unsafe { wt_store_vote(self.raw, term, vote) }

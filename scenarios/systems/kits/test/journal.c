@@ -20,6 +20,7 @@ static uint64_t digest_of(const wt_store* store) {
     const wt_stored_snapshot* snapshot = &store->snapshot;
     uint64_t sum = wt_kit_checksum(snapshot->data.data, snapshot->data.size);
     sum += store->vote + store->first * 3 + store->last * 5 + snapshot->index * 7 + snapshot->term;
+    sum += wt_store_commit(store) * 11;
     for (uint64_t index = store->first; index <= store->last; ++index) {
         const wt_stored_entry entry = wt_store_entry(store, index);
         sum =
@@ -40,6 +41,10 @@ static void change(server* s) {
     if (bits % 16 == 1) wt_store_reset(store, index);
     if (bits % 16 == 2) wt_store_snapshot(store, index, store->term, data);
     if (bits % 16 == 3 || bits % 16 == 4) wt_store_compact(store, index);
+    if (bits % 256 == 5) {
+        wt_store_set_commit(store, index);
+        wt_kit_require(wt_store_commit(store) == index, "the commit index is not kept");
+    }
     if (bits % 16 > 4) wt_store_append(store, store->term, bits >> 60, data);
     wt_kit_require(store->term < CHANGES_MAX, "the scenario is too long for this test");
     memories[s->host->id].digests[store->term] = digest_of(store);

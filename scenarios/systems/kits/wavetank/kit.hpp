@@ -280,7 +280,9 @@ class Store : public Syncs {
     const wt_store* operator->() const { return store_; }
     wt_stored_entry entry(uint64_t index) const { return locked(wt_store_entry, store_, index); }
     uint64_t term_at(uint64_t index) const { return locked(wt_store_term_at, store_, index); }
+    uint64_t commit() const { return locked(wt_store_commit, store_); }
 
+    void set_commit(uint64_t index) { locked(wt_store_set_commit, store_, index); }
     void vote(uint64_t term, uint32_t vote) { locked(wt_store_vote, store_, term, vote); }
     void append(uint64_t term, uint64_t kind, Bytes data) {
         locked(wt_store_append, store_, term, kind, raw(data));

@@ -1,5 +1,5 @@
-/* The durable state of a Raft server: term, vote, log and snapshot. It is all in memory, and each
- * change is a record of a journal (journal.h).
+/* The durable state of a Raft server: term, vote, log, snapshot and, if wanted, the commit index.
+ * It is all in memory, and each change is a record of a journal (journal.h).
  *
  * A change is visible at once, and durable after the next sync of `journal`. A crash keeps all
  * changes between two syncs, or none. The store checks no rule of Raft: it keeps what it is given.
@@ -34,6 +34,7 @@ typedef struct wt_store {
     size_t room;
     wt_buffer record;
     uint64_t journal_bytes; /* of all records */
+    uint64_t commit;
 } wt_store;
 
 enum {
@@ -42,7 +43,8 @@ enum {
     WT_KIT_TRUNCATE, /* index */
     WT_KIT_COMPACT,  /* index */
     WT_KIT_RESET,    /* index */
-    WT_KIT_SNAPSHOT  /* index, term, data */
+    WT_KIT_SNAPSHOT, /* index, term, data */
+    WT_KIT_COMMIT    /* index */
 };
 enum { WT_KIT_RECORD_BYTES = 32, WT_KIT_GARBAGE_BYTES = 1 << 16 };
 
@@ -97,6 +99,8 @@ static inline void wt_kit_replay(wt_store* store, wt_bytes record) {
         wt_kit_drop_from(store, 0);
         store->first = a;
         store->last = a - 1;
+    } else if (kind == WT_KIT_COMMIT) {
+        store->commit = a;
     } else {
         wt_kit_require(kind == WT_KIT_SNAPSHOT, "the journal of a store has a foreign record");
         const wt_stored_snapshot snapshot = {a, b, wt_kit_copy(data)};
@@ -133,6 +137,7 @@ static inline void wt_kit_drop_garbage(wt_store* store) {
     wt_kit_record(store, WT_KIT_VOTE, store->term, store->vote, wt_of(NULL, 0));
     wt_kit_record(store, WT_KIT_SNAPSHOT, snapshot->index, snapshot->term, snapshot->data);
     wt_kit_record(store, WT_KIT_RESET, store->first, 0, wt_of(NULL, 0));
+    if (store->commit > 0) wt_kit_record(store, WT_KIT_COMMIT, store->commit, 0, wt_of(NULL, 0));
     for (size_t i = 0; i < length; ++i) {
         const wt_stored_entry* entry = &store->entries[i];
         wt_kit_record(store, WT_KIT_APPEND, entry->term, entry->kind, entry->data);
@@ -174,6 +179,14 @@ WT_KIT uint64_t wt_store_term_at(const wt_store* store, uint64_t index) {
 
 WT_KIT void wt_store_vote(wt_store* store, uint64_t term, uint32_t vote) {
     wt_kit_change(store, WT_KIT_VOTE, term, vote, wt_of(NULL, 0));
+}
+
+/* For a Raft that must know its commit index after a restart. It is 0 until it is set. */
+WT_KIT uint64_t wt_store_commit(const wt_store* store) {
+    return store->commit;
+}
+WT_KIT void wt_store_set_commit(wt_store* store, uint64_t index) {
+    if (index != store->commit) wt_kit_change(store, WT_KIT_COMMIT, index, 0, wt_of(NULL, 0));
 }
 
 /* Appends entry last + 1. */
