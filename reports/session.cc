@@ -26,6 +26,8 @@ void add_run(Session& session, RunEntry entry) {
     for (const std::string& probe : entry.record.sometimes_reached) {
         ++session.sometimes_reached[probe];
     }
+    for (const auto& [state, met] : entry.record.pairs) session.pairs[state] |= met;
+    entry.record.pairs.clear();
     session.known.count(entry);
     const bool passed = entry.record.verdict == Verdict::Pass;
     if (passed) entry.record.sometimes_reached = std::vector<std::string>();

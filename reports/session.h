@@ -61,7 +61,8 @@ struct Session {
     std::vector<RunEntry> runs;
     PackedRuns further_runs;
     std::map<std::string, uint64_t> sometimes_reached;  // coverage probes, by number of runs
-    std::set<std::string> sometimes_not_reached;        // coverage probes that no run reached
+    ReachedPairs pairs;
+    std::set<std::string> sometimes_not_reached;  // coverage probes that no run reached
 };
 
 // Adds a run. The session counts the coverage probes that it reached. Only runs that did not pass

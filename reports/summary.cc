@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 
 #include "core/base/text.h"
 #include "reports/checks.h"
@@ -102,6 +103,31 @@ std::string figures(const RunEntry& entry) {
     return out;
 }
 
+std::string pairs_text(const ReachedPairs& pairs) {
+    if (pairs.empty()) return "";
+    std::string lines;
+    int reached = 0;
+    for (const auto& [state, met] : pairs) {
+        reached += std::popcount(met);
+        std::string missing;
+        for (std::size_t change = 0; change < kServerChanges; ++change) {
+            const bool model = (met & pair_bit(change, false)) != 0;
+            const bool real = (met & pair_bit(change, true)) != 0;
+            if (model && real) continue;
+            missing += fmt::format(", {}{}", kServerChangeNames[change],
+                                   model  ? " (real)"
+                                   : real ? " (model)"
+                                          : "");
+        }
+        if (!missing.empty())
+            lines += fmt::format("  {}\n    {}\n", printable(state), missing.substr(2));
+    }
+    return fmt::format(
+        "{} of {} pairs of a state and a change reached, with model and real storage\n{}{}",
+        reached, pairs.size() * kServerChanges * 2,
+        lines.empty() ? "" : "these changes have never met these states:\n", lines);
+}
+
 }  // namespace
 
 std::string coverage_text(const Session& session) {
@@ -116,7 +142,7 @@ std::string coverage_text(const Session& session) {
         out += fmt::format("{:>8} {:>7.2f} %  {}\n", runs, 100 * static_cast<double>(runs) / all,
                            printable(probe));
     }
-    return out;
+    return out + pairs_text(session.pairs);
 }
 
 namespace {

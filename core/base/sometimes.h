@@ -9,6 +9,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <span>
 
 namespace wavetank {
@@ -19,6 +20,15 @@ struct SometimesMark {
     int line;
     std::atomic<bool> reached;
 };
+
+// The last probes that this thread has passed. Number n is in `marks[n % kKept]`.
+struct RecentMarks {
+    static constexpr uint64_t kKept = 16;
+    uint64_t count = 0;
+    const SometimesMark* marks[kKept] = {};
+    void add(const SometimesMark* mark) { marks[count++ % kKept] = mark; }
+};
+inline constinit thread_local RecentMarks recent_marks;
 
 // All probes of the program, in link order.
 std::span<SometimesMark* const> sometimes_marks();
@@ -34,6 +44,7 @@ void reset_sometimes();
         [[gnu::section("wavetank_marks"), gnu::used,                                        \
           gnu::retain]] static constinit ::wavetank::SometimesMark* const mark_pointer =    \
             &mark_here;                                                                     \
+        ::wavetank::recent_marks.add(&mark_here);                                           \
         if (!mark_here.reached.load(std::memory_order_relaxed)) {                           \
             mark_here.reached.store(true, std::memory_order_relaxed);                       \
         }                                                                                   \

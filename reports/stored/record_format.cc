@@ -6,6 +6,7 @@
 #include <google/protobuf/util/json_util.h>
 
 #include <algorithm>
+#include <charconv>
 #include <optional>
 #include <sstream>
 #include <utility>
@@ -253,6 +254,10 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
     record.idle_random_faults = {in.idle_random_faults().begin(), in.idle_random_faults().end()};
     record.figures_gap = in.figures_gap();
     record.missed_targets = {in.missed_targets(), in.first_missed_target()};
+    for (const std::string_view line : lines_of(in.pairs())) {
+        uint32_t& met = record.pairs[std::string(line.substr(line.find(':') + 1))];
+        std::from_chars(line.data(), line.data() + line.size(), met);
+    }
     record.sometimes_reached = {in.sometimes_reached().begin(), in.sometimes_reached().end()};
     return record;
 }
@@ -372,6 +377,9 @@ std::string to_json(const google::protobuf::Message& message, bool indent) {
 std::string encode_record(const RunRecord& record) {
     format::RunRecord message;
     fill(message, record);
+    for (const auto& [state, met] : record.pairs) {
+        fmt::format_to(std::back_inserter(*message.mutable_pairs()), "{}:{}\n", met, state);
+    }
     return message.SerializeAsString();
 }
 

@@ -173,6 +173,16 @@ void draw_lasting_fault(Draws& draws, Setup* setup) {
     setup->nemesis = nemesis;
 }
 
+void draw_ambush(Draws& draws, Setup* setup) {
+    draw_short_timeouts(draws, setup);
+    NemesisSetup nemesis;
+    nemesis.crash = 4;
+    nemesis.partition = 4;
+    nemesis.clog = 1;
+    nemesis.ambush = Ratio::of(1, 2);
+    setup->nemesis = nemesis;
+}
+
 void draw_lossy_compaction(Draws& draws, Setup* setup) {
     setup->options = Options();
     setup->options.snapshot_entries = draws.scaled("lossy_compaction.entries", {1, 8});

@@ -56,6 +56,8 @@ void draw_changes_behind_disk(Draws& draws, Setup* setup);
 void draw_lossy_compaction(Draws& draws, Setup* setup);
 // One server is sick for the rest of the run, and the servers stand in three regions.
 void draw_lasting_fault(Draws& draws, Setup* setup);
+// Faults that wait for rare states, with few others.
+void draw_ambush(Draws& draws, Setup* setup);
 // More entries wait for a stalled disk than one write takes.
 void draw_large_backlog(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);

@@ -36,6 +36,8 @@ std::span<const SwarmProfile> swarm_profiles() {
 }
 
 const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target) {
+    static const SwarmProfile kAmbush{"ambush", 0, draw_ambush, {3, 3, 5}, StorageKind::Memory};
+    if (draws.happens("ambush", target == SwarmTarget::HiddenLog ? 60 : 15)) return kAmbush;
     uint64_t place = draws.between("profile", {0, 999});
     const SwarmProfile* profile = swarm_profiles().data();
     for (; place >= profile->weight; ++profile) place -= profile->weight;

@@ -17,7 +17,7 @@ struct SwarmProfile {
     void (*shape)(Draws&, Setup*);
     std::vector<uint32_t> members = {};       // equally likely; empty: the usual sizes
     std::optional<StorageKind> storage = {};  // nothing: any
-    SwarmTarget needs = SwarmTarget::Library;
+    SwarmTarget needs = SwarmTarget::HiddenLog;
 };
 
 std::span<const SwarmProfile> swarm_profiles();

@@ -121,8 +121,10 @@ std::string SimulationEngine::print(const Setup& setup) const {
 }
 
 Setup SimulationEngine::draw(uint64_t seed) const {
+    const Capabilities can = system_.can();
     Setup setup =
-        draw_swarm(seed, !system_.empty()                      ? SwarmTarget::Library
+        draw_swarm(seed, can.shows_only_applied                ? SwarmTarget::HiddenLog
+                         : !system_.empty()                    ? SwarmTarget::Library
                          : machine_ == make_machine<KvMachine> ? SwarmTarget::KeyValue
                                                                : SwarmTarget::Application);
     setup.system = system_;

@@ -59,6 +59,10 @@ void Nemesis::start() {
             return dies;
         });
     }
+    if (!setup_.ambush.never()) {
+        entry_of_ambush();
+        world_.coincidences().tell(std::bind_front(&Nemesis::on_rare_state, this));
+    }
     plan_next();
 }
 
@@ -71,24 +75,35 @@ void Nemesis::plan_next() {
     });
 }
 
+const NemesisFault* Nemesis::fault_for(uint64_t bits) const {
+    uint64_t total = 0;
+    for (const NemesisFault& fault : kNemesisFaults) total += setup_.*fault.weight;
+    if (total == 0) return nullptr;
+    uint64_t drawn = below(bits, total);
+    const NemesisFault* fault = kNemesisFaults;
+    for (; drawn >= setup_.*fault->weight; ++fault) drawn -= setup_.*fault->weight;
+    return fault;
+}
+
+std::function<void()> Nemesis::begin(const NemesisFault& fault) {
+    needed_.reset();
+    std::function<void()> end =
+        fault.disk_change ? begin_disk_fault(*fault.disk_change) : begin(fault.kind);
+    // These strike only when their time is over.
+    const bool is_later =
+        fault.kind == NemesisKind::SwapDisk || fault.kind == NemesisKind::RollBackDisk;
+    if (end && !is_later) entry_of(fault.kind).set_done();
+    if (lags_) entry_of(NemesisKind::LagDisk).set_done();
+    return end;
+}
+
 void Nemesis::strike() {
     const uint64_t ordinal = strike_ordinal_++;
     if (rests_ || active_.size() >= setup_.active_max) return;
-    uint64_t total = 0;
-    for (const NemesisFault& fault : kNemesisFaults) total += setup_.*fault.weight;
-    if (total == 0) return;
-    uint64_t drawn = below(world_.chance().draw(ChanceKind::NemesisKind, 0, ordinal), total);
-    const NemesisFault* fault = kNemesisFaults;
-    for (; drawn >= setup_.*fault->weight; ++fault) drawn -= setup_.*fault->weight;
-
-    needed_.reset();
-    std::function<void()> end =
-        fault->disk_change ? begin_disk_fault(*fault->disk_change) : begin(fault->kind);
-    // These strike only when their time is over.
-    const bool is_later =
-        fault->kind == NemesisKind::SwapDisk || fault->kind == NemesisKind::RollBackDisk;
-    if (end && !is_later) entry_of(fault->kind).set_done();
-    if (lags_) entry_of(NemesisKind::LagDisk).set_done();
+    const NemesisFault* fault =
+        fault_for(world_.chance().draw(ChanceKind::NemesisKind, 0, ordinal));
+    if (fault == nullptr) return;
+    std::function<void()> end = begin(*fault);
     if (!end) return;
     if (fault->of == NemesisClass::Request && !setup_.follow_up.never()) follow_up();
     end_after(duration_.sample(world_.chance().draw(ChanceKind::NemesisDuration, 0, ordinal)),

@@ -1,11 +1,12 @@
 // The nemesis starts random faults, drawn from the seed by weight. Several can be active at a time,
-// and each lasts for a while. The code is in nemesis.cc and nemesis_disks.cc.
+// and each lasts for a while. The code is in nemesis*.cc.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "sim/fault/faults.h"
@@ -30,6 +31,14 @@ class Nemesis {
     Account::Entry& entry_of_writes();
     void plan_next();
     void strike();
+    const NemesisFault* fault_for(uint64_t bits) const;  // null if no kind has a weight
+    std::function<void()> begin(const NemesisFault& fault);
+    Account::Entry& entry_of_ambush();
+    void on_rare_state(uint32_t position, const char* state);
+    // `plan`: random bits, which are mostly the same for one state.
+    void ambush(uint32_t position, uint64_t plan);
+    std::function<void()> hold(uint32_t position, uint64_t plan);
+    std::function<void()> begin_aimed(const NemesisFault& fault, uint32_t position, uint64_t plan);
     // Ends a fault after this time. Does nothing if it could not start.
     void end_after(Duration lasts, std::function<void()> end);
     // Starts a fault. The result ends it; it is empty if the fault could not start.
@@ -69,7 +78,10 @@ class Nemesis {
     std::vector<bool> working() const;
     bool may_stop(const std::vector<uint32_t>& targets) const;
     Duration either_way(Duration most);
-    uint32_t any_server() { return static_cast<uint32_t>(below(detail(), world_.servers())); }
+    uint32_t any_server() {
+        if (aim_) return *std::exchange(aim_, std::nullopt);
+        return static_cast<uint32_t>(below(detail(), world_.servers()));
+    }
     Network::Direction any_link();
     uint64_t detail() {
         return world_.chance().draw(ChanceKind::NemesisDetail, 0, detail_ordinal_++);
@@ -92,8 +104,11 @@ class Nemesis {
     std::vector<Duration> clock_ahead_;  // by server: because of the last step of its clock
     uint64_t strike_ordinal_ = 0;
     uint64_t detail_ordinal_ = 0;
-    std::optional<uint32_t> lags_;        // the server whose disk does
-    std::array<uint64_t, 256> writes_{};  // the number of writes of each rare kind so far
+    std::optional<uint32_t> lags_;         // the server whose disk does
+    std::array<uint64_t, 256> writes_{};   // the number of writes of each rare kind so far
+    std::map<uint64_t, uint64_t> states_;  // how often each has occurred, by the hash of its name
+    std::optional<uint32_t> aim_;          // the next any_server()
+    uint64_t aimed_partition_ = 0;         // the number of the last such fault
 };
 
 }  // namespace wavetank

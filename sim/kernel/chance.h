@@ -45,6 +45,7 @@ enum class ChanceKind : uint32_t {
     TurnTime,
     TurnPlace,
     StepJitter,
+    Ambush,
 };
 
 class Chance {

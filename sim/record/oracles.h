@@ -74,6 +74,7 @@ constexpr std::string_view kLinearizabilityRule = "linearizability";
 constexpr std::string_view kLivenessRule = "liveness";
 constexpr std::string_view kProgressRule = "progress";
 constexpr std::string_view kServiceRule = "service";
+constexpr std::string_view kTesterRule = "tester";
 constexpr std::string_view kTimelineRule = "timeline";
 
 // Finding::site of a failure that the deadlock of a server explains.
@@ -238,6 +239,8 @@ inline constexpr OracleRule kOracleRules[] = {
      "All servers apply the same entry at an index."},
     {kStatus, RuleKind::Conformance, RuleTopic::Entries,
      "A server tells operators the truth about itself and the members."},
+    {kTesterRule, RuleKind::Safety, RuleTopic::Messages,
+     "A server must keep the rules that its tester checks."},
     {kTimelineRule, RuleKind::Expectation, RuleTopic::Run,
      "The cluster must do what the scenario expects, in the given time."},
     {kTruncation, RuleKind::Safety, RuleTopic::Entries,
@@ -258,6 +261,10 @@ constexpr OracleRule row_of_rule(std::string_view oracle) {
 // For example "At most one server wins an election in a term."
 constexpr std::string_view rule_of(std::string_view oracle) {
     return row_of_rule(oracle).rule;
+}
+// The event in which such a rule is broken never ends.
+constexpr bool ends_process(std::string_view oracle) {
+    return oracle == kCrashRule || oracle == kHangRule || oracle == kTesterRule;
 }
 constexpr RuleKind kind_of(std::string_view oracle) {
     return row_of_rule(oracle).kind;

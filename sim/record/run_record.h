@@ -11,6 +11,7 @@
 #include "core/env/request_id.h"
 #include "sim/figures/figure_histogram.h"
 #include "sim/record/metrics.h"
+#include "sim/record/pairs.h"
 
 namespace wavetank {
 
@@ -162,6 +163,7 @@ struct RunRecord : RunCounts {
 
     MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted
+    ReachedPairs pairs = {};                     // not stored
 };
 
 }  // namespace wavetank

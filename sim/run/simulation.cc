@@ -647,6 +647,7 @@ RunRecord Simulation::Impl::finish() {
     for (const SometimesMark* mark : sometimes_marks()) {
         if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);
     }
+    if (can_.shows_core) record.pairs = world_.coincidences().pairs();
     std::sort(record.sometimes_reached.begin(), record.sometimes_reached.end());
     return record;
 }

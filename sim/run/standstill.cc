@@ -34,8 +34,10 @@ std::string busiest_link(const World& world) {
         }
     }
     if (network.sent(most) == 0) return "";
+    const std::string kind = world.node(most.from).most_frequent_message();
     return phrase("{} messages went from server {} to server {}, and {} back", network.sent(most),
-                  most.from + 1, most.to + 1, network.sent({most.to, most.from}));
+                  most.from + 1, most.to + 1, network.sent({most.to, most.from})) +
+           (kind.empty() ? "" : "; at last mostly " + kind);
 }
 
 }  // namespace wavetank

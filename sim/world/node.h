@@ -108,6 +108,9 @@ class Node {
     // place does not exist (Rot).
     std::optional<Error> change_disk(const DiskChange& change, Node* other);
     bool goes_on_after_error() const { return running_ && server_->goes_on_after_error(); }
+    std::string most_frequent_message() const {
+        return running_ ? server_->most_frequent_message() : "";
+    }
     std::string deadlock() { return running_ && !paused_ ? server_->deadlock() : std::string(); }
     void check_leftovers() {
         if (running_) server_->check_leftovers();

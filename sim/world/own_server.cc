@@ -139,7 +139,13 @@ void OwnServer::write(Write& write) {
     if (!node_.write_leaves()) return;
     if (drive_.has_rate()) waiting_bytes_ += bytes_of(write);
     if (world_.dies_at(node_.position(), write)) node_.crash_after_event();
-    probes_.on_write(write);
+    const WriteProbes::Parts& parts = probes_.on_write(write);
+    const auto changes = [this](ServerChange change) {
+        world_.coincidences().on_change(node_.position(), change, world_.now());
+    };
+    if (parts.truncation) changes(ServerChange::Truncation);
+    if (parts.configuration) changes(ServerChange::Members);
+    if (parts.snapshot) changes(ServerChange::Snapshot);
     disk_->submit(write);
     if (committing_ == 0) begin_commit();
 }

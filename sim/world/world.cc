@@ -54,6 +54,8 @@ World::World(const WorldSetup& setup, uint64_t seed, Observer* observer, TraceSi
     CHECK(setup.nodes.size() == setup.servers);
     for (const Node::Setup& node : setup.nodes) {
         nodes_.push_back(std::make_unique<Node>(*this, node));
+        coincidences_.add_server(node.options.election_timeout_max,
+                                 node.disk.storage != StorageKind::Memory);
     }
     for (uint32_t client = 0; client < setup.clients; ++client) {
         for (uint32_t server = 0; server < setup.servers; ++server) {
@@ -105,8 +107,21 @@ World::Stepped World::step() {
                 static_cast<uint64_t>(event.kind) << 32 | event.subject);
     if (observer_ != nullptr) observer_->on_event(counts_.events, now_);
     if (event.kind == EventKind::Control) return {true, true, event.subject};
+    const uint64_t marks = recent_marks.count;
+    given_to_ = nullptr;
     handle(event);
+    if (recent_marks.count != marks && given_to_ != nullptr) note_marks(marks);
     return {true, false, 0};
+}
+
+void World::note_marks(uint64_t first) {
+    if (!given_to_->running()) return;
+    const uint64_t end = std::min(recent_marks.count, first + RecentMarks::kKept);
+    for (uint64_t back = end - first; back > 0; --back) {
+        const SometimesMark* mark =
+            recent_marks.marks[(recent_marks.count - back) % RecentMarks::kKept];
+        coincidences_.on_state(given_to_->position(), mark->name, now_);
+    }
 }
 
 ServerId World::server_of_next_event() {
@@ -188,6 +203,7 @@ void World::deliver(Node& node, const EventQueue::What& input) {
         const Input& message = peer_flights_[input.subject].input;
         const Recv& recv = *std::get_if<Recv>(&message);
         give(node, TraceKind::Deliver, recv.from, [&] { return words_of_arrival(recv); });
+        coincidences_.on_arrival(node.position(), recv.message, peer_flights_[input.subject].sent);
         node.on_message({.input = &message});
         peer_flights_.give_back(input.subject);
     } else if (input.kind == EventKind::DiskDone) {
@@ -289,6 +305,7 @@ void World::send(uint32_t from, Send& send) {
         PeerFlight& flight = peer_flights_[number];
         flight.from = from;
         flight.to = to;
+        flight.sent = now_;
         Recv& recv = std::get<Recv>(flight.input);
         recv.from = nodes_[from]->id();
         if (copy == 0) {
@@ -354,9 +371,12 @@ void World::before_crash(const ServerFacts& facts) {
     reached_.commit = std::max(reached_.commit, facts.commit);
 }
 
-void World::count_news(const News& news) {
+void World::count_news(const News& news, ServerId server) {
     for (const Event& event : news.events) {
-        if (std::holds_alternative<BecameLeader>(event)) ++counts_.elections_won;
+        if (std::holds_alternative<BecameLeader>(event)) {
+            ++counts_.elections_won;
+            coincidences_.on_win(server.value() - 1, now_);
+        }
         if (std::holds_alternative<SnapshotInstalled>(event)) ++counts_.snapshots_installed;
         if (std::holds_alternative<ConfigurationChanged>(event)) ++condition_version_;
     }
@@ -366,7 +386,7 @@ void World::count_news(const News& news) {
 }
 
 inline void World::count_step(const Input& input, const Output& output, const Raft& raft) {
-    if (output.any) count_news(output);
+    if (output.any) count_news(output, raft.id());
     if (const auto* slice = std::get_if<SnapshotSlice>(&input)) {
         const bool taken =
             slice->last && raft.snapshot() && raft.snapshot()->index() == slice->index;
@@ -438,6 +458,7 @@ void World::pause(uint32_t position) {
 
 void World::on_crash(uint32_t position) {
     ++counts_.crashes;
+    coincidences_.on_change(position, ServerChange::Restart, now_);
     ++condition_version_;
     for (const EventQueue::What& what : deferred_[position]) lose(what);
     deferred_[position].clear();

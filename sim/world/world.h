@@ -24,6 +24,7 @@
 #include "sim/record/account.h"
 #include "sim/record/metrics.h"
 #include "sim/record/trace.h"
+#include "sim/world/coincidences.h"
 #include "sim/world/conditions.h"
 #include "sim/world/member_history.h"
 #include "sim/world/node.h"
@@ -80,6 +81,7 @@ class World {
     Instant now() const { return now_; }
     const RunCounts& counts() const { return counts_; }
     Account& account() { return account_; }
+    Coincidences& coincidences() { return coincidences_; }
     uint64_t digest() const { return digest_.value(); }
     void push(Instant at, EventQueue::What what) { queue_.push(at, what); }
     const Chance& chance() const { return chance_; }
@@ -222,6 +224,7 @@ class World {
     struct PeerFlight {
         uint32_t from = 0;
         uint32_t to = 0;
+        Instant sent;
         Input input;  // always a Recv
     };
     // From a server of a library.
@@ -265,6 +268,7 @@ class World {
     // Call this just before the node gets an input. `words` returns them, if they are needed.
     template <class Words>
     void give(const Node& node, TraceKind kind, ServerId from, const Words& words) {
+        given_to_ = &node;
         if (tracing()) describe_input({kind, node.id(), from}, words());
         if (!node.capabilities().queues_inputs) begin_input(given_input_);
     }
@@ -276,7 +280,8 @@ class World {
     WAVETANK_RARE void note_lost(Network::Direction direction, const char* what);
     void trace_fault(const Node& node, FaultKind kind, const char* what);
     void count_election(ServerId server, Term term);
-    void count_news(const News& news);
+    void count_news(const News& news, ServerId server);
+    WAVETANK_OUTLINE void note_marks(uint64_t first);
     void count_step(const Input& input, const Output& output, const Raft& raft);
     // A server has this configuration in force, and knows this commit index.
     WAVETANK_RARE void note_configuration(const ServerFacts& facts);
@@ -317,6 +322,8 @@ class World {
     LastRequests last_requests_;
     Reached reached_;
     Account account_;
+    Coincidences coincidences_;
+    const Node* given_to_ = nullptr;  // the input of the present event
 };
 
 }  // namespace wavetank

@@ -12,7 +12,7 @@ std::ptrdiff_t WriteProbes::waiting_with(bool Parts::*part) const {
                          [part](const Parts& write) { return write.*part; });
 }
 
-void WriteProbes::on_write(const Write& write) {
+const WriteProbes::Parts& WriteProbes::on_write(const Write& write) {
     Parts& parts = waiting_.emplace_back();
     parts.hard_state = write.hard_state.has_value();
     parts.truncation = write.truncate_from.has_value();
@@ -23,6 +23,18 @@ void WriteProbes::on_write(const Write& write) {
             parts.configuration |= range[i].kind == EntryKind::Configuration;
         }
     }
+    if (write.hard_state) {
+        const auto& [term, voted_for, joined, put_back, unproven] = *write.hard_state;
+        if (voted_for) SOMETIMES("a server writes a vote");
+        if (!voted_for) SOMETIMES("a server writes a term without a vote");
+        if (joined) SOMETIMES("a server writes that it has joined");
+        if (put_back) SOMETIMES("a server writes that its disk was put back");
+        if (unproven) SOMETIMES("a server writes that its cluster may not be new");
+    }
+    if (parts.configuration) SOMETIMES("a server writes a configuration");
+    if (parts.snapshot) SOMETIMES("a server writes a snapshot");
+    if (!parts.snapshot && !write.pieces.empty()) SOMETIMES("a server writes a part of a snapshot");
+    return parts;
 }
 
 void WriteProbes::on_durable(std::size_t count) {

@@ -11,12 +11,6 @@ namespace wavetank {
 
 class WriteProbes {
  public:
-    void on_write(const Write& write);
-    // The oldest `count` writes are durable.
-    void on_durable(std::size_t count);
-    void on_crash();
-
- private:
     struct Parts {
         bool hard_state = false;
         bool truncation = false;
@@ -24,6 +18,12 @@ class WriteProbes {
         bool configuration = false;
         bool entries = false;
     };
+    const Parts& on_write(const Write& write);
+    // The oldest `count` writes are durable.
+    void on_durable(std::size_t count);
+    void on_crash();
+
+ private:
     std::ptrdiff_t waiting_with(bool Parts::*part) const;
 
     std::vector<Parts> waiting_;

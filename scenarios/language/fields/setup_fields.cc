@@ -196,8 +196,8 @@ template <class Fields>
 void list_fields(const Fields& f, const NemesisSetup&) {
     WAVETANK_EACH_FIELD(NemesisSetup, interval, duration)
     for (const NemesisFault& fault : kNemesisFaults) f(fault.name, fault.weight);
-    WAVETANK_EACH_FIELD(NemesisSetup, crash_at_writes, follow_up, slow, lossy, corrupt, slow_write,
-                        voters_min, witnesses_max, clock_step_max, drift_ppm_max,
+    WAVETANK_EACH_FIELD(NemesisSetup, crash_at_writes, ambush, follow_up, slow, lossy, corrupt,
+                        slow_write, voters_min, witnesses_max, clock_step_max, drift_ppm_max,
                         keep_majority_running, active_max)
 }
 inline void check_fields(const Block& block, NemesisSetup* nemesis) {
@@ -386,7 +386,8 @@ std::optional<Error> mistake_in(const KnownFailure& failure) {
         return Error{"message and reason of a known failure have one line each"};
     }
     const bool is_blank = failure.message.find_first_not_of(" \t") == std::string::npos;
-    if (is_blank && (rule == kCrashRule || kind_of(rule) == RuleKind::Expectation)) {
+    if (is_blank &&
+        (rule == kCrashRule || rule == kTesterRule || kind_of(rule) == RuleKind::Expectation)) {
         return Error{fmt::format(
             "\"{}\" alone would hide every other failure of this rule; add a part of its message",
             rule)};

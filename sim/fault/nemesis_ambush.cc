@@ -1,0 +1,99 @@
+// Faults that wait for a rare state instead of a time. A seed watches some states, and has a plan
+// for each: what to hold, and which fault follows. It repeats that plan, because many defects need
+// the same coincidence twice.
+#include "sim/fault/fault_log.h"
+#include "sim/fault/nemesis.h"
+
+namespace wavetank {
+namespace {
+
+// After so many times, a state is struck only every second time, and later less often.
+constexpr uint64_t kCommon = 8;
+
+uint64_t choice_of(uint64_t plan, uint64_t question, uint64_t choices) {
+    return below(mix(mix(plan, question), question), choices);
+}
+
+}  // namespace
+
+Account::Entry& Nemesis::entry_of_ambush() {
+    return world_.account().enter({Account::Kind::RandomFault, std::size(kNemesisFaults) + 1},
+                                  [] { return "ambush"; });
+}
+
+void Nemesis::on_rare_state(uint32_t position, const char* state) {
+    if (stopped_ || rests_) return;
+    const uint64_t name = hash_bytes(state);
+    const auto draw = [&](uint64_t what) {
+        return world_.chance().draw(ChanceKind::Ambush, what, name);
+    };
+    // The other states mostly follow from a change of the leader.
+    const bool wins = std::string_view(state) == Coincidences::kWins;
+    if (!wins && !setup_.ambush.happens(draw(0))) return;
+    const uint64_t times = states_[name]++;
+    if (wins ? below(detail(), 4) == 0
+             : below(detail(), kCommon + times * times / kCommon) >= kCommon)
+        return;
+    const uint64_t plan = below(detail(), 4) == 0 ? detail() : draw(1);
+    agenda_.at(world_.now() + nanoseconds(1), [=, this] { ambush(position, plan); });
+}
+
+void Nemesis::ambush(uint32_t position, uint64_t plan) {
+    const NemesisFault* fault = fault_for(plan);
+    if (stopped_ || rests_ || fault == nullptr || active_.size() >= setup_.active_max) return;
+    end_after(duration_.sample(detail()), hold(position, plan));
+    // Its write may still be under way, and its answer wait for that.
+    const Duration most = world_.node(position).options().heartbeat_interval;
+    const uint64_t wait =
+        choice_of(plan, 1, 2) * below(detail(), static_cast<uint64_t>(most.nanos) / 2 + 1);
+    agenda_.at(world_.now() + Duration{static_cast<int64_t>(wait)}, [=, this] {
+        if (stopped_ || rests_) return;
+        const std::function<void()> end = begin_aimed(*fault, position, plan);
+        if (end) entry_of_ambush().set_done();
+        end_after(duration_.sample(detail()), end);
+    });
+}
+
+std::function<void()> Nemesis::hold(uint32_t position, uint64_t plan) {
+    enum What : uint8_t { Nothing, Writes, Incoming, Outgoing, Others };
+    const uint64_t what = choice_of(plan, 2, Others + 1);
+    if (what == Writes && setup_.stall_disk > 0) return begin_stall(position);
+    if (what < Incoming || setup_.clog == 0) return {};
+    std::vector<OngoingFaults::Fault> clogs;
+    for (const Network::Direction& link : all_links()) {
+        const What side = link.to == position     ? Incoming
+                          : link.from == position ? Outgoing
+                                                  : Others;
+        if (side == what && below(detail(), 3) != 0) clogs.push_back(faults_.ongoing().clog(link));
+    }
+    return [this, clogs] {
+        for (const OngoingFaults::Fault& clog : clogs) faults_.ongoing().end(clog);
+    };
+}
+
+std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t position,
+                                           uint64_t plan) {
+    // So short that what is on its way reaches the server's next life.
+    if (fault.kind == NemesisKind::Crash && choice_of(plan, 3, 4) != 0) {
+        if (!may_stop({position})) return {};
+        faults_.ongoing().end(faults_.ongoing().crash(position, CrashMoment::Now));
+        faults_.try_disk(position);
+        entry_of_ambush().set_done();
+        return {};
+    }
+    // One leader after another reaches only a minority, as in figure 8 of the Raft paper.
+    if (fault.kind == NemesisKind::Partition) {
+        if (const auto former = active_.extract(aimed_partition_)) former.mapped()();
+        aimed_partition_ = faults_begun_ + 1;
+        std::vector<uint32_t> side{position};
+        const uint32_t other = lags_ ? *lags_ : any_server();
+        if (other != position && world_.servers() > 4) side.push_back(other);
+        return faults_.start_partition({PartitionShape::Split, target_of(side), false});
+    }
+    aim_ = position;
+    std::function<void()> end = begin(fault);
+    aim_.reset();
+    return end;
+}
+
+}  // namespace wavetank
