@@ -77,6 +77,17 @@ std::string printable(std::string_view text) {
     return out;
 }
 
+std::string without_colours(std::string_view text) {
+    std::string out;
+    for (std::size_t at = 0; (at = text.find("\x1b[")) != text.npos;) {
+        const std::size_t end = text.find_first_not_of("0123456789;", at + 2);
+        const bool is_colour = end != text.npos && text[end] == 'm';
+        out += text.substr(0, is_colour ? at : at + 2);
+        text.remove_prefix(is_colour ? end + 1 : at + 2);
+    }
+    return out.append(text);
+}
+
 std::vector<std::string_view> lines_of(std::string_view text) {
     std::vector<std::string_view> lines;
     while (!text.empty()) {

@@ -18,6 +18,8 @@ inline constexpr std::size_t kScreenColumns = 80;
 // Returns valid UTF-8 without control characters other than tab and newline. Everything else
 // becomes U+FFFD, the replacement character. XML 1.0 forbids control characters even as references.
 std::string printable(std::string_view text);
+// Without the codes that set the colours of a terminal.
+std::string without_colours(std::string_view text);
 
 // The lines without their newlines. A last line without a newline counts. An empty text has no
 // lines.

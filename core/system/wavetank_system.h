@@ -120,8 +120,9 @@ struct wt_host {
     void (*log)(wt_host*, const char* line);
 
     /* Since version 3: this server ends here because its disk has failed, or is damaged. What it
-     * does after this call has no effect, and the messages of the present event are lost. It is
-     * started again when the disk is repaired. With a sound disk, this call fails the run. */
+     * does after this call has no effect, not even a crash: the call may then not return. The
+     * messages of the present event are lost. It is started again when the disk is repaired. With a
+     * sound disk, this call fails the run. */
     void (*stop)(wt_host*);
 
     /* Since version 5. These fail as `write` and `read` do, and then change nothing. If the file

@@ -127,6 +127,7 @@ void LibraryServer::reply(uint64_t request, std::string_view bytes) {
         const KvResult result{.ok = bytes.data() != nullptr, .value = std::string(bytes)};
         reply = ClientReply{.body = encode(result)};
     } else {
+        if (!open_.contains(request)) return;
         reply = bytes.empty() ? ClientReply() : decode_library_reply(bytes);
     }
     if (!reply) broken("replies with bytes that `apply` has not returned");

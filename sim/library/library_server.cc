@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include "core/base/check.h"
+#include "core/base/text.h"
 #include "core/env/administration.h"
 #include "sim/disk/sim_file.h"
 #include "sim/library/library_command.h"
@@ -16,6 +17,8 @@
 
 namespace wavetank {
 namespace {
+
+constexpr std::size_t kSentKept = 16;
 
 std::string_view view_of(wt_bytes bytes) {
     return {static_cast<const char*>(bytes.data), bytes.size};
@@ -69,10 +72,10 @@ LibraryServer::Host LibraryServer::make_host() {
     };
     host.log = [](wt_host* h, const char* line) {
         World& world = self(h).world_;
-        if (!world.tracing()) return;
+        if (!world.tracing() || self(h).has_ended_) return;
         World::TraceLine logged{TraceKind::Wake, ServerId(h->id), {}};
         logged.topic = TraceTopic::Log;
-        world.trace(std::move(logged), line);
+        world.trace(std::move(logged), without_colours(line));
     };
     host.stop = [](wt_host* h) { self(h).stop(); };
     host.rename = [](wt_host* h, const char* from, const char* to) {
@@ -118,7 +121,7 @@ LibraryServer::~LibraryServer() {
 
 void LibraryServer::destroy() {
     const InsideServer inside(&host_);
-    if (library_->destroy != nullptr) library_->destroy(server_);
+    if (library_->destroy != nullptr && !was_left_) library_->destroy(server_);
     server_ = nullptr;
 }
 
@@ -156,13 +159,11 @@ bool LibraryServer::start(const Recovered&) {
     library_ = (library_ == nullptr ? libraries_.first : libraries_.later)->for_a_start(world_);
     next_sync_ = disk_free_ = world_.now();
     alarm_.reset();
-    disk_has_failed_ = has_ended_ = stops_ = false;
+    disk_has_failed_ = has_ended_ = stops_ = was_left_ = false;
     read_disk();
     world_.begin_input(world_.given_input());
-    {
-        const InsideServer inside(&host_);
-        server_ = library_->create(&host_);
-    }
+    enter([this] { server_ = library_->create(&host_); });
+    if (running() && has_ended_) destroy();
     if (server_ != nullptr) {
         carry_out();
         return true;
@@ -188,6 +189,8 @@ void LibraryServer::crash() {
 }
 
 void LibraryServer::forget() {
+    if (has_ended_) draws_ = draws_at_stop_;
+    last_sent_.clear();
     acts_.clear();
     waiting_.clear();
     world_.library_traffic() -= std::exchange(unread_, {});
@@ -201,16 +204,20 @@ void LibraryServer::forget() {
 
 // --- Events ---
 
+void LibraryServer::enter(const std::function<void()>& what) {
+    const InsideServer inside(&host_);
+    was_left_ = !stop_exit_.call(what, [this] {
+        if (running()) destroy();
+    });
+}
+
 void LibraryServer::call(std::function<void()> what) {
     if (!acts_.empty()) {
         waiting_.push_back({std::move(what), world_.given_input()});
         return;
     }
     world_.begin_input(world_.given_input());
-    {
-        const InsideServer inside(&host_);
-        what();
-    }
+    enter(what);
     carry_out();
 }
 
@@ -287,13 +294,16 @@ void LibraryServer::carry_out() {
         }
         ahead_ = {};
         look();
+        if (has_sent_ && std::exchange(term_of_last_send_, seen_.term) != seen_.term) {
+            world_.coincidences().on_state(node_.position(), "a library speaks in a new term",
+                                           world_.now());
+        }
         has_sent_ = false;
         if (waiting_.empty()) return;
         const Waiting next = std::move(waiting_.front());
         waiting_.pop_front();
         world_.begin_input(next.input);
-        const InsideServer inside(&host_);
-        next.call();
+        enter(next.call);
     }
 }
 
@@ -312,6 +322,8 @@ void LibraryServer::carry_out(const Act& act) {
     } else if (const auto* send = std::get_if<SendMessage>(&act)) {
         if (!node_.message_leaves()) return;
         world_.send_bytes(node_.position(), send->to, send->bytes, words_of_message(send->bytes));
+        if (library_->describe != nullptr) last_sent_.push_back(send->bytes);
+        if (last_sent_.size() > kSentKept) last_sent_.pop_front();
     } else if (const auto* applied = std::get_if<Applied>(&act)) {
         if (world_.observer() == nullptr) return;
         AppliedEntry application{applied->index, applied->entry, applied->executed,
@@ -453,6 +465,7 @@ int64_t LibraryServer::now() {
 }
 
 void LibraryServer::wake_at(int64_t when) {
+    if (has_ended_) return;
     alarm_ = when;
     // No run reaches such a time, and sums with it could overflow.
     const bool never = when > Instant::never().nanos / 4 * 3;
@@ -526,6 +539,7 @@ int LibraryServer::list_files(wt_bytes* names) {
 }
 
 int LibraryServer::sync(std::optional<uint64_t> token) {
+    if (has_ended_) return errors_.sync ? WT_FAILED : 0;
     if (token && library_->synced == nullptr) {
         broken("calls sync_later, but does not export wavetank_synced");
     }
@@ -549,6 +563,9 @@ void LibraryServer::stop() {
     if (std::exchange(has_ended_, true)) return;
     std::erase_if(acts_, [](const Act& act) { return std::holds_alternative<SendMessage>(act); });
     acts_.emplace_back(Stop{});
+    draws_at_stop_ = draws_;
+    now();  // a later call must find nothing to change
+    if (!library_->has_threads()) stop_exit_.on_stop();
 }
 
 wt_bytes LibraryServer::apply(LogIndex index, std::string_view bytes) {

@@ -25,6 +25,7 @@
 #include "core/server/replicated_state.h"
 #include "sim/library/library_disk.h"
 #include "sim/library/library_libc.h"
+#include "sim/library/stop_exit.h"
 #include "sim/library/store_requests.h"
 #include "sim/library/system_library.h"
 #include "sim/library/transfer_claims.h"
@@ -71,6 +72,7 @@ class LibraryServer final : public HostedServer {
     DiskState disk_state() const override { return lost_ ? DiskState::Lost : DiskState::Sound; }
     std::string describe() const override;
     std::string deadlock() override;
+    std::string most_frequent_message() override;
 
  private:
     bool running() const { return server_ != nullptr; }
@@ -129,6 +131,7 @@ class LibraryServer final : public HostedServer {
     void read_disk();
     void destroy();
     void forget();
+    void enter(const std::function<void()>& what);
     void call(std::function<void()> what);
     void carry_out();
     void carry_out(const Act& act);
@@ -215,6 +218,11 @@ class LibraryServer final : public HostedServer {
     Configuration members_;  // as seen
     uint64_t requests_ = 0;
     uint64_t draws_ = 0;
+    uint64_t draws_at_stop_ = 0;
+    StopExit stop_exit_;
+    bool was_left_ = false;  // in the middle of a call, so its memory is in no known state
+    uint64_t term_of_last_send_ = 0;
+    std::deque<std::string> last_sent_;  // a few
 };
 
 }  // namespace wavetank

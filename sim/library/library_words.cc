@@ -39,9 +39,21 @@ std::string LibraryServer::text_from(const std::function<void(char*, std::size_t
 }
 
 std::string LibraryServer::deadlock() {
-    if (library_->deadlock == nullptr || !library_->has_started(server_)) return "";
+    if (library_->deadlock == nullptr || has_ended_ || !library_->has_started(server_)) return "";
     return text_from(
         [&](char* text, std::size_t size) { library_->deadlock(server_, text, size); });
+}
+
+std::string LibraryServer::most_frequent_message() {
+    if (has_ended_ || !library_->has_started(server_)) return "";
+    std::map<std::string, int> kinds{{"", 0}};
+    for (const std::string& bytes : last_sent_) {
+        const std::string words = text_from([&](char* text, std::size_t size) {
+            library_->describe(server_, {bytes.data(), bytes.size()}, text, size);
+        });
+        ++kinds[printable(words.substr(0, words.find_first_of("{( ")))];
+    }
+    return std::ranges::max_element(kinds, {}, &decltype(kinds)::value_type::second)->first;
 }
 
 std::string LibraryServer::words_of_message(const std::string& bytes) {

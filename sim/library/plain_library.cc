@@ -20,12 +20,6 @@
 namespace wavetank {
 namespace {
 
-bool has_other_threads() {
-    if (__libc_single_threaded != 0) return false;
-    std::error_code ignored;
-    return std::distance(std::filesystem::directory_iterator("/proc/self/task", ignored), {}) > 1;
-}
-
 // A process has only 1,024 keys, and few libraries delete theirs.
 std::mutex keys_mutex;
 std::set<pthread_key_t> keys_of_copies;
@@ -104,6 +98,12 @@ void give_back(KeptCopy& kept) {
 }
 
 }  // namespace
+
+bool has_other_threads() {
+    if (__libc_single_threaded != 0) return false;
+    std::error_code ignored;
+    return std::distance(std::filesystem::directory_iterator("/proc/self/task", ignored), {}) > 1;
+}
 
 Result<std::shared_ptr<void>> open_plain_library(const std::string& file) {
     if (!can_be_copied(file)) return open_original(file);

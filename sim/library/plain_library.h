@@ -18,4 +18,7 @@ namespace wavetank {
 // `file` is an absolute path.
 Result<std::shared_ptr<void>> open_plain_library(const std::string& file);
 
+// True if this process has more than one real thread.
+bool has_other_threads();
+
 }  // namespace wavetank

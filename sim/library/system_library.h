@@ -49,6 +49,7 @@ class SystemLibrary {
     // The functions for one start of a server. This object must outlive the result. A library with
     // threads gets new globals, and tells the trace of `world` what its threads do.
     std::shared_ptr<const SystemLibrary> for_a_start(World& world) const;
+    bool has_threads() const { return !threaded_path_.empty(); }
     // False while the wavetank_create of a library with threads waits. It shows nothing then.
     bool has_started(void* server) const;
     // Lines about what the threads of `server` wait for; empty if the library has none.

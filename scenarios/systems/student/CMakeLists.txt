@@ -17,6 +17,7 @@ student_system(student_with_libc with_libc.c _DEFAULT_SOURCE)
 student_system(student_with_counter with_libc.c _DEFAULT_SOURCE STUDENT_READS_COUNTER)
 student_system(student_that_crashes that_ends.c)
 student_system(student_that_hangs that_ends.c STUDENT_HANGS)
+student_system(student_that_goes_on that_goes_on.c)
 student_system(student_that_storms that_storms.c)
 student_system(student_that_spins that_storms.c STUDENT_SPINS)
 student_system(student_without_empty_entry raft.c STUDENT_WITHOUT_EMPTY_ENTRY)
@@ -25,6 +26,8 @@ student_system(student_that_renames that_renames.c)
 student_system(student_that_renames_too_early that_renames.c STUDENT_RENAMES_TOO_EARLY)
 
 add_test(NAME student_system COMMAND wavetank run --swarm --system $<TARGET_FILE:student> --seeds 1..500 --jobs 1)
+add_test(NAME student_without_effect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_effect.sh $<TARGET_FILE:wavetank>
+         $<TARGET_FILE:student_that_goes_on>)
 
 # Seeds with which a bug of the student is found.
 function(student_bug name seeds finding)
