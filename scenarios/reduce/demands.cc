@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <sstream>
 #include <string>
 #include <variant>
 
 #include "reports/causes.h"
+#include "scenarios/language/warnings.h"
 #include "sim/fault/targets.h"
 #include "sim/record/oracles.h"
 #include "sim/run/client_limits.h"
@@ -167,6 +170,24 @@ bool gives_as_much_time(const LivenessSetup& limits, const LivenessSetup& origin
            limits.caught_up_within >= original.caught_up_within;
 }
 
+// Without their steps, numbers and units, which edits change.
+std::set<std::string> kinds_of_warnings(const Setup& setup) {
+    std::vector<std::string> warnings = setup_warnings(setup);
+    for (const std::string& warning : step_warnings(setup)) {
+        warnings.push_back(warning.substr(std::min(warning.find(": "), warning.size())));
+    }
+    std::set<std::string> kinds;
+    for (const std::string& warning : warnings) {
+        std::istringstream words(warning);
+        std::string kind;
+        for (std::string word; words >> word;) {
+            if (word.size() > 3 && word.find_first_of("0123456789") == word.npos) kind += word;
+        }
+        kinds.insert(kind);
+    }
+    return kinds;
+}
+
 }  // namespace
 
 std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
@@ -176,7 +197,9 @@ std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
     const bool can_win = leaders_can_win(original);
     const bool majority_works = majority_works_at_questions(original);
     const std::vector<Expect> questions = questions_of(original);
+    const std::set<std::string> warnings = kinds_of_warnings(original);
     return [=](const Setup& setup) {
+        if (!std::ranges::includes(warnings, kinds_of_warnings(setup))) return false;
         if (!asks_no_more_than(setup, questions)) return false;
         if (!holds_no_longer_than(setup, original)) return false;
         if (setup.liveness.owed && !original.liveness.owed) return false;

@@ -189,6 +189,9 @@ Timeline::Failure Timeline::failure_of(Demand demand, const Step& step, const Ex
     } else if (!question.of) {
         const uint64_t value = cluster.answer(question.metric, question.since_mark);
         signature.add_amount(value);
+        // An outage that a fault has begun is another failure than a slow first election.
+        if (is_outage(question.metric))
+            signature.add_amount(cluster.answer(Metric::OperationsOk, false));
         failed.too_high = value > question.max;
         failure.excuse = excuse_of_speed(question, value);
         advice = advice_on(question, value, parts_.world);

@@ -30,6 +30,12 @@ TEST(Demands, WhatWasNotDemandedStaysSo) {
     EXPECT_TRUE(allowed("clients { count: 7 }", ""));
 }
 
+TEST(Demands, NoNewWarningAppears) {
+    const std::string three = " step { after: \"1s\" expect { voters: 3 } }";
+    EXPECT_TRUE(allowed("servers: 4" + three, "servers: 3" + three));
+    EXPECT_FALSE(allowed("servers: 4" + three, "servers: 2" + three));
+}
+
 TEST(Demands, TimeLimitsDoNotBecomeShorter) {
     EXPECT_FALSE(allowed("liveness { leader_within: \"50s\" }", "", "liveness"));
     EXPECT_TRUE(allowed("liveness { leader_within: \"1s\" }", "", "liveness"));
