@@ -56,6 +56,7 @@ void locate_death(const OneRun& run, Finding* death) {
     if (!before.next) return;
     const bool hangs = death->oracle == kHangRule;
     death->subject.add(before.next);
+    if (death->oracle == kTesterRule) return;  // its words name the server
     death->facts.push_back(
         {.who = fmt::format("server {}", before.next.value()),
          .what = hangs ? "was busy with the next event" : "crashes in the next event",

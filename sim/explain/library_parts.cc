@@ -79,6 +79,25 @@ void tell_repeats(Teller& teller) {
     tell(teller, *back);
 }
 
+void tell_last_snapshot_call(Teller& teller) {
+    if (teller.subject().servers.empty()) return;
+    const ServerId server = teller.subject().servers.front();
+    const Teller::Found crashes =
+        teller.find(Moment::Kind::Down, [&](const Moment& m) { return m.server == server; });
+    uint64_t came = crashes.empty() ? 0 : crashes.back()->event;
+    const Said* last = nullptr;
+    for (const Said& said : teller.course().messages.all()) {
+        const std::string_view kind = std::string_view(said.text).substr(0, said.text.find('{'));
+        const bool is_call = kind.find("Snap") != kind.npos && said.text.find(" -> ") == kind.npos;
+        if (!is_call || said.to.server != server || said.first_came <= came) continue;
+        came = said.first_came;
+        last = &said;
+    }
+    if (last == nullptr) return;
+    const std::string what = phrase("receives from {}: {}", words_of(last->from), last->text);
+    teller.choose(Teller::Main, {words_of(last->to), what, came}, {came, server});
+}
+
 void tell_irregularities(Teller& teller) {
     constexpr std::size_t kRecentMessages = 8;
     const Course& course = teller.course();

@@ -277,8 +277,9 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     }
     const RuleTopic topic = row_of_rule(finding->oracle).topic;
     const Chain& chain = chain_of(topic);
-    const bool dies = finding->oracle == kCrashRule || finding->oracle == kHangRule;
+    const bool dies = ends_process(finding->oracle);
     if (dies) tell_state(teller);
+    if (finding->oracle == kTesterRule) tell_last_snapshot_call(teller);
     // The event in which a time is over has decided nothing.
     if (!dies && finding->oracle != kLivenessRule) tell_cause(teller);
     if (topic != RuleTopic::Progress && topic != RuleTopic::Run) tell_interruptions(teller);

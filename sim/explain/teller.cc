@@ -23,7 +23,7 @@ Teller::Teller(const Course& course, const Finding* finding)
       end_(finding == nullptr || finding->event == 0 ? UINT64_MAX : finding->event),
       named_(subject_.servers.begin(), subject_.servers.end()),
       has_cause_(finding != nullptr && subject_.input != Subject::kLaterInput &&
-                 finding->oracle != kCrashRule && finding->oracle != kHangRule &&
+                 !ends_process(finding->oracle) &&
                  kind_of(finding->oracle) != RuleKind::Expectation) {
     if (has_cause_) find_deciding();
 }

@@ -142,6 +142,8 @@ void tell_last_piece(Teller& teller);
 bool tell_old_messages(Teller& teller);
 // The exchanges of a library that have repeated most in the last part of the run.
 void tell_repeats(Teller& teller);
+// The last message of a library with a snapshot that the finding's server has got since it started.
+void tell_last_snapshot_call(Teller& teller);
 // What is unusual about the library's servers that the finding names: an index that goes back, a
 // message that is older than an election timeout, and an earlier term as the leader.
 void tell_irregularities(Teller& teller);

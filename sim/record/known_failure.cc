@@ -83,6 +83,11 @@ bool is_part_of(std::string_view text, const KnownFailure& failure) {
 }  // namespace
 
 bool KnownFailure::covers(std::string_view oracle, std::string_view text) const {
+    if (oracle == kTesterRule && rule == kCrashRule) {  // as 0.3.0 has reported it
+        return covers(rule,
+                      std::string(text.substr(0, text.find('\n'))) +
+                          "\nthe worker process ended before its result: exited with status 1");
+    }
     if (oracle != rule) return false;
     if (message.empty()) return true;
     std::size_t end = text.find('\n');

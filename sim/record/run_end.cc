@@ -19,8 +19,8 @@ bool is_death(RunEnd end) {
 }  // namespace
 
 RunEnd end_of(const Finding& finding) {
-    if (finding.oracle == kCrashRule) return RunEnd::Crash;
     if (finding.oracle == kHangRule) return RunEnd::Hang;
+    if (ends_process(finding.oracle)) return RunEnd::Crash;
     for (const auto& [limit, site] : kLimitSites) {
         if (finding.oracle == kJudgementRule && finding.site == site) return limit;
     }

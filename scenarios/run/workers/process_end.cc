@@ -8,6 +8,7 @@
 #include <cctype>
 #include <csignal>
 #include <initializer_list>
+#include <optional>
 #include <string_view>
 
 #include "core/base/text.h"
@@ -77,7 +78,7 @@ std::string first_own_frame(std::string_view output) {
         const std::string_view package = function.substr(0, function.find_first_of("./"));
         if (function.starts_with("created by ")) break;
         if (kOthers.find(fmt::format(" {} ", package)) != kOthers.npos ||
-            function.starts_with("course/lab"))
+            function.starts_with("course/lab") || lines[i + 1].starts_with("\t/wavetank/tester/"))
             continue;
         function.remove_prefix(function.rfind('/') + 1);
         const std::string_view place = lines[i + 1].substr(1);
@@ -96,6 +97,9 @@ std::string site_of_crash(const ProcessEnd& end) {
     const std::string how = by_signal ? fmt::format("signal {}", WTERMSIG(end.status))
                                       : fmt::format("exit {}", WEXITSTATUS(end.status));
     const std::string frame = first_own_frame(end.output);
+    if (!end.place.empty() && line_of_assertion(end.output).empty()) {
+        return fmt::format("{} {} {}", how, end.place, without_numbers(line));
+    }
     return line.empty() ? how
                         : how + " " + without_numbers(line) + frame.substr(0, frame.find(" at "));
 }
@@ -116,6 +120,22 @@ Finding failure_of(const ProcessEnd& end, std::string_view oracle, std::string s
     return finding;
 }
 
+// An adapter that ends the process prints "broken rule: ID", and then the words of the finding.
+// Their beginning, up to a semicolon, names the cause.
+std::optional<Finding> finding_of_adapter(const ProcessEnd& end) {
+    for (const std::string_view rule : {kTesterRule, kHangRule}) {
+        const std::string head = fmt::format("broken rule: {}\n", rule);
+        const std::size_t at = end.output.rfind(head);
+        if (at == std::string::npos || !WIFEXITED(end.status)) continue;
+        std::string words = end.output.substr(at + head.size());
+        if (words.ends_with('\n')) words.pop_back();
+        const std::string cause = without_numbers(words.substr(0, words.find_first_of(";\n")));
+        return failure_of({.stage = end.stage, .events = end.events}, rule, "exit 1 " + cause,
+                          words);
+    }
+    return std::nullopt;
+}
+
 // For example " after event 5512".
 std::string how_far(const ProcessEnd& end) {
     if (end.stage == RunStage::Checks) {
@@ -133,8 +153,12 @@ Finding finding_of(const ProcessEnd& end) {
     const std::string timeout = to_string(end.timeout);
     switch (end.kind) {
         case Kind::Crashed:
+            if (const std::optional<Finding> told = finding_of_adapter(end)) return *told;
             return failure_of(end, kCrashRule, site_of_crash(end),
-                              "the worker process ended before its result: " + status);
+                              "the worker process ended before its result: " + status +
+                                  (end.place.empty() || !line_of_assertion(end.output).empty()
+                                       ? ""
+                                       : " in " + end.place));
         case Kind::InvalidResult:
             return failure_of(
                 end, kCrashRule, "invalid result",

@@ -30,6 +30,7 @@ struct ProcessEnd {
     Duration timeout = {};    // that it had
     int signal = 0;           // Abandoned: that the parent got; or zero
     std::string output = {};  // what it printed; Abandoned: why no worker could start
+    std::string place = {};   // Crashed: see RunProgress::place_of_crash
 };
 
 // What a worker returns.

@@ -307,7 +307,8 @@ void Pool::reap(Worker& worker, EndKind kind) {
                    .stage = stage,
                    .events = stage == RunStage::Checks ? progress.events_made : progress.events,
                    .computed = worker.watch.computes(),
-                   .timeout = options_.timeout};
+                   .timeout = options_.timeout,
+                   .place = progress.place_of_crash};
     const bool out_of_memory = progress.out_of_memory;
     // The captured output is complete when the other end of the pipe is closed. Only a process
     // started by the system under test could keep it open without writing; do not wait for that.

@@ -20,6 +20,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/text.h"
+#include "scenarios/run/workers/crash_place.h"
 
 namespace wavetank {
 namespace {
@@ -107,6 +108,7 @@ RunProgress* progress_of_worker = nullptr;
                        RunProgress* progress) noexcept {
     progress_of_worker = progress;
     std::set_new_handler(note_lack_of_memory);
+    note_place_of_crash(progress->place_of_crash);
     // If a note cannot be sent, the result cannot either.
     const auto note = [&](std::string_view bytes) {
         write_frame(pipes.result.write, bytes, kNoteBit);
@@ -155,7 +157,7 @@ void CapturedOutput::clear() {
 }
 
 std::string CapturedOutput::text() const {
-    return printable(cut_ ? head_ + "\n...\n" + tail_ : head_ + tail_);
+    return printable(without_colours(cut_ ? head_ + "\n...\n" + tail_ : head_ + tail_));
 }
 
 Result<WorkerProcess> start_worker(const WorkerRun& run, const std::vector<int>& foreign) {

@@ -9,6 +9,7 @@ void LibraryGroup::on_apply(ServerId server, const AppliedEntry& application) {
 }
 
 void LibraryGroup::on_library_step(const LibraryStep& now) {
+    only_applied_ = now.only_applied;
     saw_leader_ |= now.wins;
     saw_term_ |= now.current_term != Term();
     saw_vote_ |= now.vote != ServerId();
@@ -32,6 +33,8 @@ void LibraryGroup::list_checks(Checks& checks) const {
     checks.made_if(saw_leader_, "leaders", kNotShown);
     checks.made_if(saw_applied_, "the entries that servers apply", kNotShown);
     checks.made_if(saw_term_, "terms", kNotShown);
+    if (only_applied_ && !saw_vote_)
+        return checks.skipped("the servers' own variables", "they are private");
     checks.made_if(saw_vote_, "votes", kNotShown);
     checks.made_if(saw_log_, "logs and commits", kNotShown);
     checks.skipped("disks, messages and timers", "a library does not show them");

@@ -31,6 +31,7 @@ class LibraryGroup final : public OracleGroup {
     LibraryOracles outside_;
     LibraryState state_;
     const bool is_store_;
+    bool only_applied_ = false;
     bool saw_leader_ = false;
     bool saw_applied_ = false;
     bool saw_term_ = false;

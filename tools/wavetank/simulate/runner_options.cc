@@ -164,7 +164,7 @@ std::string system_note(const SystemSetup& system, std::size_t columns) {
         inside =
             ". From inside, Wavetank checks terms, logs and commits, and votes if the library "
             "shows them";
-    } else if (can.uses_our_machine) {
+    } else if (can.uses_our_machine && !can.shows_only_applied) {
         inside =
             ". From inside, Wavetank checks terms and votes if wavetank_look shows them. If the "
             "library exports "
@@ -175,7 +175,7 @@ std::string system_note(const SystemSetup& system, std::size_t columns) {
         for (const std::string& line : wrapped(text, columns)) out += line + "\n";
     };
     add(fmt::format("These properties can be checked from outside: {}{}.", outside, inside));
-    if (!can.admin_requests) {
+    if (!can.admin_requests && !can.shows_only_applied) {
         add("Membership changes, lost disks and leadership transfers are not tested, because the "
             "library does not export wavetank_order.");
     }

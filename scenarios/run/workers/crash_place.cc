@@ -1,0 +1,64 @@
+// The heap may be damaged, so the handler allocates nothing.
+#include "scenarios/run/workers/crash_place.h"
+
+#include <dlfcn.h>
+#include <execinfo.h>
+#include <link.h>
+
+#include <array>
+#include <climits>
+#include <csignal>
+#include <cstdio>
+#include <string>
+
+#include "sim/loader/elf_file.h"
+
+namespace wavetank {
+namespace {
+
+std::span<char> crash_text;
+std::string crash_file;
+
+// False if the address is in the code of the system, which includes the return from a handler.
+bool write_place(void* address) {
+    Dl_info info{};
+    link_map* library = nullptr;
+    if (::dladdr1(address, &info, reinterpret_cast<void**>(&library), RTLD_DL_LINKMAP) == 0)
+        return false;
+    crash_file = *library->l_name == 0 ? "/proc/self/exe" : library->l_name;
+    const ElfFile file(crash_file);
+    if (file.exported("abort") != nullptr || file.exported("__cxa_throw") != nullptr) return false;
+    const uintptr_t offset = reinterpret_cast<uintptr_t>(address) - library->l_addr;
+    const std::string_view name = file.function_at(offset).substr(0, crash_text.size() - 32);
+    std::snprintf(crash_text.data(), crash_text.size(), "%.*s (offset %#zx)",
+                  static_cast<int>(name.empty() ? 10 : name.size()),
+                  name.empty() ? "a function" : name.data(), offset);
+    return true;
+}
+
+void on_fatal_signal(int signal) {
+    std::array<void*, 24> stack{};
+    const int depth = ::backtrace(stack.data(), stack.size());
+    for (int i = 1; i < depth && !write_place(stack[static_cast<std::size_t>(i)]); ++i) {
+    }
+    std::signal(signal, SIG_DFL);  // another handler may have called this one
+    std::raise(signal);
+}
+
+}  // namespace
+
+void note_place_of_crash(std::span<char> text) {
+    crash_text = text;
+    crash_file.reserve(PATH_MAX);
+    void* frame = nullptr;
+    ::backtrace(&frame, 1);  // its first call allocates
+    for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) {
+        struct sigaction action {};
+        if (::sigaction(signal, nullptr, &action) != 0 || action.sa_handler != SIG_DFL) continue;
+        action.sa_handler = on_fatal_signal;
+        action.sa_flags = static_cast<int>(SA_RESETHAND | SA_NODEFER | SA_ONSTACK);
+        ::sigaction(signal, &action, nullptr);
+    }
+}
+
+}  // namespace wavetank
