@@ -3,7 +3,7 @@ if(NOT wavetank_IS_TOP_LEVEL)
 endif()
 set(adapter ${CMAKE_CURRENT_BINARY_DIR}/adapter.o)
 add_custom_command(OUTPUT ${adapter} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build.sh --adapter ${adapter}
-    DEPENDS build.sh adapter.cc clients.h complaints.h message_words.h settings.h trial.h node_time.h
+    DEPENDS build.sh adapter.cc clients.h complaints.h message_words.h settings.h storm.h trial.h node_time.h
             ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
     COMMENT "Building the adapter for Maelstrom nodes" VERBATIM)
 add_custom_target(maelstrom_adapter DEPENDS ${adapter})
@@ -73,6 +73,8 @@ maelstrom_mistake(no_in_reply_to "has no[ \n]+in_reply_to")
 maelstrom_mistake(other_in_reply_to "has not[ \n]+sent that")
 maelstrom_mistake(no_ok "must[ \n]+be[ \n]+(read|write|cas)_ok")
 maelstrom_mistake(no_newline "no[ \n]+newline")
+maelstrom_mistake(spins "node[ \n]+n.[ \n]+runs[ \n]+without")
+maelstrom_mistake(storms "a storm of messages.*request_vote")
 maelstrom_mistake(no_flush "flush")
 maelstrom_mistake(log_on_stdout "standard[ \n]+error")
 

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <wavetank_system.h>
@@ -32,6 +33,7 @@
 #include "message_words.h"
 #include "node_time.h"
 #include "settings.h"
+#include "storm.h"
 #include "trial.h"
 
 using nlohmann::json;
@@ -40,6 +42,11 @@ using wavetank::MaelstromClients;
 namespace {
 
 struct BrokenNode : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+// The node would go on for ever. The text begins with the rule, in a line of its own.
+struct EndlessNode : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
@@ -55,6 +62,9 @@ auto or_abort(Function function) {
     } catch (const BrokenNode& error) {
         std::fprintf(stderr, "Maelstrom node: %s\n", error.what());
         std::abort();
+    } catch (const EndlessNode& error) {
+        std::fprintf(stderr, "broken rule: %s\n", error.what());
+        std::_Exit(1);
     }
 }
 
@@ -106,8 +116,10 @@ class Node;
 
 // What the nodes of a run share.
 struct Cluster {
-    uint32_t first_number = 0;  // in the name of server 1
-    int64_t first_time = 0;     // on the clock of the first server, when the run began
+    uint32_t first_number = 0;    // in the name of server 1
+    int64_t first_time = 0;       // on the clock of the first server, when the run began
+    int64_t cpu_seconds_max = 5;  // of a node, until it waits again
+    wavetank::MaelstromStorm storm = {};
     Numbers keys = {};
     Numbers numbers = {};  // of values
     MaelstromClients clients = {};
@@ -255,11 +267,25 @@ std::vector<std::string> take_lines(std::string* text) {
     return lines;
 }
 
-// Reads what the node writes until it waits.
+int64_t cpu_milliseconds_of(pid_t process) {
+    clockid_t clock = 0;
+    timespec used{};
+    if (::clock_getcpuclockid(process, &clock) == 0) ::syscall(SYS_clock_gettime, clock, &used);
+    return used.tv_sec * 1000 + used.tv_nsec / 1'000'000;
+}
+
+// Reads what the node writes until it waits. Before its first message it may be compiling itself.
 void Node::wait() {
+    const int64_t cpu_max = cpu_milliseconds_of(process_) + cluster_->cpu_seconds_max * 1000;
     for (bool waits = false;;) {
         pollfd pipes[] = {{output_, POLLIN, 0}, {log_, POLLIN, 0}, {idle_, POLLIN, 0}};
-        ::poll(pipes, 3, waits ? 0 : -1);
+        if (has_written_ && !waits && cpu_milliseconds_of(process_) > cpu_max) {
+            throw EndlessNode("hang\none event does not end: a thread of the node " +
+                              cluster_->name_of(host_->id) +
+                              " runs without waiting; simulated time stands still until all "
+                              "threads sleep, or wait for input or a lock");
+        }
+        if (::poll(pipes, 3, waits ? 0 : 100) <= 0 && !waits) continue;
         const bool wrote = read_more(pipes[0], &written_);
         if (read_more(pipes[1], &logged_) || wrote) continue;
         if (waits) return;
@@ -349,6 +375,10 @@ void Node::pass_on_message(const std::string& line) {
         give_up("sends to '" + to + "', which is no server; they are " + cluster_->name_of(1) +
                 " to " + cluster_->name_of(host_->servers));
     }
+    const json& body = message.at("body");
+    const std::string storm = cluster_->storm.on_message(
+        body.contains("type") ? body.at("type").dump() : "none", wt_elapsed(host_));
+    if (!storm.empty()) throw EndlessNode("tester\n" + storm);
     if (id == host_->id) return give(message);
     // Maelstrom never repeats a message, but Wavetank does.
     const uint64_t number = wt_random(host_);
@@ -433,6 +463,7 @@ void Node::answer(const std::string& client, const json& body, const std::string
     }
     const auto reply = [&](const std::optional<std::string>& value) {
         cluster_->leader = this;
+        cluster_->storm.on_answer();
         wt_reply(host_, request->number,
                  value ? wt_of(value->data(), value->size()) : wt_of(nullptr, 0));
     };
@@ -452,7 +483,7 @@ void Node::answer(const std::string& client, const json& body, const std::string
 }
 
 bool works_with(uint32_t first_number, uint32_t servers) {
-    Cluster cluster{.first_number = first_number};
+    Cluster cluster{.first_number = first_number, .cpu_seconds_max = 2};
     try {
         return wavetank::Trial<Node, Cluster>(servers, &cluster).acknowledges_a_write();
     } catch (const BrokenNode&) {
@@ -465,7 +496,11 @@ bool works_with(uint32_t first_number, uint32_t servers) {
 uint32_t choose_first_number(uint32_t servers) {
     const std::string_view chosen = maelstrom_first_node;
     if (!chosen.empty()) return chosen == "n1" ? 1 : 0;
-    return !works_with(0, servers) && works_with(1, servers) ? 1 : 0;
+    try {
+        return !works_with(0, servers) && works_with(1, servers) ? 1 : 0;
+    } catch (const EndlessNode&) {
+        return 0;
+    }
 }
 
 std::optional<Cluster> cluster;

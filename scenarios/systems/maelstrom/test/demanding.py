@@ -48,6 +48,10 @@ class Node:
             self.send(sender, {"type": "init_ok", "in_reply_to": body["msg_id"]})
             return
         self.check_name()
+        while CASE == "spins":
+            pass
+        if CASE == "storms":
+            self.storm()
         if self.me != self.nodes[0]:
             self.send(self.nodes[0], {**body, "client": sender})
             return
@@ -60,6 +64,12 @@ class Node:
             self.times.append(time.monotonic())
             assert len(self.times) < 3 or self.times[-1] - self.times[-3] > 0.01, "the clock stops"
         self.send(client, {**(self.error(body) or self.execute(body)), "in_reply_to": msg_id})
+
+    def storm(self) -> None:
+        for power in range(20):
+            for _ in range(2 ** power):
+                self.send(self.nodes[self.me == self.nodes[0]], {"type": "request_vote"})
+            time.sleep(0.125)
 
     def check_name(self) -> None:
         if CASE.startswith("names_from_n"):
