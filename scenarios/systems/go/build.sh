@@ -25,4 +25,5 @@ tags=faketime
 if grep -q '^func (.*) Entry(' ./*.go; then tags=$tags,entry; fi
 if grep -q '^func (.*) Order(' ./*.go; then tags=$tags,order; fi
 go build -buildmode=c-shared -tags "$tags" -overlay "$overlay/overlay.json" -ldflags=-w \
-    -o "$library" "$@" . || build_failed
+    -o "$library" "$@" . 2>"$overlay/errors" || build_failed "$overlay/errors"
+cat "$overlay/errors" >&2

@@ -71,8 +71,13 @@ prepare_build() {
 }
 
 # Ends the script after an error of Go. Says what to do if the module is written for a later version.
-# A build without modules names its go.mod in WAVETANK_GO_MOD.
+# A build without modules names its go.mod in WAVETANK_GO_MOD. The argument, if there is one, is a file with the errors.
 build_failed() {
+    if [ $# -gt 0 ]; then
+        cat "$1" >&2
+        # What a later language or standard library has.
+        grep -Eq 'requires go|requires Go|GOROOT|not in std|undefined: [a-z0-9]+[.]|cannot range|infer|does not match|\(type [*]?[a-z0-9]+[.].* has no field' "$1" || exit 1
+    fi
     wanted=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "${WAVETANK_GO_MOD:-$(go env GOMOD)}" 2>/dev/null) || wanted=
     if [ "${wanted:-0}" -gt "$go_minor" ]; then
         echo "This was Go 1.$go_minor, and go.mod asks for Go 1.$wanted." >&2

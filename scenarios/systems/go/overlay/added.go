@@ -17,6 +17,7 @@ var additions = []addition{
 	{"runtime/virtual_state.go", versions{22, 23}, linked("runtime", "virtualRandState")},
 	{"sync/virtual_state.go", versions{22, 23},
 		linked("sync", "virtualRandState runtime.virtualRandState\nvar virtualRandState uint64")},
+	{"sync/virtual_holder.go", all, syncHolder},
 	{"time/virtual_owned.go", all, timeOwned},
 	{"os/virtual_print.go", all, osPrint},
 	{"context/virtual_children.go", all, contextChildren},
@@ -298,6 +299,31 @@ var virtualPrint func(text []byte) bool
 
 //go:linkname virtualExit
 var virtualExit func(code int)
+`
+
+const syncHolder = `package sync
+
+import (
+	"runtime"
+	_ "unsafe"
+)
+
+//go:linkname virtualNotesHolders
+var virtualNotesHolders bool
+
+// Who has locked the mutex that was asked for last.
+//
+//go:linkname virtualWanted
+var virtualWanted *[3]uintptr
+
+func (m *Mutex) Lock() {
+	virtualWanted = &m.virtualHolder
+	m.virtualLock()
+	if virtualNotesHolders {
+		m.virtualHolder = [3]uintptr{}
+		runtime.Callers(2, m.virtualHolder[:])
+	}
+}
 `
 
 // A context has its children in a map with pointers as keys. The order of a map depends on its keys as soon as it

@@ -128,12 +128,18 @@ var signalsAndMemory = []change{
 // A goroutine belongs to a server, and so do its timers and its output.
 var servers = []change{
 	in("runtime/proc.go", all, begin("ready", "if virtualIsDead(gp.labels) { return }")),
+	// After Host.Stop, deferred functions still run, and so do goroutines that were ready.
+	in("runtime/panic.go", all, begin("gopanic", "if virtualIsDead(getg().labels) { block() }")),
 	// pprof.Do would replace the server by its labels.
 	in("runtime/proflabel.go", all, begin("runtime_setProfLabel", "return"), begin("runtime_getProfLabel", "return nil")),
 	in("runtime/time.go", until(22), begin("startTimer", "virtualNoteTicker(t)")),
 	in("runtime/time.go", since(23), edit{`\n\tt\.init = true`, "$0; virtualNoteTicker(&t.timer)"}),
 	in("time/sleep.go", until(22), edit{`(?s)(\nfunc AfterFunc.*?arg:\s*)f,`, "${1}virtualOwned(f),"}),
 	in("time/sleep.go", since(23), edit{`\bgoFunc, f,`, "goFunc, virtualOwned(f),"}),
+	// Not at its beginning: some libraries read the state of a mutex there.
+	in("sync/mutex.go", all, edit{`(?s)(\ntype Mutex struct \{.*?)\n\}`, "$1; virtualHolder [3]uintptr\n}"},
+		edit{`\nfunc \(m \*Mutex\) Lock\(`, "\nfunc (m *Mutex) virtualLock("}),
+	in("sync/rwmutex.go", all, begin(`\(rw \*RWMutex\) RLock`, "virtualWanted = &rw.w.virtualHolder")),
 	in("os/proc.go", all, begin("Exit", "if virtualExit != nil { virtualExit(code) }")),
 	in("os/file.go", all, begin(`\(f \*File\) Write`,
 		"if (f == Stdout || f == Stderr) && virtualPrint != nil && virtualPrint(b) { return len(b), nil }")),

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 	"wavetank"
+
+	"course/checks"
 )
 
 // How long a call waits for an answer, which may be lost. The course's network delays answers by up to 2.2 s.
@@ -16,10 +18,11 @@ const callTimeout = 2500 * time.Millisecond
 
 // A Network has the calls of one server.
 type Network struct {
-	host  *wavetank.Host
-	calls uint64                 // begins anywhere, so that no late answer is taken for another one after a crash
-	open  map[uint64]chan []byte // calls that wait for an answer
-	seen  map[uint64]bool        // the calls of others
+	host   *wavetank.Host
+	checks *checks.Server
+	calls  uint64                 // begins anywhere, so that no late answer is taken for another one after a crash
+	open   map[uint64]chan []byte // calls that wait for an answer
+	seen   map[uint64]bool        // the calls of others
 
 	answered [256][]byte // the last calls that got an answer, for Describe
 	answers  uint8
@@ -47,9 +50,9 @@ func parts(data []byte) (call uint64, method string, body []byte) {
 }
 
 // NewNetwork is called once for each server that starts.
-func NewNetwork(host *wavetank.Host) *Network {
+func NewNetwork(host *wavetank.Host, checks *checks.Server) *Network {
 	// Not from math/rand, which many solutions seed with the number of their server.
-	return &Network{host: host, calls: wavetank.Random{}.Uint64(), open: map[uint64]chan []byte{}, seen: map[uint64]bool{}}
+	return &Network{host: host, checks: checks, calls: wavetank.Random{}.Uint64(), open: map[uint64]chan []byte{}, seen: map[uint64]bool{}}
 }
 
 // Peers returns all servers of the cluster.
@@ -77,6 +80,7 @@ func decode(data []byte, to interface{}) {
 // Call is false if there was no answer in time.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
 	n := e.network
+	n.checks.OnCall(method, args, reply)
 	n.calls++
 	call := n.calls
 	answer := make(chan []byte, 1)
@@ -127,6 +131,7 @@ func (n *Network) Receive(from int, data []byte, service interface{}) {
 	n.host.Send(from, message(call, "", encode(reply.Interface())))
 	n.answered[n.answers] = data
 	n.answers++
+	n.checks.OnReply(from, name, body, args.Interface(), reply.Interface())
 }
 
 // Describe returns "AppendEntries{Term:4 ...}" for a call, and adds " -> {Success:false}" for its answer.

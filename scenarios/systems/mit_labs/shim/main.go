@@ -2,14 +2,15 @@
 package main
 
 import (
-	"encoding/binary"
+	"bytes"
 	"encoding/gob"
 	"reflect"
 	"time"
 	"wavetank"
 
+	"course/checks"
 	"course/labrpc"
-	"course/raft"
+	raft "course/raft"
 )
 
 // What this program needs of a Raft. Make returns a pointer or, since 2025, an interface.
@@ -33,15 +34,15 @@ type server struct {
 	network *labrpc.Network
 	raft    service
 	disk    *raft.Persister
-	checks  *checks
+	checks  *checks.Server
 	applied int
 	saved   int // index of the last snapshot
 	state   wavetank.State
 }
 
 func init() {
-	gob.RegisterName("command", clientCommand(""))
-	wavetank.Start = start
+	gob.RegisterName("command", checks.Command(""))
+	wavetank.Start, wavetank.NameOfStart = start, "Make"
 	wavetank.ShowsOnlyApplied = true
 	// Most students take 300 ms or a little more, for a network with delays of up to 27 ms.
 	wavetank.ElectionTimeoutMin = 300 * time.Millisecond
@@ -50,7 +51,8 @@ func init() {
 func main() {}
 
 func start(host *wavetank.Host) wavetank.Server {
-	s := &server{host: host, network: labrpc.NewNetwork(host), checks: newChecks(host)}
+	s := &server{host: host, checks: checks.New(host)}
+	s.network = labrpc.NewNetwork(host, s.checks)
 	if host.ID > host.Servers {
 		return s // the course has no membership changes
 	}
@@ -58,14 +60,19 @@ func start(host *wavetank.Host) wavetank.Server {
 		return startAlone(host)
 	}
 	s.disk = raft.OpenPersister(host)
-	if snapshot := s.disk.ReadSnapshot(); len(snapshot) > 0 {
-		s.load(snapshot, s.indexOf(snapshot))
-	} else {
-		s.checks.cause = raft.PersisterHint(host.ID)
+	if snapshot := s.disk.ReadSnapshot(); len(snapshot) > 0 && checks.Year.Loads {
+		index, _ := s.open(snapshot)
+		s.load(snapshot, index)
 	}
 	messages := make(chan raft.ApplyMsg)
+	if checks.Year.ReadsFirst {
+		go s.apply(messages)
+	}
 	s.raft = raft.Make(s.network.Peers(), host.ID-1, s.disk, messages)
-	go s.apply(messages)
+	s.checks.Raft = s.raft
+	if !checks.Year.ReadsFirst {
+		go s.apply(messages)
+	}
 	return s
 }
 
@@ -83,10 +90,10 @@ func (s *server) apply(messages chan raft.ApplyMsg) {
 			field := fields.FieldByName(name)
 			return field.IsValid() && field.Bool()
 		}
-		if is("SnapshotValid") {
+		if is("SnapshotValid") && checks.Year.Snapshots {
 			snapshot := fields.FieldByName("Snapshot").Bytes()
 			raft, ok := s.raft.(withCondition)
-			if !ok || !asksBeforeSnapshot ||
+			if !ok || !checks.Year.Asks ||
 				raft.CondInstallSnapshot(integer("SnapshotTerm"), integer("SnapshotIndex"), snapshot) {
 				s.load(snapshot, integer("SnapshotIndex"))
 			}
@@ -98,51 +105,59 @@ func (s *server) apply(messages chan raft.ApplyMsg) {
 
 // Some Rafts append entries of their own, which are no command.
 func (s *server) applyCommand(index int, entry interface{}) {
-	_, ofClient := entry.(clientCommand)
-	if index == 0 && s.applied == 0 && !ofClient || ignoresOldCommands && index <= s.applied {
+	_, ofClient := entry.(checks.Command)
+	if index == 0 && s.applied == 0 && !ofClient || checks.IsRepeated(s.applied, index, entry) {
 		return
 	}
-	s.checks.onCommand(s.applied, index, entry)
+	if state := checks.Remembered(index - 1); state != nil && s.applied == 0 {
+		s.load(state, index-1)
+	}
+	s.checks.OnCommand(s.applied, index, entry)
 	s.applied = index
-	if text, ok := entry.(clientCommand); ok {
+	if text, ok := entry.(checks.Command); ok {
 		command := []byte(text)
 		s.host.Reply(wavetank.RequestOf(command), s.host.Apply(uint64(index), command))
 	}
 	raft, ok := s.raft.(withSnapshots)
-	if every := int(s.host.SnapshotEntries); ok && every != 0 && index >= s.saved+every {
+	if every := int(s.host.SnapshotEntries); ok && checks.Year.Snapshots && every != 0 && index >= s.saved+every {
 		s.saved = index
 		raft.Snapshot(index, s.save())
-		if snapshot := s.disk.ReadSnapshot(); len(snapshot) > 0 && index > entriesKeptMax {
-			s.checks.onSaved(s.disk.ReadRaftState(), s.indexOf(snapshot))
+		saved := 0
+		if gob.NewDecoder(bytes.NewReader(s.disk.ReadSnapshot())).Decode(&saved) == nil && (checks.Year.Loads || saved == index) {
+			s.checks.OnCompacted(s.disk.ReadRaftState(), saved)
 		}
 	}
 }
 
-// A snapshot begins with its index.
+// As in the course, a snapshot has its index and a list. Some solutions read them.
 func (s *server) save() []byte {
-	var index [8]byte
-	binary.LittleEndian.PutUint64(index[:], uint64(s.applied))
-	return append(index[:], s.host.Save()...)
-}
-
-func (s *server) indexOf(snapshot []byte) int {
-	if len(snapshot) < 8 {
-		hint := ""
-		for id := 1; id <= s.host.Servers && hint == ""; id++ {
-			if id != s.host.ID { // this server may only have saved what it got
-				hint = raft.PersisterHint(id)
-			}
-		}
-		s.checks.fail("nil snapshot: it hands out a snapshot of %d bytes%s", len(snapshot), hint)
+	var out bytes.Buffer
+	encoder := gob.NewEncoder(&out)
+	if encoder.Encode(s.applied) != nil || encoder.Encode([]interface{}{s.host.Save()}) != nil {
+		panic("a snapshot cannot be encoded")
 	}
-	return int(binary.LittleEndian.Uint64(snapshot))
+	checks.OnNewSnapshot(s.applied, out.Bytes())
+	return out.Bytes()
 }
 
-func (s *server) load(snapshot []byte, index int) {
-	s.checks.onSnapshot(s.applied, s.indexOf(snapshot), index)
+func (s *server) open(snapshot []byte) (index int, state []byte) {
+	var list []interface{}
+	decoder := gob.NewDecoder(bytes.NewReader(snapshot))
+	if decoder.Decode(&index) == nil && decoder.Decode(&list) == nil && len(list) == 1 {
+		state, _ = list[0].([]byte)
+	}
+	if state == nil {
+		s.checks.OnBadSnapshot(snapshot)
+	}
+	return index, state
+}
+
+func (s *server) load(snapshot []byte, claimed int) {
+	index, state := s.open(snapshot)
+	s.checks.OnSnapshot(s.applied, index, claimed)
 	s.applied = index
 	s.saved = s.applied
-	s.host.Load(uint64(s.applied), snapshot[8:])
+	s.host.Load(uint64(s.applied), state)
 }
 
 func (s *server) Receive(from int, message []byte) {
@@ -159,9 +174,8 @@ func (s *server) Request(request uint64, command []byte, _ bool) {
 		s.host.Refuse(request, 0)
 		return
 	}
-	if index, term, leads := s.raft.Start(clientCommand(command)); leads {
-		s.checks.started[clientCommand(command)] = index
-		s.checks.terms[index] = term
+	if index, term, leads := s.raft.Start(checks.Command(command)); leads {
+		s.checks.OnStart(checks.Command(command), index, term)
 	} else {
 		s.host.Refuse(request, 0)
 	}
@@ -171,13 +185,9 @@ func (s *server) Watch() {
 	if s.raft == nil {
 		return
 	}
-	foreign := s.checks.foreign
-	s.checks.foreign = nil
-	term, leads := s.raft.GetState()
-	s.checks.onTerm(term, foreign)
+	term, leads := s.checks.Watch(s.raft.GetState)
 	s.state.Term, s.state.Role = uint64(term), wavetank.Follower
 	if leads {
-		s.checks.onLeader(term)
 		s.state.Role = wavetank.Leader
 	}
 }

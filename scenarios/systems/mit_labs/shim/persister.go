@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"sync"
 	"wavetank"
+
+	wavetankChecks "course/checks"
 )
 
 // A Persister keeps a server's state on its disk. Two files take turns, so that a crash leaves the
@@ -24,18 +26,6 @@ type Persister struct {
 const headBytes = 24
 
 var files = [2]string{"state0", "state1"}
-
-// The call that has replaced a server's snapshot by an empty one. That is no failure by itself, because a Raft may keep
-// the snapshot elsewhere.
-var snapshotErasedBy = map[int]string{}
-
-// PersisterHint continues the text of a failure that may come from an erased snapshot of this server.
-func PersisterHint(server int) string {
-	if call := snapshotErasedBy[server]; call != "" {
-		return fmt.Sprintf("; %s has erased the snapshot of server %d by saving an empty one", call, server)
-	}
-	return ""
-}
 
 func callerOfPersister() string {
 	_, own, _, _ := runtime.Caller(0)
@@ -67,17 +57,20 @@ func OpenPersister(host *wavetank.Host) *Persister {
 			p.snapshot = data[headBytes+size:]
 		}
 	}
-	if p.number == 0 { // forgets the run before
-		delete(snapshotErasedBy, host.ID)
-	}
+	wavetankChecks.OnSave(host.ID, p.raftstate, true)
 	return p
 }
 
-func clone(data []byte) []byte { return append([]byte{}, data...) }
+func (p *Persister) copyOf(data []byte) []byte {
+	if len(data) == 0 && wavetankChecks.Year.ReadsNil {
+		return nil
+	}
+	return append([]byte{}, data...)
+}
 
 // Save returns when both are durable. Like the other methods, it copies its arguments before it waits.
 func (p *Persister) Save(state []byte, snapshot []byte) {
-	state, snapshot = clone(state), clone(snapshot)
+	state, snapshot = p.copyOf(state), p.copyOf(snapshot)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.save(state, snapshot)
@@ -85,8 +78,9 @@ func (p *Persister) Save(state []byte, snapshot []byte) {
 
 func (p *Persister) save(state []byte, snapshot []byte) {
 	if len(snapshot) == 0 && len(p.snapshot) > 0 {
-		snapshotErasedBy[p.host.ID] = callerOfPersister()
+		wavetankChecks.OnErase(p.host.ID, callerOfPersister())
 	}
+	wavetankChecks.OnSave(p.host.ID, state, false)
 	p.number++
 	p.raftstate, p.snapshot = state, snapshot
 	data := make([]byte, headBytes, headBytes+len(state)+len(snapshot))
@@ -107,7 +101,7 @@ func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
 
 // SaveRaftState keeps the snapshot.
 func (p *Persister) SaveRaftState(state []byte) {
-	state = clone(state)
+	state = p.copyOf(state)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.save(state, p.snapshot)
@@ -115,17 +109,17 @@ func (p *Persister) SaveRaftState(state []byte) {
 
 // SaveSnapshot keeps the state.
 func (p *Persister) SaveSnapshot(snapshot []byte) {
-	snapshot = clone(snapshot)
+	snapshot = p.copyOf(snapshot)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.save(p.raftstate, snapshot)
 }
 
 // ReadRaftState returns the state that was saved last.
-func (p *Persister) ReadRaftState() []byte { return clone(p.raftstate) }
+func (p *Persister) ReadRaftState() []byte { return p.copyOf(p.raftstate) }
 
 // ReadSnapshot returns the snapshot that was saved last.
-func (p *Persister) ReadSnapshot() []byte { return clone(p.snapshot) }
+func (p *Persister) ReadSnapshot() []byte { return p.copyOf(p.snapshot) }
 
 // RaftStateSize returns its size in bytes.
 func (p *Persister) RaftStateSize() int { return len(p.raftstate) }

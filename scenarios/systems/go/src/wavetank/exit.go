@@ -17,11 +17,18 @@ func init() { virtualExit = tellOfExit }
 
 // log.Fatal has written its reason to the trace, which a sweep does not have.
 func tellOfExit(code int) {
+	(*Host)(virtualServer()).restIfStopped()
 	words := "the server calls os.Exit(" + strconv.Itoa(code) + ")"
 	if reason := strings.TrimSpace(string(lastPrinted)); reason != "" {
 		words += " after: " + reason
 	}
 	tell("fatal error: " + words + "\n\n" + string(debug.Stack()))
+}
+
+func (h *Host) restIfStopped() {
+	if h != nil && h.stopped {
+		select {}
+	}
 }
 
 func tell(text string) { _, _ = syscall.Write(syscall.Stderr, []byte(text)) }
@@ -30,6 +37,11 @@ func tell(text string) { _, _ = syscall.Write(syscall.Stderr, []byte(text)) }
 // "server 2 ...".
 func (h *Host) Fail(what string) {
 	h.wait()
-	tell("server " + strconv.Itoa(h.ID) + " " + what + "\n")
+	h.fail(what)
+}
+
+func (h *Host) fail(what string) {
+	h.restIfStopped()
+	tell("broken rule: tester\nserver " + strconv.Itoa(h.ID) + " " + what + "\n")
 	syscall.Exit(1)
 }

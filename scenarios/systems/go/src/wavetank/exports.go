@@ -8,6 +8,7 @@ package wavetank
 import "C"
 
 import (
+	"strings"
 	"time"
 	"unsafe"
 )
@@ -41,7 +42,8 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 	h.call(func() { h.server = Start(h) })
 	if h.server == nil {
 		if !h.stopped {
-			println("Start has not returned: it must not wait for timers or messages")
+			h.fail("does not start: " + NameOfStart + " has not returned: it must not wait for timers or messages\n" +
+				strings.Join(h.waitingPlaces(), "\n"))
 		}
 		wavetank_destroy(self)
 		return nil

@@ -33,6 +33,12 @@ import (
 // messages.
 var Start func(host *Host) Server
 
+// BeginRun, if it is set, is called before the first server of each run starts.
+var BeginRun func()
+
+// NameOfStart is what results call Start, if it does not return.
+var NameOfStart = "Start"
+
 // ElectionTimeoutMin is for a library whose timeouts cannot be set: its shortest election timeout. Time then
 // passes for it as fast as the scenario's network needs. 0: as in the simulation.
 var ElectionTimeoutMin time.Duration
@@ -122,6 +128,7 @@ type Host struct {
 	state       *C.wt_state // for Wavetank. Its address is the name of this server
 	server      Server      // nil while it starts
 	watches     int64       // since when Watch has been running, or 0
+	wanted      *[3]uintptr // who has locked the mutex that Watch has asked for
 	toldOfMutex bool
 	hasWatched  bool
 	stopped     bool                 // because of its disk
@@ -152,7 +159,7 @@ func copied(b C.wt_bytes) []byte { return C.GoBytes(b.data, C.int(b.size)) }
 // again when the disk is repaired.
 func (h *Host) Stop() {
 	h.wait()
-	h.stopped = true
+	h.stopped, h.dead = true, true
 	C.wt_stop(h.host)
 	runtime.Goexit()
 }

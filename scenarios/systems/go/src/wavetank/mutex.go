@@ -13,6 +13,12 @@ import (
 //go:linkname virtualGoroutines runtime.virtualGoroutines
 func virtualGoroutines(server unsafe.Pointer, to []byte) int
 
+//go:linkname virtualNotesHolders sync.virtualNotesHolders
+var virtualNotesHolders bool
+
+//go:linkname virtualWanted sync.virtualWanted
+var virtualWanted *[3]uintptr
+
 // Without the minutes of the wait, which depend on the garbage collector.
 var waitState = regexp.MustCompile(`\[[^],]*`)
 
@@ -36,12 +42,46 @@ func (h *Host) whyStuck() string {
 	if h.watches == 0 || faketime-h.watches < 3e9 || len(h.syncs) > 0 {
 		return ""
 	}
-	return "nobody releases a mutex, and its goroutines wait here:\n" + strings.Join(h.waitingPlaces(), "\n")
+	return "nobody releases a mutex, and its goroutines wait here:\n" + h.holder() + strings.Join(h.waitingPlaces(), "\n")
+}
+
+// A line about the mutex for which Watch waits. Its holder may have returned long ago.
+func (h *Host) holder() string {
+	if h.wanted == nil || Places(h.wanted[:]) == "" {
+		return ""
+	}
+	return "the mutex was locked last in " + Places(h.wanted[:]) + "\n"
+}
+
+// Places returns "persist (raft.go:12), called by Start (raft.go:80)" for a stack of runtime.Callers: its first
+// two functions that belong to the library.
+func Places(stack []uintptr) string {
+	var places []string
+	frames := runtime.CallersFrames(stack)
+	for more := true; more && len(places) < 2; {
+		var f runtime.Frame
+		if f, more = frames.Next(); f.Function != "" && isOfLibrary(f.Function, f.File) {
+			name := receiver.ReplaceAllString(f.Function[strings.LastIndex(f.Function, "/")+1:], "")
+			places = append(places, fmt.Sprintf("%s (%s:%d)", name, filepath.Base(f.File), f.Line))
+		}
+	}
+	return strings.Join(places, ", called by ")
+}
+
+var receiver = regexp.MustCompile(`^\w+\.(\(.*\)\.)?`)
+
+// The kit for the MIT course gives its own files this folder.
+func isOfLibrary(function string, file string) bool {
+	return !strings.HasPrefix(file, runtime.GOROOT()) && !strings.HasPrefix(function, "wavetank.") &&
+		!strings.HasPrefix(file, "/wavetank/tester/")
 }
 
 // The goroutine that holds the mutex waits for something else, so such places come first.
 func (h *Host) waitingPlaces() (lines []string) {
 	text := make([]byte, 1<<18)
+	for virtualGoroutines(unsafe.Pointer(h), text) == len(text) {
+		text = make([]byte, 8*len(text))
+	}
 	text = text[:virtualGoroutines(unsafe.Pointer(h), text)]
 	count := map[string]int{}
 	var places []string
@@ -81,8 +121,7 @@ func (h *Host) waitingPlaces() (lines []string) {
 func placeOf(goroutine string) string {
 	state := waitState.FindString(goroutine) + "]"
 	for _, f := range frame.FindAllStringSubmatch(goroutine, -1) {
-		if !strings.HasPrefix(f[2], runtime.GOROOT()) && !strings.HasPrefix(f[1], "wavetank.") &&
-			!strings.HasPrefix(f[1], "course/lab") {
+		if isOfLibrary(f[1], f[2]) {
 			name := f[1][strings.LastIndex(f[1], "/")+1:]
 			return fmt.Sprintf("%s:%s %s %s", filepath.Base(f[2]), f[3], name, state)
 		}

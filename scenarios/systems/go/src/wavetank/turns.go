@@ -163,7 +163,7 @@ func (h *Host) call(what func()) {
 		h.run(what)
 	}
 	settle()
-	if h.server != nil {
+	if h.server != nil && !h.stopped {
 		h.watch()
 		if _, watches := h.server.(Watcher); watches && !h.hasWatched {
 			h.state.role = C.WT_NOT_KNOWN_YET
@@ -183,12 +183,13 @@ func (h *Host) watch() {
 		h.tellOfMutex()
 		return
 	}
-	h.watches = faketime
+	h.watches, virtualWanted = faketime, nil
 	h.run(func() {
 		watcher.Watch()
 		h.watches, h.hasWatched = 0, true
 	})
 	settle()
+	h.wanted = virtualWanted
 }
 
 func (h *Host) traceLines(text []byte) {
@@ -289,6 +290,10 @@ func (h *Host) show(s State) {
 func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
 	calls = 0
+	virtualNotesHolders = ShowsOnlyApplied
+	if BeginRun != nil {
+		BeginRun()
+	}
 	if ElectionTimeoutMin != 0 {
 		timeout, ownTimeout = int64(host.election_timeout_min), int64(ElectionTimeoutMin)
 	}

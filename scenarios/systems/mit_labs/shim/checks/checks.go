@@ -1,30 +1,80 @@
-// The part of the adapter that needs no solution to compile.
-package main
+// Package checks has what the tester of the course checks, and the rules of the paper's Figure 2 that show in calls
+// and in saved states. It needs no solution to compile.
+package checks
 
 import (
 	"bytes"
 	"fmt"
+	"reflect"
+	"runtime"
+	"strings"
 	"wavetank"
 )
+
+// Tester has what differs between the years (../gather/years.go).
+type Tester struct {
+	Snapshots  bool // it calls Snapshot
+	Loads      bool // it reads the saved snapshot at a restart; otherwise it remembers its state
+	Asks       bool // CondInstallSnapshot
+	IgnoresOld bool // a command that comes again
+	ReadsFirst bool // it reads applyCh while Make runs
+	ReadsNil   bool // the Persister returns nil if nothing was saved
+}
+
+// Year is that of the solution.
+var Year Tester
+
+// Where the solution sets a variable, or sends on a channel.
+var places map[string][]string
 
 // The course's tester allows a Raft state of 2,000 bytes, which is less than so many of its entries.
 const entriesKeptMax = 200
 
-// A clientCommand can be compared, as the commands of the course's tester can. Its type tells it from the
-// entries that a Raft appends itself.
-type clientCommand string
+// A Command can be compared, as the commands of the course's tester can. Its type tells it from the entries that a
+// Raft appends itself.
+type Command string
 
 // String is what a solution prints.
-func (c clientCommand) String() string { return fmt.Sprint("request ", wavetank.RequestOf([]byte(c))) }
+func (c Command) String() string { return fmt.Sprint("request ", wavetank.RequestOf([]byte(c))) }
 
-// What the tester of the course checks at one server, besides the oracles of Wavetank.
-type checks struct {
-	host     *wavetank.Host
-	started  map[clientCommand]int // the index that Start has returned
-	terms    map[int]int           // that Start has returned, by index
-	foreign  []foreignEntry        // that are not judged yet
-	commands map[int]clientCommand // that were applied, by index
-	cause    string                // of the present applied index, if that is a snapshot
+// What outlives the crashes of a run.
+type cluster struct {
+	servers   map[int]*Server // the last life of each
+	saves     map[int][]save  // the last ones of each server
+	erasers   map[int]string  // the call that has replaced a server's snapshot by an empty one
+	votes     map[int][]vote  // by term
+	leaders   map[int]int     // by term
+	terms     map[Command]int // that Start has returned
+	commands  map[int]Command // that were applied, by index
+	newest    commit
+	term      int // the highest so far
+	snapshots map[int][]byte
+	covered   int  // the highest index of a snapshot
+	plain     bool // saved states contain commands as they are
+}
+
+var all cluster
+
+func init() {
+	wavetank.BeginRun = func() {
+		all = cluster{servers: map[int]*Server{}, saves: map[int][]save{}, erasers: map[int]string{},
+			votes: map[int][]vote{}, leaders: map[int]int{}, terms: map[Command]int{}, commands: map[int]Command{},
+			snapshots: map[int][]byte{}}
+	}
+}
+
+// A Server has the checks of one life of a server.
+type Server struct {
+	Raft interface{}
+
+	host      *wavetank.Host
+	started   map[Command]int // the index that Start has returned
+	terms     map[int]int     // that Start has returned, by index
+	foreign   []foreignEntry  // that are not judged yet
+	cause     string          // of the present applied index, if that is a snapshot or a restart
+	handled   []call          // the last ones
+	campaign  stack           // of its last request for a vote
+	leadsTerm int             // zero if it does not lead
 }
 
 // Something else than a client's command was applied where Start has put one.
@@ -33,62 +83,146 @@ type foreignEntry struct {
 	entry interface{}
 }
 
-func newChecks(host *wavetank.Host) *checks {
-	return &checks{host: host, started: map[clientCommand]int{}, commands: map[int]clientCommand{}, terms: map[int]int{}}
-}
-
-func (c *checks) fail(format string, values ...interface{}) {
-	c.host.Fail("breaks a rule of the course: " + fmt.Sprintf(format, values...))
-}
-
-func (c *checks) onCommand(applied int, index int, entry interface{}) {
-	if index != applied+1 {
-		c.fail("apply out of order: it sends CommandIndex %d on applyCh, but %d is next%s", index, applied+1, c.cause)
+// New is called when a server starts.
+func New(host *wavetank.Host) *Server {
+	s := &Server{host: host, started: map[Command]int{}, terms: map[int]int{}}
+	if all.servers[host.ID] != nil {
+		s.cause = erased(host.ID) + "; it has restarted, and the service needs all entries after the saved snapshot again"
 	}
-	c.cause = ""
-	command, ok := entry.(clientCommand)
+	all.servers[host.ID] = s
+	return s
+}
+
+func (s *Server) fail(format string, values ...interface{}) {
+	s.host.Fail("breaks a rule of the course: " + fmt.Sprintf(format, values...))
+}
+
+type stack [6]uintptr
+
+func callers() (here stack) {
+	runtime.Callers(4, here[:])
+	return here
+}
+
+func (here stack) String() string { return wavetank.Places(here[:]) }
+
+// "RequestVote (raft.go:120)"
+func (s *Server) method(name string) string {
+	if method, ok := reflect.TypeOf(s.Raft).MethodByName(name); ok {
+		return wavetank.Places([]uintptr{method.Func.Pointer() + 1})
+	}
+	return name
+}
+
+func see(name string) string {
+	if len(places[name]) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; see %s in %s", name, strings.Join(places[name], ", "))
+}
+
+// OnStart gets the results of Start at a leader.
+func (s *Server) OnStart(command Command, index int, term int) {
+	s.started[command], s.terms[index], all.terms[command] = index, term, term
+}
+
+// IsRepeated tells whether this year's tester ignores the entry.
+func IsRepeated(applied int, index int, entry interface{}) bool {
+	command, _ := entry.(Command)
+	return Year.IgnoresOld && index <= applied && (command == "" || command == all.commands[index])
+}
+
+// OnCommand gets what comes from applyCh.
+func (s *Server) OnCommand(applied int, index int, entry interface{}) {
+	if index != applied+1 {
+		s.fail("apply out of order: it sends CommandIndex %d on applyCh, but %d is next%s%s", index, applied+1, s.cause, see("applyCh"))
+	}
+	s.cause = ""
+	command, ok := entry.(Command)
 	if !ok {
-		if c.terms[index] != 0 {
-			c.foreign = append(c.foreign, foreignEntry{index, entry})
+		if s.terms[index] != 0 {
+			s.foreign = append(s.foreign, foreignEntry{index, entry})
 		}
 		return
 	}
-	c.commands[index] = command
-	if promised, ok := c.started[command]; ok && promised != index {
-		c.fail("Start has returned index %d for a command that it applies at index %d", promised, index)
+	if promised, ok := s.started[command]; ok && promised != index {
+		s.fail("Start has returned index %d for a command that it applies at index %d; see %s%s", promised, index,
+			s.method("Start"), see("applyCh"))
+	}
+	if all.commands[index] != command {
+		s.judgeCommit(index, command)
+		all.commands[index] = command
 	}
 }
 
-// `index` is what the snapshot itself says, and `claimed` is the SnapshotIndex of its ApplyMsg.
-func (c *checks) onSnapshot(applied int, index int, claimed int) {
-	if index != claimed {
-		c.fail("it sends a snapshot of index %d on applyCh with SnapshotIndex %d", index, claimed)
+// OnNewSnapshot gets what the service hands to Snapshot.
+func OnNewSnapshot(index int, snapshot []byte) {
+	if !Year.Loads {
+		all.snapshots[index] = snapshot
 	}
-	c.cause = fmt.Sprintf(", after the snapshot of index %d", index)
-	if index < applied {
-		c.cause += fmt.Sprintf(", which took the state back from %d", applied)
+	if index > all.covered {
+		all.covered = index
 	}
 }
 
-// Only a leader of a later term can have replaced the command. `term` was asked for after these entries.
-func (c *checks) onTerm(term int, entries []foreignEntry) {
-	for _, each := range entries {
-		if c.terms[each.index] == term {
-			c.fail("Start has returned index %d for a command, but it applies a %T there", each.index, each.entry)
+// Remembered returns the state at this index, if this year's tester needs no saved snapshot for it.
+func Remembered(index int) []byte { return all.snapshots[index] }
+
+// OnBadSnapshot gets a snapshot that the service has not made.
+func (s *Server) OnBadSnapshot(snapshot []byte) {
+	hint := ""
+	for id := 1; id <= s.host.Servers && hint == ""; id++ {
+		if id != s.host.ID { // this server may only have saved what it got
+			hint = erased(id)
 		}
 	}
+	s.fail("nil snapshot: it hands out a snapshot of %d bytes%s%s", len(snapshot), hint, see("applyCh"))
 }
 
-func (c *checks) onLeader(term int) {
-	if term < 1 {
-		c.fail("GetState says that it leads term %d, but the first term is 1", term)
+// OnSnapshot gets the index that the snapshot itself has, and the SnapshotIndex of its ApplyMsg.
+func (s *Server) OnSnapshot(applied int, index int, claimed int) {
+	if index != claimed {
+		s.fail("it sends a snapshot of index %d on applyCh with SnapshotIndex %d%s", index, claimed, see("applyCh"))
+	}
+	s.cause = fmt.Sprintf(", after the snapshot of index %d", index)
+	if index < applied {
+		s.cause += fmt.Sprintf(", which took the state back from %d", applied)
+	}
+	if s.Raft == nil {
+		s.cause += "; the service has read that snapshot at the restart, so Make must go on after it"
 	}
 }
 
-// The Persister has this state, and a snapshot of this index.
-func (c *checks) onSaved(state []byte, index int) {
+// Watch calls GetState, and judges its results.
+func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
+	foreign := s.foreign
+	s.foreign = nil
+	term, leads := getState()
+	// Only a leader of a later term can have replaced the command. The term was asked for after these entries.
+	for _, each := range foreign {
+		if s.terms[each.index] == term {
+			s.fail("Start has returned index %d for a command, but it applies a %T there%s", each.index, each.entry, see("applyCh"))
+		}
+	}
+	if term > all.term {
+		all.term = term
+	}
+	if !leads {
+		s.leadsTerm = 0
+	} else if term < 1 {
+		s.fail("GetState says that it leads term %d, but the first term is 1", term)
+	} else if s.leadsTerm != term {
+		s.leadsTerm = term
+		s.judgeElection(term)
+		s.judgeLogOfLeader(term)
+	}
+	return term, leads
+}
+
+// OnCompacted is called when the Persister has this state, and a snapshot of this index.
+func (s *Server) OnCompacted(state []byte, index int) {
 	old := index - entriesKeptMax
-	if command, ok := c.commands[old]; ok && bytes.Contains(state, []byte(command)) {
-		c.fail("log size too large: it has saved the snapshot of index %d, and still entry %d", index, old)
+	if command, ok := all.commands[old]; ok && bytes.Contains(state, []byte(command)) {
+		s.fail("log size too large: it has saved the snapshot of index %d, and still entry %d; see %s", index, old, s.method("Snapshot"))
 	}
 }

@@ -1,0 +1,135 @@
+package checks
+
+// Votes are read from the calls, if those have the names of Figure 2.
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+)
+
+const callsKept = 64
+
+type call struct {
+	method    string
+	args      []byte
+	succeeded bool
+}
+
+type vote struct {
+	voter     *Server
+	candidate int
+	method    string
+	// The call has only the four arguments of Figure 2, so it is no pre-vote; and the reply has no later term.
+	certain bool
+}
+
+// Not valid if there is no such field.
+func field(of interface{}, names ...string) reflect.Value {
+	value := reflect.Indirect(reflect.ValueOf(of))
+	for i := 0; value.Kind() == reflect.Struct && i < len(names); i++ {
+		if found := value.FieldByName(names[i]); found.IsValid() {
+			return found
+		}
+	}
+	return reflect.Value{}
+}
+
+func termOf(message interface{}) (int, bool) {
+	switch term := field(message, "Term", "CandidateTerm", "CurrentTerm"); {
+	case term.CanInt():
+		return int(term.Int()), true
+	case term.CanUint():
+		return int(term.Uint()), true
+	}
+	return 0, false
+}
+
+func isTrue(value reflect.Value) bool { return value.Kind() == reflect.Bool && value.Bool() }
+
+func granted(reply interface{}) reflect.Value {
+	return field(reply, "VoteGranted", "Granted", "VoteGrant")
+}
+
+func asksForVote(method string, args interface{}, reply interface{}) bool {
+	if !strings.Contains(method, "RequestVote") || strings.Contains(method, "Pre") {
+		return false
+	}
+	_, hasTerm := termOf(args)
+	return hasTerm && granted(reply).Kind() == reflect.Bool
+}
+
+// OnCall gets each call that the server makes.
+func (s *Server) OnCall(method string, args interface{}, reply interface{}) {
+	if asksForVote(method, args, reply) {
+		s.campaign = callers()
+	}
+}
+
+// OnReply gets each call that the server has answered.
+func (s *Server) OnReply(from int, method string, body []byte, args interface{}, reply interface{}) {
+	s.handled = append(s.handled, call{method, body, isTrue(field(reply, "Success"))})
+	if len(s.handled) > callsKept {
+		s.handled = s.handled[1:]
+	}
+	if !asksForVote(method, args, reply) || !isTrue(granted(reply)) || from == s.host.ID {
+		return
+	}
+	term, _ := termOf(args)
+	own, _ := termOf(reply)
+	now := vote{s, from, method, own <= term && reflect.Indirect(reflect.ValueOf(args)).NumField() <= 4}
+	for _, before := range all.votes[term] {
+		if before.certain && now.certain {
+			judgeVotes(s, term, before, now)
+		}
+	}
+	all.votes[term] = append(all.votes[term], now)
+}
+
+func judgeVotes(finder *Server, term int, first vote, second vote) {
+	voter := first.voter.host.ID
+	if voter != second.voter.host.ID || first.candidate == second.candidate {
+		return
+	}
+	method, why := second.method, see("votedFor")
+	if method == "" {
+		method = first.method
+	}
+	if first.voter != second.voter {
+		why = ", with a restart in between; currentTerm and votedFor must be saved before a reply or a campaign, and be read in Make"
+		if first.method == "" {
+			why += fmt.Sprint("; it has campaigned in ", first.voter.campaign)
+		}
+	}
+	finder.fail("a server votes once in a term (Figure 2): in term %d, server %d has voted for servers %d and %d in %s%s",
+		term, voter, first.candidate, second.candidate, finder.method(method), why)
+}
+
+// A candidate's vote for itself counts only when it wins, because one that gives up harms nobody with another vote.
+func (s *Server) judgeElection(term int) {
+	if s.campaign == (stack{}) {
+		return
+	}
+	id := s.host.ID
+	voters := map[int]bool{id: true}
+	for _, each := range all.votes[term] {
+		if each.candidate == id {
+			voters[each.voter.host.ID] = true
+		}
+	}
+	if 2*len(voters) <= s.host.Servers {
+		s.fail("a leader needs the votes of a majority in its term (Figure 2): it leads term %d with %d of %d; does it count a "+
+			"reply of another term, or take a new term as the leader? It asks in %v", term, len(voters), s.host.Servers, s.campaign)
+	}
+	votes := append(all.votes[term], vote{voter: s, candidate: id, certain: true})
+	other := all.leaders[term]
+	all.votes[term], all.leaders[term] = votes, id
+	for i, second := range votes {
+		for _, first := range votes[:i] {
+			decisive := first.candidate == other && second.candidate == id || first.candidate == id && second.candidate == other
+			if decisive || first.certain && second.certain {
+				judgeVotes(s, term, first, second)
+			}
+		}
+	}
+}

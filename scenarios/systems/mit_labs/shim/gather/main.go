@@ -1,0 +1,71 @@
+// Command gather makes a GOPATH in which a solution of the course builds with the shim as its tester. It copies the
+// solution and each package that Go itself would find for it. It prints the options for `go build`.
+//
+// Usage: gather SOLUTION SHIM GOPATH/src
+package main
+
+import (
+	"fmt"
+	"log"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func write(path string, text string) {
+	check(os.MkdirAll(filepath.Dir(path), 0o755))
+	check(os.WriteFile(path, []byte(text), 0o644))
+}
+
+// Empty if the file cannot be read.
+func read(path string) string {
+	text, _ := os.ReadFile(path)
+	return strings.TrimPrefix(string(text), "\ufeff")
+}
+
+func main() {
+	log.SetFlags(0)
+	if len(os.Args) != 4 {
+		log.Fatal("usage: gather SOLUTION SHIM GOPATH/src")
+	}
+	raft, shim, src := os.Args[1], os.Args[2], os.Args[3]
+	// Stacks leave out the files of this folder.
+	add := func(from string, to string, replacements ...string) {
+		text := strings.NewReplacer(replacements...).Replace(read(filepath.Join(shim, from)))
+		write(filepath.Join(src, to), "//line /wavetank/tester/"+from+":1\n"+text)
+	}
+	solution := readSolution(raft)
+	packages := newPackages(raft, src, solution.hasAPI)
+	packages.copy(raft, "course/raft", solution.files)
+	for _, name := range []string{"checks", "disks", "votes"} {
+		add("checks/"+name+".go", "course/checks/"+name+".go")
+	}
+	write(filepath.Join(src, "course/checks/solution.go"), fmt.Sprintf(
+		"package checks\n\nfunc init() { Year, places = %s, %#v }\n", solution.year(), solution.places()))
+	add("labrpc.go", "course/labrpc/labrpc.go")
+	add("labgob.go", "course/labgob/labgob.go")
+	add("alone.go", "main/alone.go")
+	if solution.hasAPI {
+		if !packages.copied["course/raftapi"] {
+			add("raftapi/raftapi.go", "course/raftapi/raftapi.go")
+		}
+		add("annotations.go", "course/tester1/annotations.go")
+		add("persister.go", "course/tester1/persister.go", "package raft", "package tester")
+		add("main.go", "main/main.go", "raft.ApplyMsg", "raftapi.ApplyMsg", "raft.Persister", "tester.Persister",
+			"raft.OpenPersister", "tester.OpenPersister",
+			`"course/raft"`, `"course/raft"; "course/raftapi"; tester "course/tester1"`)
+	} else {
+		add("persister.go", "course/raft/wavetank_persister.go", "package raft", "package "+solution.name)
+		add("main.go", "main/main.go")
+	}
+	if wanted := packages.language(raft); wanted >= 23 {
+		write(filepath.Join(src, "main/version.go"), fmt.Sprintf("//go:debug default=go1.%d\npackage main\n", wanted))
+	}
+	fmt.Println(strings.Join(packages.options, " "))
+}
