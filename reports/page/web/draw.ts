@@ -12,7 +12,7 @@ export interface Scene {
 }
 
 export const kTop = 18;  // above the first lane: when it was
-export const kLine = 28;  // from the top of a lane to its line
+const kLine = 28;  // from the top of a lane to its line
 
 export function laneY(scene: Scene, server: number): number {
   return kTop + scene.run.servers.indexOf(server) * scene.lane + kLine;

@@ -2,7 +2,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Range } from './axis';
 import { Role, Run } from './model';
-import { Context, font, line } from './pen';
+import { Context, font, line, spread } from './pen';
 import { hue, Theme } from './theme';
 
 // The whole run in a few pixels: who led when, and where the story is.
@@ -20,14 +20,13 @@ function paintOverview(context: Context, run: Run, theme: Theme, width: number, 
   context.textAlign = 'center';
   context.textBaseline = 'middle';
   context.font = font(theme, 10, 700);
-  let free = width + 5;
+  const numbers = spread(run.data.steps.map((step) => x(step.mark)), run.data.steps.length > 9 ? 16 : 9, width);
   for (let at = run.data.steps.length - 1; at >= 0; --at) {
     const place = x(run.data.steps[at].mark);
-    free = Math.min(free - 9, place);
     context.strokeStyle = context.fillStyle = run.data.finding && at === run.data.steps.length - 1 ? theme.wrong : theme.ink;
     context.lineWidth = 1;
     line(context, place, top - 2, place, bottom);
-    context.fillText(String(at + 1), free, 6);
+    context.fillText(String(at + 1), numbers[at], 6);
   }
   if (range) {
     context.strokeStyle = theme.ink;

@@ -8,6 +8,12 @@ export function font(theme: Theme, size: number, weight = 400): string {
   return `${weight} ${size}px ${theme.font}`;
 }
 
+// Moves sorted places until they are `gap` apart, between 0 and `end` if there is room.
+export function spread(places: number[], gap: number, end: number): number[] {
+  let last = -gap / 2;
+  return places.map((x, i) => last = Math.max(last + gap, Math.min(x, end - gap * (places.length - i - 0.5))));
+}
+
 export function line(context: Context, x0: number, y0: number, x1: number, y1: number): void {
   context.beginPath();
   context.moveTo(x0, y0);

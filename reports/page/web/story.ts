@@ -1,7 +1,7 @@
 // What the diagram shows of the story: its events, its messages, and the logs that it changes.
-import { kLine, kTop, laneY, Scene } from './draw';
+import { kTop, laneY, Scene } from './draw';
 import { Kind, Role, Run, State, termAt, upTo } from './model';
-import { arrow, box, Context, cross, font, line } from './pen';
+import { arrow, box, Context, cross, font, line, spread } from './pen';
 import { entryHue, hue, Theme } from './theme';
 
 const kBox = 15;
@@ -121,12 +121,25 @@ function chips(context: Context, scene: Scene): void {
   context.globalAlpha = 1;
 }
 
-function numbers(context: Context, scene: Scene): void {
-  const { run, axis, theme } = scene;
-  run.data.steps.forEach((step, at) => {
+// The pin of the card `at` points to `x`. Its head gives way to the other heads of its lane.
+interface Pin { at: number; server: number; x: number; y: number; head: number }
+
+export function pins(scene: Scene): Pin[] {
+  const { run, axis } = scene;
+  const visible = run.data.steps.map((step, at) => {
     // Next to the server that the step is about, also if others receive its message later.
     const own = step.marks.filter((m) => step.title === `Server ${run.server[m]}`), mark = own.length ? own[own.length - 1] : step.mark;
-    const server = run.server[mark], x = axis.x(mark), y = server ? laneY(scene, server) : kTop + kLine - 4;
+    return { at, server: run.server[mark], x: axis.x(mark), y: laneY(scene, run.server[mark] || run.servers[0]) };
+  }).filter(({ x }) => x >= 0 && x <= axis.width).sort((a, b) => a.x - b.x);
+  return run.servers.flatMap((server) => {
+    const row = visible.filter(({ y }) => y === laneY(scene, server));
+    return spread(row.map(({ x }) => x), 21, axis.width).map((head, i) => ({ ...row[i], head }));
+  });
+}
+
+function numbers(context: Context, scene: Scene): void {
+  const { run, theme } = scene;
+  pins(scene).forEach(({ at, server, x, y, head }) => {
     if (!server) {  // it happens to all
       context.strokeStyle = theme.soft;
       context.lineWidth = 1;
@@ -139,17 +152,17 @@ function numbers(context: Context, scene: Scene): void {
     context.strokeStyle = theme.ground;
     context.lineWidth = 2;
     context.beginPath();
-    context.arc(x, y - 18, 9.5, 0, 7);
+    context.arc(head, y - 18, 9.5, 0, 7);
     context.stroke();
     context.fill();
     context.beginPath();
-    context.moveTo(x - 4, y - 10);
-    context.lineTo(x + 4, y - 10);
+    context.moveTo(head - 4, y - 10);
+    context.lineTo(head + 4, y - 10);
     context.lineTo(x, y - 4);
     context.fill();
     context.fillStyle = theme.ground;
     context.font = font(theme, 12, 700);
     context.textAlign = 'center';
-    context.fillText(String(at + 1), x, y - 17.5);
+    context.fillText(String(at + 1), head, y - 17.5);
   });
 }

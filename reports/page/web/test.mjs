@@ -55,6 +55,20 @@ const click = async (selector) => {
 };
 const text = (selector) => value(`document.querySelector('${selector}')?.textContent`);
 
+// The texts that the diagram paints when it is drawn anew.
+const painted = () => value(`new Promise((done) => {
+  const context = document.querySelector('canvas').getContext('2d'), texts = [];
+  context.fillText = (text, x, y) => texts.push({ text, x, y, font: context.font });
+  dispatchEvent(new Event('resize'));
+  setTimeout(() => { delete context.fillText; done(texts); }, 400);
+})`);
+
+async function testPins() {
+  const pins = (await painted()).filter(({ font }) => font.startsWith('bold 12px'));
+  assert(pins.length > 0, 'there are pins');
+  for (const a of pins) assert(pins.every((b) => a.text === b.text || Math.hypot(a.x - b.x, a.y - b.y) >= 19), `pin ${a.text} is hidden`);
+}
+
 // The page must be at the event and the time of the step that has failed.
 async function testFailedStep() {
   assert.match(await text('.file .wrong code'), /^step \{/);
@@ -123,6 +137,8 @@ async function testRun() {
   assert.notEqual(await event(), '', 'the link names the event');
   await press('a');
   assert.equal(await value(`document.querySelectorAll('nav button')[1].ariaPressed`), 'true', 'a shows all events');
+  await press('0');
+  await testPins();
   await press('a');
   await click('.logs td button');
   assert.match(await text('.selected h2'), /^Entry \d+ of term/);
