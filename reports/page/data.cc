@@ -170,6 +170,15 @@ json messages_json(const std::vector<Recording::Flight>& flights, Table* types) 
     };
 }
 
+json links_json(const Recording& recording) {
+    json rows = json::array();
+    for (const auto& [mark, changes] : recording.links) {
+        for (const auto& [link, change] : changes)
+            rows.push_back({mark, link.first.value(), link.second.value(), change.state});
+    }
+    return rows;
+}
+
 json log_json(const State& state) {
     json log = json::array();
     for (const Recording::Terms& terms : state.log) {
@@ -288,6 +297,7 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
         {"marks", marks_json(recording.marks)},
         {"operations", operations_json(recording.marks, history)},
         {"messages", messages_json(recording.flights, &types)},
+        {"links", links_json(recording)},
         {"entries", column(recording.entries,
                            [](const Recording::Entry& e) {
                                return json{e.index.value(), e.term.value(), printable(e.words),

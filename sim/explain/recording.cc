@@ -57,6 +57,11 @@ std::vector<Recording::Terms> terms_of(const std::vector<Term>& log, LogIndex fi
     return terms;
 }
 
+uint32_t first_mark_since(const Recording& run, uint64_t event) {
+    const auto mark = std::ranges::lower_bound(run.marks, event, {}, &Recording::Mark::event);
+    return static_cast<uint32_t>(mark - run.marks.begin());
+}
+
 }  // namespace
 
 Term Recording::State::term_at(LogIndex index) const {
@@ -141,6 +146,10 @@ void Recorder::on_event(const TraceEvent& event) {
     const bool decided = mark->kind == MarkKind::Start || mark->kind == MarkKind::Crash;
     if (mark->words.empty() && !decided) mark->kind = mark_kind_of(event);
     mark->words += (mark->words.empty() ? "" : "\n") + event.words;
+}
+
+void Recorder::on_link(ServerId from, ServerId to, LinkState state) {
+    recording_.links[first_mark_since(recording_, event_)][{from, to}] = {event_, state};
 }
 
 void Recorder::on_start(const Options& options, const Recovered& recovered) {

@@ -72,10 +72,17 @@ struct Recording {
         ClientId client;    // zero: not a client's command
         uint64_t told = 0;  // event in which the client's request was answered with ok; zero: never
     };
+    using Link = std::pair<ServerId, ServerId>;  // from, to; zero: the clients
+    struct LinkChange {
+        uint64_t event = 0;
+        LinkState state = LinkState::Open;
+    };
 
     std::vector<Mark> marks;  // in the order of time
     std::vector<Flight> flights;
     std::map<ServerId, std::vector<State>> states;
+    // By the first mark at or after the change. All links are open at the start.
+    std::map<uint32_t, std::map<Link, LinkChange>> links;
     std::vector<Entry> entries;  // those that were written in the recorded time
     std::string last_message;    // the last one that arrived, in words
 
@@ -99,6 +106,7 @@ class Recorder : public Moments {
 
     void on_event(uint64_t number, Instant at) override;
     void on_event(const TraceEvent& event) override;
+    void on_link(ServerId from, ServerId to, LinkState state) override;
     void on_start(const Options& options, const Recovered& recovered) override;
     void on_crash(ServerId server) override;
     void on_pause(ServerId server, bool paused) override;
@@ -112,7 +120,7 @@ class Recorder : public Moments {
     void on_durable(ServerId server, WriteId upto) override;
 
  private:
-    using Link = std::pair<ServerId, ServerId>;
+    using Link = Recording::Link;
 
     Recording::Mark* here(ServerId server);
     std::optional<uint32_t> place(ServerId server);

@@ -5,6 +5,18 @@
 #include "sim/fault/fault_log.h"
 
 namespace wavetank {
+namespace {
+
+void trace_link(World& world, Network::Direction link) {
+    auto* sink = world.tracing() ? dynamic_cast<TraceSink*>(world.observer()) : nullptr;
+    if (sink == nullptr) return;
+    const auto id = [&](uint32_t end) { return ServerId(end < world.servers() ? end + 1 : 0); };
+    LinkState state = world.network().is_clogged(link) ? LinkState::Clogged : LinkState::Open;
+    if (world.network().is_cut(link)) state = LinkState::Cut;
+    sink->on_link(id(link.from), id(link.to), state);
+}
+
+}  // namespace
 
 OngoingFaults::Fault OngoingFaults::begin(Place place, Effect effect) {
     std::vector<Ongoing>& here = ongoing_[place];
@@ -81,10 +93,10 @@ void OngoingFaults::settle(const Place& place, const std::vector<Ongoing>& left)
         case Kind::LinkCut:
             if (any == world_.network().is_cut(link)) return;
             any ? world_.network().cut(link) : world_.network().restore(link);
-            return;
+            return trace_link(world_, link);
         case Kind::LinkClogged:
             any ? world_.network().clog(link) : world_.release(link);
-            return;
+            return trace_link(world_, link);
         case Kind::LinkQuality:
             if (any) {
                 world_.network().override_quality(link, std::get<LinkQuality>(left.back().effect));

@@ -59,6 +59,9 @@ struct TraceEvent {
         {};  // of Elected and StepsDown: "leads term 3"; of a Step and of StepFails: its label
 };
 
+// Of one direction. A link that is both cut and clogged counts as cut.
+enum class LinkState : uint8_t { Open, Cut, Clogged };
+
 class TraceSink {
  public:
     virtual ~TraceSink() = default;
@@ -66,6 +69,10 @@ class TraceSink {
     // The server is about to handle an input, which may end the process. The words are "receives
     // ..." or the like. `number` is the event in which it arrived; a busy server handles it later.
     virtual void on_input(const TraceEvent& /*input*/) {}
+
+    // The following has no line in the trace. It only reaches a sink that also observes the run.
+    // A link has this state from now on. Server zero stands for the clients.
+    virtual void on_link(ServerId /*from*/, ServerId /*to*/, LinkState) {}
 };
 
 }  // namespace wavetank

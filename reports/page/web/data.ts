@@ -49,6 +49,8 @@ export interface Data {
     to: number[]; type: number[];
     first: number[]; last: number[];  // the entries in it; 0: none
   };
+  // Changes in the order of time: mark, sender, receiver (0: the clients), and 0 (open), 1 (cut) or 2 (clogged).
+  links: [number, number, number, number][];
   entries: [number, number, string, number, number][];  // index, term, words, client, event of the ok to the client
   states: Record<string, States>;
   types: string[];

@@ -2,6 +2,7 @@
 import { Axis } from './axis';
 import { nameClients, paintClients } from './clients';
 import { Kind, kRoles, Role, Run, timeTexts, upTo } from './model';
+import { paintNetwork } from './network';
 import { Context, font, halo, line } from './pen';
 import { paintStory } from './story';
 import { hue, Theme } from './theme';
@@ -32,6 +33,7 @@ export function paint(context: Context, scene: Scene): void {
   context.clip();
   context.translate(gutter, 0);
   columns(context, scene);
+  paintNetwork(context, scene);
   lives(context, scene);
   if (axis.all > 0) everything(context, scene);
   times(context, scene);

@@ -1,5 +1,6 @@
 // The life of the entry that was clicked, or the state of the server.
 import { kRoles, Run } from './model';
+import { bands } from './network';
 
 export type Selection = { index: number; term: number } | { server: number };
 
@@ -38,6 +39,7 @@ function ServerState({ run, at, server }: Props & { server: number }) {
           <dt>log</dt><dd>{state.last > state.base ? `entries ${state.base + 1} to ${state.last}` : 'no entries'}{state.base > 0 && `, after a snapshot up to ${state.base}`}</dd>
           <dt>committed</dt><dd>up to {state.commit}, applied up to {state.applied}</dd>
           <dt>members</dt><dd>{state.members}</dd>
+          <dt>links</dt><dd>{bands(run, server).find(({ from, to }) => from <= at && at < to)?.text ?? 'no known cut or clog'}</dd>
         </dl>)}
     </section>);
 }

@@ -76,6 +76,7 @@ async function testFailedStep() {
   assert((await text('.top p')).endsWith(` · ${await text('.file .wrong button')}`), 'the page has the time of the failed step');
   assert.match(await text('.steps li:last-child strong'), /^Line \d+$/);
   assert.doesNotMatch(await text('main'), /&&|(\d\.?){5} [mµ]?s\b/, 'no notation of joint configurations, and short times');
+  assert((await painted()).some((label) => label.text === 'clogged ↔ 5'), 'a lane shows its clogged link');
 }
 
 async function testFigure8() {
@@ -83,6 +84,11 @@ async function testFigure8() {
   assert.match(cards, /Line 22Server 1 crashes/);
   assert.match(cards, /Entry 2 of term 2 is on servers 1, 2, 3, not committed.*Entry 2 of term 2 is overwritten by that of term 3/);
   assert.match(cards, /RecoveryServer \d leads term 6/);
+  const labels = (await painted()).map((label) => label.text);
+  assert(labels.includes('cut → 3, 4, 5') && labels.includes('cut ← 1'), `both ends show a one-way cut: ${labels}`);
+  await press('End');
+  assert.match(await text('.selected'), /no known cut/, 'the cuts end');
+  await press('a');
   // The first event has marks at all servers. None of them is in the column of a later card.
   await press('1');
   await press('ArrowRight');

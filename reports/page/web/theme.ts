@@ -2,7 +2,7 @@
 // instead. All other terms are grey. Roles are told by the thickness of a line.
 import type { Run } from './model';
 
-const kNames = ['ink', 'soft', 'faint', 'line', 'ground', 'wash', 'wrong', 'own', 'ownLine', 'ownInk', 'chosen',
+const kNames = ['ink', 'soft', 'faint', 'line', 'ground', 'wash', 'wrong', 'link', 'own', 'ownLine', 'ownInk', 'chosen',
   'chosenLine', 'chosenInk', 'other', 'otherLine', 'otherInk'] as const;
 export type Theme = Record<(typeof kNames)[number] | 'font', string>;
 
