@@ -87,6 +87,11 @@ void Recorder::mark_finding(uint64_t event, ServerId server, const std::string& 
     if (recording_.find(event, server) != marks.size() - 1) {
         marks.push_back({event, at_, server, MarkKind::Check, words, {}});
     }
+    if (const auto mark = recording_.find(event, server); mark && !failed_step_.empty()) {
+        std::string& text = marks[*mark].words;
+        const std::size_t at = text.find(failed_step_);
+        if (at != std::string::npos) text.replace(at, failed_step_.size(), "fails: " + words);
+    }
     recording_.finding = static_cast<uint32_t>(marks.size() - 1);
 }
 
@@ -139,6 +144,7 @@ void Recorder::on_event(uint64_t number, Instant at) {
 void Recorder::on_event(const TraceEvent& event) {
     Moments::on_event(event);
     if (event.kind == TraceKind::Lost) return lose({event.peer, event.server});
+    if (event.topic == TraceTopic::StepFails && failed_step_.empty()) failed_step_ = event.words;
     if (event.kind == TraceKind::Step) return;
     if (event.kind == TraceKind::Client && !event.server) return;  // a client has got a reply
     Recording::Mark* mark = here(event.server);

@@ -100,6 +100,8 @@ class Recorder : public Moments {
         : from_(from), also_(std::move(also)) {}
     // A finding may come in an event that no server handles, for example when a time is over. If it
     // is the last event and has no mark at `server`, this adds one after all others.
+    // `words` replace those of a step that fails there: the recorded run has no history of the
+    // clients, so it may give a wrong reason.
     void mark_finding(uint64_t event, ServerId server, const std::string& words);
     // Call this once, after the run.
     Recording take();
@@ -134,6 +136,7 @@ class Recorder : public Moments {
     Recording recording_;
     uint64_t event_ = 0;
     Instant at_;
+    std::string failed_step_;                         // its line in the trace
     std::map<Link, std::deque<uint32_t>> under_way_;  // flights, in the order of sending
     std::map<std::pair<ServerId, WriteId>, uint32_t> writes_;
 };

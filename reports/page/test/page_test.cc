@@ -120,6 +120,15 @@ TEST(PageData, KnowsNoAnswerAfterItsLastEvent) {
     EXPECT_EQ(data["operations"]["rows"], json({{10, 30, 1}, {90, 10, 0}}));
 }
 
+TEST(PageData, GivesAFailedStepTheReasonOfTheFinding) {
+    Recorder recorder;
+    recorder.on_event(1, Instant());
+    recorder.on_event(
+        {.kind = TraceKind::Check, .words = "no write", .topic = TraceTopic::StepFails});
+    recorder.mark_finding(1, ServerId(), "the write was answered");
+    EXPECT_EQ(recorder.take().marks.at(0).words, "fails: the write was answered");
+}
+
 TEST(Page, IsOneFileWithTheData) {
     const Example example;
     const std::string page = page_of(Session(), example.entry, example.run, example.story);
