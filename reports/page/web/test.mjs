@@ -2,9 +2,10 @@
 // pipe, so it needs no package.
 import { spawn } from 'node:child_process';
 import { strict as assert } from 'node:assert';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 
 const [program, file, picture] = process.argv.slice(2);
 const profile = mkdtempSync(join(tmpdir(), 'page_test_'));
@@ -118,6 +119,18 @@ async function testPlay() {
   assert.match(await text('.play'), /Play/, 'a key stops it');
 }
 
+async function testLogs() {
+  const openWith = (entries) => openChanged((data) => {
+    data.logs.fill([1, 4, 2, 6, 3, 8]);
+    data.states[1].last.fill(entries);
+  });
+  await openWith(12);
+  const colours = await value(`[...document.querySelectorAll('.logs tbody tr:first-child td button')].map((b) => getComputedStyle(b).borderColor)`);
+  assert.deepEqual([colours.length, new Set(colours).size], [12, 3], 'a short log is whole, with a colour for each term');
+  await openWith(30);
+  assert.match(await text('.logs'), /ends at entry 1/);
+}
+
 async function testAllRuns() {
   assert.match(await text('h3'), /^1\. Failed story: “./);
   assert.match(await text('table'), /an old entry on a majority is overwritten/);
@@ -154,16 +167,32 @@ async function testRun() {
   assert.match(await text('.selected dl'), /members\{1,2,3/);
   await testPlay();
   if (title.includes('leader_crash')) await testLatency();
+  if (title.includes('figure_8')) await testLogs();
 }
 
-try {
-  const { targetId } = await call('Target.createTarget', { url: `file://${resolve(file)}` });
+async function open(path) {
+  const { targetId } = await call('Target.createTarget', { url: `file://${resolve(path)}` });
   session = (await call('Target.attachToTarget', { targetId, flatten: true })).sessionId;
   for (let tries = 0; !(await text('h1').catch(() => null)); ++tries) {  // a call fails while the page is loaded
     assert(tries < 100, 'the page shows nothing');
     await new Promise((done) => setTimeout(done, 100));
   }
   await press('Shift');
+}
+
+// Opens the page with other data.
+async function openChanged(change) {
+  const path = join(profile, 'changed.html');
+  writeFileSync(path, readFileSync(file, 'utf8').replace(/(?<=id="data">)[^<]+/, (packed) => {
+    const data = JSON.parse(gunzipSync(Buffer.from(packed, 'base64')));
+    change(data);
+    return gzipSync(JSON.stringify(data)).toString('base64');
+  }));
+  await open(path);
+}
+
+try {
+  await open(file);
   if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot')).data, 'base64'));
   assert.equal(await value('getComputedStyle(document.body).backgroundColor'), 'rgb(251, 251, 249)', 'all pages look alike');
   await (await text('main') ? testRun() : testAllRuns());
