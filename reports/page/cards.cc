@@ -1,6 +1,8 @@
 // A remark is about something later if it changes when the later states are removed.
 #include "reports/page/cards.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "sim/explain/reasons.h"
@@ -17,6 +19,53 @@ void forget_after(uint32_t mark, Recording& run) {
     }
 }
 
+// For a new leader: the entry of the finding, if that was committed and the leader does not have
+// it.
+std::string lacked_entry(const Recording& past, const Finding& finding, ServerId leader) {
+    if (finding.subject.indexes.empty() || !past.states.contains(leader)) return "";
+    const LogIndex index = std::ranges::max(finding.subject.indexes);
+    const Recording::State& own = past.states.at(leader).back();
+    for (const auto& [server, states] : past.states) {
+        for (const Recording::State& state : states) {
+            const Term term =
+                index > own.base && index <= state.commit ? state.term_at(index) : Term();
+            if (!term || term == own.term_at(index)) continue;
+            return fmt::format("it lacks entry {} of term {}, which server {} has committed",
+                               index.value(), term.value(), server.value());
+        }
+    }
+    return "";
+}
+
+// The effect of a needed fault, if the recording has no other in its place. Otherwise the step of
+// the scenario, without the fields that follow it in parentheses.
+std::string words_of_needed(const Recording& run, const StoryStep& step) {
+    const ServerId server = step.places.front().server;
+    const auto mark = run.find(step.fact.event, server);
+    const std::string line = mark ? run.marks[*mark].words : "";
+    if (!line.empty() && line.find('\n') == std::string::npos) {
+        if (server)
+            return fmt::format("Server {}{} {}", server.value(),
+                               line.starts_with("its ") ? ":" : "", line);
+        const std::string links = run.words_of_links(step.fact.event);
+        if (!links.empty()) return "The network " + links;
+    }
+    const std::string& words = step.fact.what;
+    const std::size_t end = words.rfind(").");
+    return end == std::string::npos ? words : words.substr(0, words.rfind(" (", end));
+}
+
+// The story has a fault as the scenario or the trace writes it. A card says what it does.
+std::vector<StoryStep> with_effects_of_faults(const Recording& run, std::vector<StoryStep> story) {
+    for (StoryStep& step : story) {
+        if (step.fact.who == "needed") step.fact.what = words_of_needed(run, step);
+        if (!step.moment || step.moment->fault != FaultKind::Network) continue;
+        const std::string links = run.words_of_links(step.moment->event);
+        if (!links.empty()) step.fact.what = links;
+    }
+    return story;
+}
+
 // What a crash has destroyed and what becomes of a message belong to their cards, and stay.
 void replace_later_remarks(Recording past, const std::vector<StoryStep>& story,
                            const Finding& finding, std::vector<ShownStep>& cards) {
@@ -30,6 +79,9 @@ void replace_later_remarks(Recording past, const std::vector<StoryStep>& story,
         if (kind == Moment::Kind::Down || kind == Moment::Kind::Wiped) continue;
         if (reason_of(past, finding, *step, card->mark) != card->why)
             card->why = reason_of(past, finding, {.fact = {}, .places = step->places}, card->mark);
+        if (kind != Moment::Kind::Leads) continue;
+        const std::string lacked = lacked_entry(past, finding, step->moment->server);
+        if (!lacked.empty()) card->why = lacked;
     }
 }
 
@@ -37,11 +89,12 @@ void replace_later_remarks(Recording past, const std::vector<StoryStep>& story,
 
 std::vector<ShownStep> cards_of(const Recording& recording, const std::vector<StoryStep>& story,
                                 const Finding* finding) {
-    std::vector<ShownStep> steps = shown_steps(recording, story, finding);
+    const std::vector<StoryStep> reworded = with_effects_of_faults(recording, story);
+    std::vector<ShownStep> steps = shown_steps(recording, reworded, finding);
     if (steps.empty()) return steps;
     std::ranges::stable_sort(steps.begin(), steps.end() - (finding != nullptr ? 1 : 0), {},
                              &ShownStep::mark);
-    if (finding != nullptr) replace_later_remarks(recording, story, *finding, steps);
+    if (finding != nullptr) replace_later_remarks(recording, reworded, *finding, steps);
     std::vector<ShownStep> cards;
     for (ShownStep& step : steps) {
         if (cards.empty() || cards.back().mark != step.mark) {

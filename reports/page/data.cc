@@ -47,6 +47,18 @@ std::string sentence(std::string_view text) {
     return out;
 }
 
+// The first line of a message, and the remark in parentheses at its end if the line is long.
+std::pair<std::string, std::string> headline_and_note(const Finding& finding) {
+    constexpr std::size_t kHeadlineMax = 150;
+    constexpr std::size_t kNoteMin = 40;  // not "(5, t2)"
+    const std::string line = sentence(finding.message);
+    const std::size_t open = line.rfind(" (");
+    if (line.size() <= kHeadlineMax || open > line.size() - kNoteMin ||
+        line.find(')', open) != line.size() - 1)
+        return {line, ""};
+    return {line.substr(0, open), sentence(line.substr(open + 2, line.size() - open - 3))};
+}
+
 // Where logs differ: the entries `first` to `last` of the server that the finding names, and the
 // term that others have there. That is the term that was committed, if one was.
 struct Dispute {
@@ -252,8 +264,10 @@ json finding_json(const Recording& recording, const Finding& finding) {
     for (const Fact& fact : facts_of(recording, finding)) {
         facts.push_back({sentence(fact.who), printable(fact.what), fact.event});
     }
+    const auto [headline, note] = headline_and_note(finding);
     return {{"oracle", finding.oracle},
-            {"headline", sentence(finding.message)},
+            {"headline", headline},
+            {"note", note},
             {"message", printable(finding.message)},
             {"rule", words_of_rule(finding.oracle, finding.verdict)},
             {"facts", facts},
@@ -276,6 +290,11 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
     if (finding != nullptr && !shown.empty() && shown.back().why.empty()) {
         const std::string_view rule = rule_of(finding->oracle);
         if (!rule.empty()) shown.back().why = fmt::format("against the rule: {}", rule);
+    }
+    // A message has its own subject, so it does not continue a title such as "Server 3".
+    if (finding != nullptr && !shown.empty() && finding->message.starts_with(shown.back().text)) {
+        shown.back().title = "finding";
+        shown.back().text = headline_and_note(*finding).first;
     }
     const FailedTimeline* timeline = failed_timeline(record);
     if (timeline != nullptr && !shown.empty()) shorten_to_step(*timeline, &shown.back());

@@ -19,7 +19,6 @@ struct Card {
     enum Topic : uint8_t { Recovery, Step, Logs, Election, Fault };  // the first ones matter most
     Topic topic = Fault;
     std::string title = "cluster";
-    std::string quote;  // its first step as in the file, for a card without sentences
     std::vector<std::string> sentences;
     std::vector<ServerEvent> places;
 
@@ -43,18 +42,16 @@ void add_elections(const Course& course, uint64_t recovery, Cards& cards) {
     for (const Moment& m : course.moments) {
         if (m.kind == Moment::Kind::Elected)
             votes[{m.server, m.term}].push_back({m.event, m.server});
-        if (m.kind != Moment::Kind::Leads) continue;
-        const bool recovers = m.event >= recovery;
+        if (m.kind != Moment::Kind::Leads || m.event >= recovery) continue;
         Card& card = cards[m.event];
-        card.add(Card::Election, recovers ? "recovery" : "election",
-                 phrase("server {} leads term {}", m.server, m.term));
-        if (!recovers) card.places = votes[{m.server, m.term}];
+        card.add(Card::Election, "election", phrase("server {} leads term {}", m.server, m.term));
+        card.places = votes[{m.server, m.term}];
         card.places.push_back({m.event, m.server});
     }
 }
 
 // A step is described by its effects.
-void add_lines(const std::vector<TraceEvent>& lines, Cards& cards) {
+void add_lines(const Recording& run, const std::vector<TraceEvent>& lines, Cards& cards) {
     for (auto line = lines.begin(); line != lines.end(); ++line) {
         Card& card = cards[line->number];
         const auto next = std::next(line);
@@ -62,8 +59,13 @@ void add_lines(const std::vector<TraceEvent>& lines, Cards& cards) {
             next != lines.end() && next->number == line->number && next->kind != TraceKind::Step;
         if (line->kind == TraceKind::Step) {
             card.add(Card::Step, line->gist.empty() ? "step" : line->gist, "");
-            if (card.quote.empty())
-                card.quote = line->words.substr(line->gist.empty() ? 0 : line->gist.size() + 2);
+        } else if (line->fault == FaultKind::Network) {
+            // The links only show the sum of several faults.
+            const auto same =
+                std::ranges::equal_range(lines, line->number, {}, &TraceEvent::number);
+            const bool is_alone = std::ranges::count(same, line->fault, &TraceEvent::fault) == 1;
+            const std::string links = is_alone ? run.words_of_links(line->number) : "";
+            card.add(Card::Fault, "", links.empty() ? line->words : "the network " + links);
         } else if (line->server) {
             const char* colon = line->fault == FaultKind::Process ? "" : ":";
             card.add(Card::Fault, "", phrase("server {}{} {}", line->server, colon, line->words));
@@ -158,7 +160,8 @@ void StepRecorder::on_event(const TraceEvent& event) {
     if (!is_wanted_) return;
     // A step needs a mark, also if nothing else happens in its event.
     if (event.kind == TraceKind::Step)
-        Recorder::on_event({.number = event.number, .kind = TraceKind::Check, .words = ""});
+        Recorder::on_event(
+            {.number = event.number, .kind = TraceKind::Check, .words = event.words});
     if (event.topic == TraceTopic::Recovery) recovery_ = event.number;
     if (recovery_ != UINT64_MAX) return;
     // Not the first starts, and not the changes of clocks by which a step starts an election.
@@ -169,11 +172,16 @@ void StepRecorder::on_event(const TraceEvent& event) {
         lines_.push_back(event);
 }
 
+void StepRecorder::on_awaited(const std::string& condition) {
+    if (!lines_.empty() && recovery_ == UINT64_MAX)
+        awaited_.try_emplace(lines_.back().number, condition);
+}
+
 std::vector<StoryStep> StepRecorder::passing_story(const Recording& recording) const {
     const std::vector<Recording::Mark>& marks = recording.marks;
     Cards cards;
     add_elections(all(), recovery_, cards);
-    add_lines(lines_, cards);
+    add_lines(recording, lines_, cards);
     if (recovery_ != UINT64_MAX)
         cards[recovery_].add(Card::Recovery, "recovery",
                              "all faults end, and Wavetank tests that the cluster works");
@@ -191,9 +199,13 @@ std::vector<StoryStep> StepRecorder::passing_story(const Recording& recording) c
     std::vector<StoryStep> story;
     story.reserve(cards.size());
     for (const auto& [event, card] : cards) {
-        const std::string text = fmt::format("{}", fmt::join(card.sentences, " "));
-        story.push_back(
-            {.fact = {card.title, text.empty() ? card.quote : text, event}, .places = card.places});
+        std::string text = fmt::format("{}", fmt::join(card.sentences, " "));
+        if (text.empty()) {
+            text = awaited_.contains(event)
+                       ? phrase("The scenario has waited for {}.", awaited_.at(event))
+                       : "The scenario carries out this step.";
+        }
+        story.push_back({.fact = {card.title, text, event}, .places = card.places});
     }
     return story;
 }

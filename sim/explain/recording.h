@@ -90,6 +90,9 @@ struct Recording {
 
     // Nothing if the recording has no such mark.
     std::optional<uint32_t> find(uint64_t event, ServerId server) const;
+    // What the network does in an event: "cuts the links from server 1 to servers 2, 3". Empty if
+    // no link changes its state.
+    std::string words_of_links(uint64_t event) const;
 };
 
 class Recorder : public Moments {

@@ -73,6 +73,8 @@ class TraceSink {
     // The following has no line in the trace. It only reaches a sink that also observes the run.
     // A link has this state from now on. Server zero stands for the clients.
     virtual void on_link(ServerId /*from*/, ServerId /*to*/, LinkState) {}
+    // A step begins that has waited for this: "a leader", "term to be at least 2".
+    virtual void on_awaited(const std::string& /*condition*/) {}
 };
 
 }  // namespace wavetank

@@ -129,6 +129,38 @@ TEST(PageData, GivesAFailedStepTheReasonOfTheFinding) {
     EXPECT_EQ(recorder.take().marks.at(0).words, "fails: the write was answered");
 }
 
+TEST(PageData, SaysWhatANeededFaultDoes) {
+    Example example;
+    example.run.marks[0].server = ServerId();
+    example.story = {{.fact = {"needed", "Partition (shape: ISOLATE).", 10}, .places = {{10, {}}}}};
+    EXPECT_EQ(example.data()["steps"][0]["text"], "Partition");
+    auto& links = example.run.links[0];
+    for (const ServerId peer : {ServerId(1), ServerId(2)})
+        links[{ServerId(3), peer}] = links[{peer, ServerId(3)}] = {10, LinkState::Cut};
+    EXPECT_EQ(example.data()["steps"][0]["text"],
+              "The network cuts the links between server 3 and servers 1, 2");
+}
+
+TEST(PageData, SaysThatALeaderLacksACommittedEntry) {
+    Example example;
+    example.story[0].moment = {.kind = Moment::Kind::Leads, .server = ServerId(2), .term = Term(2)};
+    example.story[1] = {.fact = {"server 1", "follows", 10}, .places = example.story[0].places};
+    const json card = example.data()["steps"][0];
+    EXPECT_EQ(card["text"], "leads; server 1 follows");
+    EXPECT_EQ(card["why"], "it lacks entry 5 of term 1, which server 1 has committed");
+}
+
+TEST(PageData, MovesALongRemarkOutOfTheHeadline) {
+    Example example;
+    Finding& finding = example.entry.record.findings[0];
+    finding.facts.clear();
+    finding.message += " (" + std::string(150, 'X') + ")";
+    const json data = example.data();
+    EXPECT_EQ(data["finding"]["headline"], "Server 1 is wrong");
+    EXPECT_EQ(data["finding"]["note"], std::string(150, 'X'));
+    EXPECT_EQ(data["steps"][1]["text"], "Server 1 is wrong");
+}
+
 TEST(Page, IsOneFileWithTheData) {
     const Example example;
     const std::string page = page_of(Session(), example.entry, example.run, example.story);

@@ -10,7 +10,7 @@ export interface Step { title: string; text: string; why: string; mark: number; 
 // own 0: the finding is not about entries; then `chosen` is the term that it is about.
 // The story follows the entry `index`.
 export interface Finding {
-  oracle: string; headline: string; message: string; rule: string; facts: [string, string, number][];
+  oracle: string; headline: string; note: string; message: string; rule: string; facts: [string, string, number][];
   server: number; index: number; first: number; last: number; own: number; chosen: number;
 }
 
@@ -61,9 +61,12 @@ export interface Data {
 // The notation of a joint configuration is {new voters}&&{old voters}.
 const withJointInWords = (text: string) => text.replace(/(\{[\d,]+\})&&(\{[\d,]+\})/g, 'changing from $2 to $1');
 
+// Some findings give a time in seconds without the unit.
+const withUnits = (text: string) => text.replace(/\bat (\d+\.\d{6})(?= the )/g, (_, time: string) => `at ${Number(time).toFixed(3)} s`);
+
 export async function load(): Promise<Data> {
   const text = atob(document.getElementById('data')!.textContent!.trim());
   const bytes = Uint8Array.from(text, (c) => c.charCodeAt(0));
   const unpacked = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
-  return JSON.parse(withJointInWords(await new Response(unpacked).text()));
+  return JSON.parse(withUnits(withJointInWords(await new Response(unpacked).text())));
 }

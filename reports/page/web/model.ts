@@ -41,7 +41,7 @@ export const shortTerm = (term: number) => (term > kTermMax ? String(term).slice
 export interface LifeEvent { mark: number; server: number; what: string }
 
 const kNoFinding: Finding = {
-  oracle: '', headline: '', message: '', rule: '', facts: [], server: 0, index: 0, first: 0, last: 0, own: 0, chosen: 0,
+  oracle: '', headline: '', note: '', message: '', rule: '', facts: [], server: 0, index: 0, first: 0, last: 0, own: 0, chosen: 0,
 };
 
 export class Run {

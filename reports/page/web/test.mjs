@@ -84,7 +84,9 @@ async function testFigure8() {
   const cards = await text('.steps');
   assert.match(cards, /Line 22Server 1 crashes/);
   assert.match(cards, /Entry 2 of term 2 is on servers 1, 2, 3, not committed.*Entry 2 of term 2 is overwritten by that of term 3/);
-  assert.match(cards, /RecoveryServer \d leads term 6/);
+  assert.match(cards, /The network cuts the links from server 1 to servers 3, 4, 5\./);
+  assert.match(cards, /The scenario has waited for /);
+  assert.equal(cards.match(/Recovery/g).length, 1);
   const labels = (await painted()).map((label) => label.text);
   assert(labels.includes('cut → 3, 4, 5') && labels.includes('cut ← 1'), `both ends show a one-way cut: ${labels}`);
   await press('End');
@@ -131,6 +133,11 @@ async function testLogs() {
   assert.match(await text('.logs'), /ends at entry 1/);
 }
 
+async function testNote() {
+  await openChanged((data) => Object.assign(data, { timeline: null, finding: { ...data.finding, note: 'Early: at 2.069827 the clock stopped' } }));
+  assert.match(await text('.facts'), /at 2\.070 s the clock/);
+}
+
 async function testAllRuns() {
   assert.match(await text('h3'), /^1\. Failed story: “./);
   assert.match(await text('table'), /an old entry on a majority is overwritten/);
@@ -144,6 +151,8 @@ async function testRun() {
   })()`) > 10000, 'the diagram is empty');
 
   assert.match(await text('.checks'), /^Wavetank checked /);
+  assert.doesNotMatch(await text('.steps'), /step \{/);
+  assert.match(await text('.steps span'), /\.$/);
   if (await text('.file')) await testFailedStep();
   if (title.includes('figure_8')) await testFigure8();
   const event = () => value('location.hash');
@@ -168,6 +177,7 @@ async function testRun() {
   await testPlay();
   if (title.includes('leader_crash')) await testLatency();
   if (title.includes('figure_8')) await testLogs();
+  if (await text('.file')) await testNote();
 }
 
 async function open(path) {
