@@ -40,6 +40,8 @@ export const shortTerm = (term: number) => (term > kTermMax ? String(term).slice
 
 export interface LifeEvent { mark: number; server: number; what: string }
 
+const kLinkChangesMax = 6;
+
 const kNoFinding: Finding = {
   oracle: '', headline: '', note: '', message: '', rule: '', facts: [], server: 0, index: 0, first: 0, last: 0, own: 0, chosen: 0,
 };
@@ -80,7 +82,10 @@ export class Run {
     }
     // A column ends with the mark of its step. What led to it may stand in earlier columns.
     const ends = data.steps.map((step) => step.mark);
-    for (const m of data.steps.flatMap((step) => step.marks)) {
+    // Changes of links get room as well, if they are few. Otherwise a cut between two steps is a thin line.
+    const told = data.steps.flatMap((step) => step.marks), events = new Set(told.map((m) => this.event[m]));
+    const changes = [...new Set(data.links.map(([m]) => m))].filter((m) => m < ends[ends.length - 1] && !events.has(this.event[m]));
+    for (const m of changes.length <= kLinkChangesMax ? [...told, ...changes] : told) {
       const at = Math.min(ends.length - 1, upTo(ends, m - 1));
       // The event of a step may have further marks, at other servers.
       const isRest = m !== ends[at] && this.event[ends[at - 1]] === this.event[m] &&

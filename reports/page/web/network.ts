@@ -51,7 +51,7 @@ export function paintNetwork(context: Context, scene: Scene): void {
       // The label stands in the widest gap between the pins, and may be condensed a little.
       const inside = heads.filter((x) => x > left - 12 && x < right + 12), ends = [...inside.map((x) => x - 12), right - 2];
       const [x, room] = [left + 4, ...inside.map((head) => head + 13)].map((start, i) => [start, ends[i] - start]).sort((a, b) => b[1] - a[1])[0];
-      const label = [text, text.replace(/cut | /g, '')].find((each) => context.measureText(each).width * 0.8 <= room);
+      const label = [text, text.replace(/cut | /g, ''), isClogged ? 'clog' : 'cut'].find((each) => context.measureText(each).width * 0.8 <= room);
       if (label) context.fillText(label, x, y - 12.5, room);
     }
   }

@@ -7,7 +7,7 @@ const kNames = ['ink', 'soft', 'faint', 'line', 'ground', 'wash', 'wrong', 'link
   'chosenLine', 'chosenInk', 'other', 'otherLine', 'otherInk'] as const;
 export type Theme = Record<(typeof kNames)[number] | 'font' | `term${string}`, string>;
 
-const kTermAngles = [325, 65, 255, 145, 25, 200, 290, 105];
+const kTermAngles = [295, 65, 255, 145, 345, 200, 110, 25];
 export function termColour(term: number): string {
   const angle = kTermAngles[term % kTermAngles.length];
   return `light-dark(oklch(.55 .14 ${angle}), oklch(.76 .13 ${angle}))`;
