@@ -39,11 +39,18 @@ std::string lacked_entry(const Recording& past, const Finding& finding, ServerId
 
 // The effect of a needed fault, if the recording has no other in its place. Otherwise the step of
 // the scenario, without the fields that follow it in parentheses.
-std::string words_of_needed(const Recording& run, const StoryStep& step) {
+std::string words_of_needed(const Recording& run, const Finding& finding, const StoryStep& step,
+                            bool is_alone) {
     const ServerId server = step.places.front().server;
     const auto mark = run.find(step.fact.event, server);
-    const std::string line = mark ? run.marks[*mark].words : "";
-    if (!line.empty() && line.find('\n') == std::string::npos) {
+    // The story puts a random fault that has no line in the trace at the next fault that has one.
+    const auto began_earlier = [&](const ProvedFaults::Fault& fault) {
+        return fault.words == step.fact.what && fault.label.empty() &&
+               fault.at < run.marks[*mark].at;
+    };
+    const bool is_here = mark && std::ranges::none_of(finding.proved.needed, began_earlier);
+    const std::string line = is_here ? run.marks[*mark].words : "";
+    if (is_alone && !line.empty() && line.find('\n') == std::string::npos) {
         if (server)
             return fmt::format("Server {}{} {}", server.value(),
                                line.starts_with("its ") ? ":" : "", line);
@@ -56,9 +63,15 @@ std::string words_of_needed(const Recording& run, const StoryStep& step) {
 }
 
 // The story has a fault as the scenario or the trace writes it. A card says what it does.
-std::vector<StoryStep> with_effects_of_faults(const Recording& run, std::vector<StoryStep> story) {
+std::vector<StoryStep> with_effects_of_faults(const Recording& run, std::vector<StoryStep> story,
+                                              const Finding* finding) {
     for (StoryStep& step : story) {
-        if (step.fact.who == "needed") step.fact.what = words_of_needed(run, step);
+        const auto is_needed_here = [&](const StoryStep& each) {
+            return each.fact.who == "needed" && each.fact.event == step.fact.event;
+        };
+        if (finding != nullptr && is_needed_here(step))
+            step.fact.what = words_of_needed(run, *finding, step,
+                                             std::ranges::count_if(story, is_needed_here) == 1);
         if (!step.moment || step.moment->fault != FaultKind::Network) continue;
         const std::string links = run.words_of_links(step.moment->event);
         if (!links.empty()) step.fact.what = links;
@@ -89,7 +102,7 @@ void replace_later_remarks(Recording past, const std::vector<StoryStep>& story,
 
 std::vector<ShownStep> cards_of(const Recording& recording, const std::vector<StoryStep>& story,
                                 const Finding* finding) {
-    const std::vector<StoryStep> reworded = with_effects_of_faults(recording, story);
+    const std::vector<StoryStep> reworded = with_effects_of_faults(recording, story, finding);
     std::vector<ShownStep> steps = shown_steps(recording, reworded, finding);
     if (steps.empty()) return steps;
     std::ranges::stable_sort(steps.begin(), steps.end() - (finding != nullptr ? 1 : 0), {},

@@ -59,8 +59,8 @@ void add_step(const Recording& recording, const StoryStep& step, const Finding* 
     // A step that ends in the same event as the one before is a part of it.
     if (!out->empty() && out->back().mark == mark) {
         if (out->back().text.ends_with('.')) out->back().text.pop_back();
-        const bool is_same = step.fact.who == out->back().title;
-        out->back().text += "; " + (is_same ? "" : step.fact.who + " ") + step.fact.what;
+        const std::string subject = step.fact.who == out->back().title ? "" : step.fact.who + " ";
+        out->back().text += (step.fact.who == "needed" ? ". " : "; " + subject) + step.fact.what;
         out->back().marks.merge(marks);
         return;
     }

@@ -139,6 +139,12 @@ TEST(PageData, SaysWhatANeededFaultDoes) {
         links[{ServerId(3), peer}] = links[{peer, ServerId(3)}] = {10, LinkState::Cut};
     EXPECT_EQ(example.data()["steps"][0]["text"],
               "The network cuts the links between server 3 and servers 1, 2");
+    example.story.push_back({.fact = {"needed", "Heal.", 10}, .places = {{10, {}}}});
+    EXPECT_EQ(example.data()["steps"][0]["text"], "Partition. Heal.");
+    example.story.pop_back();
+    example.entry.record.findings[0].proved.needed = {{.words = example.story[0].fact.what}};
+    example.run.marks[0].at = Instant{5};
+    EXPECT_EQ(example.data()["steps"][0]["text"], "Partition") << "the cut is a later fault";
 }
 
 TEST(PageData, SaysThatALeaderLacksACommittedEntry) {
