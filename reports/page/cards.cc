@@ -63,8 +63,8 @@ std::string words_of_needed(const Recording& run, const Finding& finding, const 
 }
 
 // The story has a fault as the scenario or the trace writes it. A card says what it does.
-std::vector<StoryStep> with_effects_of_faults(const Recording& run, std::vector<StoryStep> story,
-                                              const Finding* finding) {
+std::vector<StoryStep> reworded_for_cards(const Recording& run, std::vector<StoryStep> story,
+                                          const Finding* finding) {
     for (StoryStep& step : story) {
         const auto is_needed_here = [&](const StoryStep& each) {
             return each.fact.who == "needed" && each.fact.event == step.fact.event;
@@ -72,6 +72,8 @@ std::vector<StoryStep> with_effects_of_faults(const Recording& run, std::vector<
         if (finding != nullptr && is_needed_here(step))
             step.fact.what = words_of_needed(run, *finding, step,
                                              std::ranges::count_if(story, is_needed_here) == 1);
+        // The arrow and the panel of the event show the message that caused a change.
+        step.fact.what = step.fact.what.substr(0, step.fact.what.find(" (receives "));
         if (!step.moment || step.moment->fault != FaultKind::Network) continue;
         const std::string links = run.words_of_links(step.moment->event);
         if (!links.empty()) step.fact.what = links;
@@ -102,7 +104,7 @@ void replace_later_remarks(Recording past, const std::vector<StoryStep>& story,
 
 std::vector<ShownStep> cards_of(const Recording& recording, const std::vector<StoryStep>& story,
                                 const Finding* finding) {
-    const std::vector<StoryStep> reworded = with_effects_of_faults(recording, story, finding);
+    const std::vector<StoryStep> reworded = reworded_for_cards(recording, story, finding);
     std::vector<ShownStep> steps = shown_steps(recording, reworded, finding);
     if (steps.empty()) return steps;
     std::ranges::stable_sort(steps.begin(), steps.end() - (finding != nullptr ? 1 : 0), {},

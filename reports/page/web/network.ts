@@ -33,7 +33,7 @@ export function paintNetwork(context: Context, scene: Scene): void {
   const { run, axis, theme } = scene, allPins = pins(scene);
   context.fillStyle = context.strokeStyle = theme.link;
   context.font = font(theme, 11, 600);
-  context.textAlign = 'left';
+  context.textAlign = 'center';
   context.lineWidth = 1;
   for (const server of run.servers) {
     const y = laneY(scene, server), heads = allPins.filter((pin) => pin.y === y).map((pin) => pin.head);
@@ -52,7 +52,7 @@ export function paintNetwork(context: Context, scene: Scene): void {
       const inside = heads.filter((x) => x > left - 12 && x < right + 12), ends = [...inside.map((x) => x - 12), right - 2];
       const [x, room] = [left + 4, ...inside.map((head) => head + 13)].map((start, i) => [start, ends[i] - start]).sort((a, b) => b[1] - a[1])[0];
       const label = [text, text.replace(/cut | /g, ''), isClogged ? 'clog' : 'cut'].find((each) => context.measureText(each).width * 0.8 <= room);
-      if (label) context.fillText(label, x, y - 12.5, room);
+      if (label) context.fillText(label, x + room / 2, y - 12.5, room);
     }
   }
 }

@@ -203,7 +203,9 @@ async function openChanged(change) {
 
 try {
   await open(file);
-  if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot')).data, 'base64'));
+  const height = await value(`Math.floor(document.querySelector('.card')?.getBoundingClientRect().top ?? innerHeight)`);
+  const area = { captureBeyondViewport: true, clip: { x: 0, y: 0, width: 1400, height, scale: 1 } };
+  if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot', area)).data, 'base64'));
   assert.equal(await value('getComputedStyle(document.body).backgroundColor'), 'rgb(251, 251, 249)', 'all pages look alike');
   await (await text('main') ? testRun() : testAllRuns());
   console.log(`${file}: as it should be`);
