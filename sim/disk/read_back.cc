@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/hash.h"
+#include "sim/observe/differences.h"
 #include "sim/observe/findings.h"
 
 namespace wavetank {
@@ -27,8 +28,10 @@ std::string read_back(Store& store, const MemoryStorage& model, LogIndex first, 
             if (found.term != written.term || found.kind != written.kind ||
                 found.time != written.time || found.payload.digest() != written.payload.digest()) {
                 return phrase(
-                    "reads back another entry {} (t{}) than it has written (t{}), while it runs",
-                    first, found.term, written.term);
+                           "reads back another entry {} (t{}) than it has written (t{}), while it "
+                           "runs",
+                           first, found.term, written.term) +
+                       differences(found, written);
             }
         }
     }

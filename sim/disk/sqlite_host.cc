@@ -20,6 +20,7 @@
 #include "sim/disk/sqlite_places.h"
 #include "sim/disk/traced_calls.h"
 #include "sim/disk/write_size.h"
+#include "sim/observe/differences.h"
 
 namespace wavetank {
 namespace {
@@ -195,7 +196,7 @@ DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage&
                                                        : "does not find what it has made durable",
                                               parts),
                 .written = words_of_state(written),
-                .found = words_of_state(found.value())});
+                .found = words_of_state(found.value()) + differences(found.value(), written)});
     }
     return DiskState::Outdated;
 }

@@ -9,6 +9,7 @@
 #include "sim/check/linearizability/check.h"
 #include "sim/check/raft_oracles.h"
 #include "sim/check/safety/restored_disks.h"
+#include "sim/observe/differences.h"
 #include "sim/record/oracles.h"
 #include "sim/run/client_limits.h"
 #include "sim/setup/start.h"
@@ -252,8 +253,9 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
             server.machine_digest) {
             findings_.report(
                 kEqualityRule,
-                "server {} has applied the same entries as the others, but its state differs",
-                server.id);
+                "server {} has applied the same entries as the others, but its state differs{}",
+                server.id,
+                field_difference("its digest", server.machine_digest, digests[server.applied]));
         }
     }
     if (!saw_applied_ && can_.simulated) {

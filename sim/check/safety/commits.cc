@@ -308,8 +308,9 @@ void state_machine_safety(Shadow& shadow, Findings& findings, ServerShadow& serv
     if (shadow.tree[id].content != EntryTree::content_of(application.entry)) {
         findings.report(kStateMachineSafety,
                         "server {} applies an entry of term {} at index {} that is not the one in "
-                        "its log, {}",
-                        server.id, application.entry.term, index, shadow.tree.describe(id));
+                        "its log, {}{}",
+                        server.id, application.entry.term, index, shadow.tree.describe(id),
+                        shadow.tree.difference(application.entry, id));
     }
     if (!server.disk.log.has(index, id)) {
         findings.report(

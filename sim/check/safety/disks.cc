@@ -13,6 +13,7 @@
 #include "sim/check/safety/elections.h"
 #include "sim/check/safety/logs.h"
 #include "sim/check/safety/snapshots.h"
+#include "sim/observe/differences.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank::oracles {
@@ -69,6 +70,14 @@ std::string describe(const Shadow& shadow, const Image& image) {
                              image.partial->index().value());
     }
     return words;
+}
+
+std::string image_differences(const Image& found, const Image& expected) {
+    const auto of = [](const SnapshotMeta* a, const SnapshotMeta* b) {
+        return a != nullptr && b != nullptr ? differences(*a, *b) : "";
+    };
+    return differences(found.hard_state, expected.hard_state) +
+           of(found.snapshot, expected.snapshot) + of(found.partial, expected.partial);
 }
 
 WAVETANK_RARE void sync_hard_state(Findings& findings, ServerShadow& server,
@@ -327,7 +336,8 @@ void recovery(Shadow& shadow, Findings& findings, ServerShadow& server,
                  fact(server.id, "would have this after {}: {}",
                       counted(unsynced, "more write", "more writes"),
                       describe(shadow, image_of(disk))),
-                 fact(server.id, "finds this when it starts: {}", describe(shadow, image))},
+                 fact(server.id, "finds this when it starts: {}{}", describe(shadow, image),
+                      image_differences(image, image_of(disk)))},
                 "server {} finds a state on its disk that no crash can have left", server.id);
         }
     }

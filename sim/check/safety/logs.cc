@@ -188,7 +188,8 @@ void judge_new_entry(Shadow& shadow, Findings& findings, const ServerShadow& ser
     const EntryTree::Node& known = shadow.tree[rival];
     findings.report(kLogMatching,
                     {since(known.event, fact(known.origin, "has {}", with_content(rival))),
-                     fact(server.id, "has {}, {}", with_content(id), sighting.where)},
+                     fact(server.id, "has {}, {}{}", with_content(id), sighting.where,
+                          shadow.tree.difference(sighting.entry, rival))},
                     "two different entries have the same index and term");
 }
 

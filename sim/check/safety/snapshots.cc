@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/observe/differences.h"
 #include "sim/record/oracles.h"
 
 #include <string>
@@ -21,9 +22,11 @@ void judge_meta(const Shadow& shadow, Findings& findings, const ServerShadow& se
                 const SnapshotMeta& meta) {
     const EntryId last = shadow.chosen.find(meta.index());
     if (!last || !shadow.tree.is_base(last, meta.last)) {
-        findings.report(kSnapshotTruth, "server {} writes a snapshot up to {}; committed there: {}",
-                        server.id, describe(meta.last),
-                        last ? shadow.tree.describe(last) : Described{"nothing yet", {}});
+        findings.report(kSnapshotTruth,
+                        "server {} writes a snapshot up to {}; committed there: {}{}", server.id,
+                        describe(meta.last),
+                        last ? shadow.tree.describe(last) : Described{"nothing yet", {}},
+                        shadow.tree.difference(meta.last, last));
         return;
     }
     const Configuration& in_force = shadow.tree[shadow.tree[last].configuration].configuration;
@@ -54,9 +57,10 @@ void judge_compaction(const Shadow& shadow, Findings& findings, const ServerShad
     const EntryId chosen = shadow.chosen.find(base);
     if (!shadow.tree.is_base(chosen, compaction.base)) {
         findings.report(kCompaction,
-                        "server {} removes its log up to {} in write {}; committed there: {}",
+                        "server {} removes its log up to {} in write {}; committed there: {}{}",
                         server.id, describe(compaction.base), write.id,
-                        chosen ? shadow.tree.describe(chosen) : Described{"nothing yet", {}});
+                        chosen ? shadow.tree.describe(chosen) : Described{"nothing yet", {}},
+                        shadow.tree.difference(compaction.base, chosen));
         return;
     }
     const bool has_it = base <= disk.issued_last() && disk.issued_at(base) == chosen;
@@ -95,10 +99,11 @@ void replace_log(Shadow& shadow, Findings& findings, ServerShadow& server, const
     if (!shadow.tree.is_base(chosen, base)) {
         findings.report(kSnapshotTruth,
                         "the log of server {} (term {}) begins after {}; its own entry there was "
-                        "{}, and the committed one is {}",
+                        "{}, and the committed one is {}{}",
                         server.id, now.current_term, describe(base),
                         shadow.tree.describe(server.memory.log.find(base.index)),
-                        chosen ? shadow.tree.describe(chosen) : Described{"nothing yet", {}});
+                        chosen ? shadow.tree.describe(chosen) : Described{"nothing yet", {}},
+                        shadow.tree.difference(base, chosen));
         server.abandoned = true;
         return;
     }
@@ -187,7 +192,7 @@ void follow_base(Shadow& shadow, Findings& findings, ServerShadow& server, const
         findings.report(
             kCompaction,
             "server {} has a wrong description of the last entry that it removed from its log: {}",
-            server.id, describe(base));
+            server.id, describe(base) + shadow.tree.difference(base, own));
     }
 }
 
@@ -213,7 +218,8 @@ void snapshot_events(Findings& findings, const ServerShadow& server, const Obser
     findings.report(kSnapshotTruth,
                     "server {} loads a snapshot up to index {}, but the one on its disk is {}",
                     server.id, now.output->restore->index(),
-                    durable ? describe(durable->last) : std::string("none"));
+                    durable ? describe(durable->last) + differences(*now.output->restore, *durable)
+                            : std::string("none"));
 }
 
 void restored(Shadow& shadow, Findings& findings, ServerShadow& server,

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.h"
+#include "sim/observe/differences.h"
 
 namespace wavetank {
 
@@ -110,6 +111,23 @@ Described EntryTree::describe(EntryId id) const {
 
 Described EntryTree::describe_log(EntryId last) const {
     return last ? described("a log up to {}", describe(last)) : Described{"an empty log", {}};
+}
+
+// A node has its time only as a part of its digest.
+std::string EntryTree::difference(const Entry& found, EntryId id) const {
+    const Node& node = nodes_[id.value()];
+    if (found.term != node.term || content_of(found) == node.content) return "";
+    const std::string words =
+        field_difference("kind", static_cast<int>(found.kind), static_cast<int>(node.kind)) +
+        field_difference("the payload's digest", found.payload.digest(), node.payload);
+    return words.empty() ? "; its time or clock error differs" : words;
+}
+
+std::string EntryTree::difference(const LogBase& found, EntryId id) const {
+    const Node& node = nodes_[id.value()];
+    if (found.term != node.term || is_base(id, found)) return "";
+    return found.chain == node.chain ? "; its time or clock error differs"
+                                     : fmt::format("; the right digest is {:016x}", node.chain);
 }
 
 }  // namespace wavetank

@@ -112,6 +112,10 @@ class EntryTree {
     WAVETANK_RARE Described describe(EntryId id) const;
     // For example "a log up to entry 7 of term 3", or "an empty log".
     WAVETANK_RARE Described describe_log(EntryId last) const;
+    // How an entry or a base differs from the node `id` with the same term; see
+    // sim/observe/differences.h.
+    WAVETANK_RARE std::string difference(const Entry& found, EntryId id) const;
+    WAVETANK_RARE std::string difference(const LogBase& found, EntryId id) const;
 
  private:
     static uint64_t content_of(Term term, EntryKind kind, const ClockReading& clock,

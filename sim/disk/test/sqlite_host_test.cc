@@ -463,5 +463,16 @@ TEST(SqliteHost, LeftoversAreCountedAndGo) {
     }
 }
 
+TEST(SqliteHost, NamesTheFieldThatDiffers) {
+    std::string found;
+    SqliteHost host({.server = ServerId(1),
+                     .report = [&](const StorageDefect& defect) { found = defect.found; }},
+                    beginning(), {});
+    Recovered written = beginning();
+    written.hard_state.put_back = true;
+    (void)host.recover(MemoryStorage(written, {}));
+    EXPECT_THAT(found, testing::EndsWith("; put_back is false instead of true"));
+}
+
 }  // namespace
 }  // namespace wavetank
