@@ -250,10 +250,10 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
                                  : words_of_rule(cause.oracle, cause.verdict);
     std::string out = paragraph(own.empty() ? rule : own, width);
     if (cause.verdict == Verdict::Fail && kind_of(cause.oracle) == RuleKind::Conformance) {
-        out += paragraph(
-            "Another correct Raft may differ here. --no-conformance turns this rule off, but a "
-            "pass then does not prove that the defect is harmless.",
-            width);
+        out += paragraph(fmt::format("Another correct Raft may differ here. If the difference is "
+                                     "intended, waive this rule: --known-failure {}",
+                                     shell_quoted(cause.oracle)),
+                         width);
     }
     if (session.runs.size() > 1) out += paragraph(runs_of(cause), width);
     if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding, width);

@@ -88,5 +88,11 @@ TEST(Steps, ComeBackFromJson) {
     EXPECT_EQ(again.timeline.value().steps[0].servers.size(), 1U);
 }
 
+TEST(Steps, APolicyIsWaivedByItsOwnRule) {
+    Session session = session_with_failed_step(1);
+    session.runs[0].record.findings[0].oracle = kFlow;
+    EXPECT_THAT(result_text(session, {}), HasSubstr("--known-failure 'replication flow'"));
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -11,6 +11,9 @@ RaftOracles::RaftOracles(Cluster cluster, Findings& findings, const Conformance&
     : safety_(std::move(cluster), findings), acknowledged_(safety_.executed(), findings) {
     if (conformance.limits) limits_.emplace(safety_, findings);
     if (conformance.required_actions) required_.emplace(safety_, findings);
+    if (required_ || !conformance.replies) return;
+    requests_.emplace(safety_.shadow(), findings, safety_.executed());
+    status_.emplace(safety_.shadow(), findings, nullptr);
 }
 
 void RaftOracles::on_write(ServerId server, const Write& write) {
@@ -24,6 +27,7 @@ void RaftOracles::on_step(const Observation& now) {
     ServerShadow& server = safety_.shadow().server(now.server);
     limits_ ? limits_->on_step(server, now) : safety_.on_step(now);
     if (required_) required_->on_step(server, now);
+    if (requests_) now.dies ? requests_->on_dying(now.server) : requests_->on_step(server, now);
 }
 
 void RaftOracles::on_send(ServerId from, const Send& send) {
@@ -56,11 +60,15 @@ void RaftOracles::on_durable(ServerId server, WriteId upto) {
 
 void RaftOracles::on_request(ServerId server, const ClientRequest& request) {
     if (required_) required_->on_request(server, request);
+    if (requests_) requests_->on_request(server, request);
+    if (status_) status_->on_request(server, request);
 }
 
 void RaftOracles::on_reply(ServerId server, const ClientReply& reply) {
     saw_reply_ |= reply.client != ClientId();
     if (required_) required_->on_reply(server, reply);
+    if (requests_) requests_->on_reply(server, reply);
+    if (status_) status_->on_reply(server, reply);
 }
 
 void RaftOracles::finish(const FinalState& state) {

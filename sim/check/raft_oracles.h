@@ -18,6 +18,7 @@ namespace wavetank {
 struct Conformance {
     bool limits = true;
     bool required_actions = true;
+    bool replies = false;  // without required actions: still check the rule "reply truth"
 };
 
 class RaftOracles final : public OracleGroup {
@@ -32,6 +33,7 @@ class RaftOracles final : public OracleGroup {
     void on_crash(ServerId server) override { safety_.on_crash(server); }
     void on_dying(ServerId server) override {
         if (required_) required_->on_dying(server);
+        if (requests_) requests_->on_dying(server);
     }
     void on_wiped(ServerId server) override { safety_.on_wiped(server); }
     WAVETANK_FLATTEN void on_write(ServerId server, const Write& write) override;
@@ -62,6 +64,9 @@ class RaftOracles final : public OracleGroup {
     AcknowledgedWrites acknowledged_;
     std::optional<Limits> limits_;
     std::optional<RequiredActions> required_;
+    std::optional<RequestOracle>
+        requests_;  // these two: only without `required_`, which has its own
+    std::optional<StatusOracle> status_;
     bool saw_step_ = false;
     bool saw_write_ = false;
     bool saw_reply_ = false;

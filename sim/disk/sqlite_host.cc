@@ -108,7 +108,9 @@ SqliteHost::Opened SqliteHost::open_at(const Place& place,
 }
 
 void SqliteHost::report(const StorageDefect& defect) {
-    if (!std::exchange(reported_, true)) setup_.report(defect);
+    const auto bit = static_cast<uint8_t>(1 << static_cast<int>(defect.kind));
+    if ((reported_ & bit) == 0) setup_.report(defect);
+    reported_ |= bit;
 }
 
 void SqliteHost::blame(const char* what, const Error& error) {
@@ -256,7 +258,8 @@ void SqliteHost::check_log() {
     const uint64_t longest = 2 * (kLogBytes + 2 * largest_write_);
     const uint64_t bytes = disk_.durable_bytes(kWalFile);
     if (!is_sound() || bytes <= longest) return;
-    report({.kind = StorageDefect::Kind::Space,
+    // Another policy may make its checkpoints later, but not this much.
+    report({.kind = bytes > 16 * longest ? StorageDefect::Kind::Growth : StorageDefect::Kind::Space,
             .what = fmt::format("lets SQLite's log grow to {} bytes; checkpoints should keep it "
                                 "below {}",
                                 bytes, longest)});
@@ -282,6 +285,37 @@ void SqliteHost::lose_power() {
     disk_.crash();
 }
 
+// Another policy may remove unused rows only with a later snapshot, or when there are many. So rows
+// stay for good only if their number never falls during many further snapshots.
+bool SqliteHost::keeps_for_good(uint64_t rows) {
+    constexpr int kSnapshots = 256;
+    constexpr uint64_t kFewRows = 4;  // the last snapshots may leave these
+    const Result<Recovered> found = look();
+    if (!found.ok() || !found.value().snapshot) return false;
+    const Recovered& state = found.value();
+    const Payload data = Payload::copy_of("x");
+    const std::vector<Entry> entries = {{.term = state.hard_state.current_term}};
+    LogBase last{state.base.index.plus(state.entries.size()), entries[0].term};
+    for (int i = 0; i < kSnapshots; ++i) {
+        last.index = last.index.next();
+        Write writes[2];
+        writes[0].append.push_back(EntryRange::of(last.index, entries));
+        const SnapshotMeta meta{last, state.snapshot.value().configuration, data.size(),
+                                data.digest()};
+        writes[1].pieces.push_back({meta, 0, data});
+        writes[1].snapshot = meta;
+        writes[1].compaction = Compaction{last, false};
+        for (Write& write : writes) {
+            write.id = WriteId(1);
+            if (!storage_->commit(std::span(&write, 1)).ok()) return false;
+        }
+        const Result<LeftoverRows> left = leftover_rows(disk_.image(), vfs_.name() + "_copy");
+        if (!left.ok() || left.value().all() < rows) return false;
+        rows = left.value().all();
+    }
+    return rows > kFewRows;
+}
+
 void SqliteHost::check_leftovers() {
     if (!storage_ || !is_sound()) return;
     SnapshotMeta draft;
@@ -298,14 +332,18 @@ void SqliteHost::check_leftovers() {
             const Result<WriteId> done = storage_->commit(std::span(&write, 1));
             if (!done.ok()) return blame("commit", done.error());
         }
-        const Result<uint64_t> rows = leftover_rows(disk_.image(), vfs_.name() + "_copy");
+        const Result<LeftoverRows> rows = leftover_rows(disk_.image(), vfs_.name() + "_copy");
         if (!rows.ok()) return blame("read its database", rows.error());
-        if (rows.value() >= left) {
-            return report({.kind = StorageDefect::Kind::Space,
-                           .what = fmt::format("never removes {} unused rows of its database",
-                                               rows.value())});
+        const LeftoverRows& unused = rows.value();
+        if (unused.all() >= left) {
+            return report(
+                {.kind = keeps_for_good(unused.all()) ? StorageDefect::Kind::Growth
+                                                      : StorageDefect::Kind::Space,
+                 .what = fmt::format("never removes {} unused rows of its database: {} in the "
+                                     "table runs (log entries), {} in the table pieces (snapshots)",
+                                     unused.all(), unused.runs, unused.pieces)});
         }
-        left = rows.value();
+        left = unused.all();
     }
 }
 

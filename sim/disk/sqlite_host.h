@@ -121,6 +121,7 @@ class SqliteHost {
     Result<Recovered> look();
     bool is_sound() const { return !damaged_ && !calls_failed_ && !commit_failed_; }
     void check_log();
+    bool keeps_for_good(uint64_t rows);
     void lose_power();
     void check_end_of_log(std::string_view salts_before);
     void check_read();
@@ -167,7 +168,7 @@ class SqliteHost {
     // The state before the last commit, if that has failed or was interrupted, and no start has
     // succeeded since. Nobody relies on such a commit, and the database may not know its file yet.
     std::optional<Recovered> before_doubt_;
-    bool reported_ = false;
+    uint8_t reported_ = 0;  // a bit for each kind of defect, so that a waived one hides no other
 };
 
 }  // namespace wavetank

@@ -39,7 +39,7 @@ Result<uint64_t> rows_between(SqliteDatabase& database, const char* sql, uint64_
 
 }  // namespace
 
-Result<uint64_t> leftover_rows(const SimDisk::Image& image, const std::string& vfs) {
+Result<LeftoverRows> leftover_rows(const SimDisk::Image& image, const std::string& vfs) {
     SimDisk copy(0);
     copy.replace(image);
     const SimVfs registered(copy, vfs);
@@ -55,16 +55,16 @@ Result<uint64_t> leftover_rows(const SimDisk::Image& image, const std::string& v
                      "SELECT count(*) FROM runs WHERE first >= ?1 AND first < "
                      "(SELECT max(first) FROM runs WHERE first <= ?2)",
                      0, state.value().base.index.next().value());
-    if (!runs.ok()) return runs;
-    uint64_t left = runs.value();
+    if (!runs.ok()) return runs.error();
+    LeftoverRows left{.runs = runs.value()};
     uint64_t from = 0;
     for (const auto& counts : {state.value().snapshot, state.value().collecting}) {
         if (!counts) continue;
         const Result<uint64_t> before = rows_between(
             database.value(), "SELECT count(*) FROM pieces WHERE place >= ?1 AND place < ?2", from,
             counts->start);
-        if (!before.ok()) return before;
-        left += before.value();
+        if (!before.ok()) return before.error();
+        left.pieces += before.value();
         from = counts->end();
     }
     return left;

@@ -13,9 +13,14 @@
 
 namespace wavetank {
 
+struct LeftoverRows {
+    uint64_t runs = 0;  // by table
+    uint64_t pieces = 0;
+    uint64_t all() const { return runs + pieces; }
+};
 // The number of such rows. An error if the database cannot be read. `vfs`: a name that no VFS of
 // SQLite has.
-Result<uint64_t> leftover_rows(const SimDisk::Image& image, const std::string& vfs);
+Result<LeftoverRows> leftover_rows(const SimDisk::Image& image, const std::string& vfs);
 
 // The salts in the header of a -wal file; empty if it has no header. They change whenever SQLite
 // begins its log again.

@@ -1,6 +1,7 @@
 // A message is compared with the finding as it is, and with the finding in its earlier words.
 #include "sim/record/known_failure.h"
 
+#include <algorithm>
 #include <optional>
 
 namespace wavetank {
@@ -28,6 +29,21 @@ constexpr Rewording kRewordings[] = {
      "that outlive a run, as those of Go do?",
      "does the library use addresses, memory that it has not set, real threads, files or globals, "
      "or the time or random numbers in the constructor of a global?"},
+};
+
+// Findings that a release reported under another rule. A known failure of that rule still covers
+// them.
+struct MovedFinding {
+    std::string_view rule;
+    std::string_view words;  // a part of the finding; empty: any
+    std::string_view earlier_rule;
+    std::string_view earlier_text = {};  // empty: as now
+};
+constexpr MovedFinding kMovedFindings[] = {
+    {kReplyTruth, " answers ", kRequests},
+    {kReplyTruth, " accepts ", kRequests},
+    {kReplyTruth, " reports ", kStatus},
+    {kStorageGrowth, "", kBounds},
 };
 
 // If `text` begins with the present words, removes them, and returns the earlier ones.
@@ -88,7 +104,13 @@ bool KnownFailure::covers(std::string_view oracle, std::string_view text) const 
                       std::string(text.substr(0, text.find('\n'))) +
                           "\nthe worker process ended before its result: exited with status 1");
     }
-    if (oracle != rule) return false;
+    if (oracle != rule) {
+        return std::ranges::any_of(kMovedFindings, [&](const MovedFinding& moved) {
+            return moved.rule == oracle && moved.earlier_rule == rule &&
+                   text.find(moved.words) != std::string_view::npos &&
+                   covers(rule, moved.earlier_text.empty() ? text : moved.earlier_text);
+        });
+    }
     if (message.empty()) return true;
     std::size_t end = text.find('\n');
     if (rule == kCrashRule && end != std::string_view::npos) end = text.find('\n', end + 1);

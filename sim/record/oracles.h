@@ -64,6 +64,9 @@ constexpr std::string_view kLeaseUse = "lease use";
 constexpr std::string_view kClientRules = "client rules";
 constexpr std::string_view kLostVotes = "lost votes";
 constexpr std::string_view kMembershipSteps = "membership steps";
+constexpr std::string_view kReplyTruth = "reply truth";
+constexpr std::string_view kStorageGrowth = "storage growth";
+constexpr std::string_view kBackupTruth = "backup truth";
 constexpr std::string_view kCrashRule = "crash";
 constexpr std::string_view kDeterminismRule = "determinism";
 constexpr std::string_view kEqualityRule = "equality";
@@ -249,6 +252,12 @@ inline constexpr OracleRule kOracleRules[] = {
      "A server votes once in a term, and only for a valid candidate."},
     {kWriteTruth, RuleKind::Safety, RuleTopic::Disks,
      "A server writes to its disk what is in its memory, in order."},
+    {kReplyTruth, RuleKind::Safety, RuleTopic::Commands,
+     "A server's reply is true, and a request is carried out only if its condition holds."},
+    {kStorageGrowth, RuleKind::Safety, RuleTopic::Disks,
+     "A storage removes what it no longer uses, so it does not grow without a bound."},
+    {kBackupTruth, RuleKind::Safety, RuleTopic::Run,
+     "Backups and recoveries keep the whole state, and start one cluster with later terms."},
 };
 
 // A rule of a later release is taken for one of safety, without a sentence.

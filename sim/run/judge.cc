@@ -18,8 +18,8 @@ namespace wavetank {
 namespace {
 
 std::unique_ptr<RaftOracles> oracles_for(Cluster cluster, const Setup& setup, Findings& findings) {
-    const Conformance conformance{.limits = setup.conformance,
-                                  .required_actions = setup.conformance};
+    const Conformance conformance{
+        .limits = setup.conformance, .required_actions = setup.conformance, .replies = true};
     return std::make_unique<RaftOracles>(std::move(cluster), findings, conformance);
 }
 
@@ -98,10 +98,11 @@ void Judge::on_new_cluster(const Successor& successor) {
 }
 
 void Judge::on_storage_defect(ServerId server, const StorageDefect& defect) {
+    constexpr std::string_view kRules[] = {kRecovery, kBounds, kStorageGrowth};
     std::vector<Fact> facts;
     if (!defect.written.empty()) facts.push_back(fact(server, "has written: {}", defect.written));
     if (!defect.found.empty()) facts.push_back(fact(server, "finds: {}", defect.found));
-    findings_.report(defect.kind == StorageDefect::Kind::Data ? kRecovery : kBounds,
+    findings_.report(kRules[static_cast<std::size_t>(defect.kind)],
                      phrase("the storage of server {} {}", server, defect.what), std::move(facts),
                      subject_of(server));
 }

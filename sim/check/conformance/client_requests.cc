@@ -160,6 +160,7 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
     requests.waiting.push_back(*std::exchange(requests.handled, std::nullopt));
     requests.waiting.back().ticket = ticket;
     const RequestKind kind = requests.waiting.back().kind;
+    requests.had_transfer |= kind == RequestKind::Transfer;
     if (is_for_operators(kind)) return;
     const bool writes = is_write(kind);
     const uint64_t limit =
@@ -196,7 +197,7 @@ void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& r
         // A repeated request is answered at once, and changes nothing.
         const bool accepted = now.output->changes.empty();
         if (wanted && wanted->expected < request.members_since && accepted) {
-            findings_.report(kRequests,
+            findings_.report(as_asked ? kReplyTruth : kRequests,
                              "server {}, leader of term {}, accepts a membership change that was "
                              "based on the members of index {}; since index {} there are others",
                              server.id, server.memory.term, wanted->expected,
@@ -260,9 +261,54 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
             query->index = query->latest;
     }
     for (const ChangeDone& done : output.changes) due(done.ticket, reply_to_operator(done.status));
-    for (const TransferDone& done : output.transfers) {
-        due(done.ticket, reply_to_operator(done.status));
+    if (requests.had_transfer) follow_transfers(server, requests, output);
+}
+
+// A transfer whose target was never asked is not done, whatever the core reports.
+void RequestOracle::follow_transfers(const ServerShadow& server, Requests& requests,
+                                     const Output& output) {
+    const auto asks = [](const Send& send) {
+        return std::holds_alternative<TimeoutNow>(send.message);
+    };
+    if (server.memory.write_failed || std::ranges::any_of(output.sends, asks)) {
+        for (Request& request : requests.waiting) request.target_asked = true;
     }
+    for (const TransferDone& done : output.transfers) {
+        const auto request = std::ranges::find(requests.waiting, done.ticket, &Request::ticket);
+        const bool is_false = done.status == TransferStatus::Done &&
+                              request != requests.waiting.end() && is_undone(server, *request);
+        become_due(requests, done.ticket,
+                   is_false ? ReplyStatus::Unknown : reply_to_operator(done.status), {});
+    }
+}
+
+// True if the cluster shows that an operator's request is not carried out.
+bool RequestOracle::is_undone(const ServerShadow& server, const Request& request) const {
+    const MemoryShadow& memory = server.memory;
+    if (request.kind == RequestKind::TakeSnapshot) {
+        return memory.snapshot < memory.applied && !memory.in_turn && !server.disk.partial &&
+               server.disk.unsynced_count == 0;
+    }
+    if (request.kind == RequestKind::ChangeMembers) {
+        const auto wanted = decode_members_request(request.body.bytes());
+        const Configuration& committed =
+            shadow_.configuration_at(server, memory.log.find(memory.commit));
+        return wanted && Configuration(wanted->members).members() != committed.members();
+    }
+    const auto wanted = decode_transfer_request(request.body.bytes());
+    if (request.kind != RequestKind::Transfer || !wanted) return false;
+    if (memory.role == Role::Leader) return wanted->target != server.id;
+    const LeadershipRecord* next = shadow_.leaderships.find(memory.term);
+    return !request.target_asked &&
+           (next == nullptr || (wanted->target && next->server != wanted->target));
+}
+
+// The rule for a reply that our core must not give.
+std::string_view RequestOracle::rule_against(const ServerShadow& server, const Request& request,
+                                             ReplyStatus status) const {
+    if (status == ReplyStatus::Ok) return is_undone(server, request) ? kReplyTruth : kRequests;
+    const bool is_done = is_for_operators(request.kind) && request.due == ReplyStatus::Ok;
+    return is_done && status == ReplyStatus::Refused ? kReplyTruth : kRequests;
 }
 
 void RequestOracle::finish() {
@@ -356,7 +402,8 @@ void RequestOracle::report_early(const ServerShadow& server, const Requests& req
     } else if (is_open) {
         why = "before its core has reported the result";
     }
-    findings_.report(kRequests, "server {} answers {} with \"{}\", {}", server.id,
+    findings_.report(is_open ? rule_against(server, *open, reply.status) : kRequests,
+                     "server {} answers {} with \"{}\", {}", server.id,
                      is_open ? name_of(*open) : request_of(reply.client, reply.request),
                      words_of(reply.status), why);
 }
@@ -397,7 +444,7 @@ void RequestOracle::judge_at_once(const ServerShadow& server, const Requests& re
     if (request.kind == RequestKind::ReadSnapshot) return;  // it never needs the core's answer
     const std::string why_not = no_reason(server, requests, request, reply.status);
     if (why_not.empty()) return;
-    findings_.report(kRequests,
+    findings_.report(rule_against(server, request, reply.status),
                      "server {} ({}, term {}) answers {} at once with \"{}\" without a reason; {}",
                      server.id, wavetank::name_of(server.memory.role), server.memory.term,
                      name_of(request), words_of(reply.status), why_not);
@@ -432,8 +479,9 @@ void RequestOracle::judge_status(const ServerShadow& server, const Request& requ
                                  const ClientReply& reply) {
     const ReplyStatus fitting = fitting_status(server, request, reply.status);
     if (reply.status != fitting) {
-        findings_.report(kRequests, "server {} answers {} with \"{}\"; it should be \"{}\"",
-                         server.id, name_of(request), words_of(reply.status), words_of(fitting));
+        findings_.report(rule_against(server, request, reply.status),
+                         "server {} answers {} with \"{}\"; it should be \"{}\"", server.id,
+                         name_of(request), words_of(reply.status), words_of(fitting));
     }
     const bool opened = request.kind == RequestKind::OpenSession && fitting == ReplyStatus::Ok;
     if (!opened || reply.session == SessionId(request.index.value())) return;

@@ -14,6 +14,9 @@
 // based on an older configuration than the one in force. The operator gets the result that the core
 // reports.
 //
+// Most of this is the policy of our core. A reply that is false under every policy, and a change
+// that is carried out against its condition, violate the safety rule "reply truth" instead.
+//
 // Evidence: requests as they reach a server, replies as they leave it, the outcome that the core
 // reports for each proposal and read, and which commands were executed.
 #pragma once
@@ -78,7 +81,8 @@ class RequestOracle {
         LogIndex index;
         // A query may wait for this entry, which tells the state machine the time.
         LogIndex latest = {};
-        bool has_waited = false;  // for the size of its snapshot, during a step of the core
+        bool has_waited = false;    // for the size of its snapshot, during a step of the core
+        bool target_asked = false;  // of a transfer: TimeoutNow was sent since it came
     };
     struct Requests {
         std::optional<Request> sized;    // waits until the size of its snapshot is known
@@ -86,6 +90,7 @@ class RequestOracle {
         std::vector<Request> waiting;    // passed to the core
         std::size_t due = 0;             // the number of them whose outcome is known
         bool dying = false;
+        bool had_transfer = false;
         LogIndex applied;    // these two: only if queries see the time
         Instant applied_at;  // by the server's clock
         // The step before. The server may have used its time, and the clock may have jumped since.
@@ -115,6 +120,10 @@ class RequestOracle {
     void judge_status(const ServerShadow& server, const Request& request, const ClientReply& reply);
     ReplyStatus fitting_status(const ServerShadow& server, const Request& request,
                                ReplyStatus given) const;
+    std::string_view rule_against(const ServerShadow& server, const Request& request,
+                                  ReplyStatus status) const;
+    bool is_undone(const ServerShadow& server, const Request& request) const;
+    void follow_transfers(const ServerShadow& server, Requests& requests, const Output& output);
     void judge_hint(const ServerShadow& server, const ClientReply& reply);
     static bool is_given_up(const ServerShadow& server, const Request& request,
                             const ClientReply& reply);

@@ -11,7 +11,7 @@ RequiredActions::RequiredActions(SafetyOracles& oracles, Findings& findings)
       timers_(shadow_, findings),
       admission_(shadow_, findings, leaders_),
       requests_(shadow_, findings, oracles.executed()),
-      status_(shadow_, findings, leaders_),
+      status_(shadow_, findings, &leaders_),
       flow_(shadow_, findings),
       broadcasts_(shadow_, findings, leaders_),
       local_work_(shadow_, findings),

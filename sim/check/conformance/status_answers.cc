@@ -19,12 +19,12 @@ void StatusOracle::judge(const ClientReply& reply) {
     }
     judge_numbers(server, *said);
     if (said->configuration != shadow_.configuration_of(server)) {
-        findings_.report(kStatus, "server {} reports the members {}; it uses {}", server.id,
+        findings_.report(kReplyTruth, "server {} reports the members {}; it uses {}", server.id,
                          said->configuration.to_string(),
                          shadow_.configuration_of(server).to_string());
         return;
     }
-    judge_peers(server, *said);
+    if (leaders_ != nullptr) judge_peers(server, *said);
 }
 
 // A follower may have forgotten its leader if it has not heard from it for an election timeout.
@@ -40,20 +40,22 @@ ServerId StatusOracle::leader_known_to(const ServerShadow& server, ServerId said
 
 void StatusOracle::judge_numbers(const ServerShadow& server, const ServerStatus& said) {
     const MemoryShadow& memory = server.memory;
-    const auto compare = [&](const char* what, uint64_t value, uint64_t known) {
+    const auto compare = [&](const char* what, uint64_t value, uint64_t known,
+                             std::string_view rule = kReplyTruth) {
         if (value == known) return;
-        findings_.report(kStatus, "server {} ({}, term {}) reports that its {} is {}; it is {}",
+        findings_.report(rule, "server {} ({}, term {}) reports that its {} is {}; it is {}",
                          server.id, name_of(memory.role), memory.term, what, value, known);
     };
     compare("id", said.server.value(), server.id.value());
     if (said.role != memory.role) {
-        findings_.report(kStatus, "server {} ({}, term {}) reports that its role is {}", server.id,
-                         name_of(memory.role), memory.term, name_of(said.role));
+        findings_.report(kReplyTruth, "server {} ({}, term {}) reports that its role is {}",
+                         server.id, name_of(memory.role), memory.term, name_of(said.role));
     }
     compare("term", said.term.value(), memory.term.value());
-    compare("leader", said.leader.value(), leader_known_to(server, said.leader).value());
+    compare("leader", said.leader.value(), leader_known_to(server, said.leader).value(), kStatus);
     compare("log's beginning", said.base.value(), memory.base.value());
-    compare("flag never_leads", said.never_leads, said.joined && server.options.priority == 0);
+    compare("flag never_leads", said.never_leads, said.joined && server.options.priority == 0,
+            kStatus);
     compare("last index", said.last.value(), memory.log.last_index().value());
     compare("commit index", said.commit.value(), memory.commit.value());
     compare("applied index", said.applied.value(), memory.applied.value());
@@ -69,7 +71,7 @@ void StatusOracle::judge_numbers(const ServerShadow& server, const ServerStatus&
     const bool durable = said.durable <= memory.log.last_index() &&
                          server.disk.log.has(said.durable, memory.log.at(said.durable));
     if (durable) return;
-    findings_.report(kStatus,
+    findings_.report(kReplyTruth,
                      "server {} reports that its log is on disk up to index {}; its disk has {}",
                      server.id, said.durable, shadow_.tree.describe(server.disk.log.last()));
 }
@@ -89,7 +91,7 @@ void StatusOracle::judge_peers(const ServerShadow& server, const ServerStatus& s
                              server.id, server.memory.term, id, said.configuration.to_string());
             return;
         }
-        const LogIndex match = leaders_.match_of(server, id);
+        const LogIndex match = leaders_->match_of(server, id);
         if (peer->match == match) continue;
         findings_.report(kStatus,
                          "server {}, leader of term {}, reports that server {} has its log up to "

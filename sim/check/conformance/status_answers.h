@@ -22,8 +22,8 @@ namespace wavetank {
 
 class StatusOracle {
  public:
-    // All outlive the oracle.
-    StatusOracle(Shadow& shadow, Findings& findings, const LeaderOracle& leaders)
+    // All outlive the oracle. Without `leaders`, the progress of peers is not compared.
+    StatusOracle(Shadow& shadow, Findings& findings, const LeaderOracle* leaders)
         : shadow_(shadow), findings_(findings), leaders_(leaders) {}
 
     void on_request(ServerId server, const ClientRequest& request) {
@@ -50,7 +50,7 @@ class StatusOracle {
 
     Shadow& shadow_;
     Findings& findings_;
-    const LeaderOracle& leaders_;
+    const LeaderOracle* leaders_;
     std::optional<Asked> asked_;
 };
 

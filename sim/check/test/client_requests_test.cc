@@ -353,5 +353,19 @@ TEST(SessionRules, AnEntryChangesTheLimits) {
     EXPECT_EQ(story.rules.open_sessions(), 2U) << "no limits were set";
 }
 
+// Another policy may call a transfer to the leader itself done.
+TEST(ClientRequests, OnlyAFalseReplyFailsWithoutConformance) {
+    for (const ServerId target : {ServerId(1), ServerId(2)}) {
+        Requests story;
+        story.findings.ignore_conformance();
+        Output output;
+        output.transfers.push_back({7, TransferStatus::Invalid});
+        story.administer(RequestKind::Transfer, encode(TransferRequest{target}),
+                         Transfer{7, target}, output);
+        story.reply(1, ReplyStatus::Ok);
+        EXPECT_EQ(story.findings.unsafe(), target == ServerId(2));
+    }
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -14,7 +14,7 @@ struct Status {
     Status()
         : shadow({{ServerId(1), ServerId(2), ServerId(3)}, members()}),
           leaders(shadow, findings),
-          oracle(shadow, findings, leaders) {
+          oracle(shadow, findings, &leaders) {
         ServerShadow& server = shadow.server(ServerId(1));
         server.memory.knows_initial = true;
         server.memory.role = Role::Leader;
@@ -93,6 +93,17 @@ TEST(StatusAnswers, LeadersTellOfAllMembers) {
                   s.peers.push_back({ServerId(1), LogIndex()});
               }),
               "server 1 (leader, term 1) reports on 3 peers; it has 2");
+}
+
+TEST(StatusAnswers, AFalseNumberIsNoPolicy) {
+    Status status;
+    status.findings.ignore_conformance();
+    status.truth.leader = ServerId();
+    status.truth.commit = LogIndex(9);
+    status.answer(encode(status.truth));
+    EXPECT_TRUE(status.words().ends_with("commit index is 9; it is 0")) << status.words();
+    EXPECT_TRUE((KnownFailure{"status answers", "commit"}.covers(kReplyTruth, status.words())));
+    EXPECT_FALSE(KnownFailure{"client requests"}.covers(kReplyTruth, status.words()));
 }
 
 }  // namespace

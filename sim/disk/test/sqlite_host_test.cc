@@ -438,7 +438,7 @@ TEST(SqliteHost, LeftoversAreCountedAndGo) {
     const auto commit = [&](Write write) {
         write.id = WriteId(1);
         EXPECT_TRUE(storage->commit(std::span(&write, 1)).ok());
-        return leftover_rows(disk.image(), "leftovers_copy").value();
+        return leftover_rows(disk.image(), "leftovers_copy").value().all();
     };
     Entry entry;
     entry.term = Term(1);
