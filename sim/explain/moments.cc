@@ -55,6 +55,7 @@ void Moments::on_crash(ServerId server) {
     add({.kind = Moment::Kind::Down, .server = server});
     course_.inputs.on_crash(server);
     made_.erase(server);
+    course_.machine_steps.erase(server);
     course_.interruptions.erase(server);
 }
 
@@ -71,6 +72,7 @@ void Moments::on_write(ServerId server, const Write& write) {
     std::vector<OpenWrite>& open = course_.open_writes[server];
     if (old_writes_.erase(server) > 0) open.clear();
     open.push_back({write.id, event_, parts_of(write)});
+    if (write.snapshot || write.compaction) note_snapshot(server, write);
     if (write.compaction && write.compaction->whole_log) {
         add({.kind = Moment::Kind::Installs, .server = server, .to = write.compaction->base.index});
     }
@@ -84,6 +86,19 @@ void Moments::on_write(ServerId server, const Write& write) {
             if (range[i].term != led || index > made) note_append(server, index, range[i]);
         }
     }
+}
+
+void Moments::note_snapshot(ServerId server, const Write& write) {
+    constexpr std::size_t kWritesMax = 3;
+    std::deque<Fact>& writes = course_.freeing_writes[server];
+    writes.push_back(since(event_, fact(server, "makes rows unused: writes {}", parts_of(write))));
+    if (writes.size() > kWritesMax) writes.pop_front();
+    if (!write.snapshot) return;
+    const LogIndex index = write.snapshot->index();
+    const Fact own =
+        since(event_, fact(server, "is the first to save this snapshot up to entry {}", index));
+    course_.snapshot_origins[{server, index}] =
+        first_snapshots_.try_emplace({index, write.snapshot->digest}, own).first->second;
 }
 
 void Moments::note_append(ServerId server, LogIndex index, const Entry& entry) {
@@ -191,6 +206,7 @@ void Moments::on_library_step(const LibraryStep& now) {
 
 void Moments::on_restored(ServerId server, const SnapshotMeta& snapshot, uint64_t) {
     add({.kind = Moment::Kind::Loads, .server = server, .to = snapshot.index()});
+    course_.machine_steps[server].push_back({snapshot.index(), event_, true});
 }
 
 void Moments::note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now) {
@@ -286,6 +302,8 @@ void Moments::note_entry(LogIndex index, const Entry& entry) {
 
 // The commands in the log of a library have no term, but the log has.
 void Moments::on_apply(ServerId server, const AppliedEntry& application) {
+    if (!seen_[server].of_library)
+        course_.machine_steps[server].push_back({application.index, event_});
     const std::vector<Term>& log = terms_in_log(server);
     const auto index = static_cast<std::size_t>(application.index.value());
     if (application.entry.term || index >= log.size()) return;

@@ -74,6 +74,13 @@ struct Interruption {
     bool overtaken = false;       // another thread has run meanwhile
 };
 
+// What a state machine has really done, which may not be what the core has asked for.
+struct MachineStep {
+    LogIndex index;
+    uint64_t event = 0;
+    bool loads = false;  // a snapshot up to there; otherwise it applies that entry
+};
+
 // The course of a run.
 struct Course {
     std::vector<Moment> moments;
@@ -92,6 +99,10 @@ struct Course {
     std::map<ServerId, Fact> last_logged;               // by servers of a library
     // By server, since it started: those that last, and the last ones in which others have run.
     std::map<ServerId, std::vector<Interruption>> interruptions;
+    std::map<ServerId, std::vector<MachineStep>> machine_steps;  // since the server started
+    // For each snapshot that a server has written: who wrote the same bytes first.
+    std::map<std::pair<ServerId, LogIndex>, Fact> snapshot_origins;
+    std::map<ServerId, std::deque<Fact>> freeing_writes;  // the last ones that made rows unused
 };
 
 class Moments : public Observer, public TraceSink {
@@ -152,6 +163,7 @@ class Moments : public Observer, public TraceSink {
     void follow_log(const LibraryStep& now, Seen& seen);
     void note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now);
     void note_sources(const TraceEvent& line);
+    void note_snapshot(ServerId server, const Write& write);
     void note_thread(const TraceEvent& line);
     void note_append(ServerId server, LogIndex index, const Entry& entry);
     void note_new_entries(const Observation& now);
@@ -176,6 +188,7 @@ class Moments : public Observer, public TraceSink {
     std::map<ServerId, std::pair<Term, LogIndex>> made_;
     std::map<ServerId, LogIndex> committed_;
     std::map<ServerId, Seen> seen_;
+    std::map<std::pair<LogIndex, uint64_t>, Fact> first_snapshots_;  // by index and digest
     std::set<ServerId> old_writes_;  // of these, open_writes are from before their last start
 };
 

@@ -151,6 +151,40 @@ void tell_standstill(Teller& teller) {
     tell_state_of(teller, behind == named.end() ? leader : *behind);
 }
 
+void tell_snapshot_origins(Teller& teller) {
+    for (const auto& [held, origin] : teller.course().snapshot_origins) {
+        if (std::ranges::count(teller.subject().servers, held.first) == 0) continue;
+        if (std::ranges::count(teller.subject().indexes, held.second) == 0) continue;
+        teller.choose(Teller::Cause, origin, {origin.event, origin.subject.servers.front()});
+    }
+}
+
+void tell_machine_steps(Teller& teller) {
+    if (teller.subject().servers.empty()) return;
+    const auto found = teller.course().machine_steps.find(teller.subject().servers.front());
+    if (found == teller.course().machine_steps.end()) return;
+    const auto& [server, steps] = *found;
+    for (const LogIndex index : teller.subject().indexes) {
+        const auto step = std::ranges::find_if(
+            steps, [&](const MachineStep& each) { return each.index >= index; });
+        if (!index || step == steps.end()) continue;
+        Fact told = fact(server, "gives its state machine {}entry {}",
+                         step->loads ? "the snapshot up to " : "", step->index);
+        const LogIndex before = step == steps.begin() ? LogIndex() : step[-1].index;
+        if (!step->loads && step->index != before.next())
+            told.what +=
+                phrase("; its host has reported no snapshot as loaded since entry {}", before);
+        teller.choose(Teller::Cause, since(step->event, told), {step->event, server});
+    }
+}
+
+void tell_freeing_writes(Teller& teller) {
+    for (const auto& [server, writes] : teller.course().freeing_writes) {
+        if (!teller.names(server)) continue;
+        for (const Fact& write : writes) teller.choose(Teller::Cause, write, {write.event, server});
+    }
+}
+
 void tell_client(Teller& teller) {
     if (teller.subject().clients.empty()) return;
     const ClientId client = teller.subject().clients.front();

@@ -223,6 +223,21 @@ void tell_faults(Teller& teller, const Suspects& suspects) {
     }
 }
 
+// Returns true if the finding is about a storage, and its story needs nothing but the faults.
+bool tell_only_storage(Teller& teller, const Finding& finding) {
+    if (finding.oracle == kRecovery) return tell_storage(teller);
+    if (finding.oracle != kStorageGrowth) return false;
+    tell_freeing_writes(teller);
+    tell_state(teller);
+    return true;
+}
+
+// A bad value may be much older than the event in which it shows.
+void tell_origins(Teller& teller, std::string_view oracle) {
+    if (oracle == kEqualsPrefix || oracle == kSnapshotTruth) tell_snapshot_origins(teller);
+    if (oracle == kRequests || oracle == kStateMachineSafety) tell_machine_steps(teller);
+}
+
 Suspects suspects_for(const Teller& teller, std::string_view oracle, bool old_messages) {
     const RuleTopic topic = row_of_rule(oracle).topic;
     const Chain& chain = chain_of(topic);
@@ -261,7 +276,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     if (finding->oracle == kApplicationRule) return {};
     tell_proved_faults(teller, finding->proved);
     const bool guesses_faults = !finding->proved.others_are_needless;
-    if (finding->oracle == kRecovery && tell_storage(teller)) {
+    if (tell_only_storage(teller, *finding)) {
         if (guesses_faults) tell_faults(teller, {{FaultKind::Disk}, teller.beginning()});
         return teller.steps();
     }
@@ -272,6 +287,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     }
     if (of_application && blames_application(finding->oracle)) {
         if (finding->oracle != kReplies) tell_last_commands(teller);
+        if (finding->oracle == kEqualsPrefix) tell_snapshot_origins(teller);
         tell_snapshots(teller);
         return teller.steps();
     }
@@ -284,6 +300,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     if (!dies && finding->oracle != kLivenessRule) tell_cause(teller);
     if (topic != RuleTopic::Progress && topic != RuleTopic::Run) tell_interruptions(teller);
     const std::size_t steps_of_cause = teller.size();
+    tell_origins(teller, finding->oracle);
     const bool old_messages = tell_old_messages(teller);
     if (topic != RuleTopic::Run) tell_open_requests(teller);
     for (const auto part : chain.parts) part(teller);

@@ -96,6 +96,12 @@ void tell_proved_faults(Teller& teller, const ProvedFaults& proved);
 // What the server that waits and its leader have last tried, and what became of it. Without a
 // leader: the last campaign.
 void tell_standstill(Teller& teller);
+// Who has made the snapshots that the finding names by server and index.
+void tell_snapshot_origins(Teller& teller);
+// When the state machine of the finding's server has reached the indexes that the finding names.
+void tell_machine_steps(Teller& teller);
+// The last writes that have made rows of the finding's server unused.
+void tell_freeing_writes(Teller& teller);
 // What the client of the finding has asked and heard last.
 void tell_client(Teller& teller);
 // The files, commits and syncs of the finding's server. False if it has no files.

@@ -34,7 +34,8 @@ bool Findings::take_if_known(const RuleAt& oracle, const std::string& message) {
     for (const KnownFailure& expected : expected_) {
         if (!expected.covers(oracle.id, message)) continue;
         is_known = true;
-        ends_run_ |= expected.ends_run;
+        // Whoever has declared a crash expects no consequences of it.
+        ends_run_ |= expected.ends_run || (expected.rule == kCrashRule && oracle.id != kCrashRule);
         unsafe_ |= expected.ends_run && kind_of(oracle.id) == RuleKind::Safety;
         std::string site = site_of(oracle);
         const auto is_same = [&](const Finding& f) {

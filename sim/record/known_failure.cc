@@ -44,6 +44,10 @@ constexpr MovedFinding kMovedFindings[] = {
     {kReplyTruth, " accepts ", kRequests},
     {kReplyTruth, " reports ", kStatus},
     {kStorageGrowth, "", kBounds},
+    {kEqualsPrefix, "cannot be loaded", kCrashRule,
+     "CHECK failed: snapshot_can_be_loaded at sim/world/own_server.cc:120"},
+    {kRecovery, "to be applied", kCrashRule,
+     "CHECK failed: replica_->raft().forked() at sim/world/own_server.cc:121"},
 };
 
 // If `text` begins with the present words, removes them, and returns the earlier ones.

@@ -5,6 +5,7 @@
 
 #include "core/env/request_id.h"
 #include "core/server/session_command.h"
+#include "core/server/sessions.h"
 #include "sim/check/library/library_group.h"
 #include "sim/check/linearizability/check.h"
 #include "sim/check/raft_oracles.h"
@@ -34,6 +35,19 @@ std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
     if (!can.simulated) return std::make_unique<NoOracles>();
     if (!can.shows_core) return std::make_unique<LibraryGroup>(findings, !can.uses_our_machine);
     return oracles_for(cluster_of(setup), setup, findings);
+}
+
+// Which part of the server's snapshot cannot be loaded.
+Fact refused_snapshot(const Node& node) {
+    const SnapshotMeta meta = node.storage().recover().value().snapshot.value_or(SnapshotMeta());
+    const Payload data =
+        node.storage().read_snapshot(meta.index(), {0, meta.bytes}).value_or(Payload());
+    Decoder decoder(data.bytes());
+    return fact(node.id(),
+                "reads the snapshot up to entry {} as it was saved ({} bytes), but load() of the "
+                "{} refuses it",
+                meta.index(), meta.bytes,
+                SessionTable().load(decoder) ? "state machine" : "session table");
 }
 
 std::vector<Backlogs::Log> logs_of(const World& world) {
@@ -98,10 +112,12 @@ void Judge::on_new_cluster(const Successor& successor) {
 }
 
 void Judge::on_storage_defect(ServerId server, const StorageDefect& defect) {
-    constexpr std::string_view kRules[] = {kRecovery, kBounds, kStorageGrowth};
+    constexpr std::string_view kRules[] = {kRecovery, kBounds, kStorageGrowth, kEqualsPrefix};
     std::vector<Fact> facts;
     if (!defect.written.empty()) facts.push_back(fact(server, "has written: {}", defect.written));
     if (!defect.found.empty()) facts.push_back(fact(server, "finds: {}", defect.found));
+    if (defect.kind == StorageDefect::Kind::Snapshot && world_ != nullptr)
+        facts.push_back(refused_snapshot(world_->node(server.value() - 1)));
     findings_.report(kRules[static_cast<std::size_t>(defect.kind)],
                      phrase("the storage of server {} {}", server, defect.what), std::move(facts),
                      subject_of(server));

@@ -10,9 +10,10 @@ namespace wavetank {
 
 struct StorageDefect {
     enum class Kind : uint8_t {
-        Data,    // it loses or changes data, or fails without a fault of the disk
-        Space,   // it uses more space than our policy allows
-        Growth,  // it keeps what is no longer needed, without a bound
+        Data,      // it loses or changes data, or fails without a fault of the disk
+        Space,     // it uses more space than our policy allows
+        Growth,    // it keeps what is no longer needed, without a bound
+        Snapshot,  // it holds a snapshot that the server cannot load
     };
     Kind kind = Kind::Data;
     std::string what;          // continues "the storage of server 1 ..."

@@ -116,9 +116,14 @@ void OwnServer::judge_room(const Input& input) {
 const char* OwnServer::must_stop() {
     if (disk_->unreadable()) return "finds that its disk cannot be read";
     if (!replica_->stuck()) return nullptr;
-    const bool snapshot_can_be_loaded = !replica_->snapshot_refused();
-    CHECK(snapshot_can_be_loaded);
-    CHECK(replica_->raft().forked());
+    if (replica_->snapshot_refused() || !replica_->raft().forked()) {
+        tell_observer(world_, node_.id())(
+            replica_->snapshot_refused()
+                ? StorageDefect{StorageDefect::Kind::Snapshot,
+                                "has a snapshot that cannot be loaded"}
+                : StorageDefect{.what = "does not return the snapshot or entries to be applied"});
+        return "cannot load its state";
+    }
     forked_ = true;
     return "finds that there are two histories";
 }

@@ -84,12 +84,12 @@ bool RequestOracle::was_given_up(const Request& request) const {
 
 void RequestOracle::unanswered(const ServerShadow& server, const Request& request) {
     if (was_given_up(request)) return;
-    std::string why = "and does not pass it to its core";
+    Described why{"and does not pass it to its core", {}};
     if (request.due == ReplyStatus::Ok && request.index) {
-        why =
-            phrase("although it has applied entry {}, for which the request waited", request.index);
+        why = described("although it has applied entry {}, for which the request waited",
+                        request.index);
     } else if (request.due) {
-        why = phrase("although its core has reported the result \"{}\"", words_of(*request.due));
+        why = described("although its core has reported the result \"{}\"", words_of(*request.due));
     }
     findings_.report(kRequests, "server {} ({}, term {}) does not answer {}, {}", server.id,
                      wavetank::name_of(server.memory.role), server.memory.term, name_of(request),

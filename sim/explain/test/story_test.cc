@@ -436,5 +436,25 @@ TEST(Story, IsShortAndInOrder) {
     EXPECT_TRUE(story_of(setup_with_a_crash(), 1, finding).empty());
 }
 
+TEST(Story, FollowsAValueToItsOrigin) {
+    Moments moments;
+    Write write;
+    write.snapshot = SnapshotMeta{.last = {LogIndex(9)}};
+    for (const uint32_t event : {1U, 2U}) {
+        moments.on_event(event, Instant());
+        moments.on_write(ServerId(event), write);
+        moments.on_apply(ServerId(2), {LogIndex(event == 1 ? 1 : 9), Entry()});
+    }
+    const auto story = [&](std::string_view rule) {
+        const Finding finding{
+            .oracle = std::string(rule), .event = 5, .subject = {{ServerId(2)}, {LogIndex(9)}}};
+        return told({steps_of(moments.all(), &finding).at(0).fact});
+    };
+    EXPECT_THAT(story(kEqualsPrefix), ContainsRegex("server 1 is the first to save"));
+    EXPECT_THAT(story(kRequests), ContainsRegex("its state machine entry 9"));
+    EXPECT_THAT(story(kStateMachineSafety), ContainsRegex("no snapshot as loaded since entry 1"));
+    EXPECT_THAT(story(kStorageGrowth), ContainsRegex("server 2 makes rows unused"));
+}
+
 }  // namespace
 }  // namespace wavetank

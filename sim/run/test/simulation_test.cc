@@ -361,7 +361,7 @@ TEST(Simulation, TooManyEventsAreAFailure) {
 }
 
 // A key-value store that gives each query the answer to the one before.
-class WrongReads final : public Machine {
+class WrongReads : public Machine {
  public:
     std::string apply(const Command& command) override { return store_.apply(command); }
     std::string query(std::string_view question) const override {
@@ -414,6 +414,20 @@ TEST(Simulation, APartOfARunIsNotJudgedForWhatIsOwedAtTheEnd) {
     Simulation simulation(setup, 1);
     simulation.run_until(300);
     EXPECT_EQ(simulation.finish().verdict, Verdict::Pass);
+}
+
+struct NeverLoads final : WrongReads {
+    bool load(std::string_view) override { return false; }
+};
+
+TEST(Simulation, ASnapshotThatCannotBeLoadedIsAFinding) {
+    wavetank::Setup setup = calm_setup();
+    setup.machine = make_machine<NeverLoads>;
+    setup.options.snapshot_entries = 5;
+    setup.timeline = {{.at = milliseconds(600), .action = Crash{.target = {TargetKind::Leader}}}};
+    const Finding found = run_simulation(setup, 1).findings.at(0);
+    EXPECT_TRUE(found.facts.at(0).what.ends_with("state machine refuses it")) << found.message;
+    EXPECT_TRUE((KnownFailure{"crash", "can_be_loaded"}.covers(found.oracle, found.message)));
 }
 
 }  // namespace
