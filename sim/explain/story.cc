@@ -236,6 +236,12 @@ bool tell_only_storage(Teller& teller, const Finding& finding) {
 void tell_origins(Teller& teller, std::string_view oracle) {
     if (oracle == kEqualsPrefix || oracle == kSnapshotTruth) tell_snapshot_origins(teller);
     if (oracle == kRequests || oracle == kStateMachineSafety) tell_machine_steps(teller);
+    if (oracle != kBackupTruth) return;
+    for (const TraceEvent& line : teller.course().faults_and_steps) {
+        if (line.number != teller.end() || line.fault != FaultKind::Request) continue;
+        teller.choose(Teller::Cause, {"cluster", line.words, line.number},
+                      {line.number, line.server});
+    }
 }
 
 Suspects suspects_for(const Teller& teller, std::string_view oracle, bool old_messages) {

@@ -48,6 +48,8 @@ constexpr MovedFinding kMovedFindings[] = {
      "CHECK failed: snapshot_can_be_loaded at sim/world/own_server.cc:120"},
     {kRecovery, "to be applied", kCrashRule,
      "CHECK failed: replica_->raft().forked() at sim/world/own_server.cc:121"},
+    {kBackupTruth, "new cluster, cannot be loaded", kCrashRule,
+     "CHECK failed: state_can_be_loaded at sim/timeline/backups.cc:249"},
 };
 
 // If `text` begins with the present words, removes them, and returns the earlier ones.

@@ -154,7 +154,7 @@ class Simulation::Impl {
                                  effects_.stop();
                              },
                              [this](auto stall) { end_recovery(std::move(stall)); }}};
-    Backups backups_{{setup_, world_, agenda_, faults_, clients_, options_.real}};
+    Backups backups_{{setup_, world_, agenda_, faults_, clients_, findings_, options_.real}};
     Meter meter_{setup_, world_, clients_,
                  options_.figures != nullptr || !setup_.measure.limits.empty()};
     StepEffects effects_{world_, faults_};

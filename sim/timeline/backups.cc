@@ -5,9 +5,10 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
-#include "core/base/check.h"
 #include "core/env/request_id.h"
+#include "sim/record/oracles.h"
 #include "sim/setup/start.h"
 
 namespace wavetank {
@@ -25,6 +26,24 @@ void Backups::begin(const MakeBackup& backup, const Done& done) {
         if (node.running()) making_->committed = std::max(making_->committed, node.facts().commit);
     }
     parts_.agenda.at(parts_.world.now(), [this, done] { download(done); });
+}
+
+// A violation fails both its step and a safety rule. A known failure of either covers both.
+void Backups::end_step(const std::string& problem, const Done& done) {
+    if (std::exchange(violation_, {}).empty()) return done(problem);
+    const bool is_known = std::ranges::any_of(
+        parts_.setup.known_failures,
+        [&](const KnownFailure& known) { return known.covers(kBackupTruth, problem); });
+    const uint64_t before = parts_.findings.count();
+    done(is_known ? "" : problem);
+    if (is_known || parts_.findings.count() > before) parts_.findings.report(kBackupTruth, problem);
+}
+
+// The operator's commands are no input of a server. If one crashes, this is the last line before.
+void Backups::announce(ServerId server, const std::string& work) {
+    if (!parts_.world.tracing()) return;
+    parts_.world.trace({.kind = TraceKind::Fault, .server = server, .fault = FaultKind::Request},
+                       "the operator runs " + work);
 }
 
 bool Backups::may_have_lost_answers() const {
@@ -73,7 +92,7 @@ void Backups::download(const Done& done) {
     if (making.download.done()) {
         const std::string problem = judge(making, making.download.state());
         backups_.push_back({std::move(making.download.state()), making.began});
-        return done(problem);
+        return end_step(violation(problem), done);
     }
     const bool refused = reply != nullptr && reply->status == ReplyStatus::Refused;
     if (refused) making.refusal = ": " + reply->body;
@@ -108,6 +127,7 @@ std::string Backups::restore(const RestoreBackup& step) {
     const Made& backup = backups_.back();
     recovered_ = false;
     for (uint32_t i = 0; i < parts_.world.servers(); ++i) parts_.world.crash(i);
+    announce({}, phrase("restore with the backup up to entry {}", backup.state.last.index));
     const Configuration members = initial_members(parts_.setup);
     if (parts_.real != nullptr) {
         return begin_real_cluster(parts_.real->restore(backup.state, backup.began), members);
@@ -128,7 +148,7 @@ void Backups::begin(const Recover& recover, const Done& done) {
 }
 
 // The oracles follow one cluster. So a second one is not started, but is the failure of this step.
-std::string Backups::recover_again(uint32_t position, const Recover& step) const {
+std::string Backups::recover_again(uint32_t position, const Recover& step) {
     OtherServers others{.old_number = clusters_ - 1, .new_number = clusters_};
     ServerId member;
     for (uint32_t i = 0; i < parts_.world.servers() && recovered_; ++i) {
@@ -144,10 +164,10 @@ std::string Backups::recover_again(uint32_t position, const Recover& step) const
                              : "no other server of a recovered cluster runs and can be reached, so "
                                "nothing would prevent a split";
     if (refuse_recovery(others)) return "";
-    return fmt::format(
-        "server {} is recovered, too, although server {} runs in the recovered "
-        "cluster; now there are two clusters with one number",
-        position + 1, member.value());
+    return violation(
+        fmt::format("server {} is recovered, too, although server {} runs in the recovered "
+                    "cluster; now there are two clusters with one number",
+                    position + 1, member.value()));
 }
 
 void Backups::without_clients(const std::function<std::string()>& then, const Done& done) {
@@ -156,7 +176,7 @@ void Backups::without_clients(const std::function<std::string()>& then, const Do
     await_quiet([this, then, done, were_running] {
         const std::string problem = then();
         parts_.clients.run(were_running);
-        done(problem);
+        end_step(problem, done);
     });
 }
 
@@ -189,6 +209,7 @@ std::string Backups::recover_from(uint32_t position, const Recover& step) {
     for (uint32_t i = 0; i < world.servers(); ++i) world.crash(i);
     if (std::string why = why_unfit(position); !why.empty()) return why;
     const std::string server = fmt::format("server {}", node.id().value());
+    announce(node.id(), "recover on the disk of " + server);
     recovered_ = true;
     backups_.clear();  // the oracles follow one line of clusters only
     if (parts_.real != nullptr) {
@@ -216,8 +237,8 @@ std::string Backups::recover_from(uint32_t position, const Recover& step) {
         return fmt::format("cannot recover from {}: {}", server, saved.error().message);
     const uint64_t last = disk.base.index.value() + disk.entries.size();
     if (saved.value().last.index.value() != last) {
-        return fmt::format("the recovery ends with entry {}, but {} has entries up to {}",
-                           saved.value().last.index.value(), server, last);
+        return violation(fmt::format("the recovery ends with entry {}, but {} has entries up to {}",
+                                     saved.value().last.index.value(), server, last));
     }
     return begin_cluster(
         saved.value(),
@@ -239,14 +260,18 @@ std::string Backups::begin_cluster(const SavedState& state, const NewCluster& cl
         highest_term_ = std::max(highest_term_, term);
     }
     if (founder.hard_state.current_term < highest_term_) {
-        return fmt::format(
-            "the new cluster begins with term {}, but an earlier one has reached "
-            "term {}; so terms are no fencing tokens",
-            founder.hard_state.current_term.value(), highest_term_.value());
+        return violation(
+            fmt::format("the new cluster begins with term {}, but an earlier one has reached "
+                        "term {}; so terms are no fencing tokens",
+                        founder.hard_state.current_term.value(), highest_term_.value()));
     }
     ReplicatedState loaded(parts_.setup.machine());
-    const bool state_can_be_loaded = !load_saved(state, loaded);
-    CHECK(state_can_be_loaded);
+    if (load_saved(state, loaded)) {
+        return violation(
+            phrase("the state up to entry {}, which the operator's command has saved for the new "
+                   "cluster, cannot be loaded",
+                   state.last.index));
+    }
     successor.snapshot = founder.snapshot.value();
     successor.machine_digest = loaded.digest();
     World& world = parts_.world;
@@ -268,8 +293,8 @@ std::string Backups::begin_real_cluster(const std::optional<RealServers::Foundin
     for (const SavedState& written : on_disks) {
         ReplicatedState first(parts_.setup.machine());
         if (!load_saved(written, first) && first.digest() == loaded.digest()) continue;
-        return fmt::format("the new cluster does not begin with the state after entry {}",
-                           state.last.index.value());
+        return violation(fmt::format("the new cluster does not begin with the state after entry {}",
+                                     state.last.index.value()));
     }
     const auto lacks = [&loaded](SessionId session, uint64_t sequence) {
         return loaded.sessions().find(session, sequence).verdict ==

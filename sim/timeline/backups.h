@@ -14,6 +14,7 @@
 #include "core/backup/download.h"
 #include "core/backup/founding.h"
 #include "sim/fault/faults.h"
+#include "sim/observe/findings.h"
 #include "sim/setup/real_servers.h"
 #include "sim/setup/setup.h"
 #include "sim/workload/clients.h"
@@ -29,6 +30,7 @@ class Backups {
         Agenda& agenda;
         Faults& faults;
         Clients& clients;
+        Findings& findings;
         RealServers* real = nullptr;
     };
     explicit Backups(const Parts& parts) : parts_(parts) {}
@@ -54,6 +56,10 @@ class Backups {
         Instant began;
     };
 
+    // Marks a problem that no correct cluster has, whatever the scenario asks for. It may be empty.
+    std::string violation(std::string problem) { return violation_ = std::move(problem); }
+    void end_step(const std::string& problem, const Done& done);
+    void announce(ServerId server, const std::string& work);
     void download(const Done& done);
     // Stops the clients, and calls `then` when they are quiet. It returns the problem.
     void without_clients(const std::function<std::string()>& then, const Done& done);
@@ -61,7 +67,7 @@ class Backups {
     bool may_have_lost_answers() const;
     std::string judge(const Making& making, const SavedState& backup) const;
     std::string restore(const RestoreBackup& step);
-    std::string recover_again(uint32_t position, const Recover& step) const;
+    std::string recover_again(uint32_t position, const Recover& step);
     std::string why_unfit(uint32_t position) const;
     std::string recover_from(uint32_t position, const Recover& step);
     Instant operator_clock() const;
@@ -73,6 +79,7 @@ class Backups {
     const Parts parts_;
     std::optional<Making> making_;
     std::vector<Made> backups_;  // those of which the present state is a continuation
+    std::string violation_;
     uint64_t clusters_ = 1;
     bool recovered_ = false;              // the present cluster
     std::size_t earlier_operations_ = 0;  // in the history: those of earlier clusters

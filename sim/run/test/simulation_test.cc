@@ -430,5 +430,17 @@ TEST(Simulation, ASnapshotThatCannotBeLoadedIsAFinding) {
     EXPECT_TRUE((KnownFailure{"crash", "can_be_loaded"}.covers(found.oracle, found.message)));
 }
 
+TEST(Simulation, AWrongRecoveryViolatesSafety) {
+    wavetank::Setup setup = calm_setup();
+    setup.machine = make_machine<NeverLoads>;
+    setup.workload.clients = 0;
+    setup.timeline = {{.at = milliseconds(600), .action = Recover{.target = {TargetKind::Leader}}}};
+    EXPECT_EQ(run_simulation(setup, 1).findings.at(0).oracle, kBackupTruth);
+    for (const char* rule : {"timeline", "backup truth"}) {
+        setup.known_failures = {{.rule = rule, .message = "cannot be loaded", .ends_run = true}};
+        EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass) << rule;
+    }
+}
+
 }  // namespace
 }  // namespace wavetank
