@@ -257,7 +257,8 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
     }
     if (session.runs.size() > 1) out += paragraph(runs_of(cause), width);
     if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding, width);
-    if (!own.empty()) out += "\n" + indented(steps_table(run.record, steps), kIndent);
+    const std::string table = steps_table(run.record, steps);
+    if (!table.empty()) out += "\n" + indented(table, kIndent);
     const std::vector<Fact> story(run.record.story.begin() + static_cast<std::ptrdiff_t>(left_out),
                                   run.record.story.end());
     if (!story.empty()) {

@@ -62,8 +62,9 @@ std::string table_of_steps(const FailedTimeline& timeline, const StepRows& rows,
         count_up_to(step.number, next == 1 ? "before" : "in between");
         next = step.number + 1;
         std::string head =
-            fmt::format("{} line {:<{}}  {:>{}}  ", step.state == StepState::Failed ? '>' : ' ',
-                        step.line, line_width, time_or_state(step), time_width);
+            fmt::format("{} {} {:<{}}  {:>{}}  ", step.state == StepState::Failed ? '>' : ' ',
+                        step.line > 0 ? "line" : "step", step.line > 0 ? step.line : step.number,
+                        line_width, time_or_state(step), time_width);
         for (const std::string& line : step_lines(step, columns - std::min(columns, head.size()))) {
             out += head + line + "\n";
             head.assign(head.size(), ' ');
@@ -109,6 +110,8 @@ const FailedTimeline* failed_timeline(const RunRecord& record) {
 std::string failed_story(const RunRecord& record) {
     const FailedTimeline* timeline = failed_timeline(record);
     if (timeline == nullptr || timeline->story.empty()) return "";
+    // Steps without a line are drawn by the swarm, whose story claims nothing.
+    if (!timeline->steps.empty() && timeline->steps.front().line == 0) return "";
     return fmt::format("failed story: \"{}\"", printable(timeline->story));
 }
 

@@ -94,5 +94,12 @@ TEST(Steps, APolicyIsWaivedByItsOwnRule) {
     EXPECT_THAT(result_text(session, {}), HasSubstr("--known-failure 'replication flow'"));
 }
 
+TEST(Steps, ThoseOfTheSwarmHaveNumbersAndNoStory) {
+    Session session = session_with_failed_step(1);
+    session.runs[0].record.timeline.value().steps[0].line = 0;
+    EXPECT_THAT(result_text(session, {}), HasSubstr("> step 1"));
+    EXPECT_THAT(result_text(session, {}), Not(HasSubstr("failed story")));
+}
+
 }  // namespace
 }  // namespace wavetank

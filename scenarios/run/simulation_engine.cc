@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "core/base/text.h"
 #include "scenarios/generate/swarm.h"
 #include "scenarios/language/explain.h"
 #include "scenarios/language/files.h"
@@ -69,6 +70,29 @@ void place_at_step(const std::vector<Step>& timeline, Finding* finding) {
     if (label.empty()) return;
     const auto first = std::ranges::find(timeline, label, &Step::label);
     finding->site = fmt::format("step {}", first - timeline.begin() + 1);
+}
+
+// A scenario of the swarm has no file, so the text of its failed step is printed.
+void add_drawn_step(const Setup& setup, const Finding& finding, FailedTimeline* timeline) {
+    if (!timeline->steps.empty() || finding.verdict == Verdict::Pass) return;
+    Setup alone = setup;
+    alone.timeline = {setup.timeline.at(finding.step - 1)};
+    const std::string printed = print_scenario(alone);
+    std::string text;
+    for (const std::string_view line : lines_of(printed)) {
+        if (line.starts_with("step {")) {
+            text = line;
+        } else if (!text.empty()) {
+            if (!line.starts_with(' ') && line != "}") break;
+            text.append(" ").append(line.substr(line.find_first_not_of(' ')));
+        }
+    }
+    timeline->steps_in_file = static_cast<uint32_t>(setup.timeline.size());
+    timeline->steps = {{.number = finding.step,
+                        .text = text,
+                        .state = StepState::Failed,
+                        .at = finding.at,
+                        .event = finding.event}};
 }
 
 // False if the time is over before the run is, and before its event `last`.
@@ -176,7 +200,9 @@ StoppedRun SimulationEngine::run(const Setup& setup, uint64_t seed, const RunOpt
     if (stop.keep_history) out.history = simulation.history().operations();
     out.record = simulation.finish();
     for (Finding& finding : out.record.findings) {
-        if (finding.step > 0) place_at_step(setup.timeline, &finding);
+        if (finding.step == 0) continue;
+        place_at_step(setup.timeline, &finding);
+        if (out.record.timeline) add_drawn_step(setup, finding, &*out.record.timeline);
     }
     return out;
 }
