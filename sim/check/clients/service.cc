@@ -25,7 +25,8 @@ ServiceJudge::ServiceJudge(const Setup& setup)
 
 std::string ServiceJudge::unchecked_because() const {
     if (has_checked_) return "";
-    return unlimited_because_.empty() ? "no client waited while a majority could serve it"
+    return unlimited_because_.empty() ? "no client waited while a majority could serve it without "
+                                        "disturbance, before the faults ended"
                                       : unlimited_because_;
 }
 

@@ -53,7 +53,8 @@ TEST(Checks, ACheckWithoutEvidenceWasNotMade) {
     const std::vector<Check> checks = run_simulation(setup, 1).checks;
     EXPECT_EQ(why_not(checks, "the same state"), "there is only one member");
     EXPECT_EQ(why_not(checks, "how long clients wait"),
-              "no client waited while a majority could serve it");
+              "no client waited while a majority could serve it without disturbance, before the "
+              "faults ended");
 }
 
 TEST(Checks, ConformanceCanBeTurnedOff) {
