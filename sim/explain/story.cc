@@ -242,6 +242,8 @@ void tell_origins(Teller& teller, std::string_view oracle) {
         teller.choose(Teller::Cause, {"cluster", line.words, line.number},
                       {line.number, line.server});
     }
+    teller.choose(Teller::Cause, {"operator", "gets this result of its command", teller.end()},
+                  {teller.end(), {}});
 }
 
 Suspects suspects_for(const Teller& teller, std::string_view oracle, bool old_messages) {

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/storage/sqlite_storage.h"
 #include "core/storage/test/random_writes.h"
 #include "sim/disk/sqlite_leftovers.h"
 #include "sim/disk/sqlite_places.h"
