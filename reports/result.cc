@@ -60,7 +60,8 @@ std::string evidence(const Finding& finding, std::size_t width) {
     // states.
     const bool has_states = finding.oracle == kLivenessRule && finding.site != kDeadlockSite;
     if (has_states && !said.empty()) lines.resize(lines.size() - (said.size() - 1));
-    const std::size_t most = kEvidenceLinesMax * (finding.site == kDeadlockSite ? 2 : 1);
+    const bool has_places = finding.site == kDeadlockSite || finding.oracle == kTesterRule;
+    const std::size_t most = kEvidenceLinesMax * (has_places ? 2 : 1);
     std::string out;
     for (std::size_t i = 0; i < std::min(lines.size(), most); ++i) {
         out += fmt::format("{}{}\n", kIndent, lines[i]);

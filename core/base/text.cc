@@ -77,15 +77,16 @@ std::string printable(std::string_view text) {
     return out;
 }
 
-std::string without_colours(std::string_view text) {
-    std::string out;
-    for (std::size_t at = 0; (at = text.find("\x1b[")) != text.npos;) {
-        const std::size_t end = text.find_first_not_of("0123456789;", at + 2);
-        const bool is_colour = end != text.npos && text[end] == 'm';
-        out += text.substr(0, is_colour ? at : at + 2);
-        text.remove_prefix(is_colour ? end + 1 : at + 2);
+std::string without_colours(std::string_view line) {
+    std::string plain;
+    for (std::size_t at = line.find("\x1b["); at != std::string_view::npos;
+         at = line.find("\x1b[")) {
+        plain += line.substr(0, at);
+        const std::size_t letter =
+            std::min(line.find_first_not_of("0123456789;", at + 2), line.size() - 1);
+        line.remove_prefix(letter + 1);
     }
-    return out.append(text);
+    return plain.append(line);
 }
 
 std::vector<std::string_view> lines_of(std::string_view text) {

@@ -176,10 +176,34 @@ void draw_lasting_fault(Draws& draws, Setup* setup) {
 void draw_ambush(Draws& draws, Setup* setup) {
     draw_short_timeouts(draws, setup);
     NemesisSetup nemesis;
-    nemesis.crash = 4;
-    nemesis.partition = 4;
-    nemesis.clog = 1;
-    nemesis.ambush = Ratio::of(1, 2);
+    nemesis.crash = 6;
+    nemesis.partition = 3;
+    nemesis.clog = nemesis.stall_disk = nemesis.isolate_leader = nemesis.crash_leader = 1;
+    uint64_t ordinal = 0;
+    for (const Weight weight : {&NemesisSetup::transfer, &NemesisSetup::change_members,
+                                &NemesisSetup::snapshot, &NemesisSetup::swap_disk}) {
+        nemesis.*weight = draws.happens("ambush.also", 50, ordinal++) ? 3 : 0;
+    }
+    nemesis.ambush = Ratio::of(draws.between("ambush.states", {1, 4}), 5);
+    nemesis.interval = uniform({}, milliseconds(300));
+    nemesis.duration = uniform({}, milliseconds(300));
+    nemesis.active_max = 4;
+    setup->nemesis = nemesis;
+    if (draws.happens("ambush.late", 40)) {
+        setup->network.reorder = Ratio::of(15, 100);
+        setup->network.reorder_delay = uniform({}, milliseconds(300));
+    }
+}
+
+void draw_leaders_of_minorities(Draws& draws, Setup* setup) {
+    draw_short_timeouts(draws, setup);
+    NemesisSetup nemesis;
+    nemesis.partition = 8;
+    nemesis.lag_disk = draws.happens("minorities.lag_disk", 70) ? 3 : 0;
+    nemesis.slow_write = uniform(milliseconds(100), milliseconds(800));
+    nemesis.ambush = Ratio::of(1, 100);
+    nemesis.interval = uniform({}, milliseconds(400));
+    nemesis.duration = uniform(milliseconds(200), milliseconds(500));
     setup->nemesis = nemesis;
 }
 

@@ -58,6 +58,8 @@ void draw_lossy_compaction(Draws& draws, Setup* setup);
 void draw_lasting_fault(Draws& draws, Setup* setup);
 // Faults that wait for rare states, with few others.
 void draw_ambush(Draws& draws, Setup* setup);
+// Each new leader is cut off at once, with a minority.
+void draw_leaders_of_minorities(Draws& draws, Setup* setup);
 // More entries wait for a stalled disk than one write takes.
 void draw_large_backlog(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);

@@ -5,7 +5,7 @@
 
 namespace wavetank {
 
-// The weights add up to 1,000.
+// The weights of each table add up to 1,000.
 std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
@@ -35,13 +35,28 @@ std::span<const SwarmProfile> swarm_profiles() {
     return kProfiles;
 }
 
-const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target) {
-    static const SwarmProfile kAmbush{"ambush", 0, draw_ambush, {3, 3, 5}, StorageKind::Memory};
-    if (draws.happens("ambush", target == SwarmTarget::HiddenLog ? 60 : 15)) return kAmbush;
-    uint64_t place = draws.between("profile", {0, 999});
-    const SwarmProfile* profile = swarm_profiles().data();
+std::span<const SwarmProfile> aiming_profiles() {
+    using enum StorageKind;
+    static const SwarmProfile kProfiles[] = {
+        {"ambush", 400, draw_ambush, {3, 3, 3, 5}, Memory},
+        {"ambush in files", 250, draw_ambush, {3}, LogFiles},
+        {"leaders of minorities", 350, draw_leaders_of_minorities, {3, 5, 5}, Memory},
+    };
+    return kProfiles;
+}
+
+static const SwarmProfile& by_weight(std::span<const SwarmProfile> profiles, uint64_t place) {
+    const SwarmProfile* profile = profiles.data();
     for (; place >= profile->weight; ++profile) place -= profile->weight;
-    return profile->needs <= target ? *profile : swarm_profiles().front();
+    return *profile;
+}
+
+const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target) {
+    if (draws.happens("aims", target == SwarmTarget::HiddenLog ? 70 : 15)) {
+        return by_weight(aiming_profiles(), draws.between("aim", {0, 999}));
+    }
+    const SwarmProfile& profile = by_weight(swarm_profiles(), draws.between("profile", {0, 999}));
+    return profile.needs <= target ? profile : swarm_profiles().front();
 }
 
 }  // namespace wavetank

@@ -21,6 +21,8 @@ struct SwarmProfile {
 };
 
 std::span<const SwarmProfile> swarm_profiles();
+// Those whose faults wait for rare states. They get a larger share if there are no inner checks.
+std::span<const SwarmProfile> aiming_profiles();
 const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target);
 
 }  // namespace wavetank

@@ -1,6 +1,8 @@
 // Draws faults, starts them and ends them.
 #include "sim/fault/nemesis.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -392,12 +394,21 @@ std::function<void()> Nemesis::begin_half_dead_link() {
             ((detail() & 1) != 0 ? link.from : link.to) = *leader;
         }
     }
+    trace_link(link, "cut");
     return until_ended(faults_.ongoing().cut(link));
+}
+
+void Nemesis::trace_link(Network::Direction link, const char* state) {
+    if (!world_.tracing()) return;
+    world_.trace({TraceKind::Fault, {}, {}, FaultKind::Network, {world_.node(link.to).id()}},
+                 fmt::format("the link from {} to {} is {}", link.from + 1, link.to + 1, state));
 }
 
 std::function<void()> Nemesis::begin_clog() {
     if (world_.servers() < 2) return {};
-    return until_ended(faults_.ongoing().clog(any_link()));
+    const Network::Direction link = any_link();
+    trace_link(link, "clogged");
+    return until_ended(faults_.ongoing().clog(link));
 }
 
 std::vector<Network::Direction> Nemesis::all_links() const {

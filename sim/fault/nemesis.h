@@ -54,6 +54,7 @@ class Nemesis {
     void follow_up();
     // Perhaps begins a fault at this write. True if the server is to crash in this step.
     bool dies_at(uint32_t position, const Write& write);
+    void trace_link(Network::Direction link, const char* state);
     std::function<void()> begin_clog();
     std::function<void()> begin_quality(bool everywhere);
     std::function<void()> begin_corruption();

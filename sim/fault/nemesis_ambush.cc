@@ -64,7 +64,9 @@ std::function<void()> Nemesis::hold(uint32_t position, uint64_t plan) {
         const What side = link.to == position     ? Incoming
                           : link.from == position ? Outgoing
                                                   : Others;
-        if (side == what && below(detail(), 3) != 0) clogs.push_back(faults_.ongoing().clog(link));
+        if (side != what || below(detail(), 3) == 0) continue;
+        trace_link(link, "clogged");
+        clogs.push_back(faults_.ongoing().clog(link));
     }
     return [this, clogs] {
         for (const OngoingFaults::Fault& clog : clogs) faults_.ongoing().end(clog);

@@ -8,7 +8,7 @@ namespace wavetank {
 namespace {
 
 void trace_link(World& world, Network::Direction link) {
-    auto* sink = world.tracing() ? dynamic_cast<TraceSink*>(world.observer()) : nullptr;
+    TraceSink* sink = world.trace_sink();
     if (sink == nullptr) return;
     const auto id = [&](uint32_t end) { return ServerId(end < world.servers() ? end + 1 : 0); };
     LinkState state = world.network().is_clogged(link) ? LinkState::Clogged : LinkState::Open;

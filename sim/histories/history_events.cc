@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/letters.h"
+#include "core/base/text.h"
 #include "sim/histories/json_event.h"
 #include "sim/histories/log_line.h"
 

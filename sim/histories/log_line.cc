@@ -65,18 +65,6 @@ bool is_in_place_of_type(const std::vector<LogWord>& words, std::size_t at) {
 
 }  // namespace
 
-std::string without_colours(std::string_view line) {
-    std::string plain;
-    for (std::size_t at = line.find("\x1b["); at != std::string_view::npos;
-         at = line.find("\x1b[")) {
-        plain += line.substr(0, at);
-        const std::size_t letter =
-            std::min(line.find_first_not_of("0123456789;", at + 2), line.size() - 1);
-        line.remove_prefix(letter + 1);
-    }
-    return plain.append(line);
-}
-
 bool looks_like_event(std::string_view text) {
     const std::string lower = lower_case(text);
     const std::vector<LogWord> words = log_words(lower);

@@ -9,9 +9,6 @@
 
 namespace wavetank {
 
-// Removes the colour codes of terminals.
-std::string without_colours(std::string_view line);
-
 // True if the text seems to have an event of a client, or the beginning of one: in capitals,
 // without colons, wrapped, with an unknown type, or as a map. False for the analysis at the end of
 // Jepsen's logs, whose maps are indented.

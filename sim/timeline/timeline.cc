@@ -242,7 +242,7 @@ void Timeline::trace_step(const Step& step) {
     World::TraceLine line{TraceKind::Step, {}, {}};
     line.gist = step.label;
     parts_.world.trace(std::move(line), labelled(step, step.written->text));
-    auto* sink = dynamic_cast<TraceSink*>(parts_.world.observer());
+    TraceSink* sink = parts_.world.trace_sink();
     if (sink != nullptr && step.when) sink->on_awaited(question_words(*step.when));
 }
 

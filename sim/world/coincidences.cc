@@ -40,7 +40,7 @@ ReachedPairs Coincidences::pairs() const {
         for (const State& state : server.states) all[state.name] |= state.met;
     }
     for (const State& state : messages_) {
-        if (state.name != nullptr) all[state.name + std::string(" is on its way")] = state.met;
+        if (state.name != nullptr) all[std::string(state.name) + " is on its way"] = state.met;
     }
     return all;
 }

@@ -201,6 +201,7 @@ class World {
     // --- Digest and trace ---
     void note(uint64_t word) { digest_.add(word); }
     bool tracing() const { return trace_ != nullptr; }
+    TraceSink* trace_sink() { return trace_; }
     struct TraceLine {
         TraceKind kind;
         ServerId server;

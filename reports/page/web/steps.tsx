@@ -40,7 +40,7 @@ function StepRow({ run, row, go }: Props & { row: Row }) {
   const time = ran ? timeText(row.time) : row.state === 'waiting' ? 'waiting' : 'not run';
   return (
     <tr class={failed ? 'wrong' : ran ? '' : 'unreached'}>
-      <th scope="row">{failed && 'failed: '}line {row.line}</th>
+      <th scope="row">{failed && 'failed: '}{row.line ? `line ${row.line}` : `step ${row.number}`}</th>
       <td>{ran && run.event[mark] === row.event ? <button onClick={() => go(mark)} title={`event ${row.event}`}>{time}</button> : time}</td>
       <td style={{ paddingLeft: `calc(10px + ${2 * row.depth}ch)` }}><code>{row.text}</code>{row.note && <small># {row.note}</small>}</td>
     </tr>);

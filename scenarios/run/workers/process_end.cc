@@ -65,7 +65,8 @@ std::string without_numbers(std::string_view line) {
 }
 
 // A stack of Go has two lines for each frame: "course/raft.(*Raft).Snapshot(0xc0)", and
-// "\t/home/raft.go:12 +0x1c". Returns the first frame outside of Go and our kits; empty if none is.
+// "\t/home/raft.go:12 +0x1c". Returns a line for each of the first two frames outside of Go and our
+// kits.
 std::string first_own_frame(std::string_view output) {
     constexpr std::string_view kOthers =
         " runtime panic log os sync reflect fmt sort slices maps bytes strings strconv time math "
@@ -73,6 +74,7 @@ std::string first_own_frame(std::string_view output) {
     const std::size_t begin = output.find("\ngoroutine ");
     if (begin == std::string_view::npos) return "";
     const std::vector<std::string_view> lines = lines_of(output.substr(begin + 1));
+    std::string first;
     for (std::size_t i = 1; i + 1 < lines.size() && lines[i + 1].starts_with('\t'); i += 2) {
         std::string_view function = lines[i].substr(0, lines[i].rfind('('));
         const std::string_view package = function.substr(0, function.find_first_of("./"));
@@ -82,9 +84,12 @@ std::string first_own_frame(std::string_view output) {
             continue;
         function.remove_prefix(function.rfind('/') + 1);
         const std::string_view place = lines[i + 1].substr(1);
-        return fmt::format("in {} at {}", function, place.substr(0, place.rfind(" +0x")));
+        const std::string frame =
+            fmt::format("{} at {}", function, place.substr(0, place.rfind(" +0x")));
+        if (!first.empty()) return fmt::format("{}\ncalled by {}", first, frame);
+        first = "in " + frame;
     }
-    return "";
+    return first;
 }
 
 // The signal or exit status, and the assertion. A process that gives up by itself prints its reason

@@ -92,6 +92,7 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 	select {
 	case body := <-answer:
 		decode(body, reply)
+		n.checks.OnAnswer(reply)
 		return true
 	case <-timer.C:
 		return false

@@ -35,6 +35,7 @@ type server struct {
 	raft    service
 	disk    *raft.Persister
 	checks  *checks.Server
+	made    chan struct{} // is closed when Make has returned
 	applied int
 	saved   int // index of the last snapshot
 	state   wavetank.State
@@ -42,7 +43,7 @@ type server struct {
 
 func init() {
 	gob.RegisterName("command", checks.Command(""))
-	wavetank.Start, wavetank.NameOfStart = start, "Make"
+	wavetank.Start = start
 	wavetank.ShowsOnlyApplied = true
 	// Most students take 300 ms or a little more, for a network with delays of up to 27 ms.
 	wavetank.ElectionTimeoutMin = 300 * time.Millisecond
@@ -64,16 +65,23 @@ func start(host *wavetank.Host) wavetank.Server {
 		index, _ := s.open(snapshot)
 		s.load(snapshot, index)
 	}
+	s.made, host.Awaits = make(chan struct{}), "Make has not returned"
+	go s.make()
+	return s
+}
+
+// Make may take its time. Until it returns, the server gets no calls.
+func (s *server) make() {
 	messages := make(chan raft.ApplyMsg)
 	if checks.Year.ReadsFirst {
 		go s.apply(messages)
 	}
-	s.raft = raft.Make(s.network.Peers(), host.ID-1, s.disk, messages)
-	s.checks.Raft = s.raft
+	s.raft = raft.Make(s.network.Peers(), s.host.ID-1, s.disk, messages)
+	s.checks.Raft, s.host.Awaits = s.raft, ""
+	close(s.made)
 	if !checks.Year.ReadsFirst {
 		go s.apply(messages)
 	}
-	return s
 }
 
 func (s *server) apply(messages chan raft.ApplyMsg) {
@@ -182,9 +190,10 @@ func (s *server) Request(request uint64, command []byte, _ bool) {
 }
 
 func (s *server) Watch() {
-	if s.raft == nil {
+	if s.made == nil {
 		return
 	}
+	<-s.made
 	term, leads := s.checks.Watch(s.raft.GetState)
 	s.state.Term, s.state.Role = uint64(term), wavetank.Follower
 	if leads {

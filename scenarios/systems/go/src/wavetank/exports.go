@@ -8,7 +8,6 @@ package wavetank
 import "C"
 
 import (
-	"strings"
 	"time"
 	"unsafe"
 )
@@ -42,8 +41,7 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 	h.call(func() { h.server = Start(h) })
 	if h.server == nil {
 		if !h.stopped {
-			h.fail("does not start: " + NameOfStart + " has not returned: it must not wait for timers or messages\n" +
-				strings.Join(h.waitingPlaces(), "\n"))
+			println("Start has not returned: it must not wait for timers or messages")
 		}
 		wavetank_destroy(self)
 		return nil

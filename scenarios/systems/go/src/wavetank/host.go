@@ -36,9 +36,6 @@ var Start func(host *Host) Server
 // BeginRun, if it is set, is called before the first server of each run starts.
 var BeginRun func()
 
-// NameOfStart is what results call Start, if it does not return.
-var NameOfStart = "Start"
-
 // ElectionTimeoutMin is for a library whose timeouts cannot be set: its shortest election timeout. Time then
 // passes for it as fast as the scenario's network needs. 0: as in the simulation.
 var ElectionTimeoutMin time.Duration
@@ -123,6 +120,9 @@ type Host struct {
 	ElectionTimeoutMin time.Duration
 	ElectionTimeoutMax time.Duration
 	SnapshotEntries    uint64 // take a snapshot when the log has so many; 0: only when ordered
+
+	// Awaits says why Watch does not return, if that is no mutex. A run that stalls shows it.
+	Awaits string
 
 	host        *C.wt_host
 	state       *C.wt_state // for Wavetank. Its address is the name of this server

@@ -42,6 +42,9 @@ func (h *Host) whyStuck() string {
 	if h.watches == 0 || faketime-h.watches < 3e9 || len(h.syncs) > 0 {
 		return ""
 	}
+	if h.Awaits != "" {
+		return h.Awaits + ", and its goroutines wait here:\n" + strings.Join(h.waitingPlaces(), "\n")
+	}
 	return "nobody releases a mutex, and its goroutines wait here:\n" + h.holder() + strings.Join(h.waitingPlaces(), "\n")
 }
 

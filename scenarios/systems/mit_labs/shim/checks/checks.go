@@ -46,6 +46,7 @@ type cluster struct {
 	leaders   map[int]int     // by term
 	terms     map[Command]int // that Start has returned
 	commands  map[int]Command // that were applied, by index
+	loops     map[int]*loop
 	newest    commit
 	term      int // the highest so far
 	snapshots map[int][]byte
@@ -59,7 +60,7 @@ func init() {
 	wavetank.BeginRun = func() {
 		all = cluster{servers: map[int]*Server{}, saves: map[int][]save{}, erasers: map[int]string{},
 			votes: map[int][]vote{}, leaders: map[int]int{}, terms: map[Command]int{}, commands: map[int]Command{},
-			snapshots: map[int][]byte{}}
+			snapshots: map[int][]byte{}, loops: map[int]*loop{}}
 	}
 }
 
@@ -74,7 +75,11 @@ type Server struct {
 	cause     string          // of the present applied index, if that is a snapshot or a restart
 	handled   []call          // the last ones
 	campaign  stack           // of its last request for a vote
-	leadsTerm int             // zero if it does not lead
+	promised  int             // the highest term of its replies and campaigns, in all its lives
+	spoken    int             // the term of its last reply or campaign
+	learned   fmt.Stringer    // where it has first heard of the term `heard`
+	heard     int
+	leadsTerm int // zero if it does not lead
 }
 
 // Something else than a client's command was applied where Start has put one.
@@ -86,7 +91,8 @@ type foreignEntry struct {
 // New is called when a server starts.
 func New(host *wavetank.Host) *Server {
 	s := &Server{host: host, started: map[Command]int{}, terms: map[int]int{}}
-	if all.servers[host.ID] != nil {
+	if before := all.servers[host.ID]; before != nil {
+		s.promised, s.learned = before.promised, before.learned
 		s.cause = erased(host.ID) + "; it has restarted, and the service needs all entries after the saved snapshot again"
 	}
 	all.servers[host.ID] = s
@@ -97,7 +103,7 @@ func (s *Server) fail(format string, values ...interface{}) {
 	s.host.Fail("breaks a rule of the course: " + fmt.Sprintf(format, values...))
 }
 
-type stack [6]uintptr
+type stack [8]uintptr
 
 func callers() (here stack) {
 	runtime.Callers(4, here[:])
@@ -193,7 +199,7 @@ func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 	}
 }
 
-// Watch calls GetState, and judges its results.
+// Watch calls GetState, and judges its results. It returns the term that the server must keep in a crash.
 func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
 	foreign := s.foreign
 	s.foreign = nil
@@ -216,7 +222,7 @@ func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
 		s.judgeElection(term)
 		s.judgeLogOfLeader(term)
 	}
-	return term, leads
+	return s.judgeTerm(term, leads), leads
 }
 
 // OnCompacted is called when the Persister has this state, and a snapshot of this index.

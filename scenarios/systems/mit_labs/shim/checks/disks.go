@@ -94,7 +94,7 @@ func (s *Server) judgeCommit(index int, command Command) {
 	if s.leadsTerm != 0 {
 		role = "leader"
 		if why == "" {
-			why = see("matchIndex") + see("commitIndex")
+			why = s.halfOf(holders) + see("matchIndex") + see("commitIndex")
 		}
 	} else {
 		why = see("commitIndex")

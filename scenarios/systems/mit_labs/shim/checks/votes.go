@@ -3,12 +3,16 @@ package checks
 // Votes are read from the calls, if those have the names of Figure 2.
 
 import (
+	"bytes"
 	"fmt"
 	"reflect"
 	"strings"
 )
 
-const callsKept = 64
+const (
+	callsKept   = 64
+	unknownTerm = -1
+)
 
 type call struct {
 	method    string
@@ -42,7 +46,7 @@ func termOf(message interface{}) (int, bool) {
 	case term.CanUint():
 		return int(term.Uint()), true
 	}
-	return 0, false
+	return unknownTerm, false
 }
 
 func isTrue(value reflect.Value) bool { return value.Kind() == reflect.Bool && value.Bool() }
@@ -63,7 +67,37 @@ func asksForVote(method string, args interface{}, reply interface{}) bool {
 func (s *Server) OnCall(method string, args interface{}, reply interface{}) {
 	if asksForVote(method, args, reply) {
 		s.campaign = callers()
+		s.spoken, _ = termOf(args)
+		s.hears(s.spoken, func() fmt.Stringer { return s.campaign })
 	}
+}
+
+// OnAnswer gets the reply to such a call.
+func (s *Server) OnAnswer(reply interface{}) {
+	term, _ := termOf(reply)
+	s.hears(term, func() fmt.Stringer { return callers() })
+}
+
+func (s *Server) hears(term int, place func() fmt.Stringer) {
+	if term > s.heard {
+		s.heard, s.learned = term, place()
+	}
+}
+
+// A server need not save a term before it has told somebody of it.
+func (s *Server) judgeTerm(term int, leads bool) int {
+	if term < s.promised && s.heard == 0 {
+		s.fail("currentTerm is saved before a reply or a campaign (Figure 2): the term of server %d fell from %d to %d in a "+
+			"restart; it had got its last term in %v", s.host.ID, s.promised, term, s.learned)
+	}
+	if term > s.heard {
+		s.heard = term
+	}
+	if leads || s.spoken == term || s.spoken == unknownTerm || term < s.promised {
+		s.promised = term
+	}
+	s.spoken = 0
+	return s.promised
 }
 
 // OnReply gets each call that the server has answered.
@@ -72,12 +106,13 @@ func (s *Server) OnReply(from int, method string, body []byte, args interface{},
 	if len(s.handled) > callsKept {
 		s.handled = s.handled[1:]
 	}
+	term, _ := termOf(args)
+	s.spoken, _ = termOf(reply)
+	s.hears(term, func() fmt.Stringer { return bytes.NewBufferString(s.method(method)) })
 	if !asksForVote(method, args, reply) || !isTrue(granted(reply)) || from == s.host.ID {
 		return
 	}
-	term, _ := termOf(args)
-	own, _ := termOf(reply)
-	now := vote{s, from, method, own <= term && reflect.Indirect(reflect.ValueOf(args)).NumField() <= 4}
+	now := vote{s, from, method, s.spoken <= term && reflect.Indirect(reflect.ValueOf(args)).NumField() <= 4}
 	for _, before := range all.votes[term] {
 		if before.certain && now.certain {
 			judgeVotes(s, term, before, now)
@@ -105,6 +140,14 @@ func judgeVotes(finder *Server, term int, first vote, second vote) {
 		term, voter, first.candidate, second.candidate, finder.method(method), why)
 }
 
+// The course's tester has only clusters of odd sizes.
+func (s *Server) halfOf(count int) string {
+	if 2*count != s.host.Servers {
+		return ""
+	}
+	return "; half is no majority"
+}
+
 // A candidate's vote for itself counts only when it wins, because one that gives up harms nobody with another vote.
 func (s *Server) judgeElection(term int) {
 	if s.campaign == (stack{}) {
@@ -118,8 +161,8 @@ func (s *Server) judgeElection(term int) {
 		}
 	}
 	if 2*len(voters) <= s.host.Servers {
-		s.fail("a leader needs the votes of a majority in its term (Figure 2): it leads term %d with %d of %d; does it count a "+
-			"reply of another term, or take a new term as the leader? It asks in %v", term, len(voters), s.host.Servers, s.campaign)
+		s.fail("a leader needs the votes of a majority in its term (Figure 2): it leads term %d with %d of %d%s; does it count "+
+			"a reply of another term? It asks in %v", term, len(voters), s.host.Servers, s.halfOf(len(voters)), s.campaign)
 	}
 	votes := append(all.votes[term], vote{voter: s, candidate: id, certain: true})
 	other := all.leaders[term]

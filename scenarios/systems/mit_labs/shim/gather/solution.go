@@ -12,6 +12,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
+	"sort"
 	"strings"
 )
 
@@ -141,8 +143,9 @@ func readSolution(folder string) *solution {
 	for _, f := range tester {
 		s.files = append(s.files, f.only(kept))
 	}
-	for _, f := range s.files {
+	for i, f := range s.files {
 		s.code += codeOf(f.tree)
+		s.files[i] = f.withTurns()
 	}
 	s.hasAPI = matches(`["/]raftapi"`, s.code)
 	return s
@@ -201,10 +204,32 @@ func (f *file) only(kept map[ast.Decl]bool) *file {
 	return rest
 }
 
+// The file with a call of checks.Turn in each loop that may poll.
+func (f *file) withTurns() *file {
+	var bodies []token.Pos
+	ast.Inspect(f.tree, func(node ast.Node) bool {
+		if loop, ok := node.(*ast.ForStmt); ok && (loop.Cond == nil || loop.Post == nil) {
+			bodies = append(bodies, loop.Body.Lbrace)
+		}
+		return true
+	})
+	sort.Slice(bodies, func(i, j int) bool { return bodies[i] > bodies[j] })
+	text := string(f.text)
+	for _, body := range bodies {
+		text = fmt.Sprintf("%swavetankTurn(%d);%s", text[:offset(body)+1], body, text[offset(body)+1:])
+	}
+	changed, err := parse(f.path, text)
+	check(err)
+	return changed
+}
+
 // Where the solution sets the variables of Figure 2 or sends on applyCh, if it has kept their names.
 func (s *solution) places() map[string][]string {
-	patterns := map[string]string{"applyCh": `(?i)<-.*apply(_?msg)?_?(ch|chan|channel)?\n`, "votedFor": `(?i)\.voted?_?for\n`,
+	patterns := map[string]string{"applyCh": `<-.*applyCh\n`, "votedFor": `(?i)\.voted?_?for\n`,
 		"commitIndex": `(?i)\.commit(t?ed)?_?i(nde|d)x\n`, "matchIndex": `(?i)\.match(ed)?_?i(nde|d)x\w*\[`}
+	for _, channel := range regexp.MustCompile(`(\w+)\s+chan(<-)? +(raftapi\.)?ApplyMsg`).FindAllStringSubmatch(s.code, -1) {
+		patterns["applyCh"] += `|<-.*\b` + channel[1] + `\n`
+	}
 	found := map[string][]string{}
 	for _, f := range s.files {
 		for _, declaration := range f.tree.Decls {
