@@ -48,6 +48,18 @@ TEST(Summary, CoverageCountsRunsAndBeginsWithTheRarestProbe) {
               "       2   40.00 %  a mark that was reached\n");
 }
 
+TEST(Summary, CoverageNamesThePairsThatNoRunHasReached) {
+    Session session;
+    for (const uint32_t met : {0b0000001111U, 0b1101000000U}) {
+        RunEntry run = run_entry("election", met, Verdict::Pass);
+        run.record.pairs = {{"a state", met}};
+        add_run(session, std::move(run));
+    }
+    const std::string text = coverage_text(session);
+    EXPECT_NE(text.find("7 of 10 pairs"), text.npos) << text;
+    EXPECT_TRUE(text.ends_with("  a state\n    truncation, members (real)\n")) << text;
+}
+
 TEST(Summary, AnInterruptedSessionHasNotPassed) {
     Session session;
     session.planned = 17'400;

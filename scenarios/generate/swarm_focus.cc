@@ -198,12 +198,26 @@ void draw_ambush(Draws& draws, Setup* setup) {
 void draw_leaders_of_minorities(Draws& draws, Setup* setup) {
     draw_short_timeouts(draws, setup);
     NemesisSetup nemesis;
-    nemesis.partition = 8;
-    nemesis.lag_disk = draws.happens("minorities.lag_disk", 70) ? 3 : 0;
-    nemesis.slow_write = uniform(milliseconds(100), milliseconds(800));
-    nemesis.ambush = Ratio::of(1, 100);
-    nemesis.interval = uniform({}, milliseconds(400));
-    nemesis.duration = uniform(milliseconds(200), milliseconds(500));
+    nemesis.partition = 50;
+    nemesis.lag_disk = 1;
+    nemesis.slow_write = uniform(milliseconds(50), milliseconds(500));
+    nemesis.ambush = Ratio::of(1, 1000);
+    nemesis.interval = uniform({}, seconds(2));
+    nemesis.duration = uniform(milliseconds(200), milliseconds(800));
+    // Then the entries that are replaced are also configurations, and servers restart meanwhile.
+    if (draws.happens("minorities.changes", 25) || setup->disk.storage != StorageKind::Memory) {
+        nemesis.change_members = 25;
+        nemesis.crash = nemesis.transfer = 5;
+        nemesis.voters_min = 3;
+        nemesis.ambush = Ratio::of(1, 4);
+        nemesis.interval = uniform({}, milliseconds(200));
+        nemesis.duration = uniform(milliseconds(100), milliseconds(400));
+        nemesis.active_max = 6;
+    } else {
+        // The writes for several leaders are under way at once. Such a run has few events.
+        setup->options.writes_in_flight_max = 64;
+        setup->duration = seconds(5);
+    }
     setup->nemesis = nemesis;
 }
 

@@ -38,9 +38,10 @@ std::span<const SwarmProfile> swarm_profiles() {
 std::span<const SwarmProfile> aiming_profiles() {
     using enum StorageKind;
     static const SwarmProfile kProfiles[] = {
-        {"ambush", 400, draw_ambush, {3, 3, 3, 5}, Memory},
-        {"ambush in files", 250, draw_ambush, {3}, LogFiles},
-        {"leaders of minorities", 350, draw_leaders_of_minorities, {3, 5, 5}, Memory},
+        {"ambush", 320, draw_ambush, {3, 3, 3, 5}, Memory},
+        {"ambush in files", 200, draw_ambush, {3}, LogFiles},
+        {"leaders of minorities", 400, draw_leaders_of_minorities, {3, 5, 5, 5}, Memory},
+        {"leaders of minorities in files", 80, draw_leaders_of_minorities, {3}, LogFiles},
     };
     return kProfiles;
 }
@@ -52,7 +53,7 @@ static const SwarmProfile& by_weight(std::span<const SwarmProfile> profiles, uin
 }
 
 const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target) {
-    if (draws.happens("aims", target == SwarmTarget::HiddenLog ? 70 : 15)) {
+    if (draws.happens("aims", target == SwarmTarget::HiddenLog ? 40 : 15)) {
         return by_weight(aiming_profiles(), draws.between("aim", {0, 999}));
     }
     const SwarmProfile& profile = by_weight(swarm_profiles(), draws.between("profile", {0, 999}));

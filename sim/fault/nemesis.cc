@@ -95,7 +95,6 @@ std::function<void()> Nemesis::begin(const NemesisFault& fault) {
     const bool is_later =
         fault.kind == NemesisKind::SwapDisk || fault.kind == NemesisKind::RollBackDisk;
     if (end && !is_later) entry_of(fault.kind).set_done();
-    if (lags_) entry_of(NemesisKind::LagDisk).set_done();
     return end;
 }
 
@@ -497,6 +496,7 @@ void Nemesis::begin_lag(uint32_t target) {
         begin_failing_disk(target, {.kind = DiskChangeKind::Slow, .write = setup_.slow_write});
     if (!mend) return;
     lags_ = target;
+    entry_of(NemesisKind::LagDisk).set_done();
     Duration lasts;
     for (int64_t i = 0; i < kLagDurations; ++i) lasts = lasts + duration_.sample(detail());
     agenda_.at(world_.now() + lasts, [this, target, mend] {

@@ -31,9 +31,7 @@ void Nemesis::on_rare_state(uint32_t position, const char* state) {
     const bool wins = std::string_view(state) == Coincidences::kWins;
     if (!wins && !setup_.ambush.happens(draw(0))) return;
     const uint64_t times = states_[name]++;
-    if (wins ? below(detail(), 4) == 0
-             : below(detail(), kCommon + times * times / kCommon) >= kCommon)
-        return;
+    if (!wins && below(detail(), kCommon + times * times / kCommon) >= kCommon) return;
     const uint64_t plan = below(detail(), 4) == 0 ? detail() : draw(1);
     agenda_.at(world_.now() + nanoseconds(1), [=, this] { ambush(position, plan); });
 }
@@ -42,10 +40,13 @@ void Nemesis::ambush(uint32_t position, uint64_t plan) {
     const NemesisFault* fault = fault_for(plan);
     if (stopped_ || rests_ || fault == nullptr || active_.size() >= setup_.active_max) return;
     end_after(duration_.sample(detail()), hold(position, plan));
-    // Its write may still be under way, and its answer wait for that.
-    const Duration most = world_.node(position).options().heartbeat_interval;
-    const uint64_t wait =
-        choice_of(plan, 1, 2) * below(detail(), static_cast<uint64_t>(most.nanos) / 2 + 1);
+    // Its write may still be under way, and its answer wait for that. A leader may commit
+    // meanwhile.
+    const bool waits = fault->kind == NemesisKind::Partition ? below(detail(), 4) == 0
+                                                             : choice_of(plan, 1, 2) == 0;
+    const auto most =
+        static_cast<uint64_t>(world_.node(position).options().heartbeat_interval.nanos);
+    const uint64_t wait = waits ? below(detail(), most + 1) : 0;
     agenda_.at(world_.now() + Duration{static_cast<int64_t>(wait)}, [=, this] {
         if (stopped_ || rests_) return;
         const std::function<void()> end = begin_aimed(*fault, position, plan);
@@ -89,6 +90,7 @@ std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t p
         aimed_partition_ = faults_begun_ + 1;
         std::vector<uint32_t> side{position};
         const uint32_t other = lags_ ? *lags_ : any_server();
+        if (other != position && setup_.lag_disk > 0) begin_lag(other);
         if (other != position && world_.servers() > 4) side.push_back(other);
         return faults_.start_partition({PartitionShape::Split, target_of(side), false});
     }

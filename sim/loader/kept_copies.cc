@@ -5,16 +5,31 @@
 #include <map>
 
 namespace wavetank {
+namespace {
+
+struct KeptLibrary {
+    std::vector<LibraryFile> files;
+    std::list<KeptCopy> copies;
+};
+std::map<std::string, KeptLibrary>* kept_libraries = nullptr;
+
+}  // namespace
+
+const ElfFile* original_of_copy_at(const void* base) {
+    if (kept_libraries == nullptr) return nullptr;
+    for (const auto& [file, library] : *kept_libraries) {
+        for (const KeptCopy& kept : library.copies) {
+            if (const ElfFile* original = kept.copy->original_at(base)) return original;
+        }
+    }
+    return nullptr;
+}
 
 Result<KeptCopy*> free_copy_of(const std::string& file,
                                const LibraryCopy::Replacements& replacements,
                                LibraryCopy::Threads threads) {
-    struct KeptLibrary {
-        std::vector<LibraryFile> files;
-        std::list<KeptCopy> copies;
-    };
-    static auto& kept = *new std::map<std::string, KeptLibrary>();
-    KeptLibrary& library = kept[file];
+    if (kept_libraries == nullptr) kept_libraries = new std::map<std::string, KeptLibrary>();
+    KeptLibrary& library = (*kept_libraries)[file];
     for (KeptCopy& copy : library.copies) {
         if (!copy.in_use) return &copy;
     }

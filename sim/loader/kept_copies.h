@@ -18,4 +18,7 @@ Result<KeptCopy*> free_copy_of(const std::string& file,
                                const LibraryCopy::Replacements& replacements,
                                LibraryCopy::Threads threads);
 
+// See LibraryCopy::original_at. A copy has no names of functions.
+const ElfFile* original_of_copy_at(const void* base);
+
 }  // namespace wavetank

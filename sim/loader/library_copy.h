@@ -57,6 +57,13 @@ class LibraryCopy {
         std::string_view function;  // mangled; empty if unknown
     };
     Place place_of(uintptr_t code) const;
+    // The original of the part that is loaded at this address; null if there is none.
+    const ElfFile* original_at(const void* base) const {
+        for (const Part& part : parts_) {
+            if (part.base == base) return part.file.get();
+        }
+        return nullptr;
+    }
 
  private:
     struct Part {

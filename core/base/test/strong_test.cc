@@ -56,5 +56,12 @@ TEST(CheckDeathTest, SaysWhatDidNotHold) {
     EXPECT_DEATH(static_cast<void>(bad.value()), "CHECK failed: ok\\(\\)");
 }
 
+TEST(Check, PrintsWhatItHasComparedIfThatIsHarmless) {
+    const LogIndex index(7);
+    int count = 0;
+    EXPECT_DEATH(CHECK(index.next() <= index), "it compared 8 with 7");
+    EXPECT_DEATH(CHECK(++count == 5), "this server stops\n");
+}
+
 }  // namespace
 }  // namespace wavetank

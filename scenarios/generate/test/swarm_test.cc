@@ -54,6 +54,11 @@ TEST(Swarm, EachSeedHasOneProfileByItsWeight) {
         sum += profile.weight;
     }
     EXPECT_EQ(sum, 1000U);
+    for (const SwarmProfile& profile : aiming_profiles()) {
+        EXPECT_GT(seeds[std::string("Profile: ") + profile.name + "."], 0U) << profile.name;
+        sum += profile.weight;
+    }
+    EXPECT_EQ(sum, 2000U);
 }
 
 TEST(Swarm, HasHoursAndFifteenVotersButNotForLibraries) {

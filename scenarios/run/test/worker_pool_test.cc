@@ -232,6 +232,17 @@ TEST(WorkerPool, TheSiteOfACrashIsItsAssertionOrItsSignal) {
     EXPECT_NE(site("", SIGSEGV), site("", SIGFPE));
 }
 
+TEST(WorkerPool, CrashesWithoutWordsDifferByTheirPlaces) {
+    const auto here = [](RunProgress& progress) {
+        progress.events += std::raise(SIGILL) == 0 ? 1 : 2;
+    };
+    const auto there = [](RunProgress& progress) {
+        progress.events += std::raise(SIGILL) == 0 ? 3 : 5;
+    };
+    EXPECT_EQ(end_of({}, here).site, end_of({}, here).site);
+    EXPECT_NE(end_of({}, here).site, end_of({}, there).site);
+}
+
 TEST(WorkerPool, ExceptionIsACrashOfThatSeed) {
     const PoolRun run = run_seeds(6, {.workers = 2}, [](const RunTask& task) {
         if (task.seed == 2) throw std::runtime_error("from the system under test");

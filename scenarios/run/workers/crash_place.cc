@@ -12,6 +12,7 @@
 #include <string>
 
 #include "sim/loader/elf_file.h"
+#include "sim/loader/kept_copies.h"
 
 namespace wavetank {
 namespace {
@@ -26,7 +27,9 @@ bool write_place(void* address) {
     if (::dladdr1(address, &info, reinterpret_cast<void**>(&library), RTLD_DL_LINKMAP) == 0)
         return false;
     crash_file = *library->l_name == 0 ? "/proc/self/exe" : library->l_name;
-    const ElfFile file(crash_file);
+    const ElfFile loaded(crash_file);
+    const ElfFile* original = original_of_copy_at(info.dli_fbase);
+    const ElfFile& file = original != nullptr ? *original : loaded;
     if (file.exported("abort") != nullptr || file.exported("__cxa_throw") != nullptr) return false;
     const uintptr_t offset = reinterpret_cast<uintptr_t>(address) - library->l_addr;
     const std::string_view name = file.function_at(offset).substr(0, crash_text.size() - 32);

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 
 namespace wavetank {
 
@@ -16,9 +17,16 @@ class MaelstromStorm {
 
     // The words of a storm; otherwise empty.
     std::string on_message(const std::string& type, int64_t now) {
-        Type& it = types_[type];
-        if (now - it.began >= kSpan) {
-            const bool grows = now - it.began < 2 * kSpan && it.count * 2 >= it.last * 3;
+        const std::string fast = count(type, now, 250);
+        return fast.empty() ? count(type, now, 2000) : fast;
+    }
+
+ private:
+    std::string count(const std::string& type, int64_t now, int64_t milliseconds) {
+        const int64_t span = milliseconds * 1'000'000;
+        Type& it = types_[{type, span}];
+        if (now - it.began >= span) {
+            const bool grows = now - it.began < 2 * span && it.count * 2 >= it.last * 3;
             it.spans = grows && it.last > 0 ? it.spans + 1 : 0;
             if (it.spans <= 1) it.first = it.count;  // the span before may have been nearly empty
             it.last = it.count;
@@ -28,12 +36,10 @@ class MaelstromStorm {
         if (++it.count < std::max({kFew, it.first * kGrowth, it.last * 3 / 2}) || it.spans < kSpans)
             return "";
         return "a storm of messages: the nodes send ever more of the type " + type + ", now " +
-               std::to_string(it.count) +
-               " in 250 ms, and serve no client; is a timer started, but never cancelled?";
+               std::to_string(it.count) + " in " + std::to_string(milliseconds) +
+               " ms, and serve no client; is a timer started, but never cancelled?";
     }
 
- private:
-    static constexpr int64_t kSpan = 250'000'000;
     static constexpr uint64_t kFew = 2000;
     static constexpr uint64_t kGrowth = 16;
     static constexpr uint64_t kSpans = 3;
@@ -45,7 +51,7 @@ class MaelstromStorm {
         uint64_t first = 0;  // when the growth began
         uint64_t spans = 0;  // of growth, in a row
     };
-    std::map<std::string, Type> types_;
+    std::map<std::pair<std::string, int64_t>, Type> types_;
 };
 
 }  // namespace wavetank

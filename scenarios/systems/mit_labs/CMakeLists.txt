@@ -28,6 +28,8 @@ add_test(NAME mit_labs_years COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/years.sh $
 add_test(NAME mit_labs_habits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits.sh $<TARGET_FILE:wavetank>
          ${PROJECT_BINARY_DIR}/systems/mit_labs_habits)
 add_test(NAME mit_labs_verdicts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdicts.sh $<TARGET_FILE:wavetank>)
-set_tests_properties(mit_labs_years mit_labs_habits mit_labs_verdicts PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
+add_test(NAME mit_labs_mistakes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/mistakes.sh $<TARGET_FILE:wavetank>)
+set_tests_properties(mit_labs_years mit_labs_habits mit_labs_verdicts mit_labs_mistakes
+    PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
 add_test(NAME mit_labs_alone COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/alone.textproto
          --system ${library} --seeds 1..3 --jobs 1)

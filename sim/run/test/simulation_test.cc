@@ -46,6 +46,24 @@ std::string what_was_found(const RunRecord& record) {
     return record.findings.empty() ? "no findings" : record.findings[0].message;
 }
 
+TEST(Simulation, AnAmbushMeetsStatesThatNoTimedFaultDoes) {
+    wavetank::Setup setup = calm_setup();
+    setup.duration = seconds(10);
+    setup.nemesis =
+        NemesisSetup{.interval = {.kind = LatencyKind::Constant, .base = seconds(60)}, .crash = 1};
+    const uint32_t restart = pair_bit(static_cast<std::size_t>(ServerChange::Restart), false);
+    EXPECT_EQ(run_simulation(setup, 1).pairs.at("a server writes a vote") & restart, 0U);
+
+    setup.nemesis->ambush = Ratio::of(1, 1);
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_NE(record.pairs.at("a server writes a vote") & restart, 0U);
+    // A story repeats the run with a trace and without oracles, whose probes must not count.
+    CountingTrace trace;
+    setup.oracles = false;
+    EXPECT_EQ(run_simulation(setup, 1, {.trace = &trace}).crashes, record.crashes);
+}
+
 // --- Determinism ---
 
 TEST(Simulation, RandomFaultsAsStepsGiveTheSameRun) {

@@ -14,7 +14,7 @@ set(waiting
 # These take over 20 s. They begin early, so that no processor is idle at the end.
 set(long
     real_runs "release_(.*_plans|interface|programs|servers)" operator_bench bench_with_servers hosts_cluster
-    "(chat|job_queue)_scenarios" swarm_coverage "library$" "mit_labs_(years|verdicts)" install_prefix "tidy$"
+    "(chat|job_queue)_scenarios" swarm_coverage "library$" "mit_labs_(years|verdicts|mistakes)" install_prefix "tidy$"
     http_behind_nginx "lint.TypeScript" "SystemTest.NewProjects" SickServers.A operator_files
     "guide$" "ProtoExamples.(Lines|ActionsPass)")
 

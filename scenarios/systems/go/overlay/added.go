@@ -14,9 +14,9 @@ var additions = []addition{
 	{"runtime/virtual_timers.go", since(23), timers23},
 	{"runtime/virtual_mutex.go", only(19), waitsForMutex("gp.waitreason == waitReasonSemacquire")},
 	{"runtime/virtual_mutex.go", since(22), waitsForMutex("gp.waitreason.isMutexWait()")},
-	{"runtime/virtual_state.go", versions{22, 23}, linked("runtime", "virtualRandState")},
-	{"sync/virtual_state.go", versions{22, 23},
-		linked("sync", "virtualRandState runtime.virtualRandState\nvar virtualRandState uint64")},
+	{"runtime/virtual_state.go", all, linked("runtime", "virtualRandState")},
+	{"sync/virtual_state.go", until(23), linked("sync", randState)},
+	{"encoding/gob/virtual_state.go", all, linked("gob", randState)},
 	{"sync/virtual_holder.go", all, syncHolder},
 	{"time/virtual_owned.go", all, timeOwned},
 	{"os/virtual_print.go", all, osPrint},
@@ -28,6 +28,8 @@ var additions = []addition{
 	{"crypto/rand/virtual_read.go", until(23), randomBytes("rand")},
 	{"crypto/internal/sysrand/virtual_read.go", since(24), randomBytes("sysrand")},
 }
+
+const randState = "virtualRandState runtime.virtualRandState\nvar virtualRandState uint64"
 
 var additionsForProgram = []addition{
 	{"runtime/virtual_program.go", all, program},

@@ -40,6 +40,8 @@ var (
 	libraryRand = edit{`(?m)^(//go:linkname \w+) runtime\.(rand|fastrand64)$`, "$1 runtime.virtualLibraryRand"}
 )
 
+const drawsNothing = "defer func(before uint64) { virtualRandState = before }(virtualRandState)"
+
 var randomNumbers = []change{
 	in("runtime/select.go", only(19), fastrand),
 	in("runtime/select.go", since(22), edit{`\bcheaprandn\(`, "virtualRandn("}),
@@ -53,9 +55,9 @@ var randomNumbers = []change{
 		edit{`it\.entryOffset = rand\(\)`, "it.entryOffset = uint64(virtualRand())"},
 		edit{`it\.dirOffset = rand\(\)`, "it.dirOffset = it.entryOffset >> 16"},
 		edit{`\z`, "\n//go:linkname virtualRand runtime.virtualRand\nfunc virtualRand() uint32\n"}),
-	// Go's own caches are of this type, and walk over their map only in the first run of a process.
-	in("sync/map.go", versions{22, 23},
-		begin(`\(m \*Map\) dirtyLocked`, "defer func(before uint64) { virtualRandState = before }(virtualRandState)")),
+	// Go's own caches walk over their maps only in the first run of a process.
+	in("sync/map.go", until(23), begin(`\(m \*Map\) dirtyLocked`, drawsNothing)),
+	in("encoding/gob/type.go", all, begin("buildTypeInfo", drawsNothing)),
 	// Compiled code and sync.Map take the number of a map from `rand`. So it is a constant, and its other users get
 	// another function.
 	in("runtime/rand.go", since(22),

@@ -18,6 +18,8 @@ const callTimeout = 2500 * time.Millisecond
 
 // A Network has the calls of one server.
 type Network struct {
+	AwaitDisk func(enough []byte) // of the Persister
+
 	host   *wavetank.Host
 	checks *checks.Server
 	calls  uint64                 // begins anywhere, so that no late answer is taken for another one after a crash
@@ -80,13 +82,16 @@ func decode(data []byte, to interface{}) {
 // Call is false if there was no answer in time.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
 	n := e.network
-	n.checks.OnCall(method, args, reply)
+	body := encode(args)
+	sent := n.checks.OnCall(method, args, reply)
+	n.AwaitDisk(nil)
+	sent()
 	n.calls++
 	call := n.calls
 	answer := make(chan []byte, 1)
 	n.open[call] = answer
 	defer delete(n.open, call)
-	n.host.Send(e.to, message(call, method, encode(args)))
+	n.host.Send(e.to, message(call, method, body))
 	timer := time.NewTimer(callTimeout)
 	defer timer.Stop()
 	select {
@@ -128,8 +133,11 @@ func (n *Network) Receive(from int, data []byte, service interface{}) {
 		args = args.Elem()
 	}
 	reply := reflect.New(method.Type().In(1).Elem())
+	n.checks.OnRequest(name, args.Interface())
 	method.Call([]reflect.Value{args, reply})
-	n.host.Send(from, message(call, "", encode(reply.Interface())))
+	answer := encode(reply.Interface())
+	n.AwaitDisk(nil)
+	n.host.Send(from, message(call, "", answer))
 	n.answered[n.answers] = data
 	n.answers++
 	n.checks.OnReply(from, name, body, args.Interface(), reply.Interface())

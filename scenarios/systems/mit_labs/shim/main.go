@@ -61,6 +61,7 @@ func start(host *wavetank.Host) wavetank.Server {
 		return startAlone(host)
 	}
 	s.disk = raft.OpenPersister(host)
+	s.network.AwaitDisk = s.disk.AwaitDisk
 	if snapshot := s.disk.ReadSnapshot(); len(snapshot) > 0 && checks.Year.Loads {
 		index, _ := s.open(snapshot)
 		s.load(snapshot, index)
@@ -106,19 +107,27 @@ func (s *server) apply(messages chan raft.ApplyMsg) {
 				s.load(snapshot, integer("SnapshotIndex"))
 			}
 		} else if is("CommandValid") || !fields.FieldByName("CommandValid").IsValid() {
-			s.applyCommand(integer("CommandIndex")+integer("Index"), m.Command)
+			index := integer("CommandIndex")
+			if !fields.FieldByName("CommandIndex").IsValid() {
+				index = integer("Index")
+			}
+			s.applyCommand(index, m.Command)
 		}
+		checks.Hesitate()
 	}
 }
 
 // Some Rafts append entries of their own, which are no command.
 func (s *server) applyCommand(index int, entry interface{}) {
-	_, ofClient := entry.(checks.Command)
+	asked, ofClient := entry.(checks.Command)
 	if index == 0 && s.applied == 0 && !ofClient || checks.IsRepeated(s.applied, index, entry) {
 		return
 	}
 	if state := checks.Remembered(index - 1); state != nil && s.applied == 0 {
 		s.load(state, index-1)
+	}
+	if ofClient && checks.IsNew(index) {
+		s.disk.AwaitDisk([]byte(asked))
 	}
 	s.checks.OnCommand(s.applied, index, entry)
 	s.applied = index
@@ -129,6 +138,7 @@ func (s *server) applyCommand(index int, entry interface{}) {
 	raft, ok := s.raft.(withSnapshots)
 	if every := int(s.host.SnapshotEntries); ok && checks.Year.Snapshots && every != 0 && index >= s.saved+every {
 		s.saved = index
+		checks.Hesitate()
 		raft.Snapshot(index, s.save())
 		saved := 0
 		if gob.NewDecoder(bytes.NewReader(s.disk.ReadSnapshot())).Decode(&saved) == nil && (checks.Year.Loads || saved == index) {

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
@@ -15,17 +16,22 @@ import (
 // A Persister keeps a server's state on its disk. Two files take turns, so that a crash leaves the
 // older state if the newer one is not complete. A file has a checksum of the rest, a number that grows, and the
 // size of the Raft's state (8 bytes each, little endian), then this state, then the snapshot.
+//
+// As in the course, Save does not wait for the disk. Instead, what the server tells others does.
 type Persister struct {
-	host      *wavetank.Host
-	mu        sync.Mutex // one Save after the other, so that a crash cannot damage both files
-	number    uint64
-	raftstate []byte
-	snapshot  []byte
+	host           *wavetank.Host
+	mu             sync.Mutex
+	number         uint64
+	raftstate      []byte
+	snapshot       []byte
+	saves, durable int // counts
+	onDisk         []byte
+	synced         chan struct{} // is closed when the present write ends; nil if there is none
 }
 
-const headBytes = 24
+const persisterHead = 24
 
-var files = [2]string{"state0", "state1"}
+var persisterFiles = [2]string{"state0", "state1"}
 
 func callerOfPersister() string {
 	_, own, _, _ := runtime.Caller(0)
@@ -41,20 +47,20 @@ func callerOfPersister() string {
 // OpenPersister reads what is on the disk.
 func OpenPersister(host *wavetank.Host) *Persister {
 	p := &Persister{host: host}
-	for _, file := range files {
+	for _, file := range persisterFiles {
 		data := host.Read(file, 0, 1<<20)
 		for size := len(data); size == len(data) && size > 0 && size%(1<<20) == 0; {
 			data = append(data, host.Read(file, int64(size), 1<<20)...)
 			size += 1 << 20
 		}
-		if len(data) < headBytes || binary.LittleEndian.Uint64(data) != uint64(crc32.ChecksumIEEE(data[8:])) {
+		if len(data) < persisterHead || binary.LittleEndian.Uint64(data) != uint64(crc32.ChecksumIEEE(data[8:])) {
 			continue
 		}
 		if number := binary.LittleEndian.Uint64(data[8:]); number > p.number {
 			size := binary.LittleEndian.Uint64(data[16:])
 			p.number = number
-			p.raftstate = data[headBytes : headBytes+size]
-			p.snapshot = data[headBytes+size:]
+			p.raftstate = data[persisterHead : persisterHead+size]
+			p.snapshot = data[persisterHead+size:]
 		}
 	}
 	wavetankChecks.OnSave(host.ID, p.raftstate, true)
@@ -68,30 +74,51 @@ func (p *Persister) copyOf(data []byte) []byte {
 	return append([]byte{}, data...)
 }
 
-// Save returns when both are durable. Like the other methods, it copies its arguments before it waits.
-func (p *Persister) Save(state []byte, snapshot []byte) {
-	state, snapshot = p.copyOf(state), p.copyOf(snapshot)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.save(state, snapshot)
-}
+// Save copies its arguments, like the other methods.
+func (p *Persister) Save(state []byte, snapshot []byte) { p.save(p.copyOf(state), p.copyOf(snapshot)) }
 
 func (p *Persister) save(state []byte, snapshot []byte) {
 	if len(snapshot) == 0 && len(p.snapshot) > 0 {
 		wavetankChecks.OnErase(p.host.ID, callerOfPersister())
 	}
-	wavetankChecks.OnSave(p.host.ID, state, false)
+	if !bytes.Equal(state, p.raftstate) || !bytes.Equal(snapshot, p.snapshot) {
+		wavetankChecks.OnSave(p.host.ID, state, false)
+		p.raftstate, p.snapshot = state, snapshot
+		p.saves++
+		p.beginWrite()
+	}
+	wavetankChecks.Hesitate()
+}
+
+// One write after the other, so that a crash cannot damage both files.
+func (p *Persister) beginWrite() {
+	if p.synced == nil && p.durable < p.saves {
+		p.synced = make(chan struct{})
+		go p.write(p.saves, p.raftstate, p.snapshot)
+	}
+}
+
+// AwaitDisk returns when all that was saved so far is durable; or when `enough` is, unless that is nil.
+func (p *Persister) AwaitDisk(enough []byte) {
+	for saves := p.saves; p.durable < saves && (enough == nil || !bytes.Contains(p.onDisk, enough)); {
+		<-p.synced
+	}
+}
+
+func (p *Persister) write(saves int, state []byte, snapshot []byte) {
 	p.number++
-	p.raftstate, p.snapshot = state, snapshot
-	data := make([]byte, headBytes, headBytes+len(state)+len(snapshot))
+	data := make([]byte, persisterHead, persisterHead+len(state)+len(snapshot))
 	binary.LittleEndian.PutUint64(data[8:], p.number)
 	binary.LittleEndian.PutUint64(data[16:], uint64(len(state)))
 	data = append(append(data, state...), snapshot...)
 	binary.LittleEndian.PutUint64(data, uint64(crc32.ChecksumIEEE(data[8:])))
-	file := files[p.number%2]
+	file := persisterFiles[p.number%2]
 	p.host.Truncate(file, int64(len(data)))
 	p.host.Write(file, 0, data)
 	p.host.Sync()
+	close(p.synced)
+	p.durable, p.onDisk, p.synced = saves, state, nil
+	p.beginWrite()
 }
 
 // SaveStateAndSnapshot is Save until 2022.
@@ -102,16 +129,12 @@ func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
 // SaveRaftState keeps the snapshot.
 func (p *Persister) SaveRaftState(state []byte) {
 	state = p.copyOf(state)
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	p.save(state, p.snapshot)
 }
 
 // SaveSnapshot keeps the state.
 func (p *Persister) SaveSnapshot(snapshot []byte) {
 	snapshot = p.copyOf(snapshot)
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	p.save(p.raftstate, snapshot)
 }
 

@@ -29,7 +29,7 @@ plant term_not_saved startElection 'rf.persist()' 'if !WRONG { & }' 'the term of
 plant old_votes startElection 'rf.currentTerm != args.Term' '!WRONG \&\& &' 'votes of a majority.*startElection'
 plant longer_log_wins RequestVote 'lastTerm := .*' '&; if WRONG { lastTerm = args.LastLogTerm }' 'this server in RequestVote'
 plant always_truncates AppendEntries 'for i, entry :=' \
-    'if WRONG { rf.log = rf.log[:prev+1-rf.lastIncludedIndex]; rf.persist() }; &' 'dropped it .*AppendEntries|in raft.*applier'
+    'if WRONG { rf.log = rf.log[:prev+1-rf.lastIncludedIndex]; rf.persist() }; &' 'drop.* before .*AppendEntries'
 plant entry_not_saved Start 'rf.persist()' 'if !WRONG { & }' 'got it in Start'
 plant match_of_now replicateTo 'if reply.Success {' '& if WRONG { prev = rf.lastLogIndex() - len(entries) };' 'matchIndex in .*replicateTo'
 plant commits_old_term updateCommitIndex 'rf.termAt(n) == rf.currentTerm' '(WRONG || &)' 'Figure 8.*updateCommitIndex'

@@ -27,16 +27,18 @@ gives() {
         --stop-on-failure --out failures
     tr -s ' \n' ' ' <out >err
 }
-gives saves_at_start 0 3
-gives skips 1 && says 'CommandIndex 6 on applyCh, but 5 is next'
+gives saves_at_start 0 3 && is_silent_on 'wavetank_[a-z]'
+gives skips 1 && says 'CommandIndex 6 on applyCh, but 5 is next; see applyCh in deliver .variants.go' && is_silent_on 'crashes in|worker'
+VARIANT=skips ends 0 run "$kit/snapshots.textproto" --system ./lib.so --known-failure 'crash: apply out of order'
 gives twice 1 && says 'CommandIndex 5 on applyCh, but 6 is next'
 gives loses 1 && says 'index 5 for a command, but it applies a <nil>'
 gives no_term 1 && says 'the first term is 1'
 gives wrong_start 1 && says 'Start has returned index 0 for a command that it applies at index 1'
-gives wrong_snapshot 1 3 && says 'with SnapshotIndex 0'
+gives wrong_snapshot 1 3 && says 'with SnapshotIndex 0.* receives from .*InstallSnapshot'
 gives erases 1 3 && says 'raft...Raft..save at variants.go:[0-9]+ has erased the snapshot'
 gives keeps_log 1 && says 'log size too large'
 gives deadlock 1 && says 'deadlock in server .*variants.go:[0-9]+ raft...Raft..deliver .chan send.*Snapshot'
+gives keeps_lock 1 && says 'locked last in atSnapshot .variants.go:[0-9]+., called by Snapshot'
 gives panics 1 && says "in raft...Raft..atSnapshot at $work/raft1/variants.go:[0-9]+"
 gives fatal 1 && says "impossible in raft...Raft..atSnapshot at $work/raft1/variants.go" && is_silent_on gdb
 VARIANT=wrong_term ends 1 run --swarm --system ./lib.so --seeds 1..100 --jobs 1 --stop-on-failure --out failures

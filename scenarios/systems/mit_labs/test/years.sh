@@ -20,6 +20,40 @@ without_snapshots() { # YEAR SED...
 without_snapshots 2017 -e 's|"6.5840/labgob"|"encoding/gob"|' -e 's/labgob[.]/gob./' -e 's|"6.5840/|"|' \
     -e '/^\tCommandValid/d' -e 's/CommandValid: true, //' -e 's/CommandIndex/Index/'
 without_snapshots 2020 -e 's|"6.5840/|"../|'
+# Its tester reads applyCh during Make, and its Persister returns nil. The student has added to the tester's file.
+mkdir -p "$folder/2020/words"
+printf 'package words\n\nconst Rest = 1000000\n' >"$folder/2020/words/words.go"
+sed -i 's/^\trf.changed = sync.NewCond.*/&; rf.habits(apply)/' "$folder/2020/raft/raft.go"
+cat >"$folder/2020/raft/config.go" <<'END'
+package raft
+
+import "encoding/gob"
+import "io"
+import "testing"
+import "time"
+import "../words"
+
+type config struct{ t *testing.T }
+
+func (cfg *config) start1() { notInTheShim() }
+
+var starts time.Duration
+
+func (rf *Raft) habits(apply chan ApplyMsg) {
+	gob.NewEncoder(io.Discard).Encode(struct{ Fresh int }{})
+	starts += words.Rest
+	for key := range map[time.Duration]bool{1: true, 2: true, 3: true, 4: true, 5: true, 6: true, 7: true, 8: true} {
+		time.Sleep(key * starts)
+		break
+	}
+	if rf.persister.ReadSnapshot() != nil {
+		panic("an empty snapshot is not nil")
+	}
+	apply <- ApplyMsg{}
+	for end := time.Now().Add(words.Rest); time.Now().Before(end); {
+	}
+}
+END
 
 # In 2021 and 2022, the tester asked CondInstallSnapshot before it used a snapshot.
 mkdir -p "$folder/2022/raft"
@@ -55,9 +89,14 @@ END
 # The folder of 2025 has parts of the tester. Its go.mod asks for Go 1.22.
 mkdir -p "$folder/2025/raft1" "$folder/2025/mine"
 cp "$here"/example_with_snapshots/*.go "$folder/2025/raft1"
-printf 'module 6.5840\n\ngo 1.22\n' >"$folder/2025/go.mod"
+printf 'module 6.5840\n\ngo 1.22\n\nrequire example.com/far v1.0.0\nreplace example.com/far => ../far\n' >"$folder/2025/go.mod"
+mkdir -p "$folder/far/internal/three"
+printf 'module example.com/far\n\ngo 1.22\n' >"$folder/far/go.mod"
+echo 'package far; import "example.com/far/internal/three"; const Peers = three.It' >"$folder/far/far.go"
+echo 'package three; const It = 3' >"$folder/far/internal/three/three.go"
+echo '// type rfsrv struct reads applyCh.' >>"$folder/2025/raft1/raft.go"
 printf 'package raft\n\nimport "testing"\n\ntype rfsrv struct{ t *testing.T }\n' >"$folder/2025/raft1/server.go"
-printf 'package mine\n\nconst Peers = 3\n' >"$folder/2025/mine/mine.go"
+printf 'package mine\n\nimport "example.com/far"\n\nconst Peers = far.Peers\n' >"$folder/2025/mine/mine.go"
 cat >"$folder/2025/raft1/newer.go" <<'END'
 package raft
 
@@ -87,8 +126,12 @@ func init() {
 }
 END
 
-for raft in "$folder"/*/raft*; do
+# A go.mod may be further up.
+mkdir "$folder/2025/src"
+mv "$folder/2025/raft1" "$folder/2025/src"
+
+for raft in "$folder"/*/raft "$folder/2025/src/raft1"; do
     echo "$raft"
     "$here/build.sh" "$raft" "$raft.so"
-    "$wavetank" run "$here/snapshots.textproto" --system "$raft.so" --seeds 1..2 --jobs 1 --check-determinism
+    "$wavetank" run "$here/snapshots.textproto" --system "$raft.so" --set duration=6s --seeds 1..2 --jobs 1 --check-determinism
 done

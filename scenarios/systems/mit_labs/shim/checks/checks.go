@@ -5,6 +5,7 @@ package checks
 import (
 	"bytes"
 	"fmt"
+	"math/rand"
 	"reflect"
 	"runtime"
 	"strings"
@@ -39,28 +40,49 @@ func (c Command) String() string { return fmt.Sprint("request ", wavetank.Reques
 
 // What outlives the crashes of a run.
 type cluster struct {
-	servers   map[int]*Server // the last life of each
-	saves     map[int][]save  // the last ones of each server
-	erasers   map[int]string  // the call that has replaced a server's snapshot by an empty one
-	votes     map[int][]vote  // by term
-	leaders   map[int]int     // by term
-	terms     map[Command]int // that Start has returned
-	commands  map[int]Command // that were applied, by index
-	loops     map[int]*loop
-	newest    commit
-	term      int // the highest so far
-	snapshots map[int][]byte
-	covered   int  // the highest index of a snapshot
-	plain     bool // saved states contain commands as they are
+	servers        map[int]*Server // the last life of each
+	saves          map[int][]save  // the last ones of each server
+	erasers        map[int]string  // the call that has replaced a server's snapshot by an empty one
+	votes          map[int][]vote  // by term
+	leaders        map[int]int     // by term
+	terms          map[Command]int // that Start has returned
+	commands       map[int]Command // that were applied, by index
+	random         *rand.Rand      // that of the runtime also serves caches, which only the first run fills
+	sendsSnapshots stack
+	newest         commit
+	term           int // the highest so far
+	snapshots      map[int][]byte
+	covered        int  // the highest index of a snapshot
+	plain          bool // saved states contain commands as they are
 }
 
 var all cluster
 
+// Globals points to the solution's variables. A counter among them would make the repetition of a run differ.
+var Globals []interface{}
+
+var firstValues []reflect.Value
+
+func resetGlobals() {
+	for i, pointer := range Globals {
+		global := reflect.ValueOf(pointer).Elem()
+		if i == len(firstValues) {
+			firstValues = append(firstValues, reflect.New(global.Type()).Elem())
+			firstValues[i].Set(global)
+		}
+		global.Set(firstValues[i])
+		if global.Kind() == reflect.Map && !global.IsNil() && global.Len() == 0 {
+			global.Set(reflect.MakeMap(global.Type()))
+		}
+	}
+}
+
 func init() {
 	wavetank.BeginRun = func() {
+		resetGlobals()
 		all = cluster{servers: map[int]*Server{}, saves: map[int][]save{}, erasers: map[int]string{},
 			votes: map[int][]vote{}, leaders: map[int]int{}, terms: map[Command]int{}, commands: map[int]Command{},
-			snapshots: map[int][]byte{}, loops: map[int]*loop{}}
+			snapshots: map[int][]byte{}}
 	}
 }
 
@@ -78,6 +100,8 @@ type Server struct {
 	promised  int             // the highest term of its replies and campaigns, in all its lives
 	spoken    int             // the term of its last reply or campaign
 	learned   fmt.Stringer    // where it has first heard of the term `heard`
+	restart   string          // words about it, until the first GetState
+	applied   int             // the index of its last command
 	heard     int
 	leadsTerm int // zero if it does not lead
 }
@@ -91,8 +115,14 @@ type foreignEntry struct {
 // New is called when a server starts.
 func New(host *wavetank.Host) *Server {
 	s := &Server{host: host, started: map[Command]int{}, terms: map[int]int{}}
+	if all.random == nil {
+		all.random = rand.New(rand.NewSource(wavetank.Random{}.Int63()))
+	}
 	if before := all.servers[host.ID]; before != nil {
-		s.promised, s.learned = before.promised, before.learned
+		s.promised, s.restart = before.promised, " in a restart"
+		if before.learned != nil {
+			s.restart += fmt.Sprint("; it had got its last term in ", before.learned)
+		}
 		s.cause = erased(host.ID) + "; it has restarted, and the service needs all entries after the saved snapshot again"
 	}
 	all.servers[host.ID] = s
@@ -127,6 +157,13 @@ func see(name string) string {
 	return fmt.Sprintf("; see %s in %s", name, strings.Join(places[name], ", "))
 }
 
+func seeSender() string {
+	if all.sendsSnapshots == (stack{}) {
+		return ""
+	}
+	return fmt.Sprint("; leaders send theirs in ", all.sendsSnapshots)
+}
+
 // OnStart gets the results of Start at a leader.
 func (s *Server) OnStart(command Command, index int, term int) {
 	s.started[command], s.terms[index], all.terms[command] = index, term, term
@@ -137,6 +174,9 @@ func IsRepeated(applied int, index int, entry interface{}) bool {
 	command, _ := entry.(Command)
 	return Year.IgnoresOld && index <= applied && (command == "" || command == all.commands[index])
 }
+
+// IsNew tells whether no server has applied this index yet.
+func IsNew(index int) bool { return index > all.newest.index }
 
 // OnCommand gets what comes from applyCh.
 func (s *Server) OnCommand(applied int, index int, entry interface{}) {
@@ -159,6 +199,7 @@ func (s *Server) OnCommand(applied int, index int, entry interface{}) {
 		s.judgeCommit(index, command)
 		all.commands[index] = command
 	}
+	s.applied = index
 }
 
 // OnNewSnapshot gets what the service hands to Snapshot.
@@ -182,13 +223,13 @@ func (s *Server) OnBadSnapshot(snapshot []byte) {
 			hint = erased(id)
 		}
 	}
-	s.fail("nil snapshot: it hands out a snapshot of %d bytes%s%s", len(snapshot), hint, see("applyCh"))
+	s.fail("nil snapshot: it hands out a snapshot of %d bytes%s%s", len(snapshot), hint+seeSender(), see("applyCh"))
 }
 
 // OnSnapshot gets the index that the snapshot itself has, and the SnapshotIndex of its ApplyMsg.
 func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 	if index != claimed {
-		s.fail("it sends a snapshot of index %d on applyCh with SnapshotIndex %d%s", index, claimed, see("applyCh"))
+		s.fail("it sends a snapshot of index %d on applyCh with SnapshotIndex %d%s%s", index, claimed, seeSender(), see("applyCh"))
 	}
 	s.cause = fmt.Sprintf(", after the snapshot of index %d", index)
 	if index < applied {

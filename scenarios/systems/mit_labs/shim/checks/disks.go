@@ -27,7 +27,12 @@ type commit struct {
 
 // OnSave gets each state that is saved, and the one that a server starts with.
 func OnSave(server int, state []byte, atRestart bool) {
-	saves := append(all.saves[server], save{state, callers(), atRestart})
+	now, s := save{state, callers(), atRestart}, all.servers[server]
+	if last := all.commands[s.applied]; s.applied > all.covered && !now.has(last) && hasSaved(server, last) {
+		s.fail("only a conflict or a snapshot removes entries (Figure 2): it has applied entry %d; it drops that before %v",
+			s.applied, now.by)
+	}
+	saves := append(all.saves[server], now)
 	if len(saves) > savesKept {
 		saves = saves[1:]
 	}
@@ -94,13 +99,20 @@ func (s *Server) judgeCommit(index int, command Command) {
 	if s.leadsTerm != 0 {
 		role = "leader"
 		if why == "" {
-			why = s.halfOf(holders) + see("matchIndex") + see("commitIndex")
+			why = ofEarlierTerm(command, s.leadsTerm) + see("matchIndex") + see("commitIndex") + s.halfOf(holders)
 		}
 	} else {
 		why = see("commitIndex")
 	}
 	s.fail("an entry is committed only when a majority has saved it (Figure 2): as a %s, it applies entry %d, which %d of %d "+
 		"servers have%s", role, index, holders, s.host.Servers, why)
+}
+
+func ofEarlierTerm(command Command, leadsTerm int) string {
+	if all.terms[command] >= leadsTerm {
+		return ""
+	}
+	return fmt.Sprintf("; the leader of term %d has committed this entry of term %d (Figure 8)", leadsTerm, all.terms[command])
 }
 
 func (s *Server) judgeLogOfLeader(term int) {
@@ -115,9 +127,8 @@ func (s *Server) judgeLogOfLeader(term int) {
 			why = fmt.Sprintf("; server %d has it, and has voted for this server in %s", each.voter.host.ID, s.method(each.method))
 		}
 	}
-	if all.terms[command] < last.leadsTerm {
-		why = fmt.Sprintf("; that server led term %d, and the entry is of term %d (Figure 8)%s", last.leadsTerm,
-			all.terms[command], see("commitIndex"))
+	if old := ofEarlierTerm(command, last.leadsTerm); old != "" {
+		why += old + see("commitIndex")
 	}
 	s.fail("a leader has all committed entries (section 5.4): it leads term %d without entry %d, which server %d has applied%s",
 		term, last.index, last.server, why)

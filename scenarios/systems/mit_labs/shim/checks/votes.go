@@ -63,16 +63,42 @@ func asksForVote(method string, args interface{}, reply interface{}) bool {
 	return hasTerm && granted(reply).Kind() == reflect.Bool
 }
 
-// OnCall gets each call that the server makes.
-func (s *Server) OnCall(method string, args interface{}, reply interface{}) {
-	if asksForVote(method, args, reply) {
-		s.campaign = callers()
-		s.spoken, _ = termOf(args)
-		s.hears(s.spoken, func() fmt.Stringer { return s.campaign })
+// OnCall gets each call that the server makes. Its result is called when that leaves the server.
+func (s *Server) OnCall(method string, args interface{}, reply interface{}) func() {
+	if strings.Contains(method, "Snap") {
+		all.sendsSnapshots = callers()
+	}
+	if !asksForVote(method, args, reply) {
+		return func() {}
+	}
+	s.campaign = callers()
+	term, _ := termOf(args)
+	s.hears(term, func() fmt.Stringer { return s.campaign })
+	return func() {
+		if isPlain(args) {
+			s.spoken = term
+		}
 	}
 }
 
-// OnAnswer gets the reply to such a call.
+// The arguments of Figure 2, without a flag for a pre-vote.
+func isPlain(args interface{}) bool {
+	value := reflect.Indirect(reflect.ValueOf(args))
+	for i := 0; i < value.NumField(); i++ {
+		if i >= 4 || value.Field(i).Kind() == reflect.Bool {
+			return false
+		}
+	}
+	return true
+}
+
+// OnRequest gets each call that the server begins to handle.
+func (s *Server) OnRequest(method string, args interface{}) {
+	term, _ := termOf(args)
+	s.hears(term, func() fmt.Stringer { return bytes.NewBufferString(s.method(method)) })
+}
+
+// OnAnswer gets the reply to a call of the server.
 func (s *Server) OnAnswer(reply interface{}) {
 	term, _ := termOf(reply)
 	s.hears(term, func() fmt.Stringer { return callers() })
@@ -86,17 +112,17 @@ func (s *Server) hears(term int, place func() fmt.Stringer) {
 
 // A server need not save a term before it has told somebody of it.
 func (s *Server) judgeTerm(term int, leads bool) int {
-	if term < s.promised && s.heard == 0 {
-		s.fail("currentTerm is saved before a reply or a campaign (Figure 2): the term of server %d fell from %d to %d in a "+
-			"restart; it had got its last term in %v", s.host.ID, s.promised, term, s.learned)
+	if term < s.promised {
+		s.fail("currentTerm never falls, and is saved before a reply or a campaign (Figure 2): the term of server %d fell from "+
+			"%d to %d%s%s", s.host.ID, s.promised, term, s.restart, see("currentTerm"))
 	}
 	if term > s.heard {
 		s.heard = term
 	}
-	if leads || s.spoken == term || s.spoken == unknownTerm || term < s.promised {
+	if leads || s.spoken == term {
 		s.promised = term
 	}
-	s.spoken = 0
+	s.spoken, s.restart = 0, ""
 	return s.promised
 }
 
@@ -108,11 +134,10 @@ func (s *Server) OnReply(from int, method string, body []byte, args interface{},
 	}
 	term, _ := termOf(args)
 	s.spoken, _ = termOf(reply)
-	s.hears(term, func() fmt.Stringer { return bytes.NewBufferString(s.method(method)) })
 	if !asksForVote(method, args, reply) || !isTrue(granted(reply)) || from == s.host.ID {
 		return
 	}
-	now := vote{s, from, method, s.spoken <= term && reflect.Indirect(reflect.ValueOf(args)).NumField() <= 4}
+	now := vote{s, from, method, s.spoken <= term && isPlain(args)}
 	for _, before := range all.votes[term] {
 		if before.certain && now.certain {
 			judgeVotes(s, term, before, now)
@@ -140,12 +165,11 @@ func judgeVotes(finder *Server, term int, first vote, second vote) {
 		term, voter, first.candidate, second.candidate, finder.method(method), why)
 }
 
-// The course's tester has only clusters of odd sizes.
 func (s *Server) halfOf(count int) string {
 	if 2*count != s.host.Servers {
 		return ""
 	}
-	return "; half is no majority"
+	return "; is half taken for a majority? The course tries only odd sizes"
 }
 
 // A candidate's vote for itself counts only when it wins, because one that gives up harms nobody with another vote.

@@ -43,13 +43,14 @@ func main() {
 	solution := readSolution(raft)
 	packages := newPackages(raft, src, solution.hasAPI)
 	packages.copy(raft, "course/raft", solution.files)
-	for _, name := range []string{"checks", "disks", "loops", "votes"} {
+	for _, name := range []string{"checks", "disks", "pauses", "votes"} {
 		add("checks/"+name+".go", "course/checks/"+name+".go")
 	}
 	write(filepath.Join(src, "course/checks/solution.go"), fmt.Sprintf(
 		"package checks\n\nfunc init() { Year, places = %s, %#v }\n", solution.year(), solution.places()))
-	write(filepath.Join(src, "course/raft/wavetank_turn.go"),
-		"package "+solution.name+`; import wavetankChecks "course/checks"; var wavetankTurn = wavetankChecks.Turn`)
+	write(filepath.Join(src, "course/raft/wavetank_added.go"),
+		"package "+solution.name+`; import wavetankChecks "course/checks"; type wavetankLoops = wavetankChecks.Loops; `+
+			"func init() { wavetankChecks.Globals = []interface{}{"+solution.globals()+"} }")
 	add("labrpc.go", "course/labrpc/labrpc.go")
 	add("labgob.go", "course/labgob/labgob.go")
 	add("alone.go", "main/alone.go")

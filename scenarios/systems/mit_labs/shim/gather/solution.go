@@ -13,7 +13,6 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
-	"sort"
 	"strings"
 )
 
@@ -204,29 +203,64 @@ func (f *file) only(kept map[ast.Decl]bool) *file {
 	return rest
 }
 
-// The file with a call of checks.Turn in each loop that may poll.
+// The file with a call of Loops.Turn in each loop that may poll.
 func (f *file) withTurns() *file {
-	var bodies []token.Pos
+	added := map[int]string{} // after the byte at this offset
+	labelled := map[ast.Stmt]bool{}
 	ast.Inspect(f.tree, func(node ast.Node) bool {
-		if loop, ok := node.(*ast.ForStmt); ok && (loop.Cond == nil || loop.Post == nil) {
-			bodies = append(bodies, loop.Body.Lbrace)
+		var body *ast.BlockStmt
+		switch node := node.(type) {
+		case *ast.FuncDecl:
+			body = node.Body
+		case *ast.FuncLit:
+			body = node.Body
 		}
+		if body == nil {
+			return true
+		}
+		ast.Inspect(body, func(node ast.Node) bool {
+			if loop, ok := node.(*ast.ForStmt); ok && (loop.Cond == nil || loop.Post == nil) {
+				added[offset(body.Lbrace)] += fmt.Sprintf("var loop_%d wavetankLoops;", loop.For)
+				added[offset(loop.Body.Lbrace)] = fmt.Sprintf("loop_%d.Turn();", loop.For)
+				if !labelled[loop] {
+					added[offset(loop.For)-1] += fmt.Sprintf("loop_%d = wavetankLoops{};", loop.For)
+				}
+			} else if label, ok := node.(*ast.LabeledStmt); ok {
+				labelled[label.Stmt] = true
+			}
+			_, isFunction := node.(*ast.FuncLit)
+			return !isFunction
+		})
 		return true
 	})
-	sort.Slice(bodies, func(i, j int) bool { return bodies[i] > bodies[j] })
-	text := string(f.text)
-	for _, body := range bodies {
-		text = fmt.Sprintf("%swavetankTurn(%d);%s", text[:offset(body)+1], body, text[offset(body)+1:])
+	var text []byte
+	for i, each := range f.text {
+		text = append(append(text, each), added[i]...)
 	}
-	changed, err := parse(f.path, text)
+	changed, err := parse(f.path, string(text))
 	check(err)
 	return changed
+}
+
+// "&a, &b, "
+func (s *solution) globals() (list string) {
+	for _, f := range s.files {
+		for _, declaration := range f.tree.Decls {
+			group, ok := declaration.(*ast.GenDecl)
+			for _, name := range namesOf(declaration) {
+				if ok && group.Tok == token.VAR && name != "_" {
+					list += "&" + name + ", "
+				}
+			}
+		}
+	}
+	return list
 }
 
 // Where the solution sets the variables of Figure 2 or sends on applyCh, if it has kept their names.
 func (s *solution) places() map[string][]string {
 	patterns := map[string]string{"applyCh": `<-.*applyCh\n`, "votedFor": `(?i)\.voted?_?for\n`,
-		"commitIndex": `(?i)\.commit(t?ed)?_?i(nde|d)x\n`, "matchIndex": `(?i)\.match(ed)?_?i(nde|d)x\w*\[`}
+		"currentTerm": `(?i)\.cur(rent)?_?term\n`, "commitIndex": `(?i)\.commit(t?ed)?_?i(nde|d)x\n`, "matchIndex": `(?i)\.match(ed)?_?i(nde|d)x\w*\[`}
 	for _, channel := range regexp.MustCompile(`(\w+)\s+chan(<-)? +(raftapi\.)?ApplyMsg`).FindAllStringSubmatch(s.code, -1) {
 		patterns["applyCh"] += `|<-.*\b` + channel[1] + `\n`
 	}
@@ -234,7 +268,7 @@ func (s *solution) places() map[string][]string {
 	for _, f := range s.files {
 		for _, declaration := range f.tree.Decls {
 			function, ok := declaration.(*ast.FuncDecl)
-			if !ok || function.Name.Name == "Make" {
+			if !ok {
 				continue
 			}
 			ast.Inspect(function, func(node ast.Node) bool {
@@ -248,7 +282,7 @@ func (s *solution) places() map[string][]string {
 					}
 				}
 				for name, pattern := range patterns {
-					if target != "" && matches(pattern, target) {
+					if target != "" && (function.Name.Name != "Make" || name == "currentTerm") && matches(pattern, target) {
 						line := positions.Position(node.Pos()).Line
 						found[name] = append(found[name], fmt.Sprintf("%s (%s:%d)", function.Name, filepath.Base(f.path), line))
 					}
