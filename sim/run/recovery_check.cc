@@ -14,6 +14,7 @@
 namespace wavetank {
 
 void RecoveryCheck::begin() {
+    began_ = world_.now();
     clients_.run(false);
     const Instant mended = std::max(world_.now(), questions_.disks_slow_until());
     phase_limit_ = mended + setup_.liveness.leader_within;
@@ -23,6 +24,12 @@ void RecoveryCheck::begin() {
 void RecoveryCheck::poll() {
     while (phase_done()) {
         if (!begin_next_phase()) return parts_.on_end(std::nullopt);
+    }
+    // A client that has not yet sent its lost request again is no fault of the cluster.
+    const Instant repeated = began_ + setup_.workload.request_timeout;
+    if (world_.now() >= phase_limit_ && phase_ == Phase::CatchUp && !clients_.quiet() &&
+        (!can_.shows_state || questions_.all_caught_up())) {
+        phase_limit_ = std::max(phase_limit_, repeated + setup_.liveness.caught_up_within);
     }
     if (world_.now() >= phase_limit_) return parts_.on_end(stall());
     parts_.agenda.at(world_.now() + kPoll, [this] { poll(); });

@@ -70,6 +70,7 @@ class RecoveryCheck {
     const Questions& questions_ = parts_.questions;
     const Capabilities can_ = world_.node(0).capabilities();
     Phase phase_ = Phase::Leader;
+    Instant began_;
     Instant phase_limit_;
     Instant next_write_;        // see write_if_needed
     uint64_t commit_seen_ = 0;  // by its last call

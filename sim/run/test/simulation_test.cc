@@ -64,6 +64,14 @@ TEST(Simulation, AnAmbushMeetsStatesThatNoTimedFaultDoes) {
     EXPECT_EQ(run_simulation(setup, 1, {.trace = &trace}).crashes, record.crashes);
 }
 
+TEST(Simulation, TheRecoveryWaitsForPatientClients) {
+    wavetank::Setup setup = rough_setup();
+    setup.workload.request_timeout = setup.workload.operation_timeout = seconds(60);
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_GT(record.ended, Instant() + seconds(60));
+}
+
 // --- Determinism ---
 
 TEST(Simulation, RandomFaultsAsStepsGiveTheSameRun) {
