@@ -36,7 +36,7 @@ class Nemesis {
     Account::Entry& entry_of_ambush();
     void on_rare_state(uint32_t position, const char* state);
     // `plan`: random bits, which are mostly the same for one state.
-    void ambush(uint32_t position, uint64_t plan);
+    void ambush(uint32_t position, const char* state, uint64_t plan);
     std::function<void()> hold(uint32_t position, uint64_t plan);
     std::function<void()> begin_aimed(const NemesisFault& fault, uint32_t position, uint64_t plan);
     // Ends a fault after this time. Does nothing if it could not start.

@@ -33,12 +33,16 @@ void Nemesis::on_rare_state(uint32_t position, const char* state) {
     const uint64_t times = states_[name]++;
     if (!wins && below(detail(), kCommon + times * times / kCommon) >= kCommon) return;
     const uint64_t plan = below(detail(), 4) == 0 ? detail() : draw(1);
-    agenda_.at(world_.now() + nanoseconds(1), [=, this] { ambush(position, plan); });
+    agenda_.at(world_.now() + nanoseconds(1), [=, this] { ambush(position, state, plan); });
 }
 
-void Nemesis::ambush(uint32_t position, uint64_t plan) {
+void Nemesis::ambush(uint32_t position, const char* state, uint64_t plan) {
     const NemesisFault* fault = fault_for(plan);
     if (stopped_ || rests_ || fault == nullptr || active_.size() >= setup_.active_max) return;
+    if (world_.tracing()) {
+        world_.trace({TraceKind::Wake, world_.node(position).id(), {}},
+                     std::string("ambush: ") + state);
+    }
     end_after(duration_.sample(detail()), hold(position, plan));
     // Its write may still be under way, and its answer wait for that. A leader may commit
     // meanwhile.

@@ -234,10 +234,10 @@ TEST(WorkerPool, TheSiteOfACrashIsItsAssertionOrItsSignal) {
 
 TEST(WorkerPool, CrashesWithoutWordsDifferByTheirPlaces) {
     const auto here = [](RunProgress& progress) {
-        progress.events += std::raise(SIGILL) == 0 ? 1 : 2;
+        progress.events += std::raise(SIGILL) == 0 ? 1U : 2U;
     };
     const auto there = [](RunProgress& progress) {
-        progress.events += std::raise(SIGILL) == 0 ? 3 : 5;
+        progress.events += std::raise(SIGILL) == 0 ? 3U : 5U;
     };
     EXPECT_EQ(end_of({}, here).site, end_of({}, here).site);
     EXPECT_NE(end_of({}, here).site, end_of({}, there).site);

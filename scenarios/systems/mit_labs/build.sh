@@ -4,10 +4,10 @@
 # The folder is not changed. shim/gather copies what Go would build, and replaces the course's tester.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-[ $# -eq 2 ] || { echo "usage: $0 FOLDER_WITH_RAFT.GO LIBRARY.so" >&2; exit 64; }
+[ $# -eq 2 ] || { echo "usage: $0 FOLDER_WITH_RAFT.GO LIBRARY.so" >&2; [ "${1:-}" = --help ] || exit 64; exit 0; }
 raft=$(realpath -m "$1")
 library=$(realpath -m "$2")
-grep -qs '^func Make *(' "$raft"/*.go || [ -f "$raft/raft.go" ] || { echo "$raft has no raft.go" >&2; exit 1; }
+grep -qs '^func Make *(' "$raft"/*.go || [ -f "$raft/raft.go" ] || { echo "$raft has no raft.go; name a folder such as src/raft1" >&2; exit 1; }
 kit=$here/../go
 # shellcheck source=scenarios/systems/go/prepare.sh
 . "$kit/prepare.sh"

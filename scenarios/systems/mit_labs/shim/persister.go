@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"path"
 	"runtime"
+	"strings"
 	"sync"
 	"wavetank"
 
@@ -20,11 +21,12 @@ import (
 // As in the course, Save does not wait for the disk. Instead, what the server tells others does.
 type Persister struct {
 	host           *wavetank.Host
-	mu             sync.Mutex
+	mu             sync.RWMutex // for the methods that a student's own persister.go has
 	number         uint64
 	raftstate      []byte
 	snapshot       []byte
-	saves, durable int // counts
+	saves, durable int       // counts
+	newest         [2][]byte // state and snapshot
 	onDisk         []byte
 	synced         chan struct{} // is closed when the present write ends; nil if there is none
 }
@@ -38,7 +40,7 @@ func callerOfPersister() string {
 	var stack [8]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(1, stack[:])])
 	for {
-		if frame, more := frames.Next(); frame.File != own || !more {
+		if frame, more := frames.Next(); frame.File != own && !strings.Contains(frame.Function, "Persister)") || !more {
 			return fmt.Sprintf("%s at %s:%d", path.Base(frame.Function), path.Base(frame.File), frame.Line)
 		}
 	}
@@ -60,9 +62,10 @@ func OpenPersister(host *wavetank.Host) *Persister {
 			size := binary.LittleEndian.Uint64(data[16:])
 			p.number = number
 			p.raftstate = data[persisterHead : persisterHead+size]
-			p.snapshot = data[persisterHead+size:]
+			p.snapshot = p.copyOf(data[persisterHead+size:])
 		}
 	}
+	p.newest = [2][]byte{p.raftstate, p.snapshot}
 	wavetankChecks.OnSave(host.ID, p.raftstate, true)
 	return p
 }
@@ -78,12 +81,18 @@ func (p *Persister) copyOf(data []byte) []byte {
 func (p *Persister) Save(state []byte, snapshot []byte) { p.save(p.copyOf(state), p.copyOf(snapshot)) }
 
 func (p *Persister) save(state []byte, snapshot []byte) {
-	if len(snapshot) == 0 && len(p.snapshot) > 0 {
+	p.raftstate, p.snapshot = state, snapshot
+	p.onChange()
+}
+
+func (p *Persister) onChange() {
+	state, snapshot := p.raftstate, p.snapshot
+	if len(snapshot) == 0 && len(p.newest[1]) > 0 {
 		wavetankChecks.OnErase(p.host.ID, callerOfPersister())
 	}
-	if !bytes.Equal(state, p.raftstate) || !bytes.Equal(snapshot, p.snapshot) {
-		wavetankChecks.OnSave(p.host.ID, state, false)
-		p.raftstate, p.snapshot = state, snapshot
+	if !bytes.Equal(state, p.newest[0]) || !bytes.Equal(snapshot, p.newest[1]) {
+		p.newest = [2][]byte{p.copyOf(state), p.copyOf(snapshot)}
+		wavetankChecks.OnSave(p.host.ID, p.newest[0], false)
 		p.saves++
 		p.beginWrite()
 	}
@@ -94,7 +103,7 @@ func (p *Persister) save(state []byte, snapshot []byte) {
 func (p *Persister) beginWrite() {
 	if p.synced == nil && p.durable < p.saves {
 		p.synced = make(chan struct{})
-		go p.write(p.saves, p.raftstate, p.snapshot)
+		go p.write(p.saves, p.newest[0], p.newest[1])
 	}
 }
 
@@ -123,7 +132,7 @@ func (p *Persister) write(saves int, state []byte, snapshot []byte) {
 
 // SaveStateAndSnapshot is Save until 2022.
 func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
-	p.Save(state, snapshot)
+	p.save(p.copyOf(state), p.copyOf(snapshot))
 }
 
 // SaveRaftState keeps the snapshot.

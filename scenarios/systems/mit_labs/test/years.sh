@@ -72,6 +72,23 @@ func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool {
 	return true
 }
 END
+# This student's Persister keeps the snapshot if it gets none, and each GetState starts a timer.
+sed -i -e 's/SaveStateAndSnapshot(w.Bytes(), rf.snapshot)/&; rf.persister.SaveStateAndSnapshot(w.Bytes(), nil)/' \
+    -e 's/^func (rf \*Raft) GetState.*/& time.NewTimer(time.Duration(1 + rf.me))/' "$folder/2022/raft/raft.go"
+cat >"$folder/2022/raft/persister.go" <<'END'
+package raft
+
+type Persister struct {
+	raftstate []byte
+	snapshot  []byte
+}
+
+func (ps *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
+	if ps.raftstate = state; snapshot != nil {
+		ps.snapshot = snapshot
+	}
+}
+END
 cat >"$folder/2022/raft/loops.go" <<'END'
 package raft
 

@@ -17,7 +17,7 @@ func init() { virtualExit = tellOfExit }
 
 // log.Fatal has written its reason to the trace, which a sweep does not have.
 func tellOfExit(code int) {
-	(*Host)(virtualServer()).restIfStopped()
+	Own().restIfStopped()
 	words := "the server calls os.Exit(" + strconv.Itoa(code) + ")"
 	if reason := strings.TrimSpace(string(lastPrinted)); reason != "" {
 		words += " after: " + reason

@@ -84,8 +84,11 @@ func init() {
 	virtualPrint = printed
 }
 
+// Own returns the host of the calling goroutine, or nil.
+func Own() *Host { return (*Host)(virtualServer()) }
+
 func printed(text []byte) bool {
-	h := (*Host)(virtualServer())
+	h := Own()
 	if h == nil {
 		return false
 	}

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"runtime"
 	"strings"
+	"time"
 	"wavetank"
 )
 
@@ -24,9 +25,6 @@ type Tester struct {
 
 // Year is that of the solution.
 var Year Tester
-
-// Where the solution sets a variable, or sends on a channel.
-var places map[string][]string
 
 // The course's tester allows a Raft state of 2,000 bytes, which is less than so many of its entries.
 const entriesKeptMax = 200
@@ -91,17 +89,19 @@ type Server struct {
 	Raft interface{}
 
 	host      *wavetank.Host
-	started   map[Command]int // the index that Start has returned
-	terms     map[int]int     // that Start has returned, by index
-	foreign   []foreignEntry  // that are not judged yet
-	cause     string          // of the present applied index, if that is a snapshot or a restart
-	handled   []call          // the last ones
-	campaign  stack           // of its last request for a vote
-	promised  int             // the highest term of its replies and campaigns, in all its lives
-	spoken    int             // the term of its last reply or campaign
-	learned   fmt.Stringer    // where it has first heard of the term `heard`
-	restart   string          // words about it, until the first GetState
-	applied   int             // the index of its last command
+	started   map[Command]int    // the index that Start has returned
+	terms     map[int]int        // that Start has returned, by index
+	foreign   []foreignEntry     // that are not judged yet
+	cause     string             // of the present applied index, if that is a snapshot or a restart
+	handled   []call             // the last ones
+	notes     map[string][]stack // the last places of each name, the newest first
+	nextWatch time.Duration
+	campaign  stack        // of its last request for a vote
+	promised  int          // the highest term of its replies and campaigns, in all its lives
+	spoken    int          // the term of its last reply or campaign
+	learned   fmt.Stringer // where it has first heard of the term `heard`
+	restart   string       // words about it, until the first GetState
+	applied   int          // the index of its last command
 	heard     int
 	leadsTerm int // zero if it does not lead
 }
@@ -114,7 +114,7 @@ type foreignEntry struct {
 
 // New is called when a server starts.
 func New(host *wavetank.Host) *Server {
-	s := &Server{host: host, started: map[Command]int{}, terms: map[int]int{}}
+	s := &Server{host: host, started: map[Command]int{}, terms: map[int]int{}, notes: map[string][]stack{}}
 	if all.random == nil {
 		all.random = rand.New(rand.NewSource(wavetank.Random{}.Int63()))
 	}
@@ -140,7 +140,15 @@ func callers() (here stack) {
 	return here
 }
 
-func (here stack) String() string { return wavetank.Places(here[:]) }
+func (here stack) String() string {
+	outer := here[:]
+	for i, address := range here {
+		if strings.Contains(runtime.FuncForPC(address-1).Name(), "Persister)") {
+			outer = here[i+1:]
+		}
+	}
+	return wavetank.Places(outer)
+}
 
 // "RequestVote (raft.go:120)"
 func (s *Server) method(name string) string {
@@ -150,11 +158,32 @@ func (s *Server) method(name string) string {
 	return name
 }
 
-func see(name string) string {
-	if len(places[name]) == 0 {
-		return ""
+// Note is called before the solution sets this variable, or sends on this channel.
+func Note(name string) {
+	if wavetank.Own() == nil {
+		return
 	}
-	return fmt.Sprintf("; see %s in %s", name, strings.Join(places[name], ", "))
+	var here stack
+	runtime.Callers(2, here[:2])
+	s := all.servers[wavetank.Own().ID]
+	notes := []stack{here}
+	for _, earlier := range s.notes[name] {
+		if earlier != here && len(notes) < 3 {
+			notes = append(notes, earlier)
+		}
+	}
+	s.notes[name] = notes
+}
+
+func (s *Server) see(name string) (words string) {
+	lead := "; it has last set " + name + " in "
+	if name == "applyCh" {
+		lead = "; it has last sent on applyCh in "
+	}
+	for _, note := range s.notes[name] {
+		words, lead = words+lead+note.String(), "; before in "
+	}
+	return words
 }
 
 func seeSender() string {
@@ -181,7 +210,7 @@ func IsNew(index int) bool { return index > all.newest.index }
 // OnCommand gets what comes from applyCh.
 func (s *Server) OnCommand(applied int, index int, entry interface{}) {
 	if index != applied+1 {
-		s.fail("apply out of order: it sends CommandIndex %d on applyCh, but %d is next%s%s", index, applied+1, s.cause, see("applyCh"))
+		s.fail("apply out of order: it sends CommandIndex %d on applyCh, but %d is next%s%s", index, applied+1, s.cause, s.see("applyCh"))
 	}
 	s.cause = ""
 	command, ok := entry.(Command)
@@ -193,7 +222,7 @@ func (s *Server) OnCommand(applied int, index int, entry interface{}) {
 	}
 	if promised, ok := s.started[command]; ok && promised != index {
 		s.fail("Start has returned index %d for a command that it applies at index %d; see %s%s", promised, index,
-			s.method("Start"), see("applyCh"))
+			s.method("Start"), s.see("applyCh"))
 	}
 	if all.commands[index] != command {
 		s.judgeCommit(index, command)
@@ -223,13 +252,13 @@ func (s *Server) OnBadSnapshot(snapshot []byte) {
 			hint = erased(id)
 		}
 	}
-	s.fail("nil snapshot: it hands out a snapshot of %d bytes%s%s", len(snapshot), hint+seeSender(), see("applyCh"))
+	s.fail("nil snapshot: it hands out a snapshot of %d bytes%s%s", len(snapshot), hint+seeSender(), s.see("applyCh"))
 }
 
 // OnSnapshot gets the index that the snapshot itself has, and the SnapshotIndex of its ApplyMsg.
 func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 	if index != claimed {
-		s.fail("it sends a snapshot of index %d on applyCh with SnapshotIndex %d%s%s", index, claimed, seeSender(), see("applyCh"))
+		s.fail("it sends a snapshot of index %d on applyCh with SnapshotIndex %d%s%s", index, claimed, seeSender(), s.see("applyCh"))
 	}
 	s.cause = fmt.Sprintf(", after the snapshot of index %d", index)
 	if index < applied {
@@ -242,13 +271,19 @@ func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 
 // Watch calls GetState, and judges its results. It returns the term that the server must keep in a crash.
 func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
+	// GetState may start a timer, whose event must not lead to the next GetState.
+	now := time.Since(programStart)
+	if now < s.nextWatch && len(s.foreign) == 0 && s.spoken == 0 {
+		return s.promised, s.leadsTerm != 0
+	}
+	s.nextWatch = now + 2*rest
 	foreign := s.foreign
 	s.foreign = nil
 	term, leads := getState()
 	// Only a leader of a later term can have replaced the command. The term was asked for after these entries.
 	for _, each := range foreign {
 		if s.terms[each.index] == term {
-			s.fail("Start has returned index %d for a command, but it applies a %T there%s", each.index, each.entry, see("applyCh"))
+			s.fail("Start has returned index %d for a command, but it applies a %T there%s", each.index, each.entry, s.see("applyCh"))
 		}
 	}
 	if term > all.term {

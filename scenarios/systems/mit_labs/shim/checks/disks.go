@@ -21,8 +21,9 @@ func (s save) has(command Command) bool { return bytes.Contains(s.state, []byte(
 type commit struct {
 	index     int
 	server    int
-	leadsTerm int // of that server
-	term      int // it was committed in this one, or before
+	place     string // where it has committed an entry of an earlier term
+	leadsTerm int    // of that server
+	term      int    // it was committed in this one, or before
 }
 
 // OnSave gets each state that is saved, and the one that a server starts with.
@@ -85,7 +86,10 @@ func (s *Server) judgeCommit(index int, command Command) {
 	}
 	all.plain = all.plain || holders > 0
 	if index > all.newest.index {
-		all.newest = commit{index, s.host.ID, s.leadsTerm, all.term}
+		all.newest = commit{index, s.host.ID, "", s.leadsTerm, all.term}
+		if all.terms[command] < s.leadsTerm {
+			all.newest.place = s.see("commitIndex")
+		}
 	}
 	if !all.plain || 2*holders > s.host.Servers {
 		return
@@ -99,10 +103,10 @@ func (s *Server) judgeCommit(index int, command Command) {
 	if s.leadsTerm != 0 {
 		role = "leader"
 		if why == "" {
-			why = ofEarlierTerm(command, s.leadsTerm) + see("matchIndex") + see("commitIndex") + s.halfOf(holders)
+			why = s.halfOf(holders) + ofEarlierTerm(command, s.leadsTerm) + s.see("commitIndex") + s.see("matchIndex")
 		}
 	} else {
-		why = see("commitIndex")
+		why = s.see("commitIndex")
 	}
 	s.fail("an entry is committed only when a majority has saved it (Figure 2): as a %s, it applies entry %d, which %d of %d "+
 		"servers have%s", role, index, holders, s.host.Servers, why)
@@ -112,7 +116,7 @@ func ofEarlierTerm(command Command, leadsTerm int) string {
 	if all.terms[command] >= leadsTerm {
 		return ""
 	}
-	return fmt.Sprintf("; the leader of term %d has committed this entry of term %d (Figure 8)", leadsTerm, all.terms[command])
+	return fmt.Sprintf("; perhaps the leader of term %d has counted the copies of this entry of term %d (Figure 8)", leadsTerm, all.terms[command])
 }
 
 func (s *Server) judgeLogOfLeader(term int) {
@@ -128,7 +132,7 @@ func (s *Server) judgeLogOfLeader(term int) {
 		}
 	}
 	if old := ofEarlierTerm(command, last.leadsTerm); old != "" {
-		why += old + see("commitIndex")
+		why += old + last.place
 	}
 	s.fail("a leader has all committed entries (section 5.4): it leads term %d without entry %d, which server %d has applied%s",
 		term, last.index, last.server, why)

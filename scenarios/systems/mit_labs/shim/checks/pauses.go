@@ -19,8 +19,8 @@ const (
 	rest       = 10 * time.Millisecond
 )
 
-// Loops counts the turns of a loop of the solution.
-type Loops struct {
+// Loop counts the turns of a loop of the solution.
+type Loop struct {
 	at    time.Duration
 	turns int // at that time
 }
@@ -28,7 +28,7 @@ type Loops struct {
 var programStart = time.Now()
 
 // Turn begins each turn of a loop that has no counter.
-func (l *Loops) Turn() {
+func (l *Loop) Turn() {
 	if now := time.Since(programStart); now != l.at {
 		l.at, l.turns = now, 0
 	}

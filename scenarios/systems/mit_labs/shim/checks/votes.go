@@ -65,6 +65,7 @@ func asksForVote(method string, args interface{}, reply interface{}) bool {
 
 // OnCall gets each call that the server makes. Its result is called when that leaves the server.
 func (s *Server) OnCall(method string, args interface{}, reply interface{}) func() {
+	s.nextWatch = 0
 	if strings.Contains(method, "Snap") {
 		all.sendsSnapshots = callers()
 	}
@@ -105,6 +106,7 @@ func (s *Server) OnAnswer(reply interface{}) {
 }
 
 func (s *Server) hears(term int, place func() fmt.Stringer) {
+	s.nextWatch = 0
 	if term > s.heard {
 		s.heard, s.learned = term, place()
 	}
@@ -114,7 +116,7 @@ func (s *Server) hears(term int, place func() fmt.Stringer) {
 func (s *Server) judgeTerm(term int, leads bool) int {
 	if term < s.promised {
 		s.fail("currentTerm never falls, and is saved before a reply or a campaign (Figure 2): the term of server %d fell from "+
-			"%d to %d%s%s", s.host.ID, s.promised, term, s.restart, see("currentTerm"))
+			"%d to %d%s%s", s.host.ID, s.promised, term, s.restart, s.see("currentTerm"))
 	}
 	if term > s.heard {
 		s.heard = term
@@ -151,25 +153,22 @@ func judgeVotes(finder *Server, term int, first vote, second vote) {
 	if voter != second.voter.host.ID || first.candidate == second.candidate {
 		return
 	}
-	method, why := second.method, see("votedFor")
+	method, why := second.method, ""
 	if method == "" {
 		method = first.method
 	}
 	if first.voter != second.voter {
 		why = ", with a restart in between; currentTerm and votedFor must be saved before a reply or a campaign, and be read in Make"
-		if first.method == "" {
-			why += fmt.Sprint("; it has campaigned in ", first.voter.campaign)
-		}
 	}
 	finder.fail("a server votes once in a term (Figure 2): in term %d, server %d has voted for servers %d and %d in %s%s",
-		term, voter, first.candidate, second.candidate, finder.method(method), why)
+		term, voter, first.candidate, second.candidate, finder.method(method), why+second.voter.see("votedFor"))
 }
 
 func (s *Server) halfOf(count int) string {
 	if 2*count != s.host.Servers {
 		return ""
 	}
-	return "; is half taken for a majority? The course tries only odd sizes"
+	return "; perhaps half is taken for a majority, which the odd sizes of the course hide"
 }
 
 // A candidate's vote for itself counts only when it wins, because one that gives up harms nobody with another vote.

@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -47,9 +48,10 @@ func main() {
 		add("checks/"+name+".go", "course/checks/"+name+".go")
 	}
 	write(filepath.Join(src, "course/checks/solution.go"), fmt.Sprintf(
-		"package checks\n\nfunc init() { Year, places = %s, %#v }\n", solution.year(), solution.places()))
+		"package checks\n\nfunc init() { Year = %s }\n", solution.year()))
 	write(filepath.Join(src, "course/raft/wavetank_added.go"),
-		"package "+solution.name+`; import wavetankChecks "course/checks"; type wavetankLoops = wavetankChecks.Loops; `+
+		"package "+solution.name+`; import wavetankChecks "course/checks"; type wavetankLoop = wavetankChecks.Loop; `+
+			"var wavetankNote = wavetankChecks.Note; "+
 			"func init() { wavetankChecks.Globals = []interface{}{"+solution.globals()+"} }")
 	add("labrpc.go", "course/labrpc/labrpc.go")
 	add("labgob.go", "course/labgob/labgob.go")
@@ -64,7 +66,11 @@ func main() {
 			"raft.OpenPersister", "tester.OpenPersister",
 			`"course/raft"`, `"course/raft"; "course/raftapi"; tester "course/tester1"`)
 	} else {
-		add("persister.go", "course/raft/wavetank_persister.go", "package raft", "package "+solution.name)
+		replacements := []string{"package raft", "package " + solution.name}
+		for _, own := range regexp.MustCompile(`\*Persister\) [A-Z]\w*\(`).FindAllString(solution.code, -1) {
+			replacements = append(replacements, own, "*Persister) _(")
+		}
+		add("persister.go", "course/raft/wavetank_persister.go", replacements...)
 		add("main.go", "main/main.go")
 	}
 	if wanted := packages.language(raft); wanted >= 23 {

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"fmt"
 	"go/ast"
 	"go/build"
 	"go/parser"
@@ -12,7 +11,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 )
 
@@ -138,26 +136,31 @@ func readSolution(folder string) *solution {
 		check(err)
 		tester = append(tester, f)
 	}
+	// The shim has the fields of the course's Persister, so it can take the student's methods for them.
+	used["Persister"] = matches(`type Persister struct \{(\s+(mu\s+sync\.\w+|(raftstate|snapshot)\s+\[\]byte))+\s+\}`, s.testerCode)
 	kept := neededOf(tester, used)
 	for _, f := range tester {
 		s.files = append(s.files, f.only(kept))
 	}
-	for i, f := range s.files {
+	for _, f := range s.files {
 		s.code += codeOf(f.tree)
-		s.files[i] = f.withTurns()
+	}
+	for i, f := range s.files {
+		s.files[i] = f.watched(s.code)
 	}
 	s.hasAPI = matches(`["/]raftapi"`, s.code)
 	return s
 }
 
 func neededOf(tester []*file, used map[string]bool) map[ast.Decl]bool {
-	kept := map[ast.Decl]bool{}
+	kept, ownPersister := map[ast.Decl]bool{}, used["Persister"]
 	for before := -1; before != len(kept); {
 		before = len(kept)
 		for _, f := range tester {
 			for _, declaration := range f.tree.Decls {
+				_, isMethod := declaration.(*ast.FuncDecl)
 				for _, name := range namesOf(declaration) {
-					if used[name] && name != "Persister" && !kept[declaration] {
+					if used[name] && (name != "Persister" || isMethod && ownPersister) && !kept[declaration] {
 						kept[declaration] = true
 						f.addUses(declaration, used)
 					}
@@ -203,45 +206,6 @@ func (f *file) only(kept map[ast.Decl]bool) *file {
 	return rest
 }
 
-// The file with a call of Loops.Turn in each loop that may poll.
-func (f *file) withTurns() *file {
-	added := map[int]string{} // after the byte at this offset
-	labelled := map[ast.Stmt]bool{}
-	ast.Inspect(f.tree, func(node ast.Node) bool {
-		var body *ast.BlockStmt
-		switch node := node.(type) {
-		case *ast.FuncDecl:
-			body = node.Body
-		case *ast.FuncLit:
-			body = node.Body
-		}
-		if body == nil {
-			return true
-		}
-		ast.Inspect(body, func(node ast.Node) bool {
-			if loop, ok := node.(*ast.ForStmt); ok && (loop.Cond == nil || loop.Post == nil) {
-				added[offset(body.Lbrace)] += fmt.Sprintf("var loop_%d wavetankLoops;", loop.For)
-				added[offset(loop.Body.Lbrace)] = fmt.Sprintf("loop_%d.Turn();", loop.For)
-				if !labelled[loop] {
-					added[offset(loop.For)-1] += fmt.Sprintf("loop_%d = wavetankLoops{};", loop.For)
-				}
-			} else if label, ok := node.(*ast.LabeledStmt); ok {
-				labelled[label.Stmt] = true
-			}
-			_, isFunction := node.(*ast.FuncLit)
-			return !isFunction
-		})
-		return true
-	})
-	var text []byte
-	for i, each := range f.text {
-		text = append(append(text, each), added[i]...)
-	}
-	changed, err := parse(f.path, string(text))
-	check(err)
-	return changed
-}
-
 // "&a, &b, "
 func (s *solution) globals() (list string) {
 	for _, f := range s.files {
@@ -255,41 +219,4 @@ func (s *solution) globals() (list string) {
 		}
 	}
 	return list
-}
-
-// Where the solution sets the variables of Figure 2 or sends on applyCh, if it has kept their names.
-func (s *solution) places() map[string][]string {
-	patterns := map[string]string{"applyCh": `<-.*applyCh\n`, "votedFor": `(?i)\.voted?_?for\n`,
-		"currentTerm": `(?i)\.cur(rent)?_?term\n`, "commitIndex": `(?i)\.commit(t?ed)?_?i(nde|d)x\n`, "matchIndex": `(?i)\.match(ed)?_?i(nde|d)x\w*\[`}
-	for _, channel := range regexp.MustCompile(`(\w+)\s+chan(<-)? +(raftapi\.)?ApplyMsg`).FindAllStringSubmatch(s.code, -1) {
-		patterns["applyCh"] += `|<-.*\b` + channel[1] + `\n`
-	}
-	found := map[string][]string{}
-	for _, f := range s.files {
-		for _, declaration := range f.tree.Decls {
-			function, ok := declaration.(*ast.FuncDecl)
-			if !ok {
-				continue
-			}
-			ast.Inspect(function, func(node ast.Node) bool {
-				target := ""
-				switch node := node.(type) {
-				case *ast.SendStmt:
-					target = "<-" + codeOf(node.Chan)
-				case *ast.AssignStmt:
-					for _, left := range node.Lhs {
-						target += codeOf(left)
-					}
-				}
-				for name, pattern := range patterns {
-					if target != "" && (function.Name.Name != "Make" || name == "currentTerm") && matches(pattern, target) {
-						line := positions.Position(node.Pos()).Line
-						found[name] = append(found[name], fmt.Sprintf("%s (%s:%d)", function.Name, filepath.Base(f.path), line))
-					}
-				}
-				return true
-			})
-		}
-	}
-	return found
 }

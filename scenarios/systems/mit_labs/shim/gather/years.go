@@ -35,7 +35,5 @@ func (s *solution) year() string {
 		y.asks = matches(`\.Save(RaftState|StateAndSnapshot)\(`, s.code)
 		y.readsNil = !matches(`\) Snapshot\(`, s.code)
 	}
-	// Some versions of 2021 still had the Persister of 2020.
-	y.readsNil = y.readsNil || matches(`return ps\.snapshot\b`, s.testerCode)
 	return fmt.Sprintf("Tester{%t, %t, %t, %t, %t, %t}", y.snapshots, y.loads, y.asks, y.ignoresOld, y.readsFirst, y.readsNil)
 }
