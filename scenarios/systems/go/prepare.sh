@@ -65,15 +65,15 @@ prepare_build() {
         GOPATH=$kit:$(go env GOPATH):/usr/share/gocode
         export GO111MODULE GOPATH
     fi
-    options=$("$1/adapt" "$1" "$kit/src") || build_failed
+    options=$("$1/adapt" "$1" "$kit/src") || build_failed ""
     GOFLAGS="$(go env GOFLAGS) $options"
     export GOFLAGS
 }
 
 # Ends the script after an error of Go. Says what to do if the module is written for a later version.
-# A build without modules names its go.mod in WAVETANK_GO_MOD. The argument, if there is one, is a file with the errors.
+# A build without modules names its go.mod in WAVETANK_GO_MOD. The argument is a file with the errors, or empty.
 build_failed() {
-    if [ $# -gt 0 ]; then
+    if [ -n "${1:-}" ]; then
         cat "$1" >&2
         # What a later language or standard library has.
         grep -Eq 'requires go|requires Go|GOROOT|not in std|undefined: [a-z0-9]+[.]|cannot range|infer|does not match|\(type [*]?[a-z0-9]+[.].* has no field' "$1" || exit 1

@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <wavetank_system.h>
@@ -19,11 +18,13 @@
 #include <cstdlib>
 #include <cstring>
 #include <deque>
+#include <fstream>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -110,15 +111,20 @@ constexpr int64_t kDecade = 3650 * kDay;
 constexpr int64_t kInitTime = 10'000'000'000;
 // Clients wait for these answers, but not for long: a node may work without giving one.
 constexpr int64_t kClientsWaitMax = 1'000'000'000;
+// In milliseconds, until a node waits again.
+constexpr int64_t kCpuMax = 5000;
+constexpr int64_t kTrialCpuMax = 2000;
+// Each thread makes every turn slower. A node that works needs fewer for the trial's requests.
+constexpr int64_t kTrialThreadsMax = 128;
 constexpr std::size_t kShownMax = 200;
 
 class Node;
 
 // What the nodes of a run share.
 struct Cluster {
-    uint32_t first_number = 0;    // in the name of server 1
-    int64_t first_time = 0;       // on the clock of the first server, when the run began
-    int64_t cpu_seconds_max = 5;  // of a node, until it waits again
+    uint32_t first_number = 0;  // in the name of server 1
+    int64_t first_time = 0;     // on the clock of the first server, when the run began
+    bool is_trial = false;
     wavetank::MaelstromStorm storm = {};
     Numbers keys = {};
     Numbers numbers = {};  // of values
@@ -184,6 +190,7 @@ class Node {
     int64_t waits_until_ = 0;
     const int64_t started_ = now_;
     bool has_written_ = false;
+    bool by_timer_ = false;  // its present turn
     bool logs_messages_ = false;
     std::set<uint64_t> received_;
 };
@@ -267,25 +274,40 @@ std::vector<std::string> take_lines(std::string* text) {
     return lines;
 }
 
-int64_t cpu_milliseconds_of(pid_t process) {
-    clockid_t clock = 0;
-    timespec used{};
-    if (::clock_getcpuclockid(process, &clock) == 0) ::syscall(SYS_clock_gettime, clock, &used);
-    return used.tv_sec * 1000 + used.tv_nsec / 1'000'000;
+// From proc(5), because this library's clocks are simulated.
+struct Usage {
+    int64_t cpu_milliseconds = 0;
+    int64_t threads = 0;
+};
+Usage usage_of(pid_t process) {
+    std::string line;
+    std::getline(std::ifstream("/proc/" + std::to_string(process) + "/stat"), line);
+    std::istringstream fields(line.substr(line.rfind(')') + 1));
+    for (int skipped = 0; skipped < 11; ++skipped) fields >> line;
+    int64_t user = 0;
+    int64_t system = 0;
+    fields >> user >> system;
+    Usage usage{(user + system) * 1000 / ::sysconf(_SC_CLK_TCK)};
+    fields >> line >> line >> line >> line >> usage.threads;
+    return usage;
 }
 
 // Reads what the node writes until it waits. Before its first message it may be compiling itself.
 void Node::wait() {
-    const int64_t cpu_max = cpu_milliseconds_of(process_) + cluster_->cpu_seconds_max * 1000;
+    int64_t cpu_max = INT64_MAX;  // is set only if it takes long
+    int polls = 0;
     for (bool waits = false;;) {
         pollfd pipes[] = {{output_, POLLIN, 0}, {log_, POLLIN, 0}, {idle_, POLLIN, 0}};
-        if (has_written_ && !waits && cpu_milliseconds_of(process_) > cpu_max) {
-            throw EndlessNode("hang\none event does not end: a thread of the node " +
-                              cluster_->name_of(host_->id) +
-                              " runs without waiting; simulated time stands still until all "
-                              "threads sleep, or wait for input or a lock");
+        if (has_written_ && !waits && ++polls % 16 == 0) {
+            const int64_t used = usage_of(process_).cpu_milliseconds;
+            cpu_max = std::min(cpu_max, used + (cluster_->is_trial ? kTrialCpuMax : kCpuMax));
+            if (used > cpu_max)
+                throw EndlessNode("hang\none event does not end: a thread of the node " +
+                                  cluster_->name_of(host_->id) +
+                                  " runs without waiting; simulated time stands still until all "
+                                  "threads sleep, or wait for input or a lock");
         }
-        if (::poll(pipes, 3, waits ? 0 : 100) <= 0 && !waits) continue;
+        if (::poll(pipes, 3, waits ? 0 : 10) <= 0 && !waits) continue;
         const bool wrote = read_more(pipes[0], &written_);
         if (read_more(pipes[1], &logged_) || wrote) continue;
         if (waits) return;
@@ -300,6 +322,7 @@ void Node::has_ended() {
 }
 
 void Node::go_on() {
+    by_timer_ = input_lines_.empty();
     do {
         if (!input_lines_.empty()) {
             const std::string line = std::move(input_lines_.front());
@@ -318,6 +341,9 @@ void Node::go_on() {
         }
         for (const std::string& line : take_lines(&written_)) pass_on(line);
     } while (!input_lines_.empty());
+    if (cluster_->is_trial && by_timer_ && usage_of(process_).threads > kTrialThreadsMax) {
+        give_up("starts ever more threads");
+    }
     check_silence();
     if (!cluster_->has_answered) waits_until_ = std::min(waits_until_, started_ + kInitTime);
     if (waits_until_ == INT64_MAX) return;
@@ -377,7 +403,7 @@ void Node::pass_on_message(const std::string& line) {
     }
     const json& body = message.at("body");
     const std::string storm = cluster_->storm.on_message(
-        body.contains("type") ? body.at("type").dump() : "none", wt_elapsed(host_));
+        body.contains("type") ? body.at("type").dump() : "none", wt_elapsed(host_), by_timer_);
     if (!storm.empty()) throw EndlessNode("tester\n" + storm);
     if (id == host_->id) return give(message);
     // Maelstrom never repeats a message, but Wavetank does.
@@ -483,7 +509,7 @@ void Node::answer(const std::string& client, const json& body, const std::string
 }
 
 bool works_with(uint32_t first_number, uint32_t servers) {
-    Cluster cluster{.first_number = first_number, .cpu_seconds_max = 2};
+    Cluster cluster{.first_number = first_number, .is_trial = true};
     try {
         return wavetank::Trial<Node, Cluster>(servers, &cluster).acknowledges_a_write();
     } catch (const BrokenNode&) {

@@ -14,5 +14,5 @@ choose_go
 overlay=$(mktemp -d)
 trap 'rm -rf "$overlay"' EXIT
 prepare_build "$overlay" "$folder" program
-CGO_ENABLED=0 go build -tags faketime -overlay "$overlay/overlay.json" -o "$library.node" . || build_failed
+CGO_ENABLED=0 go build -tags faketime -overlay "$overlay/overlay.json" -o "$library.node" . || build_failed ""
 "$here/build.sh" "$library" "$library.node" "$@"

@@ -16,13 +16,16 @@ class MaelstromStorm {
     void on_answer() { types_.clear(); }
 
     // The words of a storm; otherwise empty.
-    std::string on_message(const std::string& type, int64_t now) {
-        const std::string fast = count(type, now, 250);
-        return fast.empty() ? count(type, now, 2000) : fast;
+    // Answers can lead to a burst of messages, but timers have a steady rate. So fewer of theirs
+    // are enough.
+    std::string on_message(const std::string& type, int64_t now, bool by_timer) {
+        std::string words = count(type, now, 250, 2000);
+        if (words.empty()) words = count(type, now, 2000, 2000);
+        return words.empty() && by_timer ? count(type, now, 100, 200) : words;
     }
 
  private:
-    std::string count(const std::string& type, int64_t now, int64_t milliseconds) {
+    std::string count(const std::string& type, int64_t now, int64_t milliseconds, uint64_t few) {
         const int64_t span = milliseconds * 1'000'000;
         Type& it = types_[{type, span}];
         if (now - it.began >= span) {
@@ -33,15 +36,15 @@ class MaelstromStorm {
             it.count = 0;
             it.began = now;
         }
-        if (++it.count < std::max({kFew, it.first * kGrowth, it.last * 3 / 2}) || it.spans < kSpans)
+        if (++it.count < std::max({few, it.first * kGrowth, it.last * 3 / 2}) ||
+            it.spans < kSpans || it.last * kGrowth < few)
             return "";
         return "a storm of messages: the nodes send ever more of the type " + type + ", now " +
                std::to_string(it.count) + " in " + std::to_string(milliseconds) +
                " ms, and serve no client; is a timer started, but never cancelled?";
     }
 
-    static constexpr uint64_t kFew = 2000;
-    static constexpr uint64_t kGrowth = 16;
+    static constexpr uint64_t kGrowth = 8;
     static constexpr uint64_t kSpans = 3;
 
     struct Type {
