@@ -163,7 +163,7 @@ bool LibraryServer::start(const Recovered&) {
     read_disk();
     world_.begin_input(world_.given_input());
     enter([this] { server_ = library_->create(&host_); });
-    if (running() && has_ended_) destroy();
+    if (was_left_) server_ = this;  // it runs until its acts come to the stop, and gets no call
     if (server_ != nullptr) {
         carry_out();
         return true;

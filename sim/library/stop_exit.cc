@@ -1,4 +1,5 @@
-// Both ways give the same run, so it does not depend on the copy's real time.
+// The copy is limited by its CPU time, so that a busy machine changes nothing; and by real time, in
+// case that it sleeps.
 #include "sim/library/stop_exit.h"
 
 #include <fcntl.h>
@@ -18,10 +19,7 @@ namespace wavetank {
 namespace {
 
 constexpr int kCopyCameBack = 117;  // an exit status that a library is unlikely to have
-constexpr unsigned kSecondsOfCopy = 5;
-
-// To wait for that at each stop would take too long.
-bool a_copy_has_hung = false;
+constexpr unsigned kSecondsOfCopy = 10;
 
 void limit_copy() {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -51,7 +49,7 @@ bool StopExit::call(const std::function<void()>& what, const std::function<void(
 // A runtime with threads of its own can be neither copied nor left. The kit for Go does not return.
 void StopExit::on_stop() {
     if (!in_call_ || has_other_threads()) return;
-    if (!a_copy_has_hung) {
+    if (!a_copy_has_hung_) {
         std::fflush(nullptr);
         const pid_t copy = ::fork();
         is_copy_ = copy == 0;
@@ -60,7 +58,7 @@ void StopExit::on_stop() {
         while (copy > 0 && ::waitpid(copy, &status, 0) < 0 && errno == EINTR) {
         }
         if (WIFEXITED(status) && WEXITSTATUS(status) == kCopyCameBack) return;
-        a_copy_has_hung =
+        a_copy_has_hung_ =
             WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGALRM);
     }
     in_call_ = false;

@@ -21,6 +21,7 @@ class StopExit {
     std::jmp_buf exit_ = {};
     bool in_call_ = false;
     bool is_copy_ = false;
+    bool a_copy_has_hung_ = false;  // to wait for that at each stop would take too long
 };
 
 }  // namespace wavetank

@@ -21,7 +21,7 @@ std::span<char> crash_text;
 std::string crash_file;
 
 // False if the address is in the code of the system, which includes the return from a handler.
-bool write_place(void* address) {
+bool write_place(void* address, bool is_return) {
     Dl_info info{};
     link_map* library = nullptr;
     if (::dladdr1(address, &info, reinterpret_cast<void**>(&library), RTLD_DL_LINKMAP) == 0)
@@ -32,7 +32,9 @@ bool write_place(void* address) {
     const ElfFile& file = original != nullptr ? *original : loaded;
     if (file.exported("abort") != nullptr || file.exported("__cxa_throw") != nullptr) return false;
     const uintptr_t offset = reinterpret_cast<uintptr_t>(address) - library->l_addr;
-    const std::string_view name = file.function_at(offset).substr(0, crash_text.size() - 32);
+    // After a call that never returns, the address may be behind its function.
+    std::string_view name = file.function_at(is_return ? offset - 1 : offset);
+    name = name.substr(0, crash_text.size() - 32);
     std::snprintf(crash_text.data(), crash_text.size(), "%.*s (offset %#zx)",
                   static_cast<int>(name.empty() ? 10 : name.size()),
                   name.empty() ? "a function" : name.data(), offset);
@@ -40,9 +42,11 @@ bool write_place(void* address) {
 }
 
 void on_fatal_signal(int signal) {
+    constexpr int kInterrupted = 2;  // after this handler, and the return from it
     std::array<void*, 24> stack{};
     const int depth = ::backtrace(stack.data(), stack.size());
-    for (int i = 1; i < depth && !write_place(stack[static_cast<std::size_t>(i)]); ++i) {
+    for (int i = 1; i < depth && !write_place(stack[static_cast<std::size_t>(i)], i > kInterrupted);
+         ++i) {
     }
     std::signal(signal, SIG_DFL);  // another handler may have called this one
     std::raise(signal);

@@ -32,7 +32,7 @@ add_test(NAME student_without_effect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_effe
 # Seeds with which a bug of the student is found.
 function(student_bug name seeds finding)
     add_test(NAME student_${name} COMMAND wavetank run --swarm --system $<TARGET_FILE:student_that_${name}>
-             --seeds ${seeds} --jobs 1 --details)
+             --seeds ${seeds} --jobs 1 --details --stop-on-failure)
     set_tests_properties(student_${name} PROPERTIES PASS_REGULAR_EXPRESSION ${finding})
 endfunction()
 student_bug(ignores_disk_errors 1..200 "the term of server . fell")

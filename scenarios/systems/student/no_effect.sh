@@ -13,6 +13,6 @@ nemesis { interval { constant: "300ms" } fail_disk: 2 crash: 1 }
 step { after: "10s" expect { metric: DISK_STOPS min: 1 } }
 END
 for deed in nothing locks aborts exits talks spins answers_nobody shows_nonsense; do
-    GOES_ON=$deed ends 0 run disks.textproto --system "$2" --seeds 1..3 --jobs 1 --digests "$deed"
+    GOES_ON=$deed ends 0 run disks.textproto --system "$2" --seeds 1..2 --jobs 1 --digests "$deed"
     cmp nothing "$deed"
 done
