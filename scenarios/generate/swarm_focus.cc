@@ -189,10 +189,25 @@ void draw_ambush(Draws& draws, Setup* setup) {
     nemesis.duration = uniform({}, milliseconds(300));
     nemesis.active_max = 4;
     setup->nemesis = nemesis;
-    if (draws.happens("ambush.late", 40)) {
-        setup->network.reorder = Ratio::of(15, 100);
-        setup->network.reorder_delay = uniform({}, milliseconds(300));
+    if (draws.happens("ambush.late", 70)) {
+        setup->network.reorder = Ratio::of(20, 100);
+        setup->network.reorder_delay = uniform({}, milliseconds(150));
+        setup->options.forward_proposals = true;
+        setup->workload.clients = std::max(setup->workload.clients, 3U);
+        setup->workload.think = setup->workload.backoff = uniform({}, milliseconds(40));
+        setup->nemesis->ambush = Ratio::of(1, 5);
+        setup->workload.operation_timeout = setup->workload.request_timeout;
+        setup->client_network.reorder = Ratio::of(15, 100);
+        setup->client_network.reorder_delay = uniform({}, setup->workload.operation_timeout * 3);
     }
+}
+
+void draw_ambush_in_snapshots(Draws& draws, Setup* setup) {
+    draw_interrupted_snapshots(draws, setup);
+    NemesisSetup& nemesis = setup->nemesis.value();
+    nemesis.crash = nemesis.snapshot = 4;
+    nemesis.transfer = nemesis.clog = 1;
+    nemesis.ambush = Ratio::of(1, 4);
 }
 
 void draw_leaders_of_minorities(Draws& draws, Setup* setup) {

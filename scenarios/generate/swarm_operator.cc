@@ -64,6 +64,12 @@ class Operator {
         later(
             SwapDisk{.target = {.servers = {ServerId(1)}, .may_be_nobody = true}, .create = true});
     }
+    void restarts_founder_soon() {
+        const auto percent = static_cast<int64_t>(draws_.between("operator.restart", {0, 150}));
+        add(timeout_ * percent / 100, Crash{{.servers = {ServerId(1)}, .may_be_nobody = true},
+                                            CrashMoment::Now,
+                                            milliseconds(1)});
+    }
 
  private:
     static Target all_servers() { return {.kind = TargetKind::All, .may_be_nobody = true}; }
@@ -85,6 +91,15 @@ class Operator {
 };
 
 }  // namespace
+
+void draw_created_again(Draws& draws, Setup* setup) {
+    setup->options = Options();  // so that the others have all entries soon
+    draw_short_timeouts(draws, setup);
+    setup->duration = std::min(setup->duration, milliseconds(1500));
+    Operator person(draws, setup);
+    person.creates_founder_again();
+    person.restarts_founder_soon();
+}
 
 void draw_operator(Draws& draws, Setup* setup) {
     draw_short_timeouts(draws, setup);

@@ -58,6 +58,9 @@ void draw_lossy_compaction(Draws& draws, Setup* setup);
 void draw_lasting_fault(Draws& draws, Setup* setup);
 // Faults that wait for rare states, with few others.
 void draw_ambush(Draws& draws, Setup* setup);
+void draw_ambush_in_snapshots(Draws& draws, Setup* setup);
+// The founder gets a new disk, and restarts before it knows that its cluster is not new.
+void draw_created_again(Draws& draws, Setup* setup);
 // Each new leader is cut off at once, with a minority.
 void draw_leaders_of_minorities(Draws& draws, Setup* setup);
 // More entries wait for a stalled disk than one write takes.

@@ -38,26 +38,28 @@ std::span<const SwarmProfile> swarm_profiles() {
 std::span<const SwarmProfile> aiming_profiles() {
     using enum StorageKind;
     static const SwarmProfile kProfiles[] = {
-        {"ambush", 320, draw_ambush, {3, 3, 3, 5}, Memory},
-        {"ambush in files", 200, draw_ambush, {3}, LogFiles},
+        {"ambush", 140, draw_ambush, {3, 3, 3, 5}, Memory},
+        {"ambush in snapshots", 150, draw_ambush_in_snapshots, {3}, Memory},
+        {"created again", 80, draw_created_again, {3}, LogFiles, SwarmTarget::Application},
+        {"ambush in files", 150, draw_ambush, {3}, LogFiles},
         {"leaders of minorities", 400, draw_leaders_of_minorities, {3, 5, 5, 5}, Memory},
         {"leaders of minorities in files", 80, draw_leaders_of_minorities, {3}, LogFiles},
     };
     return kProfiles;
 }
 
-static const SwarmProfile& by_weight(std::span<const SwarmProfile> profiles, uint64_t place) {
+static const SwarmProfile& by_weight(std::span<const SwarmProfile> profiles, uint64_t place,
+                                     SwarmTarget target) {
     const SwarmProfile* profile = profiles.data();
     for (; place >= profile->weight; ++profile) place -= profile->weight;
-    return *profile;
+    return profile->needs <= target ? *profile : profiles.front();
 }
 
 const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target) {
     if (draws.happens("aims", target == SwarmTarget::HiddenLog ? 40 : 15)) {
-        return by_weight(aiming_profiles(), draws.between("aim", {0, 999}));
+        return by_weight(aiming_profiles(), draws.between("aim", {0, 999}), target);
     }
-    const SwarmProfile& profile = by_weight(swarm_profiles(), draws.between("profile", {0, 999}));
-    return profile.needs <= target ? profile : swarm_profiles().front();
+    return by_weight(swarm_profiles(), draws.between("profile", {0, 999}), target);
 }
 
 }  // namespace wavetank

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <span>
 
 #include "core/base/text.h"
 #include "sim/observe/findings.h"
@@ -62,7 +63,8 @@ void add_lines(const Recording& run, const std::vector<TraceEvent>& lines, Cards
         } else if (line->fault == FaultKind::Network) {
             // The links only show the sum of several faults.
             const auto same =
-                std::ranges::equal_range(lines, line->number, {}, &TraceEvent::number);
+                std::span(std::ranges::lower_bound(lines, line->number, {}, &TraceEvent::number),
+                          std::ranges::upper_bound(lines, line->number, {}, &TraceEvent::number));
             const bool is_alone = std::ranges::count(same, line->fault, &TraceEvent::fault) == 1;
             const std::string links = is_alone ? run.words_of_links(line->number) : "";
             card.add(Card::Fault, "", links.empty() ? line->words : "the network " + links);

@@ -33,6 +33,10 @@ void Nemesis::on_rare_state(uint32_t position, const char* state) {
     const uint64_t times = states_[name]++;
     if (!wins && below(detail(), kCommon + times * times / kCommon) >= kCommon) return;
     const uint64_t plan = below(detail(), 4) == 0 ? detail() : draw(1);
+    // If each leader crashed, nothing else would ever happen. One that is cut off still appends.
+    const NemesisFault* fault = fault_for(plan);
+    const bool cuts = fault != nullptr && fault->kind == NemesisKind::Partition;
+    if (wins && times > 0 && !cuts && below(detail(), 3) != 0) return;
     agenda_.at(world_.now() + nanoseconds(1), [=, this] { ambush(position, state, plan); });
 }
 
@@ -85,12 +89,14 @@ std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t p
         if (!may_stop({position})) return {};
         faults_.ongoing().end(faults_.ongoing().crash(position, CrashMoment::Now));
         faults_.try_disk(position);
+        entry_of(fault.kind).set_done();
         entry_of_ambush().set_done();
         return {};
     }
     // One leader after another reaches only a minority, as in figure 8 of the Raft paper.
     if (fault.kind == NemesisKind::Partition) {
         if (const auto former = active_.extract(aimed_partition_)) former.mapped()();
+        entry_of(fault.kind).set_done();
         aimed_partition_ = faults_begun_ + 1;
         std::vector<uint32_t> side{position};
         const uint32_t other = lags_ ? *lags_ : any_server();

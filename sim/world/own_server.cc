@@ -78,6 +78,11 @@ bool OwnServer::start(const Recovered& recovered) {
     for (uint32_t i = 1; i <= world_.servers() && recovered.hard_state.unproven; ++i) {
         setup.options.known_servers.emplace_back(i);
     }
+    if (recovered.hard_state.unproven) {
+        static constexpr const char* kUnproven = "a server starts in a cluster that may not be new";
+        SOMETIMES(kUnproven);
+        world_.coincidences().on_state(node_.position(), kUnproven, world_.now());
+    }
     PayloadBudget budget(setup.options.log_memory_bytes);  // as the store of a real server
     for (Entry& entry : setup.recovered.entries) budget.charge(entry);
     replica_ = std::make_unique<Replica>(*this, std::move(setup), make_machine_());

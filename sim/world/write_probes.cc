@@ -24,12 +24,11 @@ const WriteProbes::Parts& WriteProbes::on_write(const Write& write) {
         }
     }
     if (write.hard_state) {
-        const auto& [term, voted_for, joined, put_back, unproven] = *write.hard_state;
-        if (voted_for) SOMETIMES("a server writes a vote");
-        if (!voted_for) SOMETIMES("a server writes a term without a vote");
-        if (joined) SOMETIMES("a server writes that it has joined");
-        if (put_back) SOMETIMES("a server writes that its disk was put back");
-        if (unproven) SOMETIMES("a server writes that its cluster may not be new");
+        const HardState& state = *write.hard_state;
+        if (state.voted_for) SOMETIMES("a server writes a vote");
+        if (!state.voted_for) SOMETIMES("a server writes a term without a vote");
+        if (state.joined) SOMETIMES("a server writes that it has joined");
+        if (state.put_back) SOMETIMES("a server writes that its disk was put back");
     }
     if (parts.configuration) SOMETIMES("a server writes a configuration");
     if (parts.snapshot) SOMETIMES("a server writes a snapshot");

@@ -31,6 +31,18 @@ class Shares {
     std::map<std::string, uint64_t> counts_;
 };
 
+// The profiles that aim have fixed kinds of faults.
+std::vector<uint64_t> seeds_that_do_not_aim() {
+    std::vector<uint64_t> seeds;
+    for (uint64_t seed = 0; seeds.size() < kSeeds; ++seed) {
+        Draws draws(seed);
+        const char* name = draw_profile(draws, SwarmTarget::KeyValue).name;
+        if (std::ranges::count(aiming_profiles(), name, &SwarmProfile::name) == 0)
+            seeds.push_back(seed);
+    }
+    return seeds;
+}
+
 TEST(Swarm, DependsOnTheSeedAlone) {
     EXPECT_EQ(draw_swarm(5).name, "swarm_5");
     EXPECT_EQ(draw_swarm(5).options, draw_swarm(5).options);
@@ -185,7 +197,7 @@ TEST(Swarm, WhoMayLeadIsAMajority) {
 TEST(Swarm, EveryFaultIsOnInSomeSeedsAndOffInMost) {
     Shares shares;
     uint64_t calm = 0;
-    for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    for (const uint64_t seed : seeds_that_do_not_aim()) {
         const NemesisSetup nemesis = draw_swarm(seed).nemesis.value_or(NemesisSetup{});
         if (!draw_swarm(seed).nemesis) ++calm;
         shares.count("crash", nemesis.crash > 0);
@@ -225,7 +237,7 @@ TEST(Swarm, FewSeedsHaveSqliteAndOnlyTheirDisksAreDamaged) {
     uint64_t sqlite = 0;
     uint64_t log_files = 0;
     std::map<std::string, uint64_t> with;
-    for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    for (const uint64_t seed : seeds_that_do_not_aim()) {
         const wavetank::Setup setup = draw_swarm(seed);
         const NemesisSetup nemesis = setup.nemesis.value_or(NemesisSetup{});
         const bool has_sqlite = setup.disk.storage != StorageKind::Memory;

@@ -138,7 +138,7 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
         const std::string file =
             "servers: 5 disk { storage: LOG_FILES } clients { count: 1 } nemesis { interval { "
             "constant: '400ms' } duration { constant: '200ms' } " +
-            kind + ": 1 } |";
+            kind + (kind == "ambush" ? ": '50%' pause" : "") + ": 1 } |";
         std::vector<Step> faults;
         const auto run = [&](const char* steps) {
             return run_simulation(setup_of_text(from_shorthand(file + steps)), 1,
@@ -146,7 +146,9 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
         };
         EXPECT_THAT(run("at: '2s' wait {}").idle_random_faults, IsEmpty());
         EXPECT_FALSE(faults.empty());
-        EXPECT_THAT(run("stop_nemesis {}; at: '1s' wait {}").idle_random_faults, ElementsAre(kind));
+        std::vector<std::string> idle = run("stop_nemesis {}; at: '1s' wait {}").idle_random_faults;
+        if (kind == "ambush") std::erase(idle, "pause");
+        EXPECT_THAT(idle, ElementsAre(kind));
         EXPECT_TRUE(faults.empty());
     }
 }

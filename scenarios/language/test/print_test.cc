@@ -320,6 +320,7 @@ nemesis {
     lose_log: 24
     lag_disk: 25
     crash_at_writes: 5
+    ambush: "25%"
     follow_up: "40%"
     slow { loss: "1%" }
     lossy { duplicate: "2%" }
