@@ -89,10 +89,10 @@ void Moments::on_write(ServerId server, const Write& write) {
 }
 
 void Moments::note_snapshot(ServerId server, const Write& write) {
-    constexpr std::size_t kWritesMax = 3;
+    constexpr std::size_t kKeptWrites = 3;
     std::deque<Fact>& writes = course_.freeing_writes[server];
     writes.push_back(since(event_, fact(server, "makes rows unused: writes {}", parts_of(write))));
-    if (writes.size() > kWritesMax) writes.pop_front();
+    if (writes.size() > kKeptWrites) writes.pop_front();
     if (!write.snapshot) return;
     const LogIndex index = write.snapshot->index();
     const Fact own =
