@@ -24,6 +24,9 @@ add_test(NAME swarm_coverage COMMAND bash -o pipefail -c [[
         END { exit rare || !probes }'
 ]] $<TARGET_FILE:wavetank>)
 
+# A leader confirms a query that needs a fresh time, and steps down in the same turn.
+add_test(NAME swarm_query_of_deposed_leader COMMAND wavetank run --swarm --seeds 79002193,79012939,79031248)
+
 # This seed draws session limits with which the writes that its profile waits for would fail.
 add_test(NAME swarm_large_backups COMMAND wavetank run --swarm --seed 9051811)
 # In this one, a follower loses its ReadIndex, and its clock stands still until the faults end.

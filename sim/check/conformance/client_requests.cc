@@ -258,7 +258,13 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
         const bool is_old = std::min(requests.stepped_at, now.clock.local) - requests.applied_at >
                             server.options.election_timeout_min / 2;
         if (is_old && !query->watches && server.memory.role == Role::Leader)
-            query->index = query->latest;
+            query->confirmed = std::exchange(query->index, query->latest);
+    }
+    // The server decides at the end of its turn, and only a leader can append that entry.
+    if (shadow_.queries_see_time() && server.memory.role != Role::Leader) {
+        for (Request& query : requests.waiting) {
+            if (query.confirmed) query.index = std::exchange(query.confirmed, {});
+        }
     }
     for (const ChangeDone& done : output.changes) due(done.ticket, reply_to_operator(done.status));
     if (requests.had_transfer) follow_transfers(server, requests, output);

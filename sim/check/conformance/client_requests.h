@@ -81,6 +81,7 @@ class RequestOracle {
         LogIndex index;
         // A query may wait for this entry, which tells the state machine the time.
         LogIndex latest = {};
+        LogIndex confirmed = {};    // its read index, while it must wait for that entry
         bool has_waited = false;    // for the size of its snapshot, during a step of the core
         bool target_asked = false;  // of a transfer: TimeoutNow was sent since it came
     };
