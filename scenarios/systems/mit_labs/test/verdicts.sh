@@ -51,6 +51,11 @@ ends 0 run "${short[@]}" --trace err
 says "$digest" && says 'RequestVote[{]Term:1 .*[}] -.*[{]Term:1 VoteGranted:true[}]' && says 'a sync is done'
 ends 0 run "$kit/counts.textproto" "$kit/majority.textproto" --system ./lib.so --seeds 1..3 --jobs 1
 
+# A tester that calls Snapshot is not that of 2020, whatever else the student has removed from it.
+echo 'package raft; func (cfg *config) start1() { cfg.raft.Snapshot(9, nil) }' >raft1/config.go
+"$kit/build.sh" raft1 lib.so
+gives panics 1 && says atSnapshot
+
 if [[ $("${WAVETANK_GO:-go}" version) == *go1.19* ]]; then
     printf 'package raft\nfunc f() {\nagain:\nfor i := 0; i < 3; i++ { _ = &i; goto again }\n}\n' >raft1/jump.go
     program=$kit/build.sh ends 1 raft1 lib.so

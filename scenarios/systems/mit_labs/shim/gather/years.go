@@ -17,6 +17,7 @@ var years = []struct {
 	{"2023, 2024", `\bingestSnap\b`, true, true, false, false, false, false},
 	{"2021, later version", `CommandIndex > lastApplied`, true, false, true, true, false, false},
 	{"2021", `\.CondInstallSnapshot\(`, true, false, true, true, true, false},
+	{"a changed tester with snapshots", `\.Snapshot\(`, true, false, false, true, true, false},
 	{"2017 to 2020", `\bstart1\b`, false, false, false, true, true, true},
 	{"no tester in the folder", ``, true, true, false, false, true, false},
 }
