@@ -1,4 +1,4 @@
-// Servers that are real processes (tools/wavetank/real), as a run sees them. The run is the usual
+// Servers that are real processes (tools/real), as a run sees them. The run is the usual
 // one: the same timeline, faults, clients and checks of their history. Only its events wait for the
 // real clock, its links between servers are mirrored to real ones, and what it knows of a server is
 // that server's last status.

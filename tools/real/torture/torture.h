@@ -1,5 +1,5 @@
 // The scenario of `torture`: clients and a nemesis for a given time, and perhaps two disasters. It
-// is played like any scenario on real servers (tools/wavetank/real).
+// runs like any scenario on real servers (tools/real).
 #pragma once
 
 #include <cstdint>
