@@ -107,8 +107,8 @@ constexpr MatrixValue kLoss[] = {{"0%", loss<0>}, {"10%", loss<10>}};
 constexpr MatrixFactor kFactors[] = {
     {"reads", "by asking a majority, or from a lease", kReads},
     {"forwarding", "followers refuse proposals and reads, or pass them on", kForwarding},
-    {"window", "messages on the way to a follower, and entries in each", kWindow},
-    {"snapshots", "never, or after so many entries", kSnapshots, false},
+    {"window", "messages in flight to a follower, and entries in each", kWindow},
+    {"snapshots", "never, or after N entries", kSnapshots, false},
     {"writes", "disk writes in flight", kWrites},
     {"encoded", "whether all messages are encoded and decoded", kEncoded},
     {"storage", "a model of a disk, SQLite, or log files with SQLite", kStorage},

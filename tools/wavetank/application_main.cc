@@ -21,15 +21,15 @@ Result<int> run_test(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kTestRows[] = {
     row::text(R"(usage: wavetank test [OPTIONS]
 
-Tests the application, first alone: equal commands must get equal replies, also
-after a snapshot, and damaged ones must do no harm. Then each seed gives a
-random cluster with random faults, and clients that send the examples of the
-application (Application::examples). All replies must fit one order of the
-commands, and all servers must agree.
+Tests the application, first in isolation: identical commands must get identical
+replies, even after a snapshot, and malformed ones must do no harm. Then each
+seed gives a random cluster with random faults, and clients that send the
+application's examples (Application::examples). All replies must fit one order
+of the commands, and all servers must agree.
 
 )"),
     row::option(option::kSeeds, "A..B", "the seeds; --seeds fresh: 1000 new ones"),
-    row::option(option::kDuration, "TIME", "start new runs for this time, such as 10m"),
+    row::option(option::kDuration, "TIME", "start new runs for this long, such as 10m"),
     row::text(R"(
 example:
   wavetank test --seeds 1..1000

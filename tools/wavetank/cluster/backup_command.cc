@@ -153,18 +153,18 @@ int inspect_backup(const Program& program, const std::string& path, std::string*
 constexpr CommandRow kBackupRows[] = {
     row::text(R"(usage: wavetank backup --cluster FILE TARGET [OPTIONS]
 
-Saves the state of a running cluster in the file TARGET. Clients go on
-meanwhile. The backup has every command that was answered before it began.
-TARGET gets its name only when it is durable, and was read back and verified; an
-earlier backup of that name stays until then.
+Saves the state of a running cluster in the file TARGET. Clients keep running.
+The backup contains every command acknowledged before it began. It is written to
+a temporary file, synced, verified, and then renamed. An existing TARGET is kept
+until then.
 
 )"),
-    row::option(option::kCluster, "FILE", "the cluster's file"),
+    row::option(option::kCluster, "FILE", "the cluster file"),
     row::option(option::kTimeout, "TIME", "how long to wait for each answer; default 60s"),
-    row::option(option::kYes, "", "replace TARGET also if it is a backup of another cluster"),
+    row::option(option::kYes, "", "replace TARGET even if it is a backup of another cluster"),
     row::option(option::kTls, "DIR", "the certificates, if FILE does not name them"),
     row::option(option::kAsClient, "NAME",
-                "use this certificate, with the rights read and admin; default client"),
+                "use this certificate, with read and admin rights; default client"),
     row::text(R"(
 example:
   wavetank backup --cluster here/cluster.textproto monday.backup

@@ -125,10 +125,10 @@ Executes one operation on a real cluster and prints the result.
     row::text("\n"),
     row::verb({"status"}, "", "show the state of every server"),
     row::verb({"member list"}, "", "show the members of the cluster"),
-    row::verb({"member add"}, "ID", "add a server of FILE that is running"),
+    row::verb({"member add"}, "ID", "add a running server listed in FILE"),
     row::verb({"member remove"}, "ID", "remove a server"),
-    row::verb({"transfer"}, "[ID]", "transfer the leadership, to this server or the best one"),
-    row::verb({"snapshot"}, "ID", "shorten the log of this server by a new snapshot"),
+    row::verb({"transfer"}, "[ID]", "transfer leadership to this server or the best one"),
+    row::verb({"snapshot"}, "ID", "take a snapshot and compact this server's log"),
     row::text(R"(
 examples:
   wavetank client --cluster cluster.textproto put colour green
@@ -140,7 +140,7 @@ examples:
                 "the servers and their addresses (core/config/deployment.proto)"),
     row::option(option::kCluster, "find:NAME",
                 "the cluster that is announced under this name on the local network. Without TLS, "
-                "anybody there could reply, and get what you write"),
+                "anybody there could reply, and receive what you write"),
     row::option(option::kTimeout, "TIME", "how long to wait for an answer; default 10s"),
     row::option(option::kRole, "voter|learner",
                 "for member add; a new voter first gets the whole log"),
@@ -149,15 +149,15 @@ examples:
     row::option(option::kJson, "FILE",
                 "for status and member list: also write the result as JSON; - prints only that"),
     row::option(option::kRequestId, "ID",
-                "a name for this write, at most 255 bytes. If it is repeated with the same ID, it "
-                "is executed only once, and has the same result. The cluster remembers it for an "
-                "hour or for 100000 later ones (`sessions` in FILE)"),
+                "an idempotency key for this write, at most 255 bytes. If it is repeated with the "
+                "same ID, it is executed only once, and has the same result. The cluster remembers "
+                "it for an hour or for 100000 later ones (`sessions` in FILE)"),
     row::option(option::kTls, "DIR",
                 "use mutual TLS 1.3 with the certificates in DIR; the default is the folder that "
                 "FILE names, if any"),
     row::option(option::kAsClient, "NAME", "use NAME.pem and NAME.key in DIR; default client"),
     row::text(R"(
-Without TLS, everybody may do everything. With TLS, the certificate has rights:
+Without TLS, every client has full access. With TLS, the certificate has rights:
 read (get), write (put, append, cas, delete), admin (member add, member remove,
 transfer, snapshot). Everybody may use status and member list.
 
@@ -169,7 +169,7 @@ more examples:
       --as-client alice get colour
 
 exit code: 0 done; 1 there is no such key, or the value is not EXPECTED; 2 no
-answer in time, so it may have been done or not; 64 wrong usage or file
+answer in time, so the outcome is unknown; 64 wrong usage or file
 )"),
     row::required(option::kCluster),
 };

@@ -513,11 +513,11 @@ Result<int> run_cluster(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kClusterRows[] = {
     row::text(R"(usage: wavetank cluster VERB --dir DIR [ID...] [OPTIONS]
 
-Runs server processes on this machine or, with --hosts, on hosts that ssh
-reaches. They outlive this command. Without ID, a verb applies to all servers.
+Runs server processes on this machine or, with --hosts, on remote hosts over
+ssh. They outlive this command. Without ID, a verb applies to all servers.
 
 )"),
-    row::verb({"start"}, "", "start the servers; make the cluster first if DIR has none"),
+    row::verb({"start"}, "", "start the servers; create the cluster if DIR has none"),
     row::verb({"stop", "kill"}, "", "stop servers gracefully, or at once (kill -9)"),
     row::verb({"pause", "resume"}, "", "freeze processes (SIGSTOP), and let them continue"),
     row::verb({"partition"}, "", "cut the links between groups of servers, such as 1,2 3,4,5"),
@@ -535,9 +535,8 @@ examples:
 )"),
     row::more(),
     row::text("\nmore verbs:\n"),
-    row::verb(
-        {"reload"}, "",
-        "make servers read the cluster's file again (SIGHUP), for new servers and new addresses"),
+    row::verb({"reload"}, "",
+              "make servers reread the cluster file (SIGHUP), for new servers and new addresses"),
     row::verb({"remove"}, "", "remove the files of a stopped cluster from its hosts"),
     row::verb({"find"}, "", "list the clusters that are announced on the local network"),
     row::verb({"find"}, "NAME", "print the file of this cluster, with the servers' addresses"),
@@ -545,11 +544,10 @@ examples:
               "send a ping to the first cluster; each cluster replies, and passes it on to another "
               "one that it knows, until all have it"),
     row::text("\noptions of start:\n"),
-    row::option(
-        option::kHosts, "LIST",
-        "for a new cluster: its hosts, as for ssh (db1,alice@db2). The servers are assigned to "
-        "them in turn. db1=10.0.0.1 gives the address at which clients and servers reach a host; "
-        "default: the one of ssh"),
+    row::option(option::kHosts, "LIST",
+                "for a new cluster: its hosts, as for ssh (db1,alice@db2). The servers are "
+                "assigned round-robin. db1=10.0.0.1 gives the address at which clients and servers "
+                "reach a host; default: the address that ssh uses"),
     row::option(option::kHostDir, "DIR",
                 "with --hosts: the folder for the servers' data on each host; default ~/.wavetank"),
     row::option(option::kServers, "N", "size of a new cluster; default 3, or one for each host",
@@ -562,7 +560,7 @@ examples:
     row::option(option::kTls, "DIR",
                 "for a new cluster: use mutual TLS 1.3 with the certificates in DIR "
                 "(tools/test-ca): server-1, server-2, ..., and client for these commands. Without "
-                "it, everybody on this machine may do everything"),
+                "it, every local user has full access"),
     row::option(option::kAnnounce, "NAME",
                 "for a new cluster: announce it under this name, so that clients find it with "
                 "'--cluster find:NAME' (`announce` in its file)"),
@@ -572,7 +570,7 @@ examples:
     row::option(
         option::kCuttable, "",
         "put a relay process between the servers, so that links can be cut; for a cluster that is "
-        "not running. Changes of its file then need a 'stop' and 'start' of all servers"),
+        "not running. Changes to its file then need a 'stop' and 'start' of all servers"),
     row::option(
         option::kJoin, "",
         "a server that has lost its data waits to be added (see 'wavetank serve --help=all')"),
@@ -594,13 +592,13 @@ examples:
     row::text(R"(
 Servers in no group keep all their links: after 'partition 1,2 4,5', server 3
 connects both groups. A single group is cut off from all others. `leader` is the
-present leader. Clients still reach all servers. Cuts add up until 'heal'.
+current leader. Clients still reach all servers. Cuts accumulate until 'heal'.
 
 With --hosts, this program is copied there, and needs its libraries there, too.
-ssh must log in without a question. The servers use TLS with new certificates in
-DIR/tls, and answer no HTTP, unless --tls is given. DIR remembers the hosts for
-the other verbs. If a host cannot be reached, they go on with the others, and
-end with 1. See docs/real-hosts.md.
+ssh must log in without prompting. The servers use TLS with new certificates in
+DIR/tls, and do not serve HTTP, unless --tls is given. DIR remembers the hosts
+for the other verbs. If a host cannot be reached, they continue with the others
+and exit with 1. See docs/real-hosts.md.
 
 To add server 4, append this line to DIR/cluster.textproto, with a free port:
   servers { id: 4 host: "127.0.0.1" port: 7004 role: SPARE }
@@ -619,9 +617,10 @@ exit code: 0 done, 1 not done, 64 wrong usage
     row::needs(option::kHostDir, option::kHosts),
 };
 
-constexpr CommandTable kClusterCommand{.name = "cluster",
-                                       .summary = "start and stop a real cluster, here or on hosts",
-                                       .rows = kClusterRows,
-                                       .run = run_cluster};
+constexpr CommandTable kClusterCommand{
+    .name = "cluster",
+    .summary = "start and stop a real cluster, locally or over ssh",
+    .rows = kClusterRows,
+    .run = run_cluster};
 
 }  // namespace wavetank

@@ -194,13 +194,12 @@ Result<int> run_inspect(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kInspectRows[] = {
     row::text(R"(usage: wavetank inspect DIR|FILE [OPTIONS]
 
-Shows what a server has on its disk, and verifies all checksums. DIR is the
-folder of the server's data, FILE a database or a backup. Nothing is changed,
-and the server may be running.
+Shows a server's stored data, and verifies all checksums. DIR is the server's
+data folder, FILE a database or a backup. Nothing is changed, and the server may
+be running.
 
 )"),
-    row::option(option::kEntries, "A..B",
-                "also list these entries of the log, with their first bytes"),
+    row::option(option::kEntries, "A..B", "also list these log entries, with their first bytes"),
     kJsonRow,
     row::text(R"(
 examples:
@@ -213,7 +212,7 @@ the server is too busy for a verdict
 };
 
 constexpr CommandTable kInspectCommand{.name = "inspect",
-                                       .summary = "show and verify what a server has on its disk",
+                                       .summary = "show and verify a server's stored data",
                                        .rows = kInspectRows,
                                        .run = run_inspect};
 

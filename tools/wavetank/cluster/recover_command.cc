@@ -184,21 +184,21 @@ Result<int> recover_with(const Program& program, const Arguments& given, const D
 constexpr CommandRow kRecoverRows[] = {
     row::text(R"(usage: wavetank recover --dir DIR --cluster FILE [--yes]
 
-For a cluster whose majority is gone for good: makes one stopped server the only
-member of a new cluster, with all that it has. Without --yes, it only says what
-may be lost. It keeps a copy of the old data in DIR. If it is interrupted, DIR
-is the old server or the new one; give the same command again. Recover only one
+Disaster recovery after a majority is permanently lost: makes one stopped server
+the only member of a new cluster, keeping its data. Without --yes, it only says
+what may be lost. It keeps a copy of the old data in DIR. If it is interrupted,
+DIR holds either the old or the new state; rerun the command. Recover only one
 server; the others join it.
 
 )"),
     row::option(option::kDir, "DIR", "the data of the server that has the newest entries"),
     row::option(option::kCluster, "FILE",
-                "the cluster's file, with a new number (`cluster:`), so that the old servers are "
+                "the cluster file, with a new number (`cluster:`), so that the old servers are "
                 "refused if they come back"),
     row::option(option::kYes, "", "recover the server; without it, nothing is changed"),
     row::option(option::kOld, "FILE",
-                "the old file, with which the other servers are asked; needed with TLS or other "
-                "addresses. A leader among them stops this"),
+                "the old file, used to contact the other servers; needed with TLS or changed "
+                "addresses. Aborts if one of them is leader"),
     row::text(R"(
 example:
   wavetank recover --dir data/1 --cluster new.textproto

@@ -59,17 +59,17 @@ Result<int> restore_with(const Program& program, const Arguments& given, const D
 constexpr CommandRow kRestoreRows[] = {
     row::text(R"(usage: wavetank restore BACKUP --cluster FILE --id N --dir DIR
 
-Makes the data of one server of a new cluster from a backup. Do this for each
-first member, with the same BACKUP and FILE. Then start them with 'wavetank
-serve', without --create. If it is interrupted, give the same command again.
+Initializes one server of a new cluster from a backup. Do this for each initial
+member, with the same BACKUP and FILE. Then start them with 'wavetank serve',
+without --create. If it is interrupted, rerun the command.
 
 )"),
     row::option(option::kCluster, "FILE",
-                "the file of the new cluster. Its servers may be others than before. Its number "
-                "must be new, so that servers and clients of the old cluster are refused"),
+                "the file of the new cluster. Its servers may differ from before. Its number must "
+                "be new, so that servers and clients of the old cluster are refused"),
     row::option(option::kId, "N", "the id of this server in FILE"),
-    row::option(option::kDir, "DIR", "a folder without the data of a server"),
-    row::option(option::kAdopt, "", "take the backup of an application that has been renamed"),
+    row::option(option::kDir, "DIR", "a folder that contains no server data"),
+    row::option(option::kAdopt, "", "accept a backup from before the application was renamed"),
     row::text(R"(
 examples:
   wavetank restore monday.backup --cluster new.textproto --id 1 --dir data/1
@@ -83,7 +83,7 @@ exit code: 0 done, 1 not done, 64 wrong usage or file
 };
 
 constexpr CommandTable kRestoreCommand{.name = "restore",
-                                       .summary = "make a server of a new cluster from a backup",
+                                       .summary = "create a server of a new cluster from a backup",
                                        .rows = kRestoreRows,
                                        .run = [](const Program& program, const Arguments& given) {
                                            return restore_with(program, given, {});

@@ -203,12 +203,11 @@ it gracefully.
     row::option(option::kCluster, "FILE",
                 "the servers of the cluster, with their addresses (core/config/deployment.proto); "
                 "the same for all of them"),
-    row::option(option::kDir, "DIR", "the folder of this server's data"),
-    row::option(option::kCreate, "",
-                "make the database: for the first start of a new cluster only"),
+    row::option(option::kDir, "DIR", "this server's data folder"),
+    row::option(option::kCreate, "", "create the database; only for a new cluster's first start"),
     row::option(option::kJoin, "",
-                "make a database that waits until the server is added to the cluster: for a new "
-                "server, or after its disk was lost"),
+                "create a database and wait to be added to the cluster: for a new server, or after "
+                "its disk was lost"),
     row::option(option::kTls, "DIR", "use mutual TLS 1.3 with the certificates in DIR"),
     row::option(option::kRecord, "DIR", "write all inputs there, for 'wavetank replay --recorded'"),
     row::text(R"(
@@ -227,13 +226,13 @@ example:
         option::kClockError, "TIME",
         "the maximum error of the system's clock, such as 2ms. Without it there are no leases"),
     row::option(option::kInsecure, "",
-                "without TLS: listen on addresses that other machines can reach, although "
-                "everybody there may do everything. With TLS: do so for HTTP"),
+                "without TLS: listen on addresses that other machines can reach, even though this "
+                "gives them full access. With TLS: do so for HTTP"),
     row::option(option::kAdopt, "",
-                "once, after the application was renamed: use the data although it carries another "
+                "once, after the application was renamed: use the data even though it has the old "
                 "name. With the data of another application, this destroys it"),
     row::option(option::kRecordLimit, "SIZE",
-                "the most that all recordings of --record may take; default 1GiB"),
+                "the maximum total size of the --record files; default 1GiB"),
     row::option(option::kWhileLeading, "COMMAND",
                 "run this shell command while this server leads, and never on two servers at the "
                 "same time"),
@@ -241,7 +240,7 @@ example:
 While leading:
   COMMAND has WAVETANK_SERVER and WAVETANK_TERM in its environment. It is killed
   when the leadership ends, and gets a SIGTERM and ten seconds when this server
-  is stopped. If it ends by itself, it is started again after a second.
+  is stopped. If it exits on its own, it is restarted after a second.
   If this server is killed or frozen, COMMAND and the processes that it has
   started are killed, except those that leave its process group (setsid).
 
@@ -260,10 +259,10 @@ Joining by discovery:
   address than that of --listen, add --advertise HOST[:PORT].
 
 Recording:
-  Each start adds a file to the folder of --record. It has the users' data, so
+  Each start adds a file to the --record folder. It contains user data, so
   only its owner can read it. At the limit, or if the disk is full, the
-  recording ends and the server goes on. Record all servers from their first
-  start on: only then can a replay use all of its oracles.
+  recording ends and the server continues. Record all servers from their first
+  start: only then can a replay use all of its oracles.
 
 Stopping and reloading:
   On SIGTERM or SIGINT, a leader transfers its leadership, and accepted writes

@@ -23,7 +23,7 @@ Sends one command or query to a real cluster, and prints the reply.
     row::verb({"status"}, "", "show the state of every server"),
     row::verb({"member list"}, "", "show the members; also member add ID, member remove ID"),
     row::verb({"transfer"}, "[ID]", "transfer the leadership"),
-    row::verb({"snapshot"}, "ID", "shorten the log of this server by a new snapshot"),
+    row::verb({"snapshot"}, "ID", "take a snapshot and compact this server's log"),
     row::text("\n"),
     row::option(option::kTimeout, "TIME", "how long to wait for an answer; default 10s"),
     row::option(option::kRequestId, "ID",
@@ -37,8 +37,8 @@ example:
     row::verb({"member add", "member remove"}),
     row::options_of(kClientCommand),
     row::text(R"(
-exit code: 0 done; 1 refused; 2 no reply in time, so a command may have been
-done or not; 64 wrong usage or file
+exit code: 0 done; 1 refused; 2 no reply in time, so a command's outcome is
+unknown; 64 wrong usage or file
 )"),
 };
 constexpr CommandTable kTextClientCommand{

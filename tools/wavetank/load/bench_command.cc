@@ -511,14 +511,14 @@ constexpr CommandRow kBenchRows[] = {
        wavetank bench show FILE... [OPTIONS]
 
 Measures the throughput and latency of real servers, over TCP and with every
-message on the disks of a majority. Each combination of the lists is measured
-several times with new servers. Clients put keys, or send the examples of your
-application (Application::examples), whose {unique} is as long as the payload.
-`show` prints result files again; several files are compared.
+message durable on a majority. Each combination of the lists is measured several
+times with new servers. Clients put keys, or send your application's examples
+(Application::examples), whose {unique} is as long as the payload. `show` prints
+result files again; several files are compared.
 
 )"),
     row::option(option::kPayloadList, "LIST",
-                "sizes of a message, such as 64 or 4KiB; default 4,200,640"),
+                "message sizes, such as 64 or 4KiB; default 4,200,640"),
     row::option(option::kConcurrencyList, "LIST",
                 "numbers of messages in flight; default 1,64,256"),
     row::option(option::kRate, "LIST",
@@ -529,7 +529,7 @@ application (Application::examples), whose {unique} is as long as the payload.
                 "measure these numbers of messages instead of a time"),
     row::option(option::kRepeats, "N", "measurements of each combination; default 3",
                 NumberRange{.min = 1, .max = bench::PlanLimits::kRepeats}),
-    row::option(option::kPlot, "FILE", "draw latency over throughput: .svg, .pdf, .png or .html"),
+    row::option(option::kPlot, "FILE", "plot latency vs. throughput: .svg, .pdf, .png or .html"),
     row::text(R"(
 examples:
   wavetank bench cluster --payload 4,4096 --concurrency 64
@@ -538,32 +538,30 @@ examples:
     row::more(),
     row::text("\nmore options:\n"),
     row::option(option::kYes, "",
-                "with --cluster: send the examples of your application although the cluster has "
-                "data, which they may change"),
-    row::option(option::kServerCounts, "LIST",
-                "sizes of the cluster; default 3, or the number of hosts"),
-    row::option(
-        option::kByServers, "",
-        "tables and plots have a column or point for each size of cluster. The default then is the "
-        "message-count table and the payload table, for 3, 5, 7 and 13 servers"),
+                "with --cluster: send your application's examples even if the cluster has data, "
+                "which they may change"),
+    row::option(option::kServerCounts, "LIST", "cluster sizes; default 3, or the number of hosts"),
+    row::option(option::kByServers, "",
+                "tables and plots have a column or point for each cluster size. The default then "
+                "is the message-count table and the payload table, for 3, 5, 7 and 13 servers"),
     row::option(option::kLossMax, "PERCENT",
-                "with `show BEFORE AFTER`: FAIL (exit code 1) if a cell has lost more than this, "
-                "and UNKNOWN (2) if the repeats cannot tell"),
+                "with `show BEFORE AFTER`: FAIL (exit code 1) if a cell regressed by more than "
+                "this, and UNKNOWN (2) if the repeats are inconclusive"),
     row::option(option::kHosts, "LIST",
                 "start the servers on these hosts, as 'wavetank cluster start' does, with TLS; the "
                 "load comes from this machine"),
-    row::option(
-        option::kPort, "P",
-        "with --hosts: the servers use the ports from P on; default: free ones from 7001 on"),
-    row::option(option::kReads, "PERCENT", "this share of the messages are gets; default 0"),
+    row::option(option::kPort, "P",
+                "with --hosts: the first server port; default: free ports starting at 7001"),
+    row::option(option::kReads, "PERCENT", "the percentage of messages that are gets; default 0"),
     row::option(option::kDelay, "TIME",
-                "each message between two servers takes this much longer, through a relay in this "
-                "process; at most 200ms"),
-    row::option(option::kPredict, "", "also simulate each measurement, and show the errors"),
+                "add this latency to each message between servers, using a relay in this process; "
+                "at most 200ms"),
+    row::option(option::kPredict, "",
+                "also simulate each measurement, and show the prediction errors"),
     row::option(option::kCalibration, "FILE",
-                "with --predict: a file of `wavetank calibrate`; default: calibrate first, which "
+                "with --predict: a file from `wavetank calibrate`; default: calibrate first, which "
                 "takes about 20 seconds"),
-    row::option(option::kCluster, "FILE", "measure a cluster that is running already"),
+    row::option(option::kCluster, "FILE", "measure an already running cluster"),
     row::option(option::kResults, "FILE", "the result file; default out/bench-DATE-TIME.sqlite"),
     row::option(option::kPlan, "FILE",
                 "the tables to measure (tools/throughput/bench.proto; there are examples in "
@@ -575,10 +573,10 @@ examples:
                 "with --messages: the warm-up as a number of messages; default 1000, unless "
                 "--warmup-duration is given"),
     row::option(option::kTimeLimit, "TIME",
-                "with --messages: end a measurement after this time, also if not all messages were "
+                "with --messages: end a measurement after this time, even if not all messages were "
                 "sent; default 60s"),
     row::option(option::kDir, "DIR",
-                "the folder for the servers' data, and so the disk that is measured; default: the "
+                "the folder for the servers' data, which selects the disk to measure; default: the "
                 "current folder. With --hosts it is a folder there; default ~/.wavetank"),
     row::option(option::kPageBytes, "N",
                 "page size of the servers' databases, a power of two from 512 to 65536; default "
@@ -591,23 +589,24 @@ examples:
                 "servers, and one called client that may write. With --cluster, the default is the "
                 "folder that FILE names, if any"),
     row::option(option::kFormat, "NAME",
-                "print the result as text (default), markdown, csv, json, or svg (a picture of "
+                "print the result as text (default), markdown, csv, json, or svg (a chart of "
                 "messages/s, which needs no gnuplot)"),
     kJsonRow,
     row::text(R"(
 Without --rate, the next message is sent when an answer arrives (closed loop).
 With it, at most --concurrency messages are in flight (default 256); the others
-wait, and their latencies show it.
+wait, and their latencies include the wait.
 
 --warmup-messages and --time-limit imply --messages 10000, unless a number is
 given. None of these three can be combined with --duration or --rate.
 
 With --hosts, the default is the message-count table and the payload table,
 unless a plan, payloads, a rate, a duration or numbers of messages are given.
-Servers and their data end with this command, or with the connection to them.
+Servers are stopped and their data deleted when this command exits or loses its
+connection to them.
 
 With --cluster, servers are neither started nor stopped, and keep the messages.
-The result file must not exist. Also an interrupted measurement can be shown.
+The result file must not exist. Interrupted measurements can be shown, too.
 --plot needs gnuplot (Debian: gnuplot-nox). Its script stays beside the figure,
 and is not replaced if you changed it.
 
@@ -620,7 +619,7 @@ more examples:
   wavetank bench show monday.sqlite friday.sqlite
 
 exit code: 0 everything was measured, 1 something could not be measured,
-64 wrong usage or file, 74 the file of --json could not be written
+64 wrong usage or file, 74 the --json file could not be written
 )"),
     row::verb({"cluster", "show"}),
     row::conflict(option::kHosts, option::kCluster),

@@ -56,15 +56,15 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kCalibrateRows[] = {
     row::text(R"(usage: wavetank calibrate [OPTIONS]
 
-Measures the times that the simulator needs to model this machine: a sync of its
-disk, a round trip over its loopback, and the processor time of a server for a
-turn, a message and a byte. Prints them as settings for scenarios. It starts
-three real servers nine times, and needs an idle machine for about 20 seconds.
+Measures the timings that the simulator needs to model this machine: a disk
+sync, a loopback round trip, and a server's CPU time per event-loop turn,
+message and byte. Prints them as scenario settings. It starts three real servers
+nine times, and needs an idle machine for about 20 seconds.
 
 )"),
     row::option(option::kTo, "FILE", "write the settings to this file"),
     row::option(option::kDir, "DIR",
-                "the folder for the servers' data, and so the disk that is measured; default: the "
+                "the folder for the servers' data, which selects the disk to measure; default: the "
                 "current folder"),
     row::option(option::kDuration, "TIME", "how long each load lasts; default 1s"),
     row::text(R"(

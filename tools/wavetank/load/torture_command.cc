@@ -147,11 +147,10 @@ constexpr CommandRow kTortureRows[] = {
 Puts load on a real cluster on this machine while it kills and pauses servers
 and cuts links. Then it checks that no acknowledged write is lost, that the
 history is linearizable, and that all servers have the same state. It also
-replays the servers under the oracles of safety, from their recordings.
+replays the servers' recordings and checks them against the safety rules.
 
 )"),
-    row::option(option::kDir, "DIR",
-                "the cluster ('wavetank cluster'); it is made if DIR has none"),
+    row::option(option::kDir, "DIR", "the cluster ('wavetank cluster'); created if DIR has none"),
     row::option(option::kDuration, "TIME", "how long the test lasts; default 60s"),
     row::option(option::kSeed, "N", "determines which faults happen when; default 1",
                 NumberRange{.min = 1}),
@@ -172,12 +171,12 @@ exit code: 0 passed, 1 failed, 2 unknown, 64 wrong usage, 130 Ctrl-C
 )"),
     row::more(),
     row::text(R"(
-It plays a scenario with a nemesis, as 'wavetank run --real' does, and writes it
-to DIR/torture.textproto; 'wavetank run' plays that file in the simulator.
+It runs a scenario with a nemesis, as 'wavetank run --real' does, and writes it
+to DIR/torture.textproto; 'wavetank run' can simulate that file.
 
 It kills one server, several or all (kill -9), and starts them again. It cuts
 off a minority or the leader, and cuts links in one direction or in a pattern;
-by loss, delay or reset. A server that ends by itself is a failure.
+by loss, delay or reset. A server that exits on its own is a failure.
 
 more options:
 )"),
@@ -186,20 +185,20 @@ more options:
         "after a third of the time, make a backup under load, lose all disks, and restore it. "
         "After two thirds, lose all disks but one, recover that server, and add the others. Needs "
         "a new DIR, with voters only and without TLS; only for the key-value store"),
-    row::option(option::kYes, "",
-                "send the examples of your application although the cluster has data, which they "
-                "may change"),
+    row::option(
+        option::kYes, "",
+        "send your application's examples even if the cluster has data, which they may change"),
     row::option(option::kSkewClocks, "",
-                "give each start of a server a clock that is wrong by up to a day, and check that "
-                "the state does not count that as time; needs libfaketime"),
+                "skew a server's clock by up to a day at each start, and check that the state does "
+                "not count the skew as elapsed time; needs libfaketime"),
     row::text(R"(
 The recordings of a test that has not passed stay in DIR/recording-N, for
 'wavetank replay --recorded'. If the cluster has run before, or a recording
 reaches its limit, the replay says what it could not check.
 
 The cluster is started with a relay ('wavetank cluster start --cuttable'), and
-stopped at the end. If it runs already, it must have a relay, and its servers
-are restarted. If it was made with --tls, it uses TLS here, too.
+stopped at the end. If it is already running, it must have a relay, and its
+servers are restarted. If it was made with --tls, it uses TLS here, too.
 
 Ctrl-C, SIGTERM or SIGHUP ends the test without a result, and stops the servers
 and a relay that it has started. After a second signal they keep running.

@@ -268,14 +268,14 @@ constexpr CommandRow kBisectRows[] = {
        wavetank bisect GOOD BAD --swarm --seed N [OPTIONS]
        wavetank bisect GOOD BAD FAILURE_FOLDER [OPTIONS]
 
-Names the first commit with which a run fails. GOOD and BAD are commits of the
-git repository of this folder. Each commit that is tried is built in a
-temporary clone. It is left out if it cannot be built, gives no verdict, or
-breaks another rule than BAD does. The seed may also stand before the scenario.
+Finds the first commit at which a run fails. GOOD and BAD are commits in the
+current git repository. Each candidate is built in a temporary clone. It is
+skipped if it cannot be built, gives no verdict, or violates a different rule
+than BAD. The seed may also precede the scenario.
 
 )"),
     row::option(option::kBuild, "COMMAND",
-                "builds a commit, at the top of the clone; default: the commands that build "
+                "the build command, run at the root of the clone; default: the commands that build "
                 "build/release/wavetank"),
     row::option(option::kProgram, "PATH",
                 "the program that COMMAND builds, such as your application"),
@@ -292,7 +292,7 @@ examples:
   wavetank bisect v1.2 HEAD 19 --swarm --build make --system libraft.so
 
 exit code: 0 the commit was found; 1 GOOD does not pass, or BAD does not fail;
-2 it is one of several commits; 64 wrong usage or file; 74 git has failed
+2 it is one of several commits; 64 wrong usage or file; 74 git failed
 )"),
     row::unlisted(option::kSwarm),
     row::unlisted(option::kSeed),
@@ -302,7 +302,7 @@ exit code: 0 the commit was found; 1 GOOD does not pass, or BAD does not fail;
 };
 
 constexpr CommandTable kBisectCommand{.name = "bisect",
-                                      .summary = "name the first commit with which a run fails",
+                                      .summary = "find the first commit at which a run fails",
                                       .rows = kBisectRows,
                                       .run = run_bisect};
 

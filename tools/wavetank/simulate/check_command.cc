@@ -207,14 +207,14 @@ Result<int> run_check(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kCheckRows[] = {
     row::text(R"(usage: wavetank check FILE... [OPTIONS]
 
-Reads scenarios, cluster files and plans of 'bench', and explains them in words,
-without running them. FILE is a path, the name of a scenario or folder of the
-library, or - for standard input. All mistakes are listed with their line and
-column. Settings of a scenario that cannot work together get a warning, such as
-an election timeout below the round trip.
+Validates and describes scenarios, cluster files and 'bench' plans, without
+running them. FILE is a path, the name of a scenario or folder in the library,
+or - for standard input. All errors are listed with their line and column.
+Incompatible scenario settings get a warning, such as an election timeout below
+the round-trip time.
 
 )"),
-    row::option(option::kQuiet, "", "print only mistakes, notices and warnings"),
+    row::option(option::kQuiet, "", "print only errors, notices and warnings"),
     row::option(option::kSet, "PATH=VALUE", "for scenarios, as for 'run'"),
     kJsonRow,
     row::text(R"(
@@ -223,7 +223,7 @@ examples:
   wavetank check my.textproto cluster.textproto
   wavetank check scenarios/library --quiet
 
-exit code: 0 all files are correct, 64 a file has mistakes, or wrong usage
+exit code: 0 all files are valid, 64 a file has errors, or wrong usage
 )"),
 };
 

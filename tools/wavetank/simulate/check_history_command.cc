@@ -371,8 +371,8 @@ constexpr CommandRow kCheckHistoryRows[] = {
 
 Checks whether a recorded history is linearizable. If not, it prints the answer
 that no order of the operations can explain. FILE is a history in EDN (Jepsen,
-Knossos, Porcupine), in JSON, or a log of Jepsen; - is standard input. Each file
-is judged alone.
+Knossos, Porcupine), in JSON, or a Jepsen log; - is standard input. Each file is
+checked separately.
 
 )"),
     row::option(option::kModel, "register|kv",
@@ -380,11 +380,11 @@ is judged alone.
                 "The default depends on the file"),
     row::option(option::kInitial, "VALUE", "the initial value of each key; the default is nil"),
     row::option(option::kOrder, "ORDER",
-                "lines, time or index: what gives the order of events. The default is lines, "
-                "unless :time or :index contradicts it"),
-    row::option(option::kEffort, "N",
-                "steps of the search, after which the result is unknown; default 10000000, about "
-                "ten seconds"),
+                "lines, time or index: how events are ordered. The default is lines, unless :time "
+                "or :index contradicts it"),
+    row::option(
+        option::kEffort, "N",
+        "search steps after which the result is unknown; default 10000000, about ten seconds"),
     row::text(R"(
 example:
   wavetank check-history store.edn --initial 0
@@ -396,18 +396,18 @@ exit code: 0 linearizable, 1 not linearizable, 2 unknown, 64 wrong usage or file
     row::option(option::kJunit, "FILE", "also write the results as JUnit XML"),
     row::option(option::kJson, "FILE", "also write the results as JSON"),
     row::option(option::kNilReads, "check|ignore",
-                "check: a register's read of nil means that there was no value; the default for a "
-                "log. ignore: it says nothing, as in Knossos. For EDN the default is to try both; "
-                "the result is unknown if they disagree"),
+                "check: a read of nil means that the register was empty; the default for a log. "
+                "ignore: it says nothing, as in Knossos. For EDN the default is to try both; the "
+                "result is unknown if they disagree"),
     row::option(option::kFailedCas, "ignore|mismatch",
                 "ignore, the default: a :cas with :fail had no effect and says nothing, as in "
-                "Knossos. mismatch: it also shows that the value was another one, as in Porcupine"),
+                "Knossos. mismatch: it also shows that the value was different, as in Porcupine"),
     row::text(R"(
-The result is also unknown if a line that looks like an event was not read, or
-if no read was judged. With several files, the exit code is 64 if one is
+The result is also unknown if a line that looks like an event was not parsed, or
+if no read was checked. With several files, the exit code is 64 if one is
 refused; otherwise it is 1 if one fails, and 2 if one is unknown.
 
-JSON is an array of events, or an event on each line:
+JSON is an array of events, or one event per line:
   {"process": 0, "type": "invoke", "f": "write", "value": 1}
 
 A register has a value for each key if the values are [key value]. In the kv

@@ -289,11 +289,11 @@ constexpr CommandRow kDiffRows[] = {
     row::text(R"(usage: wavetank diff OLD_PROGRAM SCENARIO --seed N
        wavetank diff OLD_PROGRAM --swarm --seed N
 
-Makes the same run with an older program and with this one, and shows the first
-event that differs, in the words of each. --set, --system and --upgrade are
-as for 'run', and both programs use them. With --swarm, both run the scenario
-that this program draws, or that of the older one if it cannot read ours. The
-seed may also stand before the scenario.
+Simulates the same run with an older program and with this one, and shows the
+first event that differs, as each describes it. --set, --system and --upgrade
+are as for 'run', and both programs use them. With --swarm, both run the
+scenario that this program generates; if the older one cannot read it, both use
+the older one's. The seed may also precede the scenario.
 
 )"),
     row::option(option::kHtml, "FILE",
@@ -306,9 +306,9 @@ seed may also stand before the scenario.
 example:
   wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --html diff.html
 
-exit code: 0 the runs are the same, 1 they differ, 2 the run did not end, 64
-wrong usage or file, 74 the older program could not make the run, or the page
-could not be written
+exit code: 0 the runs are the same, 1 they differ, 2 the run did not end,
+64 wrong usage or file, 74 the older program could not run it, or the page could
+not be written
 )"),
     row::unlisted(option::kSwarm),
     row::unlisted(option::kSeed),

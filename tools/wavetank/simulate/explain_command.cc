@@ -99,11 +99,11 @@ std::string help_of_formats() {
         out += fmt::format("  {:<9} {} {}\n", format.name, format.file, format.use);
     }
     return out + R"(
-The seed may also stand before the scenario, without --seed.
+The seed may also precede the scenario, without --seed.
 
-Of a long run, the page and perfetto have the last 50,000 events and the
+For a long run, the page and perfetto contain the last 50,000 events and the
 deciding ones before them, and shiviz has 1,000 events. mermaid has only the
-deciding ones. jepsen has all operations of the clients.
+deciding ones. jepsen has all client operations.
 )";
 }
 
@@ -189,9 +189,9 @@ constexpr CommandRow kExplainRows[] = {
        wavetank explain --swarm --seed N [OPTIONS]
        wavetank explain FAILURE_FOLDER [OPTIONS]
 
-Makes a page that shows what happened in a run: its deciding events, the logs of
-all servers at each event, and the life of each entry. It is one HTML file that
-needs no network. 'run --out' makes the same page for each failure.
+Writes a page that shows what happened in a run: its deciding events, the logs
+of all servers at each event, and the history of each entry. It is a
+self-contained HTML file. 'run --out' writes the same page for each failure.
 Also prints which faults and settings a failure needs, and what happens without
 the last message.
 
@@ -226,7 +226,7 @@ run did not end, 64 wrong usage or file, 74 the file could not be written
 
 constexpr CommandTable kExplainCommand{
     .name = "explain",
-    .summary = "make a page that shows a run in a browser",
+    .summary = "write an HTML page that explains a run",
     .rows = kExplainRows,
     .run = [](const Program& program, const Arguments& arguments) {
         return run_with_runner(program, arguments, run_explain);

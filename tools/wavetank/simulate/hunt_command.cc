@@ -316,16 +316,16 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
 constexpr CommandRow kHuntRows[] = {
     row::text(R"(usage: wavetank hunt [SCENARIO...] [OPTIONS]
 
-Searches for bugs with new seeds, for example over night. Without SCENARIO, each
-seed draws its own (the swarm). Failures with the same cause are one result; for
-each cause there is a small scenario that fails like it, and a page for it.
+Searches for bugs with new seeds, for example overnight. Without SCENARIO, each
+seed generates a random scenario (the swarm). Failures are grouped by cause.
+Each cause gets a small scenario that reproduces it, and an HTML page.
 
 )"),
     row::option(option::kDuration, "TIME", "how long to search; default: 10m"),
     row::option(option::kCauses, "N", "stop after N different causes; default: 5"),
-    row::option(option::kOut, "DIR", "the results, which a later hunt adds to; default: hunt"),
+    row::option(option::kOut, "DIR", "results folder, extended by later hunts; default: hunt"),
     row::option(option::kMergeAll, "DIR", "do not search; add the results of DIR (repeatable)"),
-    row::option(option::kGuided, "", "half of the runs vary a run that reached new states"),
+    row::option(option::kGuided, "", "half of the runs mutate a run that reached new states"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::option(option::kJunit, "FILE", "write JUnit XML"),
     row::option(option::kHtml, "FILE", "write a page with all causes"),
@@ -351,21 +351,21 @@ examples:
     row::as_for_run(option::kStrictSkipped),
     row::as_for_run(option::kJunitFlavor),
     row::text(R"(
-Each new cause takes up to a minute more, to shrink and explain it. A known
+Shrinking and explaining each new cause takes up to an extra minute. A known
 failure is counted, but is not reported as a cause.
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 2 a scenario was not judged; 64 wrong usage; 74 the folder cannot be
+are causes; 2 a scenario had no verdict; 64 wrong usage; 74 the folder cannot be
 used, or a report could not be written
 )"),
 };
 
-constexpr CommandTable kHuntCommand{.name = "hunt",
-                                    .summary = "search for bugs for a time, and keep what is found",
-                                    .rows = kHuntRows,
-                                    .run = [](const Program& program, const Arguments& arguments) {
-                                        return run_with_runner_and_json(program, arguments,
-                                                                        run_hunt);
-                                    }};
+constexpr CommandTable kHuntCommand{
+    .name = "hunt",
+    .summary = "search for bugs with new seeds, and save the failures",
+    .rows = kHuntRows,
+    .run = [](const Program& program, const Arguments& arguments) {
+        return run_with_runner_and_json(program, arguments, run_hunt);
+    }};
 
 }  // namespace wavetank

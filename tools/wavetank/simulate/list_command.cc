@@ -83,27 +83,27 @@ Result<int> run_list(const Program& program, const Arguments& arguments) {
 constexpr CommandRow kListScenariosRows[] = {
     row::text(R"(usage: wavetank list [SCENARIO...] [OPTIONS]
 
-Prints a line for each scenario: the name that 'run' accepts, its story,
-and its known failures. SCENARIO is the name of a scenario or folder of the
-library, or a path. The default is the whole library.
+Prints a line for each scenario: the name that 'run' accepts, its story, and its
+known failures. SCENARIO is the name of a scenario or folder in the library, or
+a path. The default is the whole library.
 
 )"),
     row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
-    row::option(option::kExclude, "TEXT",
-                "leave those out. Both may be repeated, and may have * and ?"),
+    row::option(option::kExclude, "TEXT", "skip those. Both are repeatable and accept * and ?"),
     kJsonRow,
     row::text(R"(
 examples:
   wavetank list -k lease --exclude clock
   wavetank list scenarios
 
-exit code: 0 listed, 64 a file has mistakes, nothing fits, or wrong usage
+exit code: 0 listed, 64 a file has errors, nothing matches, or wrong usage
 )"),
 };
 
-constexpr CommandTable kListScenariosCommand{.name = "list",
-                                             .summary = "list scenarios with their stories",
-                                             .rows = kListScenariosRows,
-                                             .run = run_list};
+constexpr CommandTable kListScenariosCommand{
+    .name = "list",
+    .summary = "list scenarios with their one-line descriptions",
+    .rows = kListScenariosRows,
+    .run = run_list};
 
 }  // namespace wavetank

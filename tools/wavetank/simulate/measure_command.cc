@@ -224,20 +224,20 @@ constexpr CommandRow kMeasureRunsRows[] = {
     row::text(R"(usage: wavetank measure SCENARIO... [OPTIONS]
 
 Runs scenarios in the simulator with many seeds, and prints figures such as
-throughput, latency and the time of a failover. Every run is checked. The same
-command gives the same table on every machine. The library has failover,
-throughput, three_regions and figure_16 for this (docs/measure.md).
+throughput, latency and failover time. Every run is checked. The same command
+gives the same table on every machine. The library has failover, throughput,
+three_regions and figure_16 for this (docs/measure.md).
 
 )"),
     row::option(option::kSet, "PATH=VALUE", "change a setting of the scenario; may be repeated"),
     row::option(option::kVary, "PATH=A,B,...",
-                "print a line for each value, or for each combination"),
-    row::option(option::kSeeds, "A..B", "the seeds; default: as the file says, or 1..100"),
+                "print a row for each value, or for each combination"),
+    row::option(option::kSeeds, "A..B", "the seeds; default: from the file, or 1..100"),
     row::option(option::kFigure, "LIST", "the figures to show: throughput,write_p99,..., or all"),
     row::option(option::kLimit, "'F.p99 < X'", "fail unless this holds, as in 'outage.max < 1s'"),
     row::option(option::kSystems, "LIBRARY", "also measure this Raft library; may be repeated"),
     row::option(option::kFormat, "NAME", "text (default), markdown, csv or json"),
-    row::option(option::kPlot, "FILE", "draw the figures: .svg, .pdf, .png or .html"),
+    row::option(option::kPlot, "FILE", "plot the figures: .svg, .pdf, .png or .html"),
     row::text(R"(
 examples:
   wavetank measure failover --vary servers=3,5,9 --plot failover.svg
@@ -249,11 +249,11 @@ examples:
     row::option(option::kVariant, "NAME", "only this variant of the file; may be repeated"),
     row::option(option::kDetails, "", "show every figure with median, mean, p99 and maximum"),
     row::option(option::kKind, "KIND",
-                "with --plot: only cumulative distributions (cumulative), or only figures over the "
-                "first varied setting (curve)"),
-    row::option(option::kNoCore, "", "with --system: leave our core out"),
+                "with --plot: only cumulative distributions (cumulative), or only figures against "
+                "the first varied setting (curve)"),
+    row::option(option::kNoCore, "", "with --system: omit Wavetank's own Raft"),
     row::option(option::kJunit, "FILE",
-                "write JUnit XML: a test for the runs of each line, and one for each limit"),
+                "write JUnit XML: a test for the runs of each row, and one for each limit"),
     kJsonRow,
     row::as_for_run(option::kJunitFlavor),
     row::as_for_run(option::kKnownFailure),
@@ -266,19 +266,19 @@ examples:
     row::text(R"(
 settings:
   servers=5                         any field of docs/scenario-reference.md
-  options.heartbeat_interval=20ms   in a block; texts need no quotes
+  options.heartbeat_interval=20ms   in a block; strings need no quotes
   network.latency=2ms               a constant time instead of a distribution
   'disk.write={ uniform { max: "1ms" } }'   a whole block
   'step[3].after=1s'                the third one; step[NAME] by label or name
-  'link[+]={ ... }'                 one more block
-  nemesis=                          without this field
-  @FILE                             those in the lines of a file
+  'link[+]={ ... }'                 append a block
+  nemesis=                          clear this field
+  @FILE                             settings from a file, one per line
   --vary A:B=1:2,3:4                two settings that change together
 
 figures, from the end of the warm-up until the faults end:
 )"),
     row::text(measure_command::help_of_figures),
-    row::text(R"(  NAME                  what a step measures: a time, a metric, or a share
+    row::text(R"(  NAME                  what a step measures: a time, a metric, or a fraction
 
 A figure has a value for each seed. read_latency and write_latency have one for
 each operation of all seeds. FIGURE.median, .mean, .min, .max, .p99, .p99.9 and

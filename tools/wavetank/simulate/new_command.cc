@@ -155,8 +155,8 @@ default is first.textproto. An existing file is not replaced.
 
 'new system' writes a project into the new folder DIR: a Raft that can elect a
 leader, as a shared library, with a scenario that tests it. Continue from there,
-or replace it by the Raft that you have. The project uses the kit of its
-language: docs/kits.md, or docs/go.md for goroutines.
+or replace it with your own Raft. The project uses the kit for its language:
+docs/kits.md, or docs/go.md for goroutines.
 
 )"),
     row::option(option::kLanguage, "LANGUAGE", "c, cpp, rust or go"),
@@ -171,9 +171,10 @@ exit code: 0 written, 64 wrong usage, 74 the file or folder could not be written
     row::verb({"scenario", "system"}),
 };
 
-constexpr CommandTable kNewCommand{.name = "new",
-                                   .summary = "write a first scenario, or begin a Raft of your own",
-                                   .rows = kNewRows,
-                                   .run = run_new};
+constexpr CommandTable kNewCommand{
+    .name = "new",
+    .summary = "create a starter scenario, or a project for your own Raft",
+    .rows = kNewRows,
+    .run = run_new};
 
 }  // namespace wavetank

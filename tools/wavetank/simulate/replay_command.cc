@@ -547,16 +547,16 @@ examples:
                 "print all findings, and the lines \"verdict ...\" and \"digest ...\" at the end, "
                 "for scripts"),
     row::option(option::kQuiet, "", "print only a short result"),
-    row::option(option::kDebugger, "",
-                "make the run in this process, and do not stop before a crash; the default under a "
-                "debugger"),
+    row::option(
+        option::kDebugger, "",
+        "run in this process, and do not stop before a crash; the default under a debugger"),
     row::option(option::kTimeout, "TIME", "as for 'run'; default: only a hang is stopped"),
     row::text(R"(
 What the system under test prints goes to standard error.
 
 With --recorded:
-  Give the folders of all servers, or the folder that has them. Use the program
-  that has made them. A turn that differs from its recording is a failure. If a
+  Give the folders of all servers, or their parent folder. Use the program
+  that recorded them. A turn that differs from its recording is a failure. If a
   part of the run was not recorded, the verdict is unknown at best.
 )"),
     row::option(option::kHtml, "FILE", "write the run as a page for a browser"),

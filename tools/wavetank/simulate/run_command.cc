@@ -106,14 +106,14 @@ constexpr CommandRow kRunRows[] = {
        wavetank run --swarm [OPTIONS]
 
 Runs scenarios with many seeds and checks every run. SCENARIO is the name of a
-scenario or folder of the library (leader_crash, elections), or a path. --swarm
-makes a random scenario from each seed.
+scenario or folder in the library (leader_crash, elections), or a path. --swarm
+generates a random scenario from each seed.
 
 )"),
-    row::option(option::kSeed, "N", "only this seed; default: those that the file names, or 1"),
-    row::option(option::kSeeds, "18,30..50", "these, and those of the file; fresh: 1000 new seeds"),
+    row::option(option::kSeed, "N", "only this seed; default: the file's seeds, or 1"),
+    row::option(option::kSeeds, "18,30..50", "these plus the file's seeds; fresh: 1000 new seeds"),
     row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
-    row::option(option::kDuration, "TIME", "start new runs for this time, such as 30s, 10m or 8h"),
+    row::option(option::kDuration, "TIME", "start new runs for this long, such as 30s, 10m or 8h"),
     row::option(option::kStopOnFailure, "", "start no more runs after the first failure"),
     row::option(option::kDetails, "", "print all figures and findings"),
     row::option(option::kOut, "DIR", "write a folder for each run that did not pass"),
@@ -127,11 +127,11 @@ examples:
     row::more(),
     row::text("\nmore options:\n"),
     row::option(option::kExclude, "TEXT",
-                "leave out the scenarios with this text in their names. Like --filter, it may be "
-                "repeated, and may have * and ?"),
+                "skip scenarios with this text in their names. Like --filter, it is repeatable and "
+                "accepts * and ?"),
     row::option(option::kKnownFailure, "RULE",
-                "or 'RULE: PART OF ITS MESSAGE': this failure is expected, and the run goes on; "
-                "may be repeated. A file can have it as a field; see docs/ci.md"),
+                "or 'RULE: PART OF ITS MESSAGE': this failure is expected, and the run continues; "
+                "may be repeated. Also available as a scenario field; see docs/ci.md"),
     row::option(option::kEndAtKnown, "",
                 "end a run at a known failure, so that it causes no further failures"),
     row::option(option::kStrictKnown, "", "fail if a known failure does not occur in any run"),
@@ -139,40 +139,38 @@ examples:
                 "the verdict is unknown if there is a note: in all seeds, a step tested nothing or "
                 "had no effect"),
     row::option(option::kStrictSkipped, "",
-                "the verdict is unknown if a scenario is left out, because the system lacks what "
-                "it needs, or if a limit is not checked"),
+                "the verdict is unknown if a scenario is skipped because the system lacks a "
+                "feature, or if a limit is not checked"),
     row::option(option::kSet, "PATH=VALUE",
                 "change a setting of the scenarios, such as servers=5; 'wavetank measure "
                 "--help=all' shows all forms"),
     row::option(option::kVary, "PATH=A,B,...",
                 "run them with each of these values; several --vary: with each combination"),
-    row::option(
-        option::kMatrix, "SCENARIO...",
-        "run each scenario with a table of options in which every two values occur together. "
-        "A scenario keeps its own loss if it has matrix { leave_out: \"loss\" }"),
+    row::option(option::kMatrix, "SCENARIO...",
+                "run each scenario with option combinations that cover every pair of values. A "
+                "scenario keeps its own loss if it has matrix { leave_out: \"loss\" }"),
     row::option(option::kReal, "",
-                "play the scenarios on real processes, with TCP and real disks, one run at a time; "
+                "run the scenarios on real processes, with TCP and real disks, one run at a time; "
                 "see docs/real-runs.md"),
-    row::option(option::kHosts, "A,B,C", "with --real: on these hosts, which ssh reaches"),
-    row::option(
-        option::kDir, "DIR",
-        "with --real: the folder for the servers' data; default: the one for temporary files"),
+    row::option(option::kHosts, "A,B,C", "with --real: on these hosts, over ssh"),
+    row::option(option::kDir, "DIR",
+                "with --real: the folder for the servers' data; default: the temporary folder"),
     row::option(option::kSystem, "LIBRARY",
-                "the servers are those of a shared library; see docs/own-raft.md"),
+                "test the Raft in this shared library; see docs/own-raft.md"),
     row::option(option::kUpgrade, "LIBRARY",
                 "with --system: each server runs this library after its first restart, to test a "
                 "rolling upgrade"),
     row::option(option::kNoConformance, "",
-                "check only safety and liveness, not the policy of our core; to try a variant of "
-                "Raft (docs/checks.md)"),
+                "check only safety and liveness, not conformance to Wavetank's own Raft; for Raft "
+                "variants (docs/checks.md)"),
     row::option(option::kRow, "N", "only this row of the matrix"),
     row::option(option::kPrintScenario, "", "print the chosen scenario as a file, and run nothing"),
     row::option(option::kCheckDeterminism, "",
                 "simulate each run twice, and fail with the first event that differs"),
     row::option(option::kJobs, "N", "number of worker processes; default: number of cores"),
     row::option(option::kTimeout, "TIME",
-                "the limit on the real time of one run; default 120s. At the limit, a run that is "
-                "stuck in one event fails, and a slow run is unknown"),
+                "wall-clock limit per run; default 120s. At the limit, a run that is stuck in one "
+                "event fails, and a slow run is unknown"),
     row::option(option::kShard, "I/N", "divide the seeds into N equal parts, and run only part I"),
     row::option(option::kMerge, "DIR",
                 "run nothing; read the results of all parts, which --json wrote to DIR/*.json. If "
@@ -193,8 +191,8 @@ examples:
         "write a line \"scenario seed digest\" for each run, to compare two builds with diff"),
     row::text(R"(
 --details prints the lines "verdict ..." and "digest ..." last, for scripts. For
-a scenario in a folder that --out wrote, the default is the seed that failed.
-The SCENARIO - is read from standard input.
+a scenario in a folder that --out wrote, the default is the seed that failed. If
+SCENARIO is -, it is read from standard input.
 
 factors of the matrix:
 )"),

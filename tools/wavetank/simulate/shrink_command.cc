@@ -113,12 +113,12 @@ constexpr CommandRow kShrinkRows[] = {
        wavetank shrink FAILURE_FOLDER [OPTIONS]
 
 Finds the smallest scenario that fails in the same way as this run: with fewer
-servers, clients, faults and options, and with the random faults as steps with
-their times. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may
-also stand before the scenario, without --seed.
+servers, clients, faults and options, and with random faults turned into timed
+steps. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may also
+precede the scenario, without --seed.
 
 )"),
-    row::option(option::kTo, "FILE", "write the scenario to this file instead of the screen"),
+    row::option(option::kTo, "FILE", "write the scenario to this file instead of printing it"),
     row::option(option::kDuration, "TIME", "the time limit of the search; default: 1m"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),
