@@ -19,51 +19,47 @@
 namespace wavetank {
 namespace {
 
-struct Purpose {
-    const char* words;
-    const char* example;
-};
-constexpr Purpose kTester{
-    "Tests Raft servers by simulation: a scenario and a seed repeat a run exactly.",
-    "wavetank run --swarm --seeds 1..1000"};
-constexpr Purpose kApplication{
-    "Tests a replicated application under random faults, and runs it on real servers.",
-    "wavetank cluster start --dir here"};
-constexpr Purpose kServer{"Runs a replicated key-value store on real servers.",
-                          "wavetank cluster start --dir here"};
-
+// For scenario files in CI, bugs from seeds, and throughput tables.
+constexpr std::array<std::string_view, 8> kMainCommands = {"run",    "check",   "hunt",    "replay",
+                                                           "shrink", "explain", "measure", "bench"};
 // These commands share a line of the general help, so that it fits on a screen.
 constexpr std::array<std::string_view, 3> kCopyCommands = {"backup", "restore", "recover"};
 
 std::string command_lines(const std::vector<const Subcommand*>& commands) {
-    const auto has_name = [](const Subcommand* command, std::string_view name) {
-        return command->name == name;
-    };
-    const auto shared = std::search(commands.begin(), commands.end(), kCopyCommands.begin(),
-                                    kCopyCommands.end(), has_name);
+    const auto shared = std::ranges::search(commands, kCopyCommands, {}, &Subcommand::name);
     std::string out;
-    for (auto command = commands.begin(); command != commands.end();) {
-        if (command == shared) {
+    for (auto command = commands.begin(); command != commands.end(); ++command) {
+        if (command == shared.begin()) {
             out +=
                 "  backup, restore, recover   save a cluster's state, or start a new one from it\n";
-            command += kCopyCommands.size();
-        } else {
+        } else if (command < shared.begin() || command >= shared.end()) {
             out += fmt::format("  {:<13}  {}\n", (*command)->name, (*command)->summary);
-            ++command;
         }
     }
     return out;
 }
 
 std::string general_help(const Program& program) {
-    const Purpose& purpose = !program.examples.empty()   ? kApplication
-                             : program.engine != nullptr ? kTester
-                                                         : kServer;
-    std::string out = fmt::format(
-        "usage: wavetank COMMAND [OPTIONS] | COMMAND --help | --help=all | --version\n{}\n",
-        purpose.words);
-    out += command_lines(program.commands);
-    return out + fmt::format("example: {}\n", purpose.example);
+    std::string out =
+        "usage: wavetank COMMAND [OPTIONS] | COMMAND --help | --help=all | --version\n";
+    std::vector<const Subcommand*> first, rest = program.commands;
+    for (const std::string_view name : kMainCommands) {
+        const auto found = std::ranges::find(rest, name, &Subcommand::name);
+        if (found == rest.end()) continue;
+        first.push_back(*found);
+        rest.erase(found);
+    }
+    // An application's own commands precede `run`, and keep their place.
+    if (!first.empty() && first.front() == program.commands.front()) {
+        out += "Test and measure Raft (example: wavetank run --swarm --seeds 1..1000):\n";
+        out += command_lines(first);
+        return rest.empty() ? out : out + "More commands:\n" + command_lines(rest);
+    }
+    out +=
+        program.examples.empty() && program.engine == nullptr
+            ? "Runs a replicated key-value store on real servers.\n"
+            : "Tests a replicated application under random faults, and runs it on real servers.\n";
+    return out + command_lines(program.commands) + "example: wavetank cluster start --dir here\n";
 }
 
 std::string whole_help(const Subcommand& command) {

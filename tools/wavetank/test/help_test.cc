@@ -49,6 +49,13 @@ TEST(Help, FirstScreensFit) {
     }
 }
 
+TEST(Help, MainCommandsComeFirst) {
+    std::string pattern = ":\n";
+    for (auto name : {"run", "check", "hunt", "replay", "shrink", "explain", "measure", "bench"})
+        pattern += std::string("  ") + name + " [^\n]*\n";
+    EXPECT_THAT(help_with({"--help"}), testing::ContainsRegex(pattern + "More .*\n  cluster "));
+}
+
 TEST(Help, AllHasTheRest) {
     for (const Subcommand* command : all_commands()) {
         SCOPED_TRACE(command->name);
