@@ -100,6 +100,25 @@ bool make_room(const Session& session) {
     return true;
 }
 
+std::string UnfinishedFailures::next_folder(const Session& session, const RunRecord& record,
+                                            uint64_t keep) {
+    if (++runs_by_cause_[{record.verdict, cause_key(record)}] > keep) return "";
+    for (int number = 1; directory_.empty(); ++number) {
+        const std::string place =
+            session.failures + "/unfinished" + (number == 1 ? "" : fmt::format(".{}", number));
+        std::error_code failed;
+        if (std::filesystem::create_directory(place, failed)) directory_ = place;
+        if (failed && failed != std::errc::file_exists) return "";
+    }
+    return failure_folder(directory_, {record.scenario, record.seed});
+}
+
+void UnfinishedFailures::remove() {
+    std::error_code ignored;
+    if (!directory_.empty()) std::filesystem::remove_all(directory_, ignored);
+    directory_.clear();
+}
+
 std::string note_on_folders(const Session& session) {
     const std::vector<Cause> causes = causes_of(session);
     if (causes.empty()) return "";

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -35,6 +36,20 @@ void remove_files_of_run(const std::string& folder);
 // If the disk is full, removes these files of all the session's runs, and returns true. They are
 // large, and can be made again from the small ones.
 bool make_room(const Session& session);
+
+// The failures so far, for a session that is killed before it can write its folders. They are in
+// DIR/unfinished, so they have no effect on which folders this or another session keeps or moves.
+class UnfinishedFailures {
+ public:
+    // Where to write this run. Empty if its cause has `keep` folders, or DIR cannot be written.
+    std::string next_folder(const Session& session, const RunRecord& record, uint64_t keep);
+    // Removes those of this session only.
+    void remove();
+
+ private:
+    std::string directory_;  // made at the first failure; it has a number if the name is taken
+    std::map<std::pair<Verdict, std::string>, uint64_t> runs_by_cause_;
+};
 
 // Lines that say where the folders and the first page are; empty if all runs have passed.
 std::string note_on_folders(const Session& session);

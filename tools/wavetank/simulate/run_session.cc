@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <tuple>
 
 #include <sstream>
 #include "core/base/sometimes.h"
@@ -152,6 +153,7 @@ void RunSession::take(RunOutcome result) {
     entry.record.scenario = scenario.name;
     if (!file_problem_ && !result.problems.empty()) file_problem_ = result.problems.front();
     add(counts_, entry.record.verdict);
+    save_unfinished(entry);
     const bool is_told = died(entry.record);  // the finding contains the captured output
     if (!result.output.empty() && !is_told) {
         progress_.line(
@@ -164,6 +166,17 @@ void RunSession::take(RunOutcome result) {
     if (request_.details && !scenario.setup) tell_drawn(entry.record);
     add_run(session_, std::move(entry));
     show_progress();
+}
+
+void RunSession::save_unfinished(const RunEntry& entry) {
+    const RunRecord& record = entry.record;
+    if (!has_folder(session_, record) || !request_.merged_directory.empty()) return;
+    const std::string folder =
+        unfinished_.next_folder(session_, record, request_.keep.value_or(UINT64_MAX));
+    if (folder.empty()) return;
+    // An error matters only if it lasts, and then write_failures reports it.
+    std::ignore = write_failure(folder, session_, entry,
+                                text_of(*program_.engine, scenario_of(record), record.seed));
 }
 
 void RunSession::show_progress() {
@@ -327,11 +340,13 @@ std::optional<std::string> RunSession::write_failures() {
         const std::string text = text_of(*program_.engine, scenario_of(record), record.seed);
         problem = write_failure(folder, session_, entry, text);
         if (!problem || !make_room(session_)) continue;
+        unfinished_.remove();
         file_problem_ = fmt::format(
             "the disk is full, so the folders in '{}' have no pages; 'explain FOLDER' makes one",
             session_.failures);
         problem = write_failure(folder, session_, entry, text);
     }
+    unfinished_.remove();
     if (!problem) notes_ += note_on_folders(session_);
     return problem;
 }

@@ -17,6 +17,7 @@
 #include "scenarios/run/runner.h"
 #include "scenarios/run/selection.h"
 #include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/simulate/kept_failures.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/run_request.h"
 
@@ -44,6 +45,7 @@ class RunSession {
     const Selected& scenario_of(const RunRecord& record) const;
     const std::string& command_words(uint32_t file);
     void take(RunOutcome result);
+    void save_unfinished(const RunEntry& entry);
     void tell_problem(const RunEntry& entry);
     void tell_drawn(const RunRecord& record);
     void print_next_drawn();
@@ -67,6 +69,7 @@ class RunSession {
     ProgressLine progress_;
     const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
     VerdictCounts counts_;
+    UnfinishedFailures unfinished_;
     std::string notes_;                              // about the files written
     std::optional<std::string> file_problem_;        // the first one with the files of a run
     std::map<uint32_t, std::string> command_words_;  // see short_words_of

@@ -170,6 +170,24 @@ TEST_F(CiTest, AFewFoldersOfEachCauseAreKept) {
     EXPECT_EQ(names_in("all").size(), 6U);
 }
 
+TEST_F(CiTest, AKilledJobLeavesItsFailures) {
+    write("bad.textproto", "fail 1\nfail 2\nfail 3\nunknown 4\nhang 5\n");
+    const auto end_by = [&](const std::string& signal) {
+        return shell(": >log; " WAVETANK_STUB
+                     " run bad.textproto --seeds 1..5 -j1 --details --out out --keep 2 >log 2>&1 & "
+                     "while kill -0 $! && ! grep -q 'UNKNOWN bad seed 4' log; do sleep 0.02; done; "
+                     "kill -" +
+                     signal + " $!; wait $!");
+    };
+    ASSERT_EQ(end_by("KILL").code, 137);
+    ASSERT_THAT(names_in("out"), ElementsAre("unfinished"));
+    EXPECT_EQ(end_by("TERM").code, 143);
+    EXPECT_THAT(names_in("out"),
+                ElementsAre("bad-seed-1", "bad-seed-2", "bad-seed-4", "unfinished"));
+    EXPECT_THAT(names_in("out/unfinished"), ElementsAre("bad-seed-1", "bad-seed-2", "bad-seed-4"));
+    EXPECT_EQ(stub("run out/unfinished/bad-seed-4").code, 2);
+}
+
 TEST_F(CiTest, OlderFoldersAreMovedAndNothingIsLost) {
     write("bad.textproto", "fail 1\nfail 2\nfail 9\n");
     write("other.textproto", "fail 1\n");
