@@ -402,6 +402,16 @@ TEST_F(CiTest, ANewRepositoryGetsToARedBuild) {
                                              "scenarios.html", "scenarios.xml"));
 }
 
+TEST_F(CiTest, TheRecipesUploadAFewFailuresAlsoAtTheTimeLimit) {
+    const std::string page = read_file(WAVETANK_SOURCE_DIR "/docs/ci.md").value();
+    EXPECT_THAT(page, AllOf(HasSubstr("|| cancelled()"), HasSubstr("RUNNER_SCRIPT_TIMEOUT")));
+    EXPECT_THAT(page, Not(HasSubstr("@v4"))) << "these actions need Node 20";
+    for (const std::string_view line : lines_of(page)) {
+        if (line.find("--out out/failures") == std::string_view::npos) continue;
+        EXPECT_THAT(std::string(line), HasSubstr(" --keep "));
+    }
+}
+
 // Their builds are replaced by programs that exist.
 TEST_F(CiTest, TheRecipesForAnApplicationAndARaftKeepAnEarlyFailure) {
     write_program("bin/wavetank", "exec " WAVETANK_PROGRAM " \"$@\"");
