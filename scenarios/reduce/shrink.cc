@@ -89,6 +89,10 @@ void label_known_steps(Setup* setup) {
         if (known.rule != kTimelineRule || !known.message.starts_with("line ")) continue;
         const KnownFailure line{known.rule,
                                 known.message.substr(0, known.message.find_first_of(":,"))};
+        const auto names_label = [&](const Step& step) {
+            return step.written && line.covers(known.rule, step.written->label);
+        };
+        if (std::ranges::any_of(setup->timeline, names_label)) continue;
         for (Step& step : setup->timeline) {
             if (line.covers(known.rule, step.label)) step.label.insert(0, "former ");
         }

@@ -225,6 +225,7 @@ void Timeline::advance() {
         // The action may undo what this event has broken, or break what the next step repairs.
         end_watches(
             [&](const Watch& watch) {
+                if (step.written && step.written->label.empty()) return false;
                 return !watch.always.until.empty() && watch.always.until == step.label;
             },
             step.when.has_value());

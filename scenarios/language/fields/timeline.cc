@@ -411,6 +411,7 @@ TextTree print_fields(const Expect& expect, const Expect& usual, const Schema& s
 }
 
 bool has_own_label(const Step& step) {
+    if (step.written && !step.written->label.empty()) return true;
     return !step.label.empty() && !step.label.starts_with("line ");
 }
 

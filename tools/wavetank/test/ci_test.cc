@@ -247,6 +247,15 @@ TEST_F(CiTest, AKnownAlwaysHidesNoOtherStep) {
     EXPECT_THAT(ended.out, HasSubstr("server 2 is down"));
 }
 
+TEST_F(CiTest, ALabelMayBeginWithLine) {
+    write("a.textproto", R"(story: "x"
+        step { always { holds { server { target { servers: 1 } is: UP } } until: "line 3" } }
+        step { after: "1s" crash { target { servers: 1 } } }
+        step { after: "1s" label: "line 3" mark {} })");
+    EXPECT_THAT(real("run a.textproto --print-scenario").out, HasSubstr("label: \"line 3\""));
+    EXPECT_EQ(real("run a.textproto").code, 1) << "the step in line 3 does not end the check";
+}
+
 TEST_F(CiTest, AReferenceToAKnownStepIsNotItsFailure) {
     write("a.textproto", R"(story: "x"
         step { at: "1s" change_members { remove { servers: [1, 2, 3] } } }
