@@ -64,6 +64,8 @@ install(DIRECTORY tools/examples/jobs DESTINATION ${manual}/examples)
 install(FILES LICENSE DESTINATION ${manual} RENAME copyright)
 install(FILES LICENSE DESTINATION share/doc/wavetank-server RENAME copyright
     COMPONENT server_licence EXCLUDE_FROM_ALL)
+# `wavetank-server` has no manual, so its unit is written again without the link to it.
+install(SCRIPT tools/cmake/install_unit.cmake COMPONENT server_licence EXCLUDE_FROM_ALL)
 # The manual and the help name these two by their paths in the sources.
 file(CREATE_LINK ../../../../bin/wavetank_test_ca ${staged}/test-ca SYMBOLIC)
 install(FILES ${staged}/test-ca DESTINATION ${manual}/tools)
