@@ -3,6 +3,8 @@
 import pathlib
 import re
 
+from .noise import PERCENT_MAX
+
 TITLES = {
     "cluster": "Throughput of real servers",
     "compare": "Beside etcd and libraft",
@@ -19,7 +21,17 @@ HEAD = f"""{SIGNATURE}
 
 `bench/figures` measures everything on this page and writes it. `bench/figures PART` does so for one
 section. [Measuring throughput](throughput.md) explains the terms, and how to measure your cluster.
+
+Figures are medians, with only the digits that their spread supports. A round
+is repeated if steal time exceeds {PERCENT_MAX} %, or if `wavetank bench` warns of other load,
+and never because of its result.
+*Memory* is the peak of the largest server, and *CPU* the time of all servers for one message.
 """
+
+HEADLINE = re.compile(r"(?<=<!-- headline: begin -->\n).*?(?=<!-- headline: end -->)", re.DOTALL)
+# The README quotes the first paragraph of these parts if it begins so, and adds the remark.
+QUOTED = [("bugs", r"\d+ of", " The swarm was tuned with these bugs at hand."),
+          ("cluster", "With", ""), ("compare", "Wavetank commits", "")]
 
 
 class NotThePage(Exception):
@@ -38,11 +50,27 @@ def read(file: pathlib.Path) -> dict[str, str]:
 def replace(file: pathlib.Path, name: str, text: str) -> None:
     """Writes the page with this text for one part. The other sections stay as they are."""
     sections = {**read(file), name: text.strip()}
-    pieces = [HEAD]
-    for part, title in TITLES.items():
-        body = sections.get(part, f"Not measured. `bench/figures {part}` fills this section.")
-        pieces.append(f"<!-- part: {part} -->\n## {title}\n\n{body}\n")
+    pieces = [f"<!-- part: {part} -->\n## {title}\n\n{sections[part]}\n"
+              for part, title in TITLES.items() if part in sections]
+    write(file, "\n".join([HEAD, *pieces]))
+
+
+def with_headline(readme: pathlib.Path, file: pathlib.Path) -> str:
+    """The text of the README, with the figures of this page between its markers."""
+    sections, lines, cores = read(file), "", set()
+    for part, start, remark in QUOTED:
+        if re.match(start, text := sections.get(part, "")):
+            lines += "- " + " ".join(text.split("\n\n")[0].split()) + remark + "\n"
+            cores.update(re.findall(r"(\d+)\scores,", text))
+    head = f"Measured on one machine with {' or '.join(sorted(cores))} cores:\n\n"
+    text, found = HEADLINE.subn(lambda _: head + lines, readme.read_text(encoding="utf-8"))
+    if not found:
+        raise NotThePage(f"'{readme}' lacks <!-- headline: begin --> and <!-- headline: end -->")
+    return text
+
+
+def write(file: pathlib.Path, text: str) -> None:
     file.parent.mkdir(parents=True, exist_ok=True)
     unfinished = file.with_name(file.name + ".new")
-    unfinished.write_text("\n".join(pieces), encoding="utf-8")
+    unfinished.write_text(text, encoding="utf-8")
     unfinished.replace(file)

@@ -1,6 +1,8 @@
 """Builds and runs the programs that measure the parts of the page."""
 
 import datetime
+import functools
+import itertools
 import json
 import os
 import pathlib
@@ -10,16 +12,17 @@ import shlex
 import subprocess
 import sys
 from collections.abc import Callable, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from . import gains, older, results, sections
-from .older import RELEASE, RELEASE_COMMIT
+from . import gains, noise, results, sections
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/figures.md"
+README = ROOT / "README.md"
 PROGRAMS = ROOT / "build/release"
 QUICK_PLAN = "bench/figures_page/quick.textproto"
+CLUSTER_PLANS = ("bench/figures_page/headline.textproto", "bench/plans/tables.textproto")
 QUICK_BUG = "C01"
 PREDICTED = ("--servers 3", "--servers 3 --delay 2ms", "--servers 5 --delay 10ms --reads 50")
 
@@ -33,6 +36,13 @@ class Failed(Exception):
 class Run(NamedTuple):
     folder: pathlib.Path  # for the raw results and the servers' data
     quick: bool
+    rounds: noise.Rounds
+
+    def new_file(self, suffix: str) -> pathlib.Path:
+        return self.folder / f"{len(list(self.folder.glob('*' + suffix))) + 1:03}{suffix}"
+
+    def plans(self, *files: str) -> list[str]:
+        return [(ROOT / file).read_text() for file in ([QUICK_PLAN] if self.quick else files)]
 
 
 def say(text: str) -> None:
@@ -62,7 +72,7 @@ def origin(name: str, run: Run, versions: str = "") -> str:
     built = call([PROGRAMS / "wavetank", "--version"]).strip()
     changed = (ROOT / ".git").exists() and call(
         ["git", "status", "--porcelain", "--untracked-files=no", "--", ".",
-         f":!{PAGE.relative_to(ROOT)}"])
+         f":!{PAGE.relative_to(ROOT)}", f":!{README.name}"])
     model = re.search(r"^model name\s*: (.*)$", pathlib.Path("/proc/cpuinfo").read_text(), re.M)
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE")
     today = datetime.datetime.now(datetime.timezone.utc).date()
@@ -76,68 +86,89 @@ def libraft_version() -> str:
     return "; libraft " + call(["pkg-config", "--modversion", "raft"]).strip()
 
 
-def throughput(command: Command, plan: str, run: Run, name: str) -> results.Throughput:
-    options: Command = ["--plan", QUICK_PLAN if run.quick else plan, "--data", run.folder, "--out"]
-    return results.read_throughput(measure([*command, *options], run.folder / f"{name}.sqlite"))
+def rounds_of(plan: str) -> list[str]:
+    """A plan for each cell and repeat. All tables must count messages, or none."""
+    head, *tables = re.sub(r"#.*", "", plan).split("table {")
+    before, repeats, after = re.split(r"repeats: (\d+)", head)
+    cells = ["".join(choice) for table in tables for choice in itertools.product(
+        *(piece.split(",") if i % 2 else [piece]
+          for i, piece in enumerate(re.split(r"[][]", table))))]
+    return [f"{before}repeats: 1{after}table {{{cell}" for cell in cells] * int(repeats)
+
+
+def throughput(command: Command, plans: Sequence[str], run: Run) -> results.Throughput:
+    file, kept = run.folder / "round.textproto", []
+    rounds = [text for plan in plans for text in rounds_of(plan)]
+    for number, text in enumerate(rounds, 1):
+        say(f"round {number} of {len(rounds)}")
+        file.write_text(text)
+        kept.append(run.rounds.run(
+            lambda: measure([*command, "--plan", file, "--data", run.folder, "--out"],
+                            run.new_file(".sqlite")), results.samples))
+    return results.read_throughput(*kept)
 
 
 def cluster(run: Run) -> Section:
     command: Command = [PROGRAMS / "wavetank", "bench", "cluster"]
-    measured = throughput(command, "bench/plans/tables.textproto", run, "cluster")
-    return sections.cluster(measured, origin("cluster", run))
+    measured = throughput(command, run.plans(*CLUSTER_PLANS), run)
+    return sections.cluster(measured, run.rounds, origin("cluster", run))
 
 
 def compare(run: Run) -> Section:
     etcd = call(["etcd", "--version"]).splitlines()[0].split()[-1]
     versions = f"; etcd {etcd}{libraft_version()}"
-    systems = "wavetank,libraft"
-    if not run.quick:
-        try:
-            release = older.build(older.checkout(RELEASE_COMMIT), "wavetank")
-        except subprocess.CalledProcessError as error:
-            raise Failed(f"release {RELEASE} cannot be built from the history: {error}") from error
-        systems += f",{RELEASE}={release / 'wavetank'}"
-    measured = throughput([PROGRAMS / "wavetank_compare", "--systems", f"{systems},etcd"],
-                          "bench/compare/figures.textproto", run, "compare")
-    return sections.compare(measured, origin("compare", run, versions))
+    measured = throughput([PROGRAMS / "wavetank_compare", "--systems", "wavetank,libraft,etcd"],
+                          run.plans("bench/compare/figures.textproto"), run)
+    return sections.compare(measured, run.rounds, origin("compare", run, versions))
 
 
 def costs(run: Run) -> Section:
     memory = subprocess.run([str(ROOT / "bench/memory"), *(["--states", "1"] if run.quick else [])],
                             stdout=subprocess.PIPE, text=True, check=False)
-    recording = call([ROOT / "bench/recording", *(["--repeats", "1"] if run.quick else [])])
+    recording = call([ROOT / "bench/recording", "--repeats",
+                      *(["1"] if run.quick else ["5", "--strict"])])
     return sections.costs(memory.stdout, recording, origin("costs", run), memory.returncode == 0)
 
 
 def prediction(run: Run) -> Section:
     calibration = run.folder / "calibration.settings"
-    call([PROGRAMS / "wavetank", "calibrate", "--to", calibration])
-    reports = {
-        options: json.loads(call([
+    run.rounds.run(lambda: call([PROGRAMS / "wavetank", "calibrate", "--to", calibration]))
+
+    def report(options: str) -> Any:
+        return json.loads(call([
             PROGRAMS / "wavetank", "bench", "cluster", "--predict", "--calibration", calibration,
             "--duration", "1s", "--warmup-duration", "300ms", "--payload", "200,4096",
             "--concurrency", "4,256", "--dir", run.folder, *options.split(),
-            "--results", run.folder / f"prediction-{number}.sqlite", "--json", "-"]))
-        for number, options in enumerate(PREDICTED[:1] if run.quick else PREDICTED)}
-    return sections.prediction(reports, origin("prediction", run))
+            "--results", run.new_file(".sqlite"), "--json", "-"]))
+
+    reports = {options: run.rounds.run(functools.partial(report, options), lambda r: r["samples"])
+               for options in (PREDICTED[:1] if run.quick else PREDICTED)}
+    return sections.prediction(reports, run.rounds, origin("prediction", run))
 
 
 def simulator(run: Run) -> Section:
-    file = run.folder / "simulator.csv"
-    file.write_text(call([PROGRAMS / "raft_fixture_bench", "--csv"]))
-    speeds = results.read_speeds(file)
+    tables = [run.rounds.run(lambda: call([PROGRAMS / "raft_fixture_bench", "--csv"]))
+              for _ in range(1 if run.quick else 3)]
+    (run.folder / "simulator.csv").write_text("".join(tables))
+    speeds = results.read_speeds(*tables)
     if not any(speed.case.startswith("libraft") for speed in speeds):
         raise Failed("raft_fixture_bench was built without libraft's fixture; install libraft-dev")
-    return sections.simulator(speeds, origin("simulator", run, libraft_version()))
+    return sections.simulator(speeds, run.rounds, origin("simulator", run, libraft_version()))
 
 
 def beside_release(run: Run) -> Section:
     try:
-        return sections.gains(gains.measure(run.quick, run.folder), origin("gains", run))
-    except gains.Incomplete as error:
-        raise Failed(f"the latencies could not be measured: {error}") from error
+        builds = gains.build_all(run.quick)
+        speeds = gains.simulator(builds, run.rounds, run.quick)
     except subprocess.CalledProcessError as error:
         raise Failed(f"{error}\n{error.stderr or ''}") from error
+    # All builds get the load of this tree, so their latencies have the same meaning.
+    systems = ",".join(f"build{i}={folder / 'wavetank'}" for i, folder in enumerate(builds))
+    measured = throughput([PROGRAMS / "wavetank_compare", "--systems", systems],
+                          [gains.QUICK_PLAN] if run.quick else run.plans(gains.PLAN), run)
+    if problems := sections.problems_of(measured):
+        raise Failed("\n".join(["the latencies could not be measured", *problems]))
+    return sections.gains(speeds + gains.latencies(measured), run.rounds, origin("gains", run))
 
 
 def bugs(run: Run) -> Section:

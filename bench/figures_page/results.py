@@ -6,76 +6,62 @@ import dataclasses
 import json
 import pathlib
 import sqlite3
-import statistics
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 
 class Cell(NamedTuple):
-    """ThroughputCell of reports/throughput/throughput.h, for a closed loop."""
+    """ThroughputCell of reports/throughput/throughput.h."""
 
     table: str
     servers: int
     messages: int  # zero: measured for a time
     payload_bytes: int
     concurrency: int
+    rate: int  # zero: a closed loop
 
 
-@dataclasses.dataclass
-class Repeats:
-    """All measurements of one cell with one system."""
+class Repeats(list[sqlite3.Row]):
+    """The samples of one cell with one system, one for each round."""
 
-    rates: list[float] = dataclasses.field(default_factory=list)  # messages/s
-    by_round: dict[int, float] = dataclasses.field(default_factory=dict)  # the same
-    cpu_us: list[float] = dataclasses.field(default_factory=list)  # of the servers, per message
-    problems: list[str] = dataclasses.field(default_factory=list)
-    cut_short: bool = False  # the time limit ended a measurement
+    def values(self, column: str, unit: float = 1) -> list[float]:
+        return [row[column] / unit for row in self if row[column] and not row["problem"]]
 
-    def median(self) -> float | None:
-        """Like `wavetank bench show`, this takes the worse of two in the middle."""
-        return statistics.median_low(self.rates) if self.rates else None
+    def problems(self) -> list[str]:
+        return [row["problem"] or f"{row['failed']} messages failed" for row in self
+                if row["problem"] or row["failed"]]
 
 
 @dataclasses.dataclass
 class Throughput:
-    """A result file of `wavetank bench`. Cells and systems are in the order of measurement."""
+    """Result files of `wavetank bench`. Cells and systems are in the order of measurement."""
 
-    conditions: dict[str, str]
+    conditions: dict[str, str] = dataclasses.field(default_factory=dict)
+    methods: list[str] = dataclasses.field(default_factory=list)
     cells: dict[Cell, dict[str, Repeats]] = dataclasses.field(default_factory=dict)
-    repeats: int = 0
-    others_percent: list[int] = dataclasses.field(default_factory=list)
-    steal_percent: list[int] = dataclasses.field(default_factory=list)
 
 
-def add_sample(results: Throughput, row: sqlite3.Row) -> None:
-    cell = Cell(row["table_title"], row["servers"], row["messages"], row["payload_bytes"],
-                row["concurrency"])
-    repeats = results.cells.setdefault(cell, {}).setdefault(row["system"], Repeats())
-    results.repeats = max(results.repeats, row["repeat"])
-    if row["problem"]:
-        repeats.problems.append(row["problem"])
-        return
-    if row["failed"]:
-        repeats.problems.append(f"{row['failed']} messages failed")
-    repeats.rates.append(row["acknowledged"] * 1e9 / row["elapsed_ns"])
-    repeats.by_round[row["repeat"]] = repeats.rates[-1]
-    if row["server_cpu_ns"] and row["acknowledged"]:
-        kernel = dict(row).get("kernel_cpu_ns") or 0
-        repeats.cpu_us.append((row["server_cpu_ns"] + kernel) / 1e3 / row["acknowledged"])
-    repeats.cut_short |= row["acknowledged"] + row["failed"] < cell.messages
-    if row["others_percent"] is not None:
-        results.others_percent.append(row["others_percent"])
-    if row["steal_percent"] is not None:
-        results.steal_percent.append(row["steal_percent"])
-
-
-def read_throughput(file: pathlib.Path) -> Throughput:
-    """tools/throughput/result_file.h describes the file."""
+def query(file: pathlib.Path, statement: str) -> list[Any]:
     address = f"{file.resolve().as_uri()}?mode=ro"
     with contextlib.closing(sqlite3.connect(address, uri=True)) as database:
-        results = Throughput(dict(database.execute("SELECT name, text FROM condition")))
         database.row_factory = sqlite3.Row
-        for row in database.execute("SELECT * FROM sample ORDER BY place"):
-            add_sample(results, row)
+        return database.execute(statement).fetchall()
+
+
+def samples(file: pathlib.Path) -> list[sqlite3.Row]:
+    """tools/throughput/result_file.h describes the file."""
+    return query(file, """SELECT *, acknowledged * 1e9 / elapsed_ns AS per_second,
+        1.0 * (server_cpu_ns + ifnull(kernel_cpu_ns, 0)) / acknowledged AS cpu_ns,
+        acknowledged + failed < messages AS cut_short FROM sample ORDER BY place""")
+
+
+def read_throughput(*files: pathlib.Path) -> Throughput:
+    results = Throughput()
+    for file in files:
+        results.conditions.update(query(file, "SELECT name, text FROM condition"))
+        results.methods += results.conditions["method"].split("; ")[:-1]
+        for row in samples(file):
+            cell = Cell(row["table_title"], *(row[field] for field in Cell._fields[1:]))
+            results.cells.setdefault(cell, {}).setdefault(row["system"], Repeats()).append(row)
     return results
 
 
@@ -83,14 +69,14 @@ class Speed(NamedTuple):
     """One case of raft_fixture_bench, per second of processor time."""
 
     case: str
-    messages: float
-    simulated_seconds: float
+    messages: list[float]  # of each round
+    simulated_seconds: list[float]
 
 
-def read_speeds(file: pathlib.Path) -> list[Speed]:
-    return [Speed(row["case"], float(row["messages_per_cpu_s"]),
-                  float(row["simulated_s_per_cpu_s"]))
-            for row in csv.DictReader(file.read_text().splitlines())]
+def read_speeds(*rounds: str) -> list[Speed]:
+    return [Speed(rows[0]["case"], [float(row["messages_per_cpu_s"]) for row in rows],
+                  [float(row["simulated_s_per_cpu_s"]) for row in rows])
+            for rows in zip(*(csv.DictReader(text.splitlines()) for text in rounds))]
 
 
 class Bug(NamedTuple):

@@ -6,14 +6,17 @@ from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
 from .gains import Gain
+from .noise import Rounds, figure
 from .older import RELEASE
 from .results import Bug, Cell, Hunt, Repeats, Speed, Throughput
 
 OURS = "wavetank"
-OTHERS_PERCENT_MAX = 10  # as in the warning of `wavetank bench`
-# The numbers of a cell: field, heading of a column, and text in a sentence.
-DIMENSIONS = [("servers", "servers", "{:,} servers"), ("messages", "messages", "{:,} messages"),
-              ("payload_bytes", "bytes", "{:,} B"), ("concurrency", "in flight", "{:,} in flight")]
+# The columns beside a throughput: heading, column of a sample, and unit.
+DETAILS = [("p99, ms", "p99_ns", 1e6), ("slowest, ms", "max_ns", 1e6),
+           ("memory, MB", "memory_peak_bytes", 1e6), ("CPU, µs", "cpu_ns", 1e3)]
+# The numbers of a cell, and their text.
+DIMENSIONS = {"servers": "{:,} servers", "messages": "{:,} messages", "payload_bytes": "{:,} B",
+              "concurrency": "{:,} in flight"}
 
 
 class Section(NamedTuple):
@@ -35,30 +38,20 @@ def table(header: Sequence[str], rows: Iterable[Sequence[str]], text_columns: in
     return "\n".join(f"| {' | '.join(row)} |" for row in [header, rule, *rows])
 
 
-def figure(value: float) -> str:
-    """Three significant digits; more would only show noise."""
-    rounded = float(f"{value:.3g}")
-    return f"{rounded:,.0f}" if rounded >= 100 else f"{rounded:g}"
-
-
-def ratio_text(ratio: float | None) -> str:
-    if ratio is None:
-        return ""
-    text = f"{ratio:.2f}" if ratio < 10 else f"{ratio:.1f}"
-    return f"**{text}**" if ratio < 1 else text
+def ratio_text(ratios: Sequence[float]) -> str:
+    text = figure(*ratios)
+    return f"**{text}**" if ratios and statistics.median(ratios) < 1 else text
 
 
 # --- Real servers ---
 
 def rate_text(repeats: Repeats) -> str:
-    rate = repeats.median()
-    if rate is None:
-        return "failed"
-    return figure(rate) + (" †" if repeats.cut_short else "")
+    text = figure(*repeats.values("per_second")) or "failed"
+    return text + (" †" if repeats.values("cut_short") else "")
 
 
 def described(cell: Cell, fields: Sequence[str]) -> str:
-    return ", ".join(text.format(getattr(cell, field)) for field, _, text in DIMENSIONS
+    return ", ".join(text.format(getattr(cell, field)) for field, text in DIMENSIONS.items()
                      if field in fields and getattr(cell, field))
 
 
@@ -68,46 +61,30 @@ def tables_of(results: Throughput) -> list[list[Cell]]:
 
 
 def varying(cells: Sequence[Cell]) -> list[str]:
-    return [field for field, _, _ in DIMENSIONS if len({getattr(c, field) for c in cells}) > 1]
+    return [field for field in DIMENSIONS if len({getattr(c, field) for c in cells}) > 1]
 
 
-def caption(cells: Sequence[Cell]) -> str:
-    same = [field for field, _, _ in DIMENSIONS if field not in varying(cells)]
-    common = described(cells[0], same)
-    return f"**{cells[0].table}** (messages/s{'; ' if common else ''}{common})"
+def caption(cells: Sequence[Cell], unit: str = "") -> str:
+    same = [field for field in DIMENSIONS if field not in varying(cells)]
+    return f"**{cells[0].table}** ({'; '.join(filter(None, [unit, described(cells[0], same)]))})"
 
 
 def problems_of(results: Throughput) -> list[str]:
     return [f"- Failed: {system}, {described(cell, Cell._fields)}: {' '.join(problem.split())}"
             for cell, systems in results.cells.items() for system, repeats in systems.items()
-            for problem in dict.fromkeys(repeats.problems)]
+            for problem in dict.fromkeys(repeats.problems())]
 
 
-def method_of(results: Throughput) -> str:
-    """How it was measured, and how far the figures can be trusted."""
+def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, origin: str) -> Section:
     every = [repeats for systems in results.cells.values() for repeats in systems.values()]
-    spreads = [max(each.rates) / min(each.rates) for each in every if len(each.rates) > 1]
-    sentences = [f"Method: {results.conditions['method'].rsplit(';', 1)[0]}."]
-    if spreads:
-        sentences.append(
-            f"Each figure is the median of {results.repeats} repeats with new servers. The fastest "
-            f"repeat was typically {statistics.median(spreads):.2f} times the slowest, and at most "
-            f"{max(spreads):.1f} times.")
-    if any(each.cut_short for each in every):
-        sentences.append("† The time limit ended a repeat before all messages were sent.")
-    if any(results.steal_percent):
-        sentences.append(f"The host stopped this virtual machine for up to "
-                         f"{max(results.steal_percent)} % of a measurement.")
-    disturbed = [percent for percent in results.others_percent if percent > OTHERS_PERCENT_MAX]
-    if disturbed:
-        sentences.append(f"**Other programs used up to {max(disturbed)} % of the processors, in "
-                         f"{len(disturbed)} of the measurements.**")
-    return " ".join(sentences)
-
-
-def with_method(blocks: Sequence[str], results: Throughput, origin: str) -> Section:
+    counts = " or ".join(dict.fromkeys(str(len(each)) for each in every))
+    method = (f"Method: {'; '.join(dict.fromkeys(results.methods))}. Each figure is the median of "
+              f"{counts} repeats with new servers. "
+              + rounds.check(each.values("per_second") for each in every))
+    if any(each.values("cut_short") for each in every):
+        method += " † The time limit ended a repeat before all messages were sent."
     problems = problems_of(results)
-    return section([*blocks, "\n".join(problems), method_of(results),
+    return section([*blocks, "\n".join(problems), method,
                     f"{origin} Disk: {results.conditions['disk']}."], not problems)
 
 
@@ -123,71 +100,72 @@ def by_servers(results: Throughput, cells: Sequence[Cell]) -> str:
                   for load in loads], text_columns=1)
 
 
-def cluster(results: Throughput, origin: str) -> Section:
-    blocks = ["Clients put keys into the key-value store over TCP. A message counts when a "
+def cluster_headline(results: Throughput) -> str:
+    rates = {cell.concurrency: rate_text(systems[OURS]) for cell, systems in results.cells.items()
+             if (cell.servers, cell.messages, cell.payload_bytes) == (3, 0, 4)
+             and not systems[OURS].problems()}
+    return (f"With 4-byte values, three real servers commit {rates[1]} sequential writes per "
+            f"second, and {rates[max(rates)]} with {max(rates)} writes in flight."
+            if 1 in rates else "")
+
+
+def cluster(results: Throughput, rounds: Rounds, origin: str) -> Section:
+    blocks = [cluster_headline(results),
+              "`wavetank bench cluster` puts keys over TCP. A message counts when a "
               "majority has synced it to disk and the client has the answer. All servers and the "
               "clients share one machine and one disk, which slows down large clusters."]
     for cells in tables_of(results):
-        blocks += [caption(cells), by_servers(results, cells)]
-    return with_method(blocks, results, origin)
+        blocks += ([caption(cells, "messages/s"), by_servers(results, cells)] if cells[0].messages
+                   else [caption(cells), by_system(results, cells)])
+    return with_method(blocks, results, rounds, origin)
 
 
-def ratio_of(systems: dict[str, Repeats], other: str) -> float | None:
+def ratios_of(systems: dict[str, Repeats], other: str) -> list[float]:
     """The speed of a machine changes within minutes, so only turns of one round are compared."""
-    ours, theirs = systems[OURS].by_round, systems[other].by_round
-    ratios = [rate / theirs[number] for number, rate in ours.items() if theirs.get(number)]
-    return statistics.median(ratios) if ratios else None
+    return [ours["per_second"] / theirs["per_second"]
+            for ours, theirs in zip(systems[OURS], systems[other])
+            if other != OURS and not ours["problem"] and not theirs["problem"]]
 
 
 def score(results: Throughput, other: str) -> str:
-    ratios = [ratio for systems in results.cells.values() if (ratio := ratio_of(systems, other))]
-    if not ratios:
+    cells = sorted(filter(None, (ratios_of(systems, other) for systems in results.cells.values())),
+                   key=statistics.median)
+    if not cells:
         return f"No cell could be compared with {other}."
-    return (f"Wavetank has {min(ratios):.2f} to {max(ratios):.2f} times the throughput of {other}, "
-            f"and is slower in {sum(ratio < 1 for ratio in ratios)} of {len(ratios)} cells.")
+    lost = sum(statistics.median(ratios) < 1 for ratios in cells)
+    return (f"Wavetank commits {figure(*cells[0])} to {figure(*cells[-1])} times as many writes "
+            f"per second as {other}, and is slower in {lost or 'none'} of {len(cells)} cases.")
 
 
-def by_system(results: Throughput, cells: Sequence[Cell], others: Sequence[str]) -> str:
-    """A row for each cell, and columns for the systems and the ratios."""
-    shown = [(field, heading) for field, heading, _ in DIMENSIONS if field in varying(cells)]
-    header = [*(heading for _, heading in shown), "Wavetank", *others,
-              *(f"ratio to {other}" for other in others)]
-    return table(header, [[*(f"{getattr(cell, field):,}" for field, _ in shown),
-                           *(rate_text(results.cells[cell][name]) for name in [OURS, *others]),
-                           *(ratio_text(ratio_of(results.cells[cell], name)) for name in others)]
-                          for cell in sorted(cells, key=lambda c: (c.servers, c.concurrency, c))])
+def by_system(results: Throughput, cells: Sequence[Cell]) -> str:
+    """A row for each cell and system. Empty columns are left out."""
+    rows = [["load", "system", "messages/s", "ratio", *(heading for heading, _, _ in DETAILS)]]
+    rows += [[described(cell, varying(cells)) if name == OURS else "", name, rate_text(repeats),
+              ratio_text(ratios_of(results.cells[cell], name)),
+              *(figure(*repeats.values(column, unit)) for _, column, unit in DETAILS)]
+             for cell in cells for name, repeats in results.cells[cell].items()]
+    header, *body = zip(*(column for column in zip(*rows) if any(column[1:])))
+    return table(header, body, header.index("messages/s"))
 
 
-def processor_times(results: Throughput, cells: Sequence[Cell], others: Sequence[str]) -> list[str]:
-    def text(repeats: Repeats) -> str:
-        return figure(statistics.median(repeats.cpu_us)) if repeats.cpu_us else ""
-
-    return [f"**{cells[0].table}** (processor time for each message, in µs: all servers, and the "
-            "kernel's worker threads)",
-            table(["bytes", "in flight", "Wavetank", *others],
-                  [[f"{cell.payload_bytes:,}", f"{cell.concurrency:,}",
-                    *(text(results.cells[cell][name]) for name in [OURS, *others])]
-                   for cell in sorted(cells, key=lambda c: (c.concurrency, c))])]
-
-
-def compare(results: Throughput, origin: str) -> Section:
+def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
     others = [name for name in next(iter(results.cells.values())) if name != OURS]
     blocks = [
-        " ".join(score(results, other) for other in others) + " Lost cells are bold.",
+        " ".join(score(results, other) for other in others),
         "The systems take turns at each cell, with the same load and disk. Wavetank and libraft do "
         "the same work: the same keys and sessions, snapshots at the same sizes, and a bare socket "
         "as the client. Only Wavetank has a request and a reply for each message, and a checksum "
         "of each command from end to end. etcd speaks gRPC, and keeps every revision in a "
-        "database. A ratio is the median of the ratios within each round.",
+        "database. A ratio is Wavetank's throughput divided by the other system's in the same "
+        "round, and is bold where Wavetank is slower.",
         "libraft 0.15 computes its checksums one byte at a time. That is the likely cause of "
-        "Wavetank's lead with large messages. With one message in flight, a round is mostly system "
+        "Wavetank's lead with large messages. With one message in flight, a write is mostly system "
         "calls: a sync puts Wavetank's thread to sleep twice, while libraft leaves it to the "
         "kernel's asynchronous writes. That costs most when many servers share few processors."]
     for cells in tables_of(results):
-        blocks += [caption(cells), by_system(results, cells, others)]
-    blocks += processor_times(results, max(tables_of(results), key=len), others)
+        blocks += [caption(cells), by_system(results, cells)]
     blocks.append("\n".join(f"- {other}: {results.conditions[other]}." for other in others))
-    return with_method(blocks, results, origin)
+    return with_method(blocks, results, rounds, origin)
 
 
 def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Section:
@@ -203,79 +181,74 @@ def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Sect
         recording.strip(), origin], complete=memory_passed)
 
 
-def prediction(reports: dict[str, Any], origin: str) -> Section:
+def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
     """`reports` has the JSON of `bench cluster --predict`, by the further options."""
-    rows = []
+    rows, rates = [], []
     for options, report in reports.items():
-        cells = {(row["system"], row["payload_bytes"], row["concurrency"]): row
-                 for row in report["rows"]}
-        for (system, size, in_flight), real in cells.items():
-            if system != OURS:
-                continue
-            rate, p50 = real["messages_per_second"], real["p50_ns"]
-            predicted = cells["simulated", size, in_flight]
-            rows.append([f"`{options}`", f"{size:,}", str(in_flight),
-                         figure(rate), f"{predicted['messages_per_second'] / rate - 1:+.0%}",
-                         figure(p50 / 1e6), f"{predicted['p50_ns'] / p50 - 1:+.0%}"])
-    samples = [sample for report in reports.values() for sample in report["samples"]]
-    others, steal = (max(sample.get(field) or 0 for sample in samples)
-                     for field in ("others_percent", "steal_percent"))
+        for predicted in (row for row in report["rows"] if row["system"] == "simulated"):
+            size, in_flight = predicted["payload_bytes"], predicted["concurrency"]
+            real = [each for each in report["samples"] if each["system"] == OURS
+                    and (each["payload_bytes"], each["concurrency"]) == (size, in_flight)]
+            rates.append([each["messages_per_second"] for each in real])
+            rows.append([f"`{options}`", f"{size:,}", str(in_flight)])
+            for field, unit in ("messages_per_second", 1), ("p50_ns", 1e6):
+                error = predicted[field] / statistics.median(each[field] for each in real) - 1
+                rows[-1] += [figure(*(each[field] / unit for each in real)), f"{error:+.0%}"]
     return section([
         "Each row is a measurement of real servers, and the error of the "
         "[prediction](throughput.md#prediction) for it. The calibration uses none of these cells.",
         table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
               text_columns=1),
-        f"Other programs used up to {others} % of the processors, and the host up to {steal} %.",
-        origin], complete=True)
+        rounds.check(rates), origin], complete=True)
 
 
 # --- The simulator ---
 
-def simulator(speeds: Sequence[Speed], origin: str) -> Section:
+def simulator(speeds: Sequence[Speed], rounds: Rounds, origin: str) -> Section:
     def load_of(speed: Speed) -> str:
         return speed.case.split(", ")[1]
 
     def best_of_fixture(load: str) -> Speed:
         return max((speed for speed in speeds if speed.case.startswith("libraft")
-                    and load_of(speed) == load), key=lambda speed: speed.messages)
+                    and load_of(speed) == load), key=lambda speed: sum(speed.messages))
 
     rows = []
     for speed in sorted(speeds, key=load_of):
         ratios = ["", ""]
         if speed.case.startswith(OURS):
             best = best_of_fixture(load_of(speed))
-            ratios = [ratio_text(speed.messages / best.messages),
-                      ratio_text(speed.simulated_seconds / best.simulated_seconds)]
-        rows.append([speed.case, figure(speed.messages), ratios[0],
-                     figure(speed.simulated_seconds), ratios[1]])
+            ratios = [ratio_text([a / b for a, b in zip(ours, theirs)])
+                      for ours, theirs in zip(speed[1:], best[1:])]
+        rows.append([speed.case, figure(*speed.messages), ratios[0],
+                     figure(*speed.simulated_seconds), ratios[1]])
     return section([
         "Both simulators run five servers in virtual time, without faults. The figures are per "
-        "second of processor time on one core, the best of three runs. Ratios are to the "
-        "fixture's case with the most messages, idle or under load; they are bold where Wavetank "
-        "is slower.",
+        "second of processor time on one core. A round is the best of three runs. Ratios are to "
+        "the fixture's case with the most messages, idle or under load; they are bold where "
+        "Wavetank is slower.",
         table(["case", "delivered messages", "ratio", "simulated seconds", "ratio"], rows, 1),
         "The work is not equal. The fixture has no clients and checks two invariants, but it "
         "copies the leader's log at each step. Under load it gets one command at a time, while "
         "Wavetank has eight clients and shorter latencies. So a simulated second under load holds "
         "many more messages in Wavetank.",
-        origin], True)
+        rounds.check(speed.messages for speed in speeds), origin], True)
 
 
 # --- Beside a release ---
 
-def gains(measured: Sequence[Gain], origin: str) -> Section:
-    rows = [[gain.what, *(figure(statistics.median(values)) for values in gain.rounds[:2]),
-             ratio_text(gain.ratio(1)), ratio_text(gain.ratio(2)) if gain.rounds[2:] else ""]
+def gains(measured: Sequence[Gain], rounds: Rounds, origin: str) -> Section:
+    rows = [[gain.what, *(figure(*values) for values in gain.rounds[:2]),
+             ratio_text(gain.ratios(1)), ratio_text(gain.ratios(2)) if gain.rounds[2:] else ""]
             for gain in measured]
     return section([
-        f"The builds take turns, in {len(measured[0].rounds[0])} rounds. A ratio is the median of "
+        "The builds take turns. A ratio is the median of "
         "the ratios within each round. It is above 1 where this version is better, and bold where "
         "it is worse. The last column is the build of `tools/tuned`, which is in the package.",
         table(["metric", RELEASE, "this version", "ratio", "ratio, tuned"], rows, 1),
         f"All builds run the scenario files that the swarm of {RELEASE} prints for its first "
         "seeds. This version makes more checks in each run. The cases with `servers:5` are those "
         "of `wavetank_bench`. The real servers of all builds get the same load of 200 B messages.",
-        origin], True)
+        rounds.check(values for gain in measured for values in gain.rounds), origin], True)
 
 
 # --- Known bugs ---
@@ -293,8 +266,8 @@ def known_bugs(hunt: Hunt, origin: str) -> Section:
     if missed:
         result += f" **Not caught: {', '.join(missed)}.**"
     if times:
-        result += (f" The median bug takes {figure(statistics.median(times))} s of processor time, "
-                   f"and the slowest {figure(max(times))} s.")
+        result += (f" The median bug takes {statistics.median(times):.2g} s of processor time, "
+                   f"and the slowest {max(times):.1f} s.")
     result += (" The program without a bug passes the same runs." if hunt.control_passes else
                " **The program without a bug fails some of these runs, so they prove nothing.**")
     return section([

@@ -2,24 +2,30 @@
 """The page of bench/figures, written from invented results that are easy to check by hand."""
 
 import contextlib
+import io
+import itertools
 import json
 import pathlib
+import runpy
 import sqlite3
 import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 BENCH = pathlib.Path(__file__).resolve().parent.parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(BENCH))
 
-from figures_page import gains, page, results, sections  # noqa: E402
+from figures_page import gains, noise, page, parts, results, sections  # noqa: E402
 
 SAMPLE = {"table_title": "Count", "system": "wavetank", "servers": 3, "messages": 100,
           "payload_bytes": 4, "concurrency": 1, "repeat": 1, "acknowledged": 100, "failed": 0,
           "elapsed_ns": 10 ** 8, "problem": "", "others_percent": None, "steal_percent": None,
-          "server_cpu_ns": 25 * 10 ** 5}
+          "server_cpu_ns": 25 * 10 ** 5, "kernel_cpu_ns": None, "rate": 0, "p99_ns": 2e6,
+          "max_ns": 9e6, "memory_peak_bytes": 30e6}
+LENIENT, STRICT = noise.Rounds(strict=False), noise.Rounds()
 CONDITIONS = {"method": "some method; latencies", "disk": "a disk", "libraft": "its settings"}
 
 
@@ -28,65 +34,74 @@ class WithFolder(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
+        self.enterContext(mock.patch("time.sleep"))
+        self.ticks = self.enterContext(mock.patch.object(noise, "ticks", return_value=(0, 0, 0)))
+        self.errors = self.enterContext(contextlib.redirect_stderr(io.StringIO()))
 
-
-class Throughput(WithFolder):
-    def read(self, *changes):
-        file = self.folder / "results.sqlite"
+    def write(self, file, *changes):
+        file.unlink(missing_ok=True)
         with contextlib.closing(sqlite3.connect(file)) as database, database:
             database.execute("CREATE TABLE condition(name, text)")
             database.executemany("INSERT INTO condition VALUES (?, ?)", CONDITIONS.items())
             database.execute(f"CREATE TABLE sample(place INTEGER PRIMARY KEY, {', '.join(SAMPLE)})")
             database.executemany(f"INSERT INTO sample VALUES (NULL{', ?' * len(SAMPLE)})",
                                  [list({**SAMPLE, **change}.values()) for change in changes])
-        return results.read_throughput(file)
+        return file
 
+    def read(self, *changes):
+        return results.read_throughput(self.write(self.folder / "results.sqlite", *changes))
+
+
+class Throughput(WithFolder):
     def test_a_cell_is_the_median_of_its_repeats(self):
         section = sections.cluster(self.read(
             *({"repeat": i + 1, "elapsed_ns": ms * 10 ** 6} for i, ms in enumerate([25, 100, 50])),
             {"servers": 13, "elapsed_ns": 10 ** 9},
             {"messages": 2000, "acknowledged": 2000, "elapsed_ns": 162 * 10 ** 6},
-            {"messages": 2000, "servers": 13, "acknowledged": 70}), "Origin.")
+            {"messages": 2000, "servers": 13, "acknowledged": 70}), LENIENT, "Origin.")
         self.assertTrue(section.complete)
         self.assertIn("**Count** (messages/s; 4 B, 1 in flight)", section.text)
         self.assertIn("| load | 3 servers | 13 servers |", section.text)
         self.assertIn("| 100 messages | 2,000 | 100 |\n| 2,000 messages | 12,300 | 700 † |",
                       section.text)
         words = " ".join(section.text.split())
-        for fact in ["median of 3 repeats", "4.00 times the slowest", "† The time limit",
+        for fact in ["median of 3 or 1 repeats", "differed 4.00 times", "† The time limit",
                      "some method", "Origin. Disk: a disk"]:
             self.assertIn(fact, words)
-        self.assertNotIn("Other programs", words)
 
     def test_lost_cells_are_bold_and_counted(self):
         section = sections.compare(self.read(
             {}, {"system": "libraft", "elapsed_ns": 5 * 10 ** 7},
             {"concurrency": 64}, {"concurrency": 64, "system": "libraft", "elapsed_ns": 10 ** 9}),
-            "")
-        self.assertIn("| 1 | 1,000 | 2,000 | **0.50** |\n| 64 | 1,000 | 100 | 10.0 |", section.text)
+            STRICT, "")
         words = " ".join(section.text.split())
-        for fact in ["0.50 to 10.00 times", "slower in 1 of 2 cells", "the same work",
-                     "its settings", "| 4 | 64 | 25 | 25 |"]:
+        for fact in ["0.500 to 10.0 times", "slower in 1 of 2 cases", "its settings",
+                     "| ratio | p99, ms | slowest, ms | memory, MB | CPU, µs |",
+                     "| 1 in flight | wavetank | 1,000 | | 2.00 | 9.00 | 30.0 | 25.0 |",
+                     "| libraft | 2,000 | **0.500** | 2.00 | 9.00 | 30.0 | 25.0 |",
+                     "| libraft | 100 | 10.0 |"]:
             self.assertIn(fact, words)
 
     def test_the_error_of_a_prediction_is_relative_to_the_real_cell(self):
         fields = ("system", "payload_bytes", "concurrency", "messages_per_second", "p50_ns")
-        rows = [("wavetank", 4, 1, 1000, 2e6), ("simulated", 4, 64, 9, 9),
-                ("simulated", 4, 1, 1250, 1e6)]
-        report = {"rows": [dict(zip(fields, row)) for row in rows],
-                  "samples": [{"others_percent": 7, "steal_percent": None}]}
-        text = sections.prediction({"--delay 2ms": report}, "").text
-        self.assertIn("| `--delay 2ms` | 4 | 1 | 1,000 | +25% | 2 | -50% |", text)
-        self.assertIn("used up to 7 %", text)
+        rows = [dict(zip(fields, row)) for row in [
+            ("wavetank", 4, 1, 1000, 2e6), ("wavetank", 4, 64, 9, 9),
+            ("simulated", 4, 1, 1250, 1e6)]]
+        reports = {"--delay 2ms": {"rows": rows, "samples": rows}}
+        self.assertIn("| `--delay 2ms` | 4 | 1 | 1,000 | +25% | 2.00 | -50% |",
+                      sections.prediction(reports, STRICT, "").text)
+        rows.append({**rows[0], "messages_per_second": 1600})
+        self.assertRaises(noise.Refused, sections.prediction, reports, STRICT, "")
 
-    def test_failures_and_a_busy_machine_are_told(self):
+    def test_failures_are_told(self):
         section = sections.compare(self.read(
-            {"others_percent": 40, "steal_percent": 7, "acknowledged": 98, "failed": 2},
-            {"system": "libraft", "problem": "no leader", "acknowledged": 0, "elapsed_ns": 0}), "")
+            {"acknowledged": 98, "failed": 2},
+            {"system": "libraft", "problem": "no leader", "acknowledged": 0, "elapsed_ns": 0}),
+            STRICT, "")
         self.assertFalse(section.complete)
         words = " ".join(section.text.split())
-        for fact in ["| 980 | failed | |", "No cell could be compared", "in flight: no leader",
-                     "2 messages failed", "up to 40 %", "up to 7 %"]:
+        for fact in ["| 980 |", "| failed |", "No cell could be compared", "in flight: no leader",
+                     "2 messages failed"]:
             self.assertIn(fact, words)
         self.assertNotIn("†", words)
 
@@ -98,9 +113,11 @@ class OtherSections(WithFolder):
                         '"wavetank, idle, on",500,5\n"wavetank, load, on",900,2\n'
                         '"libraft fixture, idle",1000,10\n"libraft fixture, load, a",100,1\n'
                         '"libraft fixture, load, b",300,8\n')
-        text = sections.simulator(results.read_speeds(file), "").text
-        self.assertIn("| wavetank, idle, on | 500 | **0.50** | 5 | **0.50** |", text)
-        self.assertIn("| wavetank, load, on | 900 | 3.00 | 2 | **0.25** |", text)
+        text = sections.simulator(results.read_speeds(file.read_text()), STRICT, "").text
+        self.assertIn("| wavetank, idle, on | 500 | **0.500** | 5.00 | **0.500** |", text)
+        self.assertIn("| wavetank, load, on | 900 | 3.00 | 2.00 | **0.250** |", text)
+        noisy = results.read_speeds(file.read_text(), file.read_text().replace("00,", "0,"))
+        self.assertRaises(noise.Refused, sections.simulator, noisy, STRICT, "")
 
     def bugs(self, runs, control_passes=True):
         file = self.folder / "bugs.json"
@@ -126,35 +143,127 @@ class OtherSections(WithFolder):
         self.assertIn("prove nothing", " ".join(failed.text.split()))
 
 
-class Gains(unittest.TestCase):
-    HEAD = "system,rate,p99_ns,failed,problem\n"
-
+class Gains(WithFolder):
     def test_a_ratio_compares_the_turns_of_each_round(self):
-        runs = gains.Gain("runs", [[100, 200, 400], [50, 400, 200], [200, 400, 800]])
-        self.assertIn("| runs | 200 | 200 | **0.50** | 2.00 |", sections.gains([runs], "").text)
+        runs = [gains.Gain("runs", [[100, 200, 400], [50, 400, 200], [200, 400, 800]])]
+        self.assertIn("| 200 | 200 | **0.5** | 2.00 |", sections.gains(runs, LENIENT, "").text)
+        self.assertRaises(noise.Refused, sections.gains, runs, STRICT, "")
 
     def test_a_lower_latency_is_a_gain(self):
-        samples = self.HEAD + "new,1000,2000000,0,\nold,1000,3000000,0,\n"
-        text = sections.gains(gains.latencies_in(samples, ["old", "new"]), "").text
+        measured = self.read({"system": "old", "rate": 1000, "p99_ns": 3e6}, {"rate": 1000})
+        text = sections.gains(gains.latencies(measured), STRICT, "").text
         self.assertIn("at 1,000 messages/s, p99 in µs | 3,000 | 2,000 | 1.50 |  |", text)
 
     def test_a_failed_measurement_gives_no_latency(self):
-        for sample in ["new,1000,5,1,", "new,1000,0,0,no leader"]:
-            with self.assertRaises(gains.Incomplete):
-                gains.latencies_in(self.HEAD + sample, ["old", "new"])
+        for sample in [{"failed": 1}, {"problem": "no leader"}]:
+            with (mock.patch.object(parts, "gains"), self.assertRaises(parts.Failed),
+                  mock.patch.object(parts, "throughput", return_value=self.read(sample))):
+                parts.beside_release(parts.Run(self.folder, True, LENIENT))
+
+
+class Noise(WithFolder):
+    def test_a_wider_spread_gives_fewer_digits(self):
+        for text, repeats in {"71,400": [71_300, 71_432, 71_500], "1.0": [0.9, 1.04, 1.2],
+                              "71,000": [68_000, 71_432, 75_000], "0.98": [0.95, 0.981, 1],
+                              "70,000": [50_000, 71_432, 80_000], "9": [8, 9.2, 900]}.items():
+            self.assertEqual(noise.figure(*repeats), text)
+
+    def test_steal_time_is_seen_without_samples(self):
+        self.ticks.side_effect = [(0, 0, 0), (100, 200, 22), (100, 200, 22), (200, 400, 42)]
+        self.assertEqual(noise.Rounds().run(iter("ab").__next__), "b")
+
+    def test_only_the_typical_spread_refuses(self):
+        STRICT.check([[1, 1], [1, 1.5], [1, 9]])
+        self.assertRaises(noise.Refused, STRICT.check, [[1, 1], [1, 1.51], [1, 9]])
+
+    def test_a_plan_is_split_into_cells_and_repeats(self):
+        self.assertEqual(parts.rounds_of("repeats: 2 table {a: [1,2] b: 3}table {c: 4}# [5,6]"),
+                         [f"repeats: 1 table {{{cell}}}"
+                          for cell in ["a: 1 b: 3", "a: 2 b: 3", "c: 4"] * 2])
+
+    def test_a_noisy_cost_of_recording_is_refused(self):
+        script, rates = runpy.run_path(str(BENCH / "recording")), itertools.cycle([1, 1, 2, 2])
+        script["main"].__globals__["measure"] = lambda *_: script["Turn"](next(rates), 1, 1)
+        with (mock.patch("sys.argv", ["", "--strict"]), mock.patch("pathlib.Path.exists"),
+              mock.patch("sys.stdout"), self.assertRaisesRegex(SystemExit, "2.00 times")):
+            script["main"]()
+
+
+class Command(WithFolder):
+    """bench/figures, with invented samples in place of servers."""
+
+    README = "before\n<!-- headline: begin -->\n<!-- headline: end -->\nafter\n"
+
+    def setUp(self):
+        super().setUp()
+        self.page, self.readme = self.folder / "figures.md", self.folder / "README.md"
+        self.readme.write_text(self.README)
+        (self.folder / "plan").write_text("repeats: 3 table {}")
+        self.enterContext(mock.patch.multiple(
+            parts, ROOT=self.folder, PAGE=self.page, README=self.readme, build=mock.Mock(),
+            CLUSTER_PLANS=["plan"], QUICK_PLAN="plan", origin=lambda *_: "2 cores, 1 GB."))
+        both = self.read({}, {"system": "libraft"})
+        self.enterContext(mock.patch.dict(
+            parts.PARTS, compare=parts.Part(lambda run: sections.compare(both, run.rounds, "")),
+            **{name: parts.Part(lambda _: sections.Section("7 of 7.\n\nMore.", True))
+               for name in page.TITLES.keys() - {"cluster", "compare"}}))
+
+    def figures(self, *words, tries=({},)):
+        changes = itertools.cycle(tries)
+        with mock.patch("sys.argv", ["", *words]), mock.patch.object(
+                parts, "measure",
+                lambda _, file: self.write(file, {"messages": 0, **next(changes)})):
+            return runpy.run_path(str(BENCH / "figures"))["main"]()
+
+    def test_a_disturbed_round_is_repeated_and_a_slow_one_is_kept(self):
+        self.assertEqual(self.figures("cluster", tries=[
+            {"steal_percent": 11, "acknowledged": 900}, {"others_percent": 11, "acknowledged": 900},
+            {"steal_percent": 10}, {"acknowledged": 80}, {}]), 0)
+        for fact in ["1 of 3 rounds were repeated", "differed 1.25 times", "at most 10 %"]:
+            self.assertIn(fact, " ".join(self.page.read_text().split()))
+
+    def test_a_refused_section_changes_nothing_and_the_others_go_on(self):
+        self.figures("cluster", "bugs")
+        before = self.page.read_text(), self.readme.read_text()
+        for tries, reason in [([{"steal_percent": 11}], "all 8 tries: steal time 11 %"),
+                              ([{}, {"acknowledged": 160}], "differ 1.60 times")]:
+            self.errors.truncate(0)
+            self.assertEqual(self.figures("cluster", "bugs", tries=tries), 1)
+            self.assertRegex(self.errors.getvalue(), f"not written: .*{reason}.*\n.*bugs: written")
+            self.assertEqual((self.page.read_text(), self.readme.read_text()), before)
+
+    def test_one_part_changes_only_its_numbers_of_the_headline(self):
+        self.figures()
+        before = self.readme.read_text()
+        self.assertRegex(before, r"(?s)^before.*2 cores.*- 7 of 7.*commit 1,000 sequential"
+                                 r".*1.00 times.*after")
+        self.figures("cluster", tries=[{"acknowledged": 200}])
+        self.assertEqual(self.readme.read_text(), before.replace("1,000", "2,000"))
+
+    def test_gains_and_trials_stay_off_the_page_and_the_readme(self):
+        for words in ["gains"], ["--quick"], ["--page", str(self.folder / "other.md")]:
+            self.assertEqual(self.figures(*words), 0)
+        self.assertEqual(self.readme.read_text(), self.README)
+        self.assertFalse(self.page.exists())
+        self.assertIn("gains", page.read(self.folder / "out/figures/gains.md"))
+        self.assertNotIn("gains", page.read(self.folder / "other.md"))
+
+    def test_a_readme_without_markers_is_refused_before_the_build(self):
+        self.readme.write_text("mine")
+        self.assertEqual(self.figures(), 64)
+        parts.build.assert_not_called()
 
 
 class Page(WithFolder):
     def test_a_part_replaces_only_its_section(self):
         file = self.folder / "docs/figures.md"
         page.replace(file, "bugs", "old bugs\n\n| a |")
-        self.assertIn("Not measured", page.read(file)["cluster"])
         page.replace(file, "cluster", "first servers")
         before = file.read_text()
         page.replace(file, "cluster", "second servers")
         self.assertEqual(file.read_text(), before.replace("first servers", "second servers"))
         self.assertEqual(page.read(file)["bugs"], "old bugs\n\n| a |")
-        self.assertEqual(list(page.read(file)), list(page.TITLES))
+        self.assertEqual(list(page.read(file)), ["cluster", "bugs"])
 
     def test_wrong_usage_is_refused_before_anything_is_built(self):
         file = self.folder / "notes.md"

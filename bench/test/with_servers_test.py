@@ -21,7 +21,7 @@ WAVETANK, CLUSTER_LOAD = (pathlib.Path(word).resolve() for word in sys.argv[1:3]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(BENCH))
 
-from figures_page import results, sections  # noqa: E402
+from figures_page import noise, parts, results, sections  # noqa: E402
 
 ONE_CELL = ["--servers", "1", "--payload", "4", "--concurrency", "2", "--repeats", "1"]
 COLUMNS_OF_B4C874CA = (
@@ -97,8 +97,16 @@ class Bench(unittest.TestCase):
         self.assertEqual(self.columns("messages", "acknowledged"), [("1", "1"), ("30", "30")])
         self.assertIn("after 5 messages of warm-up", " ".join(ended.stdout.split()))
         self.assertNotIn("notice", ended.stderr)
-        section = sections.cluster(results.read_throughput(self.file), "")
+        section = sections.cluster(results.read_throughput(self.file), noise.Rounds(), "")
         self.assertRegex(section.text, r"\| 30 messages \| \d")
+
+    def test_the_rounds_of_the_figures_are_valid_plans(self):
+        for plan in [*parts.CLUSTER_PLANS, "bench/compare/figures.textproto", parts.gains.PLAN,
+                     parts.QUICK_PLAN]:
+            rounds = parts.rounds_of((parts.ROOT / plan).read_text())
+            for text in rounds[0], rounds[-1]:
+                (self.folder / "round").write_text(text)
+                self.call(WAVETANK, "bench", "cluster", "--dry-run", "--plan", "round")
 
     def test_the_time_limit_ends_a_measurement(self):
         ended = self.measure(*ONE_CELL, "--messages", "1000000000", "--time-limit", "20ms",
