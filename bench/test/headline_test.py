@@ -1,20 +1,24 @@
 #!/usr/bin/env python3
-"""Each number among the headline figures of README.md stands on the page of figures."""
+"""The headline figures of README.md are exactly those that bench/figures takes from its page."""
 
 import pathlib
-import re
+import sys
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
+from figures_page import page, parts  # noqa: E402
 
 
 class Headline(unittest.TestCase):
-    def test_the_page_has_its_numbers(self):
-        headline = (ROOT / "README.md").read_text().split("## Headline figures")[1].split("##")[0]
-        page = " ".join((ROOT / "docs/figures.md").read_text().split())
-        claims = re.findall(r"\d+(?:(?:[.,]| to | of )\d+)*", headline)
-        self.assertTrue(claims)
-        self.assertEqual([claim for claim in claims if f" {claim} " not in page], [])
+    def test_it_is_the_text_of_the_page(self):
+        self.assertEqual(parts.README.read_text(), page.with_headline(parts.README, parts.PAGE))
+
+    def test_no_number_is_outside_the_markers(self):
+        section, = (text for text in parts.README.read_text().split("\n## ")
+                    if page.HEADLINE.search(text))
+        self.assertNotRegex(page.HEADLINE.sub("", section), r"\d")
 
 
 if __name__ == "__main__":
