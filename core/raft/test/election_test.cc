@@ -631,5 +631,14 @@ TEST(CheckQuorum, ASingleServerLeadsForEver) {
     EXPECT_EQ(core.term(), 1U);
 }
 
+// The server may have restarted with this priority since it last answered its leader.
+TEST(Election, PriorityZeroIgnoresTimeoutNow) {
+    OneCore core({.term = 1, .options = {.priority = 0}});
+    core.recv(2, append_entries({.term = 1}));
+    core.recv(2, TimeoutNow{Term(1)});
+    EXPECT_EQ(core.raft.role(), Role::Follower);
+    EXPECT_EQ(core.term(), 1U);
+}
+
 }  // namespace
 }  // namespace wavetank

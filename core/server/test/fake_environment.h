@@ -87,6 +87,7 @@ class FakeEnvironment final : public Environment {
         largest_piece = std::max(largest_piece, part.size);
         return reads_fail ? std::nullopt : disk.piece(index, part);
     }
+    uint64_t free_bytes() override { return room; }
     void stepped(const Raft&, const Input&, const Output& output) override {
         ++steps;
         pages += output.more_to_apply ? 1 : 0;
@@ -118,6 +119,7 @@ class FakeEnvironment final : public Environment {
     Instant clock = Instant{} + seconds(1);
     Instant deadline;
     FakeDisk disk;
+    uint64_t room = kNoKnownLimit;
     bool reads_fail = false;
     uint64_t entry_reads = 0;
     uint64_t largest_piece = 0;

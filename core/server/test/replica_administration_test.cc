@@ -108,6 +108,14 @@ TEST_F(ReplicaAdministrationTest, AnyServerTakesASnapshotIfThereIsSomethingNew) 
     EXPECT_THAT(again.body, HasSubstr("nothing new"));
 }
 
+TEST_F(ReplicaAdministrationTest, ASnapshotThatDoesNotFitIsRefused) {
+    cluster_.environment(2).room = 4 << 20;  // just enough for a snapshot of no bytes
+    const ClientReply reply = ask(2, RequestKind::TakeSnapshot, "");
+    EXPECT_EQ(reply.status, ReplyStatus::Refused);
+    EXPECT_THAT(reply.body, HasSubstr("too full for a snapshot"));
+    EXPECT_EQ(status(2).snapshot, LogIndex());
+}
+
 TEST_F(ReplicaAdministrationTest, WhatIsNotPossibleIsRefusedInWords) {
     const ClientReply to_itself =
         ask(1, RequestKind::Transfer, encode(TransferRequest{ServerId(1)}));

@@ -421,6 +421,25 @@ TEST_F(LogFileStorageTest, ACommitIsOneSync) {
     EXPECT_FALSE(storage_->seal_due());
 }
 
+TEST_F(LogFileStorageTest, ASealThatFailsIsFinal) {
+    struct Breaking : SystemDirectory {
+        using SystemDirectory::SystemDirectory;
+        std::optional<Error> sync() override { return error; }
+        std::optional<Error> error;
+    };
+    const auto files = std::make_shared<Breaking>(directory_.path());
+    LogFileStorage::Setup setup = LogInFiles::with_files(setup_);
+    setup.directory = files;
+    storage_ = LogFileStorage::open(setup).value();
+    ASSERT_TRUE(storage_->recover().ok());
+    // This batch fills a file of its own, so the seal needs the next one.
+    commit({append(1, 1, {command(1, std::string(LogInFiles::kFileBytes, 'x'))})});
+    files->error = Error{"broken"};
+    EXPECT_TRUE(storage_->seal());
+    files->error.reset();
+    EXPECT_FALSE(storage_->commit(std::vector{append(2, 2, {command(1, "b")})}).ok());
+}
+
 TEST_F(LogFileStorageTest, TellsAFileOfANewerVersionFromADamagedOne) {
     open();
     commit({append(1, 1, {command(1, "xxx")})});

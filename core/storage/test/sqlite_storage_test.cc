@@ -360,6 +360,19 @@ TEST_F(SqliteStorageTest, DamageIsFoundInALogThatBeganAgain) {
     EXPECT_NE(refusal(), "");
 }
 
+// There is no seal, so only the last transaction proves that the one before it was durable.
+TEST_F(SqliteStorageTest, FindsDamageInTheFrameThatEndsATransaction) {
+    open();
+    commit({append(1, 1, {command(1, "a")})});
+    const int64_t end = audit_wal({directory_.file("raft.db"), setup_.vfs}).value().committed;
+    commit({append(2, 2, {command(1, "b")})});
+    storage_.reset();
+    std::string log = directory_.read("raft.db-wal");
+    log[static_cast<std::size_t>(end) - 1] ^= 1;
+    directory_.write("raft.db-wal", log);
+    EXPECT_THAT(refusal(), HasSubstr("transactions that were durable are lost"));
+}
+
 TEST_F(SqliteStorageTest, SqlitesLogStaysShort) {
     open();
     const std::string large(1 << 20, 'x');
