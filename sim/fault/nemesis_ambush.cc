@@ -47,7 +47,8 @@ void Nemesis::ambush(uint32_t position, const char* state, uint64_t plan) {
         world_.trace({TraceKind::Wake, world_.node(position).id(), {}},
                      std::string("ambush: ") + state);
     }
-    end_after(duration_.sample(detail()), hold(position, plan));
+    if (active_.size() + 1 < setup_.active_max)
+        end_after(duration_.sample(detail()), hold(position, plan));
     // Its write may still be under way, and its answer wait for that. A leader may commit
     // meanwhile.
     const bool waits = fault->kind == NemesisKind::Partition ? below(detail(), 4) == 0
@@ -56,9 +57,12 @@ void Nemesis::ambush(uint32_t position, const char* state, uint64_t plan) {
         static_cast<uint64_t>(world_.node(position).options().heartbeat_interval.nanos);
     const uint64_t wait = waits ? below(detail(), most + 1) : 0;
     agenda_.at(world_.now() + Duration{static_cast<int64_t>(wait)}, [=, this] {
-        if (stopped_ || rests_) return;
+        const bool replaces =
+            fault->kind == NemesisKind::Partition && active_.contains(aimed_partition_);
+        if (stopped_ || rests_ || (active_.size() >= setup_.active_max && !replaces)) return;
+        const std::optional<uint32_t> lagged = lags_;
         const std::function<void()> end = begin_aimed(*fault, position, plan);
-        if (end) entry_of_ambush().set_done();
+        if (end || lags_ != lagged) entry_of_ambush().set_done();
         end_after(duration_.sample(detail()), end);
     });
 }
