@@ -151,8 +151,18 @@ std::vector<Always> spans_of(const Setup& setup) {
     return spans;
 }
 
+// Then it must also hold before the first election.
+bool must_hold_from_start(const Setup& setup) {
+    for (const Step& step : setup.timeline) {
+        if (step.when) break;
+        if (step.action && std::holds_alternative<Always>(*step.action)) return true;
+    }
+    return false;
+}
+
 // True if nothing must hold for a longer time than in `original`.
 bool holds_no_longer_than(const Setup& setup, const Setup& original) {
+    if (must_hold_from_start(setup) && !must_hold_from_start(original)) return false;
     const std::vector<Always> originals = spans_of(original);
     return std::ranges::all_of(spans_of(setup), [&](const Always& always) {
         return std::ranges::any_of(originals, [&](const Always& before) {

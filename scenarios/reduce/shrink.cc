@@ -240,7 +240,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     if (main_finding(failure) == nullptr || failure.verdict != Verdict::Fail)
         return {.original = failure};
     Trials trials(runner, setup, failure, limits);
-    trials.compare_with_own_core(setup);
+    trials.compare_with_own_core(setup, *main_finding(failure));
     const Trial trial = [&](const std::vector<Attempt>& attempts) {
         return trials.try_all(attempts, last_event_to_try(failure));
     };
@@ -264,6 +264,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     if (!time_is_over()) {
         if (const auto steps = with_steps(trials, smallest)) shrink_from(*steps);
     }
+    const bool is_cut_short = time_is_over();
     std::optional<Sample> sample = sample_of(trials, smallest.text);
     // Single messages tell the reader most. But the file is also a test, which should fail with
     // many seeds.
@@ -291,7 +292,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     std::string text =
         file_of(trials.engine(), small, is_told ? again : failure, is_told ? sample : std::nullopt);
     trials.clear_progress();
-    return {std::move(text), smallest.seed, trials.figures(), failure};
+    return {std::move(text), smallest.seed, trials.figures(), failure, is_cut_short};
 }
 
 }  // namespace wavetank

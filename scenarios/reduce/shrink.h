@@ -13,8 +13,9 @@ namespace wavetank {
 struct SmallestScenario {
     std::string text;  // of its file; empty if the run does not fail
     uint64_t seed = 0;
-    std::string figures;  // "431 runs in 5.2 s"
-    RunRecord original;   // of the run itself
+    std::string figures;        // "431 runs in 5.2 s"
+    RunRecord original;         // of the run itself
+    bool is_cut_short = false;  // by the time limit or a signal
 };
 // The result has the user's story; a scenario of the swarm gets the broken rule instead. If a
 // signal ends the search (Runner::signal), the text is the smallest scenario found until then.

@@ -11,7 +11,7 @@
 namespace wavetank {
 namespace {
 
-// Our own core must pass an attempt with the seeds from 1 to this one.
+// Our own core tries an attempt with the seeds from 1 to this one.
 constexpr uint64_t kControlSeeds = 8;
 
 }  // namespace
@@ -30,8 +30,10 @@ RunRecord Trials::record_of(const Setup& setup, uint64_t seed, bool with_story) 
     return record;
 }
 
-void Trials::compare_with_own_core(const Setup& setup) {
-    has_control_ = !setup.system.empty() && own_core_passes(setup);
+void Trials::compare_with_own_core(const Setup& setup, const Finding& failure) {
+    if (setup.system.empty() && failure.step == 0) return;
+    passes_min_ = setup.system.empty() ? 1 : kControlSeeds;
+    if (!own_core_passes(setup)) passes_min_ = 0;
 }
 
 bool Trials::own_core_passes(Setup setup) {
@@ -40,18 +42,16 @@ bool Trials::own_core_passes(Setup setup) {
     std::vector<RunTask> tasks;
     for (uint64_t seed = 1; seed <= kControlSeeds; ++seed) tasks.push_back({0, seed});
     uint64_t passed = 0;
-    bool failed = false;
+    uint64_t failed = 0;
     make_runs(
         {setup}, tasks, {},
         [&](const RunOutcome& result) {
-            if (result.record.verdict == Verdict::Fail) {
-                failed = true;
-            } else {
-                ++passed;
-            }
+            ++(result.record.verdict == Verdict::Fail ? failed : passed);
         },
-        [&](const RunTask&) { return !failed; });
-    return passed == tasks.size();
+        [&](const RunTask&) {
+            return passed < passes_min_ && failed + passes_min_ <= kControlSeeds;
+        });
+    return passed >= passes_min_;
 }
 
 std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>& attempts,
@@ -84,7 +84,7 @@ std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>&
                                               : std::optional(attempts[i].seeds[first[i]]));
     }
     // Several attempts at once are only compared; whoever keeps one has tried it alone.
-    if (has_control_ && attempts.size() == 1 && failed[0] && !own_core_passes(setups[0])) {
+    if (passes_min_ > 0 && attempts.size() == 1 && failed[0] && !own_core_passes(setups[0])) {
         failed[0].reset();
     }
     return failed;

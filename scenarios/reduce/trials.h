@@ -35,8 +35,9 @@ class Trials {
     RunRecord record_of(const Setup& setup, uint64_t seed, bool with_story = false);
     // If the servers are those of a library, and our own core passes this scenario, our own core
     // shows from now on what a correct program can do: an attempt that is tried alone does not
-    // count if our own core fails it.
-    void compare_with_own_core(const Setup& setup);
+    // count if our own core fails it. If our own core fails a step only with some seeds, an attempt
+    // must pass with one, too.
+    void compare_with_own_core(const Setup& setup, const Finding& failure);
     // The first failing seed of each attempt, whichever worker is faster; see Trial. Runs end
     // after `last_event`.
     std::vector<std::optional<uint64_t>> try_all(const std::vector<Attempt>& attempts,
@@ -70,7 +71,7 @@ class Trials {
     const std::function<bool(const Setup&)> wanted_;
     const uint64_t events_max_;
     const Clock::time_point started_ = Clock::now();
-    bool has_control_ = false;  // see compare_with_own_core()
+    uint64_t passes_min_ = 0;  // see compare_with_own_core()
     uint64_t runs_ = 0;
     uint64_t fewest_answers_ = UINT64_MAX;
     bool cannot_run_ = false;  // no worker could be started

@@ -81,5 +81,12 @@ TEST(Demands, AMajorityWorksWhenAStepWaits) {
     EXPECT_FALSE(allowed("servers: 5 " + isolate + wait, "servers: 2 " + isolate + wait));
 }
 
+TEST(Demands, ABoundDoesNotComeToCoverTheFirstElection) {
+    const std::string bound = "step { always { holds { outage_max: \"1s\" } } }";
+    const std::string wait = "step { when { operations_ok: 1 } } ";
+    EXPECT_TRUE(allowed(wait + wait + bound, wait + bound));
+    EXPECT_FALSE(allowed(wait + bound, bound));
+}
+
 }  // namespace
 }  // namespace wavetank

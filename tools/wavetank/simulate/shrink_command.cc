@@ -92,6 +92,11 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     program.err << fmt::format(
         "from {} to {} lines, {}\n", lines_of(program.engine->print(setup)).size(),
         std::count_if(lines.begin(), lines.end(), is_content), smallest.figures);
+    if (smallest.is_cut_short) {
+        program.err << (code == kExitPassed
+                            ? "the time ran out; a longer --duration may find a smaller scenario\n"
+                            : "interrupted; a smaller scenario may exist\n");
+    }
     if (file.empty()) {
         program.out << smallest.text << std::flush;
         return code;

@@ -495,5 +495,28 @@ TEST_F(CiTest, TheRecipeBuildsThePackageOnce) {
     EXPECT_EQ(read(".wavetank/b.deb"), "place\n");
 }
 
+TEST_F(CiTest, AnAmbushKeepsTheLimitsOfItsNemesis) {
+    write("a.textproto", R"(story: "x" duration: "3s"
+        nemesis { pause: 1 active_max: 1 ambush: "100%" }
+        step { always { holds { any_of { server { target { servers: 1 } is_not: PAUSED } }
+                                any_of { server { target { servers: 2 } is_not: PAUSED } } } } })");
+    EXPECT_EQ(real("run a.textproto --seeds 1..40").code, 0);
+    write("b.textproto", R"(story: "x" servers: 2 duration: "2s"
+        nemesis { crash: 1 keep_majority_running: true ambush: "100%" })");
+    EXPECT_THAT(real("run b.textproto --seeds 1..10").out, HasSubstr("ambush")) << "it never acts";
+}
+
+TEST_F(CiTest, AShrunkScenarioCanStillPass) {
+    write("a.textproto", R"(story: "x" servers: 4
+        step { when { operations_ok: 1 } change_members { remove { servers: 1 } } }
+        step { when { changes_done: 1 } expect { voters: 3 } })");
+    int seed = 1;
+    while (real("run a.textproto --seed " + std::to_string(seed)).code != 1) ASSERT_LT(++seed, 40);
+    const std::string shrink = "shrink a.textproto --seed " + std::to_string(seed);
+    ASSERT_EQ(real(shrink + " --to b.textproto").code, 0);
+    EXPECT_THAT(real("run b.textproto --print-scenario").out, HasSubstr("servers: 4"));
+    EXPECT_THAT(real(shrink + " --duration 1ms").err, HasSubstr("the time ran out"));
+}
+
 }  // namespace
 }  // namespace wavetank
