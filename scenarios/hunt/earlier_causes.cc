@@ -64,6 +64,11 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
             was_corrected(runner, known, setup.value().timeline.at(finding->step - 1), scenarios)) {
             earlier.passing.insert(known.cause);
         }
+        // Another build moves a crash within its function, but not into another one.
+        const std::size_t offset = known.cause.find("(offset ");
+        if (offset != std::string::npos &&
+            !cause_key(record).starts_with(known.cause.substr(0, offset)))
+            continue;
         // The step of a small scenario has another place than in the original one.
         if (finding->oracle == known.oracle && known.oracle != kTimelineRule) {
             earlier.of_key.emplace(cause_key(record), known.cause);

@@ -411,5 +411,21 @@ TEST(WorkerPool, RunsThatHaveNotEndedInTimeHaveNoResult) {
     EXPECT_EQ(ended, std::vector<uint64_t>{1});
 }
 
+extern "C" [[gnu::noinline]] uint64_t wt_crashes() {
+    return std::raise(SIGILL) == 0 ? 1 : 2;
+}
+
+TEST(WorkerPool, NeitherAKitNorALogLineHidesThePlaceOfACrash) {
+    const auto here = [](RunProgress& progress) {
+        std::fputs("ERROR: no leader\n", stderr);
+        progress.events += wt_crashes();
+    };
+    const auto there = [](RunProgress& progress) {
+        std::fputs("ERROR: no leader\n", stderr);
+        progress.events -= wt_crashes();
+    };
+    EXPECT_NE(end_of({}, here).site, end_of({}, there).site);
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -20,7 +20,8 @@ namespace {
 std::span<char> crash_text;
 std::string crash_file;
 
-// False if the address is in the code of the system, which includes the return from a handler.
+// False if the address is in the code of a kit or of the system, which includes the return from a
+// handler.
 bool write_place(void* address, bool is_return) {
     Dl_info info{};
     link_map* library = nullptr;
@@ -34,6 +35,7 @@ bool write_place(void* address, bool is_return) {
     const uintptr_t offset = reinterpret_cast<uintptr_t>(address) - library->l_addr;
     // After a call that never returns, the address may be behind its function.
     std::string_view name = file.function_at(is_return ? offset - 1 : offset);
+    if (name.starts_with("wt_")) return false;
     name = name.substr(0, crash_text.size() - 32);
     std::snprintf(crash_text.data(), crash_text.size(), "%.*s (offset %#zx)",
                   static_cast<int>(name.empty() ? 10 : name.size()),

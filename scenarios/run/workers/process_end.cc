@@ -92,6 +92,12 @@ std::string first_own_frame(std::string_view output) {
     return first;
 }
 
+// An assertion names its own place, and aborts. Before another signal, a like line is only a log.
+bool is_named_by_place(const ProcessEnd& end) {
+    return !end.place.empty() &&
+           (WTERMSIG(end.status) != SIGABRT || line_of_assertion(end.output).empty());
+}
+
 // The signal or exit status, and the assertion. A process that gives up by itself prints its reason
 // last. Before another signal, the last line is only its log.
 std::string site_of_crash(const ProcessEnd& end) {
@@ -102,8 +108,8 @@ std::string site_of_crash(const ProcessEnd& end) {
     const std::string how = by_signal ? fmt::format("signal {}", WTERMSIG(end.status))
                                       : fmt::format("exit {}", WEXITSTATUS(end.status));
     const std::string frame = first_own_frame(end.output);
-    if (!end.place.empty() && line_of_assertion(end.output).empty()) {
-        return fmt::format("{} {} {}", how, end.place, without_numbers(line));
+    if (is_named_by_place(end)) {
+        return fmt::format("{} {} {}", how, end.place, gave_up ? without_numbers(line) : "");
     }
     return line.empty() ? how
                         : how + " " + without_numbers(line) + frame.substr(0, frame.find(" at "));
@@ -161,9 +167,7 @@ Finding finding_of(const ProcessEnd& end) {
             if (const std::optional<Finding> told = finding_of_adapter(end)) return *told;
             return failure_of(end, kCrashRule, site_of_crash(end),
                               "the worker process ended before its result: " + status +
-                                  (end.place.empty() || !line_of_assertion(end.output).empty()
-                                       ? ""
-                                       : " in " + end.place));
+                                  (is_named_by_place(end) ? " in " + end.place : ""));
         case Kind::InvalidResult:
             return failure_of(
                 end, kCrashRule, "invalid result",
