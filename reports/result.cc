@@ -15,6 +15,7 @@
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
+#include "sim/record/known_failure.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 
@@ -255,6 +256,11 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
                                      "intended, waive this rule: --known-failure {}",
                                      shell_quoted(cause.oracle)),
                          width);
+        if (const std::string_view other = rule_split_from(cause.oracle); !other.empty()) {
+            out += paragraph(
+                fmt::format("Add ': WORDS' of the message, or that also waives '{}'.", other),
+                width);
+        }
     }
     if (session.runs.size() > 1) out += paragraph(runs_of(cause), width);
     if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding, width);

@@ -104,6 +104,11 @@ bool is_part_of(std::string_view text, const KnownFailure& failure) {
 
 }  // namespace
 
+std::string_view rule_split_from(std::string_view rule) {
+    const auto* moved = std::ranges::find(kMovedFindings, rule, &MovedFinding::earlier_rule);
+    return moved == std::end(kMovedFindings) ? "" : moved->rule;
+}
+
 bool KnownFailure::covers(std::string_view oracle, std::string_view text) const {
     if (oracle == kTesterRule && rule == kCrashRule) {  // as 0.3.0 has reported it
         return covers(rule,

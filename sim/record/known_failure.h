@@ -24,4 +24,8 @@ struct KnownFailure {
     friend bool operator==(const KnownFailure&, const KnownFailure&) = default;
 };
 
+// A rule whose findings a known failure of `rule` covers too, because of an earlier release; or
+// empty.
+std::string_view rule_split_from(std::string_view rule);
+
 }  // namespace wavetank

@@ -257,7 +257,8 @@ inline constexpr OracleRule kOracleRules[] = {
     {kStorageGrowth, RuleKind::Safety, RuleTopic::Disks,
      "A storage removes what it no longer uses, so it does not grow without a bound."},
     {kBackupTruth, RuleKind::Safety, RuleTopic::Run,
-     "Backups and recoveries keep the whole state, and start one cluster with later terms."},
+     "Backups and disaster recoveries keep the whole state, and start one cluster with later "
+     "terms."},
 };
 
 // A rule of a later release is taken for one of safety, without a sentence.

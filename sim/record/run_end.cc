@@ -1,4 +1,3 @@
-// Records store an end as a rule, and a limit also as its site.
 #include "sim/record/run_end.h"
 
 #include <utility>

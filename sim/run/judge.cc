@@ -1,4 +1,3 @@
-// The choice of the oracles, and the checks of what clients see.
 #include "sim/run/judge.h"
 
 #include <algorithm>
@@ -19,8 +18,9 @@ namespace wavetank {
 namespace {
 
 std::unique_ptr<RaftOracles> oracles_for(Cluster cluster, const Setup& setup, Findings& findings) {
+    // The oracles of limits and of replies also have rules of safety.
     const Conformance conformance{
-        .limits = setup.conformance, .required_actions = setup.conformance, .replies = true};
+        .limits = true, .required_actions = setup.conformance, .replies = true};
     return std::make_unique<RaftOracles>(std::move(cluster), findings, conformance);
 }
 

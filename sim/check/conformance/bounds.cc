@@ -221,7 +221,12 @@ void BoundOracle::judge_snapshots(const ServerShadow& server, const Observation&
     const LogIndex from = std::min(std::max(policy.sign, now.snapshot), now.last_applied);
     if (from == now.last_applied || now.output->more_to_apply) return;
     if (!is_due(server, now, from.next())) return;
-    findings_.report(kBounds,
+    // A late snapshot is a matter of policy. One that a tenth of the entries would have made due is
+    // not.
+    const uint64_t tenth = (now.last_applied.value() - from.value()) / 10;
+    const bool grows =
+        tenth >= 10 && is_due(server, now, LogIndex(now.last_applied.value() - tenth));
+    findings_.report(grows ? kStorageGrowth : kBounds,
                      "server {} has applied {} entries up to index {} without a snapshot; one is "
                      "due every {} entries or {} bytes (0: never)",
                      server.id, now.last_applied.value() - from.value(), now.last_applied,

@@ -144,6 +144,15 @@ TEST(ResourceBounds, SnapshotsAreTakenWhenTheyAreDue) {
     late.expect("resource bounds", "applied 11 entries up to index 11 without a snapshot");
 }
 
+TEST(ResourceBounds, ALogThatOnlyGrowsIsNoMatterOfPolicy) {
+    Bounds story(10);
+    story.findings.ignore_conformance();
+    apply(story, 99);
+    story.expect_clean();
+    apply(story, 100, 100);
+    story.expect("storage growth", "applied 100 entries up to index 100 without a snapshot");
+}
+
 // Each entry has one byte, except the first, and the snapshot has two.
 TEST(ResourceBounds, ASmallStateIsSavedEarlier) {
     const auto run = [](Story& story, uint64_t bytes_max, uint64_t entries) {
