@@ -105,6 +105,12 @@ std::string figures(const RunEntry& entry) {
 
 std::string pairs_text(const ReachedPairs& pairs) {
     if (pairs.empty()) return "";
+    // A kind of storage without any pair was not used.
+    uint32_t storages = 0;
+    for (const auto& [state, met] : pairs) {
+        for (uint32_t rest = met; rest != 0; rest >>= 2) storages |= rest & 3;
+    }
+    const bool has_both = storages == 3;
     std::string lines;
     int reached = 0;
     for (const auto& [state, met] : pairs) {
@@ -113,18 +119,18 @@ std::string pairs_text(const ReachedPairs& pairs) {
         for (std::size_t change = 0; change < kServerChanges; ++change) {
             const bool model = (met & pair_bit(change, false)) != 0;
             const bool real = (met & pair_bit(change, true)) != 0;
-            if (model && real) continue;
+            if (has_both ? model && real : model || real) continue;
             missing += fmt::format(", {}{}", kServerChangeNames[change],
-                                   model  ? " (real)"
-                                   : real ? " (model)"
+                                   model  ? " (real storage)"
+                                   : real ? " (model storage)"
                                           : "");
         }
         if (!missing.empty())
             lines += fmt::format("  {}\n    {}\n", printable(state), missing.substr(2));
     }
     return fmt::format(
-        "{} of {} pairs of a state and a change reached, with model and real storage\n{}{}",
-        reached, pairs.size() * kServerChanges * 2,
+        "{} of {} pairs of a state and a change reached, of the states that occurred\n{}{}",
+        reached, pairs.size() * kServerChanges * (has_both ? 2 : 1),
         lines.empty() ? "" : "these changes have never met these states:\n", lines);
 }
 

@@ -57,7 +57,10 @@ TEST(Summary, CoverageNamesThePairsThatNoRunHasReached) {
     }
     const std::string text = coverage_text(session);
     EXPECT_NE(text.find("7 of 10 pairs"), text.npos) << text;
-    EXPECT_TRUE(text.ends_with("  a state\n    truncation, members (real)\n")) << text;
+    EXPECT_TRUE(text.ends_with("  a state\n    truncation, members (real storage)\n")) << text;
+    session.pairs = {{"a state", 0b0000010101U}};
+    EXPECT_NE(coverage_text(session).find("3 of 5 pairs"), text.npos);
+    EXPECT_TRUE(coverage_text(session).ends_with("    members, snapshot\n"));
 }
 
 TEST(Summary, AnInterruptedSessionHasNotPassed) {

@@ -5,6 +5,14 @@
 
 namespace wavetank {
 
+// Also the kinds of message that never meet a change are listed.
+Coincidences::Coincidences() {
+    [this]<std::size_t... kKinds>(std::index_sequence<kKinds...>) {
+        messages_ = {State{name_of(Message(std::in_place_index<kKinds>))}...};
+    }
+    (std::make_index_sequence<std::variant_size_v<Message>>());
+}
+
 void Coincidences::on_state(uint32_t position, const char* state, Instant now) {
     std::vector<State>& states = servers_[position].states;
     const auto known = std::ranges::find(states, state, &State::name);
@@ -28,7 +36,6 @@ void Coincidences::on_win(uint32_t position, Instant now) {
 
 void Coincidences::on_late_arrival(const Server& server, const Message& message, Instant sent) {
     State& state = messages_[message.index()];
-    state.name = name_of(message);
     for (std::size_t kind = 0; kind < kServerChanges; ++kind) {
         if (sent < server.changes[kind]) state.met |= pair_bit(kind, server.real_storage);
     }
@@ -40,7 +47,7 @@ ReachedPairs Coincidences::pairs() const {
         for (const State& state : server.states) all[state.name] |= state.met;
     }
     for (const State& state : messages_) {
-        if (state.name != nullptr) all[std::string(state.name) + " is on its way"] = state.met;
+        all[std::string(state.name) + " is on its way"] = state.met;
     }
     return all;
 }

@@ -19,6 +19,7 @@ class Coincidences {
  public:
     static constexpr const char* kWins = "a server wins an election";
 
+    Coincidences();
     void add_server(Duration election_timeout, bool real_storage) {
         servers_.push_back({.window = election_timeout, .real_storage = real_storage});
     }

@@ -58,6 +58,7 @@ TEST(Simulation, AnAmbushMeetsStatesThatNoTimedFaultDoes) {
     const RunRecord record = run_simulation(setup, 1);
     EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
     EXPECT_NE(record.pairs.at("a server writes a vote") & restart, 0U);
+    EXPECT_EQ(record.pairs.at("InstallSnapshot is on its way"), 0U);
     // A story repeats the run with a trace and without oracles, whose probes must not count.
     CountingTrace trace;
     setup.oracles = false;
