@@ -1,6 +1,8 @@
 // XXH3 from the system library.
 #include "core/base/hash.h"
 
+#include "core/base/inlining.h"
+
 #define XXH_INLINE_ALL  // short keys are hashed often, so avoid the call into the library
 #include <xxhash.h>
 
@@ -10,11 +12,16 @@ extern "C" [[gnu::weak]] uint64_t XXH3_64bits_dispatch(const void* input, std::s
 
 namespace wavetank {
 
-uint64_t hash_bytes(std::string_view bytes) {
+[[gnu::noinline]] static uint64_t hash_long(std::string_view bytes) {
     if (bytes.size() > XXH3_MIDSIZE_MAX && XXH3_64bits_dispatch != nullptr) {
         return XXH3_64bits_dispatch(bytes.data(), bytes.size());
     }
     return XXH3_64bits(bytes.data(), bytes.size());
+}
+
+// Short inputs need few registers, so their code is apart.
+WAVETANK_FLATTEN uint64_t hash_bytes(std::string_view bytes) {
+    return bytes.size() <= 64 ? XXH3_64bits(bytes.data(), bytes.size()) : hash_long(bytes);
 }
 
 }  // namespace wavetank

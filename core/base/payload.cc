@@ -3,6 +3,7 @@
 
 #include <cstdlib>
 #include <cstring>
+#include <memory>
 #include <new>
 
 #include "core/base/check.h"
@@ -10,10 +11,15 @@
 
 namespace wavetank {
 
+// It is freed with its size, which the allocator then need not look up.
+static void* allocate(std::size_t bytes) {
+    return std::allocator<char>().allocate(bytes);
+}
+
 Payload::Buffer Payload::own(std::size_t size, uint64_t digest) {
     CHECK(size > 0);
     CHECK(size <= UINT32_MAX);
-    void* memory = ::operator new(sizeof(Block) + size);
+    void* memory = allocate(sizeof(Block) + size);
     char* bytes = static_cast<char*>(memory) + sizeof(Block);
     return {Payload(new (memory) Block{{1}, static_cast<uint32_t>(size), digest, bytes, nullptr}),
             bytes};
@@ -22,7 +28,7 @@ Payload::Buffer Payload::own(std::size_t size, uint64_t digest) {
 Payload Payload::share(const Payload& whole, std::string_view bytes, uint64_t digest) {
     Block* owner = whole.block_->parent != nullptr ? whole.block_->parent : whole.block_;
     add_reference(owner->references);
-    return Payload(new (::operator new(sizeof(Block))) Block{
+    return Payload(new (allocate(sizeof(Block))) Block{
         {1}, static_cast<uint32_t>(bytes.size()), digest, bytes.data(), owner});
 }
 
@@ -69,7 +75,7 @@ Payload::Buffer Payload::buffer(std::size_t size) {
 
 Payload Payload::absent(const Payload& stored) {
     if (stored.size() == 0) return Payload();
-    return Payload(new (::operator new(sizeof(Block)))
+    return Payload(new (allocate(sizeof(Block)))
                        Block{{1}, stored.block_->size, stored.digest(), nullptr, nullptr});
 }
 
@@ -79,8 +85,9 @@ bool Payload::verify() const {
 
 void Payload::destroy(Block* block) noexcept {
     Block* parent = block->parent;
+    const std::size_t owned = parent == nullptr && block->data != nullptr ? block->size : 0;
     block->~Block();
-    ::operator delete(block);
+    std::allocator<char>().deallocate(reinterpret_cast<char*>(block), sizeof(Block) + owned);
     if (parent != nullptr && drop_reference(parent->references)) destroy(parent);
 }
 

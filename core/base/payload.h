@@ -67,6 +67,7 @@ class Payload {
     bool sole() const {
         return block_ != nullptr && block_->references.load(std::memory_order_acquire) == 1;
     }
+    void prefetch() const { __builtin_prefetch(block_); }
     // Recomputes the digest. False if the bytes have changed since they were created.
     bool verify() const;
 

@@ -19,11 +19,13 @@ inline void add_reference(std::atomic<uint32_t>& count) noexcept {
 }
 
 // True if this was the last reference.
-[[nodiscard]] inline bool drop_reference(std::atomic<uint32_t>& count) noexcept {
+[[nodiscard, gnu::always_inline]] inline bool drop_reference(
+    std::atomic<uint32_t>& count) noexcept {
+    const uint32_t before = count.load(std::memory_order_acquire);
+    if (before == 1) return true;  // so no other thread can change it
     if (__libc_single_threaded) {
-        const uint32_t left = count.load(std::memory_order_relaxed) - 1;
-        count.store(left, std::memory_order_relaxed);
-        return left == 0;
+        count.store(before - 1, std::memory_order_relaxed);
+        return false;
     }
     return count.fetch_sub(1, std::memory_order_acq_rel) == 1;
 }

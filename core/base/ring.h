@@ -22,7 +22,7 @@ class Ring {
     const T& back() const { return (*this)[count_ - 1]; }
 
     void push_back(T value) {
-        if (count_ == places_.size()) grow();
+        if (count_ > mask_ || places_.empty()) grow();
         places_[place_of(count_)] = std::move(value);
         ++count_;
     }
@@ -46,17 +46,17 @@ class Ring {
     }
 
  private:
-    std::size_t place_of(std::size_t position) const {
-        return (first_ + position) & (places_.size() - 1);
-    }
-    void grow() {
+    std::size_t place_of(std::size_t position) const { return (first_ + position) & mask_; }
+    [[gnu::noinline]] void grow() {
         std::vector<T> larger(places_.empty() ? 8 : places_.size() * 2);
         for (std::size_t i = 0; i < count_; ++i) larger[i] = std::move((*this)[i]);
         places_ = std::move(larger);
+        mask_ = places_.size() - 1;
         first_ = 0;
     }
 
     std::vector<T> places_;  // size is a power of two, or zero
+    std::size_t mask_ = 0;   // that size minus one, unless it is zero
     std::size_t first_ = 0;
     std::size_t count_ = 0;
 };

@@ -4,14 +4,9 @@
 namespace wavetank {
 
 void LogChunk::clear() {
+    for (uint32_t i = first_; i < used_; ++i) slot(i)->payload.prefetch();  // they are old by now
     for (uint32_t i = first_; i < used_; ++i) slot(i)->~Entry();
     used_ = first_;
-}
-
-uint64_t EntryRange::payload_bytes() const {
-    uint64_t sum = 0;
-    for (uint32_t i = 0; i < count_; ++i) sum += (*this)[i].payload.size();
-    return sum;
 }
 
 bool operator==(const EntryRange& a, const EntryRange& b) {

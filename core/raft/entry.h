@@ -57,7 +57,7 @@ class LogChunk {
  public:
     static constexpr uint32_t kEntries = 256;
 
-    LogChunk() = default;
+    LogChunk() { bytes_before_[0] = 0; }
     LogChunk(const LogChunk&) = delete;
     LogChunk& operator=(const LogChunk&) = delete;
     ~LogChunk() { clear(); }
@@ -71,12 +71,18 @@ class LogChunk {
         clear();
         first_ = offset;
         used_ = offset;
+        bytes_before_[offset] = 0;
     }
     const Entry& entry(uint32_t offset) const { return *slot(offset); }
     uint64_t chain(uint32_t offset) const { return chains_[offset]; }
-    void append(const Entry& entry, uint64_t chain) {
+    // The total size of `count` payloads from `offset` on.
+    uint64_t bytes(uint32_t offset, uint32_t count) const {
+        return bytes_before_[offset + count] - bytes_before_[offset];
+    }
+    void append(Entry entry, uint64_t chain) {
         CHECK(used_ < kEntries);
-        ::new (static_cast<void*>(&storage_[used_ * sizeof(Entry)])) Entry(entry);
+        bytes_before_[used_ + 1] = bytes_before_[used_] + entry.payload.size();
+        ::new (static_cast<void*>(&storage_[used_ * sizeof(Entry)])) Entry(std::move(entry));
         chains_[used_] = chain;
         ++used_;
     }
@@ -92,6 +98,7 @@ class LogChunk {
 
     uint32_t first_ = 0;
     uint32_t used_ = 0;
+    uint64_t bytes_before_[kEntries + 1];
     uint64_t chains_[kEntries];
     alignas(Entry) std::byte storage_[kEntries * sizeof(Entry)];
 };
@@ -154,7 +161,7 @@ class EntryRange {
     LogIndex last_index() const { return first_.plus(count_).previous(); }
     const Entry& operator[](uint32_t position) const { return chunk_->entry(offset_ + position); }
     // The total size of the payloads.
-    uint64_t payload_bytes() const;
+    uint64_t payload_bytes() const { return empty() ? 0 : chunk_->bytes(offset_, count_); }
 
     friend bool operator==(const EntryRange& a, const EntryRange& b);
 

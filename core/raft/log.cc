@@ -70,7 +70,7 @@ ChunkRef Log::fresh_chunk(uint32_t offset) {
     return chunk;
 }
 
-void Log::append(const Entry& entry) {
+void Log::append(Entry entry) {
     CHECK(entry.term >= last_term());
     const uint64_t chain = chain_entry(last_chain_, entry);
     const LogIndex index = last_index().next();
@@ -86,13 +86,13 @@ void Log::append(const Entry& entry) {
         }
         chunks_[place.chunk] = std::move(fresh);
     }
-    chunks_[place.chunk]->append(entry, chain);
     if (runs_.empty() || runs_.back().term != entry.term) runs_.push_back({index, entry.term});
     ++last_;
     bytes_in_memory_ += entry.payload.size();
     last_term_ = entry.term;
     last_chain_ = chain;
     last_clock_ = entry.clock();
+    chunks_[place.chunk]->append(std::move(entry), chain);
 }
 
 void Log::truncate_from(LogIndex from) {
@@ -178,7 +178,8 @@ void Log::forget_down_to(uint64_t bytes_max, LogIndex index) {
 
 void Log::forget_exactly_before(LogIndex index) {
     for (LogIndex old = in_memory_from_; old < index; old = old.next()) {
-        const uint64_t size = entry_at(old).payload.size();
+        const Place place = place_of(old);
+        const uint64_t size = chunks_[place.chunk]->bytes(place.offset, 1);
         old_sizes_.push_back(static_cast<uint32_t>(size));
         bytes_in_memory_ -= size;
         const bool ends = old.value() % LogChunk::kEntries == 0 || old.next() == index;
@@ -204,7 +205,14 @@ void Log::trim() {
 
 uint64_t Log::bytes_between(LogIndex first, LogIndex end) const {
     uint64_t bytes = 0;
-    for (LogIndex i = first; i < end; i = i.next()) bytes += entry_at(i).payload.size();
+    while (first < end) {
+        CHECK(in_memory(first) && in_memory(end.previous()));
+        const Place place = place_of(first);
+        const auto count = static_cast<uint32_t>(
+            std::min<uint64_t>(end.value() - first.value(), LogChunk::kEntries - place.offset));
+        bytes += chunks_[place.chunk]->bytes(place.offset, count);
+        first = first.plus(count);
+    }
     return bytes;
 }
 
@@ -242,12 +250,8 @@ EntryRange Log::range(LogIndex first, Limit limit) const {
     const uint64_t in_chunk = LogChunk::kEntries - place.offset;
     const uint64_t most = std::min({in_log, in_chunk, uint64_t{limit.entries_max}});
     const LogChunk& chunk = *chunks_[place.chunk];
-    uint32_t count = 1;
-    uint64_t bytes = chunk.entry(place.offset).payload.size();
-    for (; count < most; ++count) {
-        bytes += chunk.entry(place.offset + count).payload.size();
-        if (bytes > limit.bytes_max) break;
-    }
+    auto count = static_cast<uint32_t>(std::max<uint64_t>(most, 1));
+    while (count > 1 && chunk.bytes(place.offset, count) > limit.bytes_max) --count;
     return EntryRange(chunks_[place.chunk], place.offset, count, first);
 }
 

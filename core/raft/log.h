@@ -7,6 +7,7 @@
 
 #include <vector>
 
+#include "core/base/inlining.h"
 #include "core/raft/entry.h"
 #include "core/raft/snapshot.h"
 
@@ -42,6 +43,8 @@ class Log {
 
     // The total size of the payloads from in_memory_from() on.
     uint64_t bytes_in_memory() const { return bytes_in_memory_; }
+    // The same from `first` to before `end`. Requires that these entries are in memory.
+    uint64_t bytes_between(LogIndex first, LogIndex end) const;
     // The lowest index, not below `from`, after which the payloads up to `upto` have at most this
     // size. Requires base().index <= from <= upto <= last_index().
     LogIndex start_of_bytes(LogIndex from, LogIndex upto, uint64_t bytes_max) const;
@@ -85,7 +88,7 @@ class Log {
     LogIndex last_index_with_term_at_most(LogIndex index, Term term) const;
 
     // Requires entry.term >= last_term().
-    void append(const Entry& entry);
+    void append(Entry entry);
     // Removes the entry at `from` and all later ones. Requires first_index() <= from <=
     // last_index(), and that the entry before `from` is in memory or is the base.
     void truncate_from(LogIndex from);
@@ -137,10 +140,9 @@ class Log {
     }
     Term term_of_old(LogIndex index) const;
     // An empty chunk whose first entry will be at `offset`.
-    ChunkRef fresh_chunk(uint32_t offset);
+    WAVETANK_OUTLINE ChunkRef fresh_chunk(uint32_t offset);
     void drop_chunks_before(LogIndex index);
     void forget_exactly_before(LogIndex index);
-    uint64_t bytes_between(LogIndex first, LogIndex end) const;
 
     LogBase base_;
     std::vector<ChunkRef> chunks_;

@@ -321,9 +321,7 @@ void Raft::drain_apply(Output& output) {
     if (options_.snapshot_entries == 0 && options_.snapshot_bytes == 0) return;
     entries_since_snapshot_ += last_applied_.value() - output.apply_from.value() + 1;
     if (options_.snapshot_bytes > 0) {
-        for (LogIndex i = output.apply_from; i <= last_applied_; i = i.next()) {
-            bytes_since_snapshot_ += log_.entry_at(i).payload.size();
-        }
+        bytes_since_snapshot_ += log_.bytes_between(output.apply_from, last_applied_.next());
     }
 }
 

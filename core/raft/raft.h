@@ -212,10 +212,10 @@ class Raft {
     void send_now(const DeferredMessage& deferred);
 
     // proposals.cc
-    void on(const Propose& propose);
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void on(const Propose& propose);
     ProposeStatus admit(uint64_t bytes) const;
     bool may_forward(const Propose& propose) const;
-    void forward(const Propose& propose);
+    WAVETANK_OUTLINE void forward(const Propose& propose);
     void on_message(ServerId from, const ForwardProposal& request);
     void on_message(ServerId from, const ForwardProposalReply& reply);
     void open_proposal(const OpenProposal& proposal);

@@ -272,9 +272,7 @@ void Raft::maybe_commit() {
         SOMETIMES("a new leader waits for the lease of the old one");
         return;
     }
-    for (LogIndex i = commit_index_.next(); i <= held_by_majority; i = i.next()) {
-        lead_->uncommitted_bytes -= log_.entry_at(i).payload.size();
-    }
+    lead_->uncommitted_bytes -= log_.bytes_between(commit_index_.next(), held_by_majority.next());
     const LogIndex before = commit_index_;
     advance_commit(held_by_majority);
     // These followers answer clients themselves, or wait for their vote, so tell them about the

@@ -124,7 +124,7 @@ class Replica {
     WAVETANK_RARE void restore(const SnapshotMeta& meta);
     std::optional<std::string> read_snapshot(const SnapshotMeta& meta);
     void apply(const Entry& entry);
-    WAVETANK_OUTLINE void apply_committed();
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void apply_committed();
     void set_session_limits();
     Instant time_due() const;
     WAVETANK_OUTLINE void advance_time();
@@ -133,7 +133,7 @@ class Replica {
 
     // replica_clients.cc
     void read(const ClientRequest& request);
-    void write(const ClientRequest& request);
+    WAVETANK_FLATTEN void write(const ClientRequest& request);
     void propose(const ClientRequest& request, SessionCommandKind kind);
     WAVETANK_OUTLINE void take_proposed();
     WAVETANK_OUTLINE void take_outcomes();
@@ -141,7 +141,7 @@ class Replica {
     LogIndex index_to_read(const WaitingRead& read, LogIndex confirmed);
     void answer_due_writes(bool just_applied);
     std::string query(const WaitingRead& read) const;
-    void answer_due_reads();
+    WAVETANK_OUTLINE void answer_due_reads();
     WAVETANK_OUTLINE void give_up_reads();
     void watch(WaitingRead read);
     WAVETANK_OUTLINE void answer_watches();

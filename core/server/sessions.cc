@@ -76,11 +76,10 @@ SessionTable::Lookup SessionTable::find(SessionId session, uint64_t sequence) co
         return {Lookup::Verdict::Other, nullptr};
     }
     if (sequence < found.unacknowledged) return {Lookup::Verdict::Stale, nullptr};
-    const auto reply =
-        std::find_if(found.replies.begin(), found.replies.end(),
-                     [sequence](const Reply& kept) { return kept.sequence == sequence; });
-    if (reply == found.replies.end()) return {Lookup::Verdict::New, nullptr};
-    return {Lookup::Verdict::Repeated, &reply->body};
+    for (const Reply& kept : found.replies) {
+        if (kept.sequence == sequence) return {Lookup::Verdict::Repeated, &kept.body};
+    }
+    return {Lookup::Verdict::New, nullptr};
 }
 
 uint64_t SessionTable::reply_digest(SessionId session, uint64_t sequence, std::string_view body) {
@@ -169,16 +168,18 @@ bool SessionTable::has_room(const Session& session, uint64_t sequence) const {
            session.reply_bytes < limits_.reply_bytes_max;
 }
 
-void SessionTable::remember(Session& session, uint64_t sequence, std::string reply) {
-    const auto place =
-        std::lower_bound(session.replies.begin(), session.replies.end(), sequence,
-                         [](const Reply& kept, uint64_t wanted) { return kept.sequence < wanted; });
+void SessionTable::remember(Session& session, uint64_t sequence, std::string&& reply) {
     const uint64_t digest = reply_digest(session.id, sequence, reply);
     session.reply_bytes += reply.size();
     order_of(session).reply_bytes += reply.size();
-    session.replies.insert(place, Reply{sequence, digest, std::move(reply)});
+    auto& replies = session.replies;
+    replies.emplace_back(sequence, digest, std::move(reply));
+    for (auto at = replies.end() - 1; at != replies.begin() && sequence < at[-1].sequence; --at) {
+        std::iter_swap(at, at - 1);
+    }
     digest_ += digest;
-    enforce_limits();  // this session is the newest one
+    // This session is the newest one.
+    if (order_of(session).reply_bytes > limits_.reply_bytes_max) enforce_limits();
 }
 
 SessionTable::Session& SessionTable::open(SessionId id, uint64_t unacknowledged) {
@@ -254,15 +255,13 @@ void SessionTable::use(uint32_t slot, uint64_t unacknowledged) {
 
 void SessionTable::forget_replies(Session& session, uint64_t unacknowledged) {
     auto& replies = session.replies;
-    const auto kept = std::find_if(replies.begin(), replies.end(), [&](const Reply& reply) {
-        return reply.sequence >= unacknowledged;
-    });
-    for (auto reply = replies.begin(); reply != kept; ++reply) {
+    auto reply = replies.begin();
+    for (; reply != replies.end() && reply->sequence < unacknowledged; ++reply) {
         digest_ -= reply->digest;
         session.reply_bytes -= reply->body.size();
         order_of(session).reply_bytes -= reply->body.size();
     }
-    replies.erase(replies.begin(), kept);
+    replies.erase(replies.begin(), reply);
 }
 
 void SessionTable::link_as_newest(uint32_t slot) {

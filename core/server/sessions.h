@@ -42,6 +42,7 @@
 #include "core/base/bytes.h"
 #include "core/base/hash.h"
 #include "core/base/ids.h"
+#include "core/base/inlining.h"
 #include "core/base/time.h"
 #include "core/env/request_id.h"
 #include "core/server/session_command.h"
@@ -85,7 +86,7 @@ class SessionTable {
     void advance(Place place);
     // Instead of that for an entry of release 82b04be (version_1_state.h), with the server's
     // options.
-    void advance_as_version_1(Place place, const SessionLimits& options);
+    WAVETANK_RARE void advance_as_version_1(Place place, const SessionLimits& options);
     // Carries out the command of that entry. For a command of the state machine, this calls
     // `apply(body) -> reply` if the command is new, its session exists, and the session does not
     // store too many replies (SessionLimits). True if `apply` was called.
@@ -114,6 +115,9 @@ class SessionTable {
  private:
     static constexpr uint32_t kNone = UINT32_MAX;
     struct Reply {
+        Reply() = default;
+        Reply(uint64_t of, uint64_t hash, std::string&& text)
+            : sequence(of), digest(hash), body(std::move(text)) {}
         uint64_t sequence = 0;
         uint64_t digest = 0;
         std::string body;
@@ -165,15 +169,15 @@ class SessionTable {
     // null.
     Session* prepare(const SessionCommand& command);
     bool has_room(const Session& session, uint64_t sequence) const;
-    void remember(Session& session, uint64_t sequence, std::string reply);
-    Session& open(SessionId id, uint64_t unacknowledged);
-    void close(uint32_t slot);
-    void set_limits(const SessionLimits& limits);
-    void enforce_limits();
+    void remember(Session& session, uint64_t sequence, std::string&& reply);
+    WAVETANK_OUTLINE Session& open(SessionId id, uint64_t unacknowledged);
+    WAVETANK_OUTLINE void close(uint32_t slot);
+    WAVETANK_RARE void set_limits(const SessionLimits& limits);
+    WAVETANK_OUTLINE void enforce_limits();
     // The current entry uses the session.
     void use(uint32_t slot, uint64_t unacknowledged);
     void forget_replies(Session& session, uint64_t unacknowledged);
-    void keep_aside(const Session& session);
+    WAVETANK_OUTLINE void keep_aside(const Session& session);
     bool to_be_saved(const Session& session) const;
     uint32_t next_to_be_saved() const;
 

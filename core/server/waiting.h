@@ -27,7 +27,7 @@ class Waiting {
     std::optional<Request> take(uint64_t ticket) {
         std::size_t low = 0;
         std::size_t high = by_ticket_.size();
-        if (high > 0 && by_ticket_.front().key == ticket) high = 1;
+        if (high > 0 && by_ticket_.front().key == ticket) high = 0;
         while (low < high) {
             const std::size_t middle = low + (high - low) / 2;
             if (by_ticket_[middle].key < ticket) {

@@ -1,6 +1,8 @@
 // Writing and reading of the format, and its checksums.
 #include "core/storage/entry_run.h"
 
+#include "core/base/inlining.h"
+
 namespace wavetank {
 namespace {
 
@@ -37,7 +39,7 @@ void EntryRunWriter::begin(const RunHeader& header) {
     out_.u64(header.seal).u64(header.chain);
 }
 
-void EntryRunWriter::append(const Entry& entry) {
+WAVETANK_FLATTEN void EntryRunWriter::append(const Entry& entry) {
     CHECK(count_ < LogChunk::kEntries);
     const bool as_before =
         count_ > 0 && entry.term == term_ && entry.time == time_ && entry.error == error_;

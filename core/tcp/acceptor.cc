@@ -221,6 +221,15 @@ std::optional<Error> Acceptor::take(Incoming& incoming, const Frame& frame) {
                         : "a client sends data that are not requests"};
 }
 
+inline Acceptor::Incoming* Acceptor::route_of(ClientId client) {
+    auto& recent = recent_[client.value() % recent_.size()];
+    if (recent.first != client || recent.second == nullptr) {
+        const auto found = clients_.find(client.value());
+        recent = {client, found == clients_.end() ? nullptr : found->second};
+    }
+    return recent.second;
+}
+
 std::optional<Error> Acceptor::take_request(Incoming& incoming, const Frame& frame) {
     const Result<ClientRequest> request = decode_request(frame.buffer, frame.body);
     if (!request.ok()) return request.error();
@@ -228,13 +237,13 @@ std::optional<Error> Acceptor::take_request(Incoming& incoming, const Frame& fra
     const bool of_roster = is_roster_request(request.value());
     if (name != nullptr && name->server && !of_roster) return contradiction(*name, *incoming.who);
     const uint64_t client = request.value().client.value();
-    const auto route = clients_.find(client);
-    if (route == clients_.end() || route->second != &incoming) {
+    if (route_of(request.value().client) != &incoming) {
         if (incoming.clients.size() >= kLanesPerConnectionMax) {
             return Error{
                 fmt::format("one connection for more than {} clients", kLanesPerConnectionMax)};
         }
         clients_[client] = &incoming;
+        recent_[client % recent_.size()] = {};
         incoming.clients.push_back(request.value().client);
     }
     if (of_roster) {
@@ -261,9 +270,9 @@ Connection* Acceptor::connection_of(ServerId server) const {
 }
 
 void Acceptor::reply(const ClientReply& reply) {
-    const auto found = clients_.find(reply.client.value());
-    if (found == clients_.end()) return;
-    Incoming& incoming = *found->second;
+    Incoming* const route = route_of(reply.client);
+    if (route == nullptr) return;
+    Incoming& incoming = *route;
     const Result<std::size_t> size = append_frame(reply, incoming.connection->out());
     if (!size.ok()) log_(size.error().message);
     if (std::exchange(incoming.unflushed, true)) return;
@@ -339,6 +348,7 @@ void Acceptor::forget(Incoming& incoming) {
     for (const ClientId client : incoming.clients) {
         const auto found = clients_.find(client.value());
         if (found != clients_.end() && found->second == &incoming) clients_.erase(found);
+        recent_[client.value() % recent_.size()] = {};
     }
     held_ -= std::exchange(incoming.held, 0);
     if (--incoming.host->second == 0) hosts_.erase(incoming.host);
@@ -358,6 +368,7 @@ void Acceptor::close() {
     incoming_.clear();
     servers_.clear();
     clients_.clear();
+    recent_ = {};
     unflushed_.clear();
 }
 

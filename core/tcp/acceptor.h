@@ -9,6 +9,7 @@
 // for this reason.
 #pragma once
 
+#include <array>
 #include <map>
 #include <memory>
 #include <unordered_map>
@@ -82,6 +83,7 @@ class Acceptor {
     std::optional<Error> welcome(Incoming& incoming, const Frame& frame);
     std::optional<Error> take(Incoming& incoming, const Frame& frame);
     std::optional<Error> take_request(Incoming& incoming, const Frame& frame);
+    Incoming* route_of(ClientId client);
     void forbid(const Incoming& incoming, const ClientRequest& request);
     void make_room();
     void note_held(Incoming& incoming);
@@ -100,6 +102,8 @@ class Acceptor {
     std::unordered_map<const Incoming*, std::unique_ptr<Incoming>> incoming_;
     std::map<ServerId, Incoming*> servers_;
     std::unordered_map<uint64_t, Incoming*> clients_;  // by ClientId
+    // Some of these, by the low bits of the id. A search in the map misses the cache twice.
+    std::array<std::pair<ClientId, Incoming*>, 1024> recent_{};
     std::vector<Incoming*> unflushed_;
     std::size_t held_ = 0;  // sum of `held` over `incoming_`
     uint64_t heard_ = 0;    // increases whenever any connection receives something

@@ -1,4 +1,3 @@
-// Makes and recognises greetings.
 #include "core/tcp/greetings.h"
 
 #include <fmt/format.h>

@@ -35,7 +35,7 @@ void Peer::send(Message message) {
     queue_.push(std::move(message));
 }
 
-void Peer::flush(Connection* theirs) {
+void Peer::flush(Connection* theirs, quick::EncodedRanges* last) {
     has_theirs_ = theirs != nullptr;
     if (queue_.empty()) return;
     connect();
@@ -43,7 +43,7 @@ void Peer::flush(Connection* theirs) {
     if (connection == nullptr) return;
     const bool greeted = connection->greeted() || (theirs != nullptr && theirs->greeted());
     while (!queue_.empty() && !connection->stuck() && connection->unsent() == 0) {
-        queue_.pop_into(connection->out(), kBytesAtOnce, greeted);
+        queue_.pop_into(connection->out(), kBytesAtOnce, greeted, last);
         connection->flush();
         tell_too_large(queue_.take_complaint());
     }

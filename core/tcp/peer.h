@@ -35,7 +35,7 @@ class Peer final : private Dialer::User {
     void send(Message message);
     // Sends as many messages as a connection accepts now. `theirs`: the connection opened by the
     // server, or null. Call it when there are no more messages to add for now.
-    void flush(Connection* theirs);
+    void flush(Connection* theirs, quick::EncodedRanges* last = nullptr);
     bool has_messages() const { return !queue_.empty(); }
     // True if our own connection is established.
     bool reached() const { return dialer_.open(); }

@@ -66,11 +66,12 @@ void SendQueue::clear() {
     payload_bytes_ = 0;
 }
 
-void SendQueue::pop_into(std::string& out, std::size_t bytes_wanted, bool greeted) {
+void SendQueue::pop_into(std::string& out, std::size_t bytes_wanted, bool greeted,
+                         quick::EncodedRanges* last) {
     while (!messages_.empty() && out.size() < bytes_wanted) {
         Message& message = messages_.front().message;
         if (!greeted) clear_newer_fields(message);
-        if (const auto size = append_frame(message, out); !size.ok()) {
+        if (const auto size = append_frame(message, out, last); !size.ok()) {
             ++dropped_;
             complaint_ = fmt::format("{} is too large: {}. Lower {}", name_of(message),
                                      size.error().message, option_behind(message));

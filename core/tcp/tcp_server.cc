@@ -96,7 +96,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     uint64_t reusable_bytes() override { return store_->reusable_bytes(); }
     bool refuses_throwing_queries() const override { return true; }
     void stepped(const Raft& raft, const Input&, const Output& output) override;
-    void applied(const Applied&) override { look_at_session_limits(); }
+    void applied(const Applied&) override {}
     void restored(const SnapshotMeta& snapshot, uint64_t) override;
 
     // Acceptor::User
@@ -165,6 +165,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Counts counts_;
     Acceptor acceptor_;
     std::map<ServerId, std::unique_ptr<Peer>> peers_;  // all servers except this one
+    quick::EncodedRanges encoded_;
     std::atomic<bool> isolated_ = false;
 
     asio::steady_timer timer_;
@@ -394,6 +395,7 @@ void RealServer::take_turn(std::optional<WriteId> written) {
     if (turn_time >= next_claim_) claim_leadership(turn_time);
     if (turn_time < serves_snapshot_until_ && replica_->taking_snapshot())
         serves_snapshot_until_ = turn_time + kAfterSnapshot;
+    look_at_session_limits();
     look_for_fork();
     look_for_refused_snapshot();
     look_for_unreadable_data();
@@ -576,7 +578,6 @@ void RealServer::stepped(const Raft& raft, const Input&, const Output& output) {
 
 void RealServer::restored(const SnapshotMeta& snapshot, uint64_t) {
     log_(fmt::format("loaded the snapshot at {}", snapshot.index().value()));
-    look_at_session_limits();
 }
 
 void RealServer::look_at_session_limits() {
@@ -594,8 +595,9 @@ void RealServer::look_at_session_limits() {
 // itself stay in `writes_`.
 void RealServer::flush() {
     for (const auto& [server, peer] : peers_) {
-        if (peer->has_messages()) peer->flush(acceptor_.connection_of(server));
+        if (peer->has_messages()) peer->flush(acceptor_.connection_of(server), &encoded_);
     }
+    for (quick::EncodedRange& each : encoded_) each.entries = {};  // or they would stay in memory
     if (!writes_.empty()) {
         last_write_ = writes_.back().id;
         if (silent_since_ == 0) silent_since_ = clock_.now().local.nanos;

@@ -179,8 +179,10 @@ Result<std::size_t> encode(const ClientReply& reply, std::string& out) {
 }
 
 Result<ClientRequest> decode_request(const Payload& received, Payload::Part part) {
-    if (ClientRequest usual; quick::decode(received, part, usual)) return usual;
-    return decode_any_request(received, part);
+    Result<ClientRequest> request = ClientRequest();
+    if (!quick::decode(received, part, request.value()))
+        request = decode_any_request(received, part);
+    return request;
 }
 
 Result<ClientRequest> decode_any_request(const Payload& received, Payload::Part part) {
@@ -208,8 +210,9 @@ Result<ClientRequest> decode_any_request(const Payload& received, Payload::Part 
 }
 
 Result<ClientReply> decode_reply(const Payload& received, Payload::Part part) {
-    if (ClientReply usual; quick::decode(received, part, usual)) return usual;
-    return decode_any_reply(received, part);
+    Result<ClientReply> reply = ClientReply();
+    if (!quick::decode(received, part, reply.value())) reply = decode_any_reply(received, part);
+    return reply;
 }
 
 Result<ClientReply> decode_any_reply(const Payload& received, Payload::Part part) {

@@ -27,10 +27,10 @@ std::size_t finish_frame(FrameKind kind, std::size_t begin, std::string& out) {
     return out.size() - begin;
 }
 
-template <class Body>
-Result<std::size_t> append(FrameKind kind, const Body& body, std::string& out) {
+template <class Body, class... More>
+Result<std::size_t> append(FrameKind kind, const Body& body, std::string& out, More... more) {
     const std::size_t begin = out.size();
-    if (quick::encode(body, kFrameHeaderBytes, out)) return finish_frame(kind, begin, out);
+    if (quick::encode(body, kFrameHeaderBytes, out, more...)) return finish_frame(kind, begin, out);
     out.resize(begin + kFrameHeaderBytes);
     Result<std::size_t> size = encode(body, out);
     if (!size.ok()) {
@@ -49,8 +49,9 @@ std::size_t append_frame(const Handshake& handshake, std::string& out) {
     return finish_frame(FrameKind::Handshake, begin, out);
 }
 
-Result<std::size_t> append_frame(const Message& message, std::string& out) {
-    return append(FrameKind::ServerMessage, message, out);
+Result<std::size_t> append_frame(const Message& message, std::string& out,
+                                 quick::EncodedRanges* last) {
+    return append(FrameKind::ServerMessage, message, out, last);
 }
 
 Result<std::size_t> append_frame(const ClientRequest& request, std::string& out) {

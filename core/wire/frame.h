@@ -22,6 +22,7 @@
 #include "core/raft/messages.h"
 #include "core/wire/handshake.h"
 #include "core/wire/limits.h"
+#include "core/wire/quick_codec.h"
 
 namespace wavetank {
 
@@ -59,7 +60,8 @@ struct Frame {
 // Appends a frame with the message to `out` and returns its size. If the message is larger than
 // limits.h allows, returns an error and does not change `out`.
 std::size_t append_frame(const Handshake& handshake, std::string& out);
-Result<std::size_t> append_frame(const Message& message, std::string& out);
+Result<std::size_t> append_frame(const Message& message, std::string& out,
+                                 quick::EncodedRanges* last = nullptr);
 Result<std::size_t> append_frame(const ClientRequest& request, std::string& out);
 Result<std::size_t> append_frame(const ClientReply& reply, std::string& out);
 

@@ -1,4 +1,3 @@
-// Pointers run through the bytes. A list of an EntryRange has a pointer of its own.
 #include "core/wire/quick_codec.h"
 
 #include <bit>
@@ -8,6 +7,7 @@
 
 #include "client.pb.h"
 #include "core/base/bytes.h"
+#include "core/base/inlining.h"
 #include "core/raft/version_1_entry.h"
 #include "core/wire/limits.h"
 #include "raft.pb.h"
@@ -85,7 +85,9 @@ struct Get {
         uint64_t value = static_cast<uint8_t>(*at++);
         if (value < 0x80) return value;
         value &= 0x7f;
-        for (unsigned shift = 7; at != end && shift < 64; shift += 7) {
+#pragma GCC unroll 9
+        for (unsigned shift = 7; shift < 64; shift += 7) {
+            if (at == end) break;
             const auto byte = static_cast<uint8_t>(*at++);
             value |= uint64_t{byte & 0x7fU} << shift;
             if (byte >= 0x80) continue;
@@ -110,13 +112,19 @@ struct Get {
         ++at;
         return true;
     }
-    uint64_t given(uint64_t value) { return value == 0 ? fail() : value; }
+    uint64_t given(uint64_t value) {
+        return value == 0 ? fail() : value;
+    }
     [[gnu::always_inline]] uint64_t varint(int field, uint64_t most = UINT64_MAX) {
         const uint64_t value = tag(field, kVarint) ? given(number()) : 0;
         return value > most ? fail() : value;
     }
-    uint64_t fixed(int field) { return tag(field, kFixed) ? given(word<uint64_t>()) : 0; }
-    Get list(int field) { return part(tag(field, kNested) ? number() : fail()); }
+    uint64_t fixed(int field) {
+        return tag(field, kFixed) ? given(word<uint64_t>()) : 0;
+    }
+    Get list(int field) {
+        return part(tag(field, kNested) ? number() : fail());
+    }
 };
 
 // A body with a head of at most `kFields` numbers.
@@ -164,7 +172,7 @@ static_assert(wire::ENTRY_KIND_COMMAND == 1 + static_cast<int>(EntryKind::Comman
 static_assert(wire::ENTRY_KIND_CONFIGURATION == 1 + static_cast<int>(EntryKind::Configuration));
 
 struct ListBytes {
-    std::size_t terms = 0, errors = 0, sizes = 0, payloads = 0;
+    std::size_t terms = 0, errors = 0, sizes = 0;
 };
 // Nothing if a payload is only on the disk.
 std::optional<ListBytes> list_bytes_of(const EntryRange& entries) {
@@ -175,21 +183,65 @@ std::optional<ListBytes> list_bytes_of(const EntryRange& entries) {
         bytes.terms += varint_bytes(entry.term.value());
         bytes.errors += varint_bytes(zigzag(entry.error.nanos));
         bytes.sizes += varint_bytes(entry.payload.size());
-        bytes.payloads += entry.payload.size();
     }
     return bytes;
 }
 
-bool encode_append(const AppendEntries& message, std::size_t gap, std::string& out) {
-    using Head = wire::AppendEntries;
+// Small payloads are gathered once, and then copied in one piece for each follower.
+bool are_small(const EntryRange& entries) {
+    return entries.payload_bytes() <= uint64_t{256} * entries.size();
+}
+
+// Requires entries. A chunk never changes its entries, so their place names them.
+bool encode_range(const EntryRange& entries, EncodedRange& to) {
     using Range = wire::EntryRange;
+    const std::size_t count = entries.size();
+    const uint64_t first = entries.first_index().value();
+    if (to.entries.size() == count && &to.entries[0] == &entries[0] &&
+        to.entries.first_index().value() == first)
+        return true;
+    const std::optional<ListBytes> lists = list_bytes_of(entries);
+    if (!lists || entries.payload_bytes() > kServerLimits.payload_bytes_max) return false;
+    const std::size_t range_bytes = (first == 0 ? 0 : 1 + varint_bytes(first)) +
+                                    nested_bytes(count) + nested_bytes(lists->terms) +
+                                    nested_bytes(lists->errors) + nested_bytes(lists->sizes) +
+                                    2 * nested_bytes(8 * count);
+    const bool gathers = are_small(entries);
+    to.entries = entries;
+    to.field_bytes = nested_bytes(range_bytes);
+    const std::size_t size = to.field_bytes + (gathers ? entries.payload_bytes() : 0);
+    if (to.buffer.size() < size) to.buffer.resize(size);
+    Put payloads{to.buffer.data() + to.field_bytes};
+    Put range = Put{to.buffer.data()}.nested(wire::AppendEntries::kEntriesFieldNumber, range_bytes);
+    range.varint(Range::kFirstIndexFieldNumber, first);
+    Put kinds = range.nested(Range::kKindsFieldNumber, count);
+    Put terms = range.nested(Range::kTermsFieldNumber, lists->terms);
+    Put times = range.nested(Range::kTimesFieldNumber, 8 * count);
+    Put errors = range.nested(Range::kErrorsFieldNumber, lists->errors);
+    Put sizes = range.nested(Range::kPayloadBytesFieldNumber, lists->sizes);
+    Put digests = range.nested(Range::kPayloadDigestsFieldNumber, 8 * count);
+    CHECK(range.at == payloads.at);
+    for (uint32_t i = 0; i < count; ++i) {
+        const auto& [term, kind, payload, at, error] = entries[i];
+        const std::string_view bytes = payload.bytes();
+        digests.word(payload.digest());
+        kinds.word(static_cast<uint8_t>(1 + static_cast<int>(kind)));
+        terms.number(term.value());
+        times.word(static_cast<uint64_t>(at.nanos));
+        errors.number(zigzag(error.nanos));
+        sizes.number(bytes.size());
+        if (gathers) payloads.bytes(bytes);
+    }
+    return true;
+}
+
+bool encode_append(const AppendEntries& message, std::size_t gap, std::string& out,
+                   EncodedRange& range) {
+    using Head = wire::AppendEntries;
     const auto& [term, prev_log_index, prev_log_term, leader_commit, round, entries, epoch,
                  prev_chain, acknowledged, gives_vote, time] = message;
-    const std::size_t count = entries.size();
-    const std::optional<ListBytes> lists = list_bytes_of(entries);
-    if (!lists) return false;
-    const auto [terms_bytes, errors_bytes, sizes_bytes, payload_bytes] = *lists;
-    if (payload_bytes > kServerLimits.payload_bytes_max) return false;
+    if (!entries.empty() && !encode_range(entries, range)) return false;
+    const std::string_view field(range.buffer.data(), entries.empty() ? 0 : range.field_bytes);
 
     char numbers[10 * kFieldBytesMax];
     Put put{numbers};
@@ -206,43 +258,20 @@ bool encode_append(const AppendEntries& message, std::size_t gap, std::string& o
     put.fixed(Head::kTimeFieldNumber, static_cast<uint64_t>(time.nanos));
     const std::string_view after(numbers + before.size(), put.at);
 
-    const uint64_t first = count == 0 ? 0 : entries.first_index().value();
-    const std::size_t range_bytes = (first == 0 ? 0 : 1 + varint_bytes(first)) +
-                                    nested_bytes(count) + nested_bytes(terms_bytes) +
-                                    nested_bytes(errors_bytes) + nested_bytes(sizes_bytes) +
-                                    2 * nested_bytes(8 * count);
-    const std::size_t append_bytes =
-        before.size() + (count == 0 ? 0 : nested_bytes(range_bytes)) + after.size();
-    const std::size_t head_bytes = nested_bytes(append_bytes);
-    const std::size_t begin = out.size() + gap;
-    out.resize(begin + kHeadSizeBytes + head_bytes + payload_bytes);
-    Put body{out.data() + begin};
-    body.word(static_cast<uint32_t>(head_bytes));
-    Put head = body.nested(wire::RaftMessage::kAppendEntriesFieldNumber, append_bytes);
-    head.bytes(before);
-    if (count > 0) {
-        Put range = head.nested(Head::kEntriesFieldNumber, range_bytes);
-        range.varint(Range::kFirstIndexFieldNumber, first);
-        Put kinds = range.nested(Range::kKindsFieldNumber, count);
-        Put terms = range.nested(Range::kTermsFieldNumber, terms_bytes);
-        Put times = range.nested(Range::kTimesFieldNumber, 8 * count);
-        Put errors = range.nested(Range::kErrorsFieldNumber, errors_bytes);
-        Put sizes = range.nested(Range::kPayloadBytesFieldNumber, sizes_bytes);
-        Put digests = range.nested(Range::kPayloadDigestsFieldNumber, 8 * count);
-        for (uint32_t i = 0; i < count; ++i) {
-            const auto& [of_term, kind, payload, at, error] = entries[i];
-            const std::string_view bytes = payload.bytes();
-            digests.word(payload.digest());
-            kinds.word(static_cast<uint8_t>(1 + static_cast<int>(kind)));
-            terms.number(of_term.value());
-            times.word(static_cast<uint64_t>(at.nanos));
-            errors.number(zigzag(error.nanos));
-            sizes.number(bytes.size());
-            body.bytes(bytes);
-        }
+    const std::size_t append_bytes = before.size() + field.size() + after.size();
+    char start[kGapMax + kHeadSizeBytes + kFieldBytesMax] = {};
+    CHECK(gap <= kGapMax);
+    Put head{start + gap};
+    head.word(static_cast<uint32_t>(nested_bytes(append_bytes)));
+    head.tag(wire::RaftMessage::kAppendEntriesFieldNumber, kNested);
+    head.number(append_bytes);
+    out.reserve(out.size() + sizeof(start) + append_bytes + entries.payload_bytes());
+    out.append(std::string_view(start, head.at)).append(before).append(field).append(after);
+    if (!are_small(entries)) {
+        for (uint32_t i = 0; i < entries.size(); ++i) out.append(entries[i].payload.bytes());
+    } else {
+        out.append(range.buffer, field.size(), entries.payload_bytes());
     }
-    head.bytes(after);
-    CHECK(body.at == out.data() + out.size());
     return true;
 }
 
@@ -327,9 +356,12 @@ bool decode_acknowledgement(Get head, AppendEntriesReply& to) {
 
 }  // namespace
 
-bool encode(const Message& message, std::size_t gap, std::string& out) {
+bool encode(const Message& message, std::size_t gap, std::string& out, EncodedRanges* last) {
     if (const auto* append = std::get_if<AppendEntries>(&message)) {
-        return encode_append(*append, gap, out);
+        EncodedRange own;
+        const uint64_t chunk = append->prev_log_index.value() / LogChunk::kEntries;
+        return encode_append(*append, gap, out,
+                             last != nullptr ? (*last)[chunk % last->size()] : own);
     }
     const auto* reply = std::get_if<AppendEntriesReply>(&message);
     return reply != nullptr && encode_acknowledgement(*reply, gap, out);
@@ -366,7 +398,7 @@ bool encode(const ClientRequest& request, std::size_t gap, std::string& out) {
     });
 }
 
-bool decode(const Payload& received, Payload::Part part, ClientRequest& request) {
+WAVETANK_FLATTEN bool decode(const Payload& received, Payload::Part part, ClientRequest& request) {
     using Head = wire::ClientRequest;
     auto [head, payloads] = split(received, part, kClientLimits);
     if (head.varint(Head::kKindFieldNumber) != wire::REQUEST_KIND_COMMAND) return false;
@@ -397,7 +429,7 @@ bool encode(const ClientReply& reply, std::size_t gap, std::string& out) {
     });
 }
 
-bool decode(const Payload& received, Payload::Part part, ClientReply& reply) {
+WAVETANK_FLATTEN bool decode(const Payload& received, Payload::Part part, ClientReply& reply) {
     using Head = wire::ClientReply;
     auto [head, payloads] = split(received, part, kClientLimits);
     if (head.varint(Head::kStatusFieldNumber) != wire::REPLY_STATUS_OK) return false;

@@ -4,6 +4,7 @@
 // general codecs still define the format, and give all errors.
 #pragma once
 
+#include <array>
 #include <string>
 
 #include "core/env/client_messages.h"
@@ -11,8 +12,18 @@
 
 namespace wavetank::quick {
 
+// The entries that were encoded last. A leader sends the same ones to each follower.
+struct EncodedRange {
+    EntryRange entries;
+    std::string buffer;           // only grows, so it is not filled with zeros each time
+    std::size_t field_bytes = 0;  // the field of the head; small payloads follow it
+};
+// The entries of one turn may lie in several chunks, each of which makes a message.
+using EncodedRanges = std::array<EncodedRange, 4>;
+
 // Appends a body after `gap` bytes that the caller fills in.
-bool encode(const Message& message, std::size_t gap, std::string& out);
+bool encode(const Message& message, std::size_t gap, std::string& out,
+            EncodedRanges* last = nullptr);
 bool encode(const ClientRequest& request, std::size_t gap, std::string& out);
 bool encode(const ClientReply& reply, std::size_t gap, std::string& out);
 

@@ -64,6 +64,7 @@ void* operator new(std::size_t bytes) {
     if (shelf.first == nullptr) return from_malloc(size * kStep + kExtra);
     Free* const block = shelf.first;
     shelf.first = block->next;
+    __builtin_prefetch(shelf.first);  // the next call reads it
     ++shelf.room;
     return block;
 }

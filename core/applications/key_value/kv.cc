@@ -5,6 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "core/base/inlining.h"
 
 namespace wavetank {
 namespace {
@@ -132,7 +133,7 @@ void KvMachine::set(Pair* place, std::string_view key, std::string_view value) {
     digest_ += stored.digest;
 }
 
-std::string KvMachine::apply(const Command& command) {
+WAVETANK_FLATTEN std::string KvMachine::apply(const Command& command) {
     const auto view = view_of(command.text);
     if (!view) return std::string(kNoKeyValueCommand);
     Pair* const found = find(view->key);
@@ -179,7 +180,7 @@ void KvMachine::freeze() {
     frozen_ = std::move(frozen);
 }
 
-void KvMachine::keep_aside(const Pair* place, std::string_view key) {
+WAVETANK_OUTLINE void KvMachine::keep_aside(const Pair* place, std::string_view key) {
     if (frozen_->written && key <= *frozen_->written) return;
     auto& aside = frozen_->aside;
     const auto there = aside.lower_bound(key);

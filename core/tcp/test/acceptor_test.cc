@@ -175,5 +175,26 @@ TEST_F(AcceptorTest, UnreadRepliesAreBounded) {
     EXPECT_TRUE(closed(sleeper));
 }
 
+TEST_F(AcceptorTest, AReplyFollowsItsClientToTheNewestConnection) {
+    listen({.connections_max = 3});
+    const auto gets_reply = [&](tcp::socket& socket, uint64_t id) {
+        EXPECT_FALSE(closed(socket));
+        acceptor_->reply({.client = ClientId(id), .request = 1});
+        acceptor_->flush();
+        pollfd readable{socket.native_handle(), POLLIN, 0};
+        return ::poll(&readable, 1, 10'000) == 1;
+    };
+    const uint64_t alike = 1 + (1 << 20);  // in its low bits
+    tcp::socket& first = client(1);
+    EXPECT_TRUE(gets_reply(client(alike), alike));
+    EXPECT_TRUE(gets_reply(first, 1));
+    tcp::socket& second = client(1);
+    EXPECT_TRUE(gets_reply(second, 1));
+    for (const uint64_t id : {2U, 3U, 4U}) client(id);
+    ASSERT_TRUE(closed(second));
+    acceptor_->reply({.client = ClientId(1), .request = 1});  // is lost
+    EXPECT_TRUE(gets_reply(client(1), 1));
+}
+
 }  // namespace
 }  // namespace wavetank

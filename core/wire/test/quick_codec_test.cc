@@ -72,5 +72,24 @@ TEST(QuickCodec, LeavesUnusualMessagesToTheGeneralOne) {
     EXPECT_FALSE(decode_message(Payload::copy_of(bytes), {0, bytes.size()}).ok());
 }
 
+TEST(QuickCodec, ReusesOnlyTheSameEntries) {
+    const ChunkRef chunk = ChunkRef::make();
+    for (const std::size_t bytes : {3U, 4U, 5U, 2000U}) {
+        chunk->append({Term(1), EntryKind::Command, Payload::copy_of(std::string(bytes, 'x'))}, 0);
+    }
+    const auto part = [&](uint32_t offset, uint32_t count, uint64_t first) {
+        return EntryRange(chunk, offset, count, LogIndex(first));
+    };
+    quick::EncodedRanges last;
+    uint64_t round = 0;
+    for (const EntryRange& entries : {part(0, 2, 1), part(0, 2, 1), EntryRange(), part(1, 2, 1),
+                                      part(1, 2, 2), part(1, 3, 2), part(1, 3, 2), part(1, 1, 2)}) {
+        const Message message = AppendEntries{.round = ++round, .entries = entries};
+        std::string bytes;
+        ASSERT_TRUE(quick::encode(message, 0, bytes, &last));
+        EXPECT_EQ(bytes, bytes_of(message)) << round;
+    }
+}
+
 }  // namespace
 }  // namespace wavetank
