@@ -139,7 +139,7 @@ void Faults::swap_disk(uint32_t position, bool by_copy, bool create) {
     health_.swapped(position);
     world_.crash(position);
     if (by_copy) {
-        change_disk(position, {.kind = DiskChangeKind::Restore, .loses_nothing = true});
+        (void)change_disk(position, {.kind = DiskChangeKind::Restore, .loses_nothing = true});
     } else {
         world_.wipe(position, create);
     }
@@ -168,7 +168,7 @@ void Faults::try_disk(uint32_t position) {
 // library that have gone on after an error.
 void Faults::end_disk_faults() {
     for (const uint32_t position : all()) {
-        change_disk(position, {.kind = DiskChangeKind::Mend});
+        (void)change_disk(position, {.kind = DiskChangeKind::Mend});
         const bool goes_on = world_.node(position).goes_on_after_error();
         if (goes_on || !health_.sound(position)) world_.crash(position);
     }

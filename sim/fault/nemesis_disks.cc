@@ -87,7 +87,7 @@ bool Nemesis::may_damage(uint32_t target) const {
 std::function<void()> Nemesis::begin_damage(uint32_t target, const DiskChange& change) {
     if (!may_damage(target)) return {};
     ++stopping_[target];
-    faults_.change_disk(target, change);
+    (void)faults_.change_disk(target, change);
     return [this, target] {
         --stopping_[target];
         faults_.try_disk(target);
@@ -98,11 +98,11 @@ std::function<void()> Nemesis::begin_damage(uint32_t target, const DiskChange& c
 // notice this, but the operator knows.
 std::function<void()> Nemesis::begin_roll_back(uint32_t target) {
     if (!may_damage(target)) return {};
-    faults_.change_disk(target, {.kind = DiskChangeKind::Save});
+    (void)faults_.change_disk(target, {.kind = DiskChangeKind::Save});
     return [this, target] {
         if (!may_damage(target)) return;
         entry_of(NemesisKind::RollBackDisk).set_done();
-        faults_.change_disk(target, {.kind = DiskChangeKind::RollBack});
+        (void)faults_.change_disk(target, {.kind = DiskChangeKind::RollBack});
         faults_.try_disk(target);
     };
 }
@@ -114,7 +114,7 @@ std::function<void()> Nemesis::begin_swap(uint32_t target) {
     // After a copy most oracles are off, so half of the runs have no copies.
     const bool with_copies = (world_.chance().draw(ChanceKind::SwapWithCopies, 0, 0) & 1) != 0;
     const bool by_copy = below(detail(), 4) != 0 && with_copies;
-    if (by_copy) faults_.change_disk(target, {.kind = DiskChangeKind::Save});
+    if (by_copy) (void)faults_.change_disk(target, {.kind = DiskChangeKind::Save});
     // An older copy may also have members of which the server alone is a majority.
     const auto kept = [this, target] {
         const MemoryStorage& disk = world_.node(target).storage();

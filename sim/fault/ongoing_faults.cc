@@ -75,9 +75,9 @@ void OngoingFaults::settle(const Place& place, const std::vector<Ongoing>& left)
             any ? world_.stall_disk(position) : world_.release_disk(position);
             return;
         case Kind::DiskDisturbed:
-            world_.change_disk(position, {.kind = DiskChangeKind::Mend});
+            (void)world_.change_disk(position, {.kind = DiskChangeKind::Mend});
             for (const Ongoing& each : left) {
-                world_.change_disk(position, std::get<DiskChange>(each.effect));
+                (void)world_.change_disk(position, std::get<DiskChange>(each.effect));
             }
             return;
         case Kind::ClockFrozen:

@@ -1,4 +1,3 @@
-// Looks at every server.
 #include "sim/fault/targets.h"
 
 #include <fmt/format.h>

@@ -27,7 +27,7 @@ class AgentMachine final : public ThisMachine {
     ~AgentMachine() override {
         for (const auto& [file, process] : tied_) process.signal(SIGKILL);
         for (const auto& [file, process] : tied_) process.await_end(kHostSilenceMax);
-        if (setup_.temporary) ThisMachine::remove(setup_.folder);
+        if (setup_.temporary) (void)ThisMachine::remove(setup_.folder);
         ::rmdir(setup_.folder.c_str());  // only if it is empty
     }
     std::optional<Error> start(const KeptProcess& process, const std::vector<std::string>& words,

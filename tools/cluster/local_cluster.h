@@ -155,7 +155,7 @@ class LocalCluster {
     // Kills the servers and relays, and removes their files from the hosts.
     std::optional<Error> clear_hosts() const;
     // The same for a cluster of `create_on`: a host that is lost does this by itself.
-    void remove_from_hosts() const { clear_hosts(); }
+    void remove_from_hosts() const { (void)clear_hosts(); }
 
     // --- Links that can be cut ---
 

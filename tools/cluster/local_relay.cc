@@ -95,7 +95,7 @@ std::vector<KeptProcess> LocalCluster::relays() const {
     for (const HostGroup::Member& member : hosts_.members) {
         if (!servers_on(*member.host).empty()) all.push_back({.host = member.host});
     }
-    in_parallel(all.size(), [&](std::size_t i) {
+    (void)in_parallel(all.size(), [&](std::size_t i) {
         const std::string folder = all[i].host->paths().folder;  // may connect
         all[i] = {folder + "/relay.pid", folder + "/relay.log", folder, all[i].host};
         return std::nullopt;

@@ -165,7 +165,7 @@ void LocalWavetank::stop() {
     }
     cluster_.reset();
     links_.reset();
-    this_machine()->remove(directory());
+    (void)this_machine()->remove(directory());
 }
 
 // A majority answers also without the others, but that is not the cluster of the table.

@@ -192,7 +192,7 @@ TEST_F(SessionTest, TimesOutToNothing) {
     EXPECT_EQ(transport_.asked.size(), 17U) << "every 300 ms";
     transport_.servers[2] = says(ReplyStatus::Ok);
     session_.prefer(ServerId(2));
-    call();
+    (void)call();
     EXPECT_EQ(transport_.asked.back().second.sequence, 2U) << "no number is used twice";
     EXPECT_EQ(transport_.asked.back().second.unacknowledged, 2U) << "nobody waits for the first";
 }
@@ -377,9 +377,9 @@ TEST_F(SessionTest, LanesNumberTheirCommandsTogether) {
     other.client = ClientId(6);
     ClientSession second(transport_, shared_, other);
     transport_.servers[1] = says(ReplyStatus::Ok, 1, "done");
-    call();
-    second.call(false, "and that");
-    call();
+    (void)call();
+    (void)second.call(false, "and that");
+    (void)call();
     EXPECT_EQ(asked(1).client, ClientId(6));
     for (uint64_t i = 0; i < 3; ++i) {
         EXPECT_EQ(asked(i).sequence, i + 1);
@@ -447,9 +447,9 @@ TEST_F(SessionTest, KeepAliveIsDueWhenTheSessionWasIdle) {
     EXPECT_EQ(session.keep_alive_due(), Instant{} + seconds(10));
     transport_.servers[1] = says(ReplyStatus::Ok, 1, "done");
     transport_.clock = Instant{} + seconds(4);
-    session.call(true, "?");
+    (void)session.call(true, "?");
     EXPECT_EQ(session.keep_alive_due(), Instant{} + seconds(10)) << "questions do not use it";
-    session.call(false, "do it");
+    (void)session.call(false, "do it");
     EXPECT_EQ(session.keep_alive_due(), transport_.clock + seconds(10));
     transport_.clock = session.keep_alive_due();
     EXPECT_TRUE(session.keep_alive());
@@ -486,13 +486,13 @@ TEST_F(SessionTest, KeepAliveTellsThatTheSessionIsGone) {
 
 TEST_F(SessionTest, CloseGivesTheSessionUp) {
     transport_.servers[1] = opens();
-    call();
+    (void)call();
     EXPECT_TRUE(session_.close());
     EXPECT_EQ(transport_.asked.back().second.kind, RequestKind::CloseSession);
     EXPECT_EQ(transport_.asked.back().second.session, SessionId(9));
     EXPECT_FALSE(shared_.id());
     EXPECT_TRUE(session_.close()) << "there is none";
-    call();
+    (void)call();
     EXPECT_EQ(kinds(), (std::vector{RequestKind::Command, RequestKind::CloseSession,
                                     RequestKind::OpenSession, RequestKind::Command}));
     transport_.servers.clear();

@@ -1,4 +1,3 @@
-// Passes on what a library shows, and notes the kinds of evidence.
 #include "sim/check/library/library_group.h"
 
 namespace wavetank {

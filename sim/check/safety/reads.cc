@@ -113,7 +113,7 @@ void ReadOracle::answered(const ServerShadow& server, const Answer& answer) {
         return;
     }
     const Waiting read = *found;
-    if (--found->copies == 0) reads.take(is_it);
+    if (--found->copies == 0) (void)reads.take(is_it);
     if (!answer.ok) return;
     if (answer.index < read.chosen) {
         findings_.report(

@@ -235,10 +235,10 @@ TEST_F(LibraryServerTest, RepairedDiskIsFastAgainForWaitingSyncs) {
     };
     script.wake = [&](wt_host* host) { woken.emplace_back(now_of(host), wt_elapsed(host)); };
     const Latency slow{.kind = LatencyKind::Constant, .base = nanoseconds(kSlow)};
-    world_->change_disk(0, {.kind = DiskChangeKind::Slow, .write = slow});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Slow, .write = slow});
     world_->start_all();
     run_until(kSlow * 3 / 2);
-    world_->change_disk(0, {.kind = DiskChangeKind::Mend});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Mend});
     run_until(kSlow * 20);
     constexpr int64_t kDone = kSlow * 2 + kSync * 8;
     EXPECT_EQ(script.received,
@@ -283,10 +283,10 @@ TEST_F(LibraryServerTest, FailedSyncLosesWhatWasWritten) {
         wake_at(host, kSync * 2);
     };
     script.wake = [&](wt_host* host) { EXPECT_EQ(write_and_sync(host, 1), 0); };
-    world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
     world_->start_all();
     EXPECT_TRUE(world_->node(0).goes_on_after_error());
-    world_->change_disk(0, {.kind = DiskChangeKind::Mend});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Mend});
     run_until(kSync * 4);
     world_->crash(0);
     world_->start(0);
@@ -306,14 +306,14 @@ TEST_F(LibraryServerTest, ServerStopsBecauseOfItsDisk) {
         wt_reply(host, 1, wt_of("no reply", 8));  // would end the process
         wt_load(host, 1, "no state", 8);
     };
-    world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.read = true}});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.read = true}});
     world_->start_all();
     EXPECT_TRUE(world_->node(0).running());
     run_until(kSync * 10);
     EXPECT_FALSE(world_->node(0).running());
     EXPECT_EQ(world_->counts().disk_stops, 1U);
     EXPECT_TRUE(script.received.empty());
-    world_->change_disk(0, {.kind = DiskChangeKind::Mend});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Mend});
     world_->start(0);
     run_until(kSync * 20);
     EXPECT_TRUE(world_->node(0).running());
@@ -325,11 +325,11 @@ TEST_F(LibraryServerTest, DoesNotStartWithAFailingDisk) {
         wt_stop(host);
         return nullptr;
     };
-    world_->change_disk(0, {.kind = DiskChangeKind::Fill});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Fill});
     world_->start_all();
     EXPECT_FALSE(world_->node(0).running());
     EXPECT_EQ(world_->counts().disks_refused, 1U);
-    world_->change_disk(0, {.kind = DiskChangeKind::Mend});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Mend});
     world_->start(0);
     EXPECT_TRUE(world_->node(0).running());
     world_->crash(0);
@@ -344,7 +344,7 @@ TEST_F(LibraryServerTest, LaterSyncFails) {
     script.start = [](wt_host* host) {
         if (host->id == 1) wt_sync_later(host, 7);
     };
-    world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
     world_->start_all();
     run_until(kSync * 2);
     EXPECT_EQ(script.synced, (std::vector<std::string>{"7 failed"}));
@@ -367,7 +367,7 @@ TEST_F(LibraryServerTest, ServerReadsDamagedData) {
     run_until(kSync * 10);
     const auto restart_after = [&](DiskChangeKind kind) {
         world_->crash(0);
-        world_->change_disk(0, {.kind = kind});
+        (void)world_->change_disk(0, {.kind = kind});
         world_->start(0);
     };
     restart_after(DiskChangeKind::Rot);
@@ -398,7 +398,7 @@ TEST_F(LibraryServerTest, EndOfACutFileIsNotDamaged) {
     world_->start_all();
     run_until(kSync * 10);
     world_->crash(0);
-    world_->change_disk(0, {.kind = DiskChangeKind::Rot});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Rot});
     world_->start(0);
     EXPECT_EQ(found, (std::vector<std::string>{"", "ab"}));
 }
@@ -453,10 +453,10 @@ TEST_F(LibraryServerTest, NamesFailWithTheDisk) {
         wake_at(host, now_of(host) + kSync * 2);
     };
     world_->start_all();
-    world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.write = true}});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.write = true}});
     run_until(kSync * 2);
     EXPECT_EQ(results, (std::vector<int64_t>{WT_FAILED, WT_FAILED, 1, 0}));
-    world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.read = true}});
+    (void)world_->change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.read = true}});
     run_until(kSync * 4);
     EXPECT_EQ(results, (std::vector<int64_t>{0, WT_NO_FILE, WT_FAILED, WT_FAILED}));
 }

@@ -112,9 +112,9 @@ TEST(ClientRules, APauseOfZeroIsAPause) {
 TEST_F(ClientRulesTest, CommandsAcknowledgeWhatHasArrived) {
     EXPECT_EQ(command(0, 1, 1), "");
     EXPECT_EQ(command(1, 2, 1), "");
-    rules_.on_complete(0, true, at_ms(0), at_ms(0));
+    (void)rules_.on_complete(0, true, at_ms(0), at_ms(0));
     EXPECT_EQ(command(0, 3, 2), "");
-    rules_.on_complete(1, true, at_ms(0), at_ms(0));
+    (void)rules_.on_complete(1, true, at_ms(0), at_ms(0));
     EXPECT_EQ(command(1, 4, 2),
               "client 2 asks to keep the replies from command 2 of session 5 on, but it still "
               "waits for those from command 3 on");

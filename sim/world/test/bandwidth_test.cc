@@ -84,7 +84,7 @@ class NarrowDisk : public testing::TestWithParam<StorageKind> {
         if (times_.begun.size() != 1 || times_.done.size() != 1) return {-1};
         return times_.done[0] - times_.begun[0];
     }
-    void change(const DiskChange& change) { small_->world.change_disk(0, change); }
+    void change(const DiskChange& change) { EXPECT_FALSE(small_->world.change_disk(0, change)); }
 
     std::optional<SmallWorld> small_;
     DiskTimes times_;

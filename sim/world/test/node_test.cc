@@ -317,7 +317,7 @@ TEST(NodeDisk, AnIdleOneIsSealed) {
     for (uint64_t seed = 1; seed <= 100; ++seed) {
         SmallWorld small({.servers = 1, .seed = seed, .disk = {.storage = StorageKind::Sqlite}});
         be_idle(small, milliseconds(21));
-        small.world.change_disk(0, {.kind = DiskChangeKind::Rot});
+        (void)small.world.change_disk(0, {.kind = DiskChangeKind::Rot});
         small.world.crash(0);
         seen.insert(small.world.node(0).disk_state());
     }
@@ -345,14 +345,14 @@ TEST(NodeDisk, ASealMayBeTorn) {
 TEST(NodeDisk, ASealWaitsForADiskThatHangsAndFailsWithOneThatFails) {
     SmallWorld small({.servers = 1, .disk = {.storage = StorageKind::Sqlite}});
     be_idle(small, milliseconds(10));
-    small.world.change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
+    (void)small.world.change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
     small.world.stall_disk(0);
     small.run_for(seconds(1));
     EXPECT_TRUE(small.running(0));
     small.world.release_disk(0);
     small.run_for(milliseconds(1));
     EXPECT_FALSE(small.running(0));
-    small.world.change_disk(0, {.kind = DiskChangeKind::Mend});
+    (void)small.world.change_disk(0, {.kind = DiskChangeKind::Mend});
     small.world.start(0);
     EXPECT_TRUE(small.running(0));
 }

@@ -79,7 +79,7 @@ class Measurement {
                 continue;
             }
             count += check(*inbox);
-            session.call(false, fmt::format("read measure-to {}", last_));
+            (void)session.call(false, fmt::format("read measure-to {}", last_));
         }
         received = lane.now() - start_;
     }

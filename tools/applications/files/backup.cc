@@ -89,7 +89,9 @@ Result<DataBeside::Names> save_chunks(const Deployed& cluster, const Machine& ca
 
 EachPart chunk_restorer(const std::string& data) {
     const auto store = std::make_shared<ChunkStore>(data + "/chunks");
-    return [store](const std::string& name, std::string_view bytes) -> std::optional<Error> {
+    return [store, unsynced = sync_chunks(data + "/chunks")](
+               const std::string& name, std::string_view bytes) -> std::optional<Error> {
+        if (unsynced) return unsynced;
         if (name != name_of_chunk(bytes)) return Error{"the backup has a part that is no chunk"};
         return store->put(name, bytes);
     };

@@ -96,7 +96,7 @@ std::string Upload::send(FilesClient& client, const Configuration& members,
             done += place.size;
         }
         // Without a reply, `put` names these chunks again.
-        if (!names.empty()) client.session.call(false, "have " + names);
+        if (!names.empty()) (void)client.session.call(false, "have " + names);
         progress.show(done);
     };
     return transfer(client.lane, std::move(setup)).problem;

@@ -43,6 +43,7 @@ Result<Beside> start(const Arguments& given, const Deployment& cluster, const Op
     }
     const std::string folder = option::kDir.text(given) + "/chunks";
     if (auto error = check_version_of_chunks(folder)) return *std::move(error);
+    if (auto error = sync_chunks(folder)) return *std::move(error);
     const Result<Listener> listener = Listener::open(address.value());
     if (!listener.ok()) return listener.error();
     const std::string reached_at = to_string(Address{host, listener.value().port()});

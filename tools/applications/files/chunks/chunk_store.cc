@@ -21,9 +21,11 @@ std::optional<Error> check_version_of_chunks(const std::string& folder) {
     return refuse_newer("the folder " + folder, {.found = version, .newest = 1});
 }
 
+std::optional<Error> sync_chunks(const std::string& folder) {
+    return ::access(folder.c_str(), F_OK) == 0 ? sync_path(folder) : std::nullopt;
+}
+
 ChunkStore::ChunkStore(std::string folder) : folder_(std::move(folder)) {
-    // If only the process had crashed, the last name might not be durable yet.
-    sync_path(folder_);
     std::error_code failure;
     for (const auto& file : std::filesystem::directory_iterator(folder_, failure)) {
         if (!is_chunk_name(file.path().filename().string())) ::unlink(file.path().c_str());

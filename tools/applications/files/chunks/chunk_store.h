@@ -15,6 +15,8 @@ namespace wavetank {
 // is beside the folder, because a store removes all files in it that are no chunks. An error if the
 // version is newer or cannot be read. Then no store may be made for the folder.
 std::optional<Error> check_version_of_chunks(const std::string& folder);
+// Call this before a store is made: after a crash of the process, the last name may not be durable.
+std::optional<Error> sync_chunks(const std::string& folder);
 
 class ChunkStore {
  public:

@@ -50,5 +50,11 @@ TEST(ChunkStore, KeepsAChunkThatCannotBeWrittenAgain) {
     std::filesystem::remove_all(folder);
 }
 
+TEST(ChunkStore, AFolderThatCannotBeSyncedIsAnError) {
+    EXPECT_TRUE(sync_chunks("/proc"));
+    EXPECT_FALSE(sync_chunks(testing::TempDir()));
+    EXPECT_FALSE(sync_chunks(testing::TempDir() + "/not_yet_made"));
+}
+
 }  // namespace
 }  // namespace wavetank
