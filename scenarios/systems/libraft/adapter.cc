@@ -273,7 +273,7 @@ class Adapter final : public wt::Server {
         raft_message message = *given;
         wt::Coder writer;
         code(writer, message);
-        // Server 0 is libraft's leader if it knows none: see docs/bugs-found.md.
+        // Server 0 is libraft's leader if it knows none: see README.md.
         if (message.server_id != 0) send(message.server_id, writer.written());
         if (done != nullptr) defer([=] { done(it, 0); });
         return 0;
