@@ -1,4 +1,3 @@
-// Compares the stored name with that of the program.
 #include "core/backup/claim.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Loads a state, or makes one from a snapshot and a log.
 #include "core/backup/saved_state.h"
 
 #include <fmt/format.h>

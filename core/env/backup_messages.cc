@@ -1,4 +1,3 @@
-// Encodes and decodes the bodies.
 #include "core/env/backup_messages.h"
 
 #include "core/base/bytes.h"

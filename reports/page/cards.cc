@@ -1,4 +1,3 @@
-// A remark is about something later if it changes when the later states are removed.
 #include "reports/page/cards.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// The table of the profiles.
 #include "scenarios/generate/swarm_profiles.h"
 
 #include "scenarios/generate/swarm_parts.h"

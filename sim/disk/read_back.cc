@@ -1,4 +1,3 @@
-// A read ends at the end of a chunk.
 #include "sim/disk/read_back.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// A reply counts as heard by its client.
 #include "sim/replay/replay_judge.h"
 
 namespace wavetank {

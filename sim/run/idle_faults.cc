@@ -1,4 +1,3 @@
-// Asks the network what it has carried.
 #include "sim/run/idle_faults.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Asks the servers, and counts messages.
 #include "sim/run/standstill.h"
 
 #include "sim/observe/findings.h"

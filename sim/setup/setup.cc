@@ -1,4 +1,3 @@
-// The special members of Setup.
 #include "sim/setup/setup.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// Each function first takes a combined condition apart.
 #include "sim/timeline/conditions.h"
 
 #include <fmt/format.h>

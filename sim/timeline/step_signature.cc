@@ -1,4 +1,3 @@
-// The key is a list of numbers and kinds.
 #include "sim/timeline/step_signature.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Carries out what the replica asks for, and tells the observer.
 #include "sim/world/own_server.h"
 
 #include <utility>

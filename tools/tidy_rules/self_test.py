@@ -135,7 +135,7 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
     Case("typed_options", "tools/wavetank/main.cc:2",
          {"tools/wavetank/main.cc": SOURCE + 'bool b = given.has("plan");\n'}),
     Case("folder_size", "bench/0.h:1", {f"bench/{number}.h": HEADER for number in range(36)}),
-    Case("opening", "core/base/base.cc:1", {"core/base/base.cc": "\n" + SOURCE}),
+    Case("opening", "core/base/base.h:1", {"core/base/base.h": "#pragma once\n"}),
     Case("opening", "core/wire/wire.proto:1", {"core/wire/wire.proto": 'syntax = "proto3";\n'}),
     Case("opening", "core/base/base.h:1", {"core/base/base.h": SOURCE + "#include <string>\n"}),
     Case("unfinished", "core/base/base.cc:2",

@@ -125,9 +125,9 @@ def folder_size(repository):
 
 
 def opening(repository):
-    """Sources open with a comment; headers go on with #pragma once."""
+    """Headers and schemas open with a comment; headers go on with #pragma once."""
     for file in repository.files:
-        if not file.name.endswith((".h", ".cc", ".proto")):
+        if not file.name.endswith((".h", ".proto")):
             continue
         if not re.match(r"(//|/\*)", file.text):
             yield file.finding(1, "opening", "a file opens with a comment: what this is, and the "

@@ -1,4 +1,3 @@
-// The state comes in pieces, by admin requests.
 #include "core/service/backups/cluster_backup.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// The commands that an application has for real clusters.
 #include "tools/wavetank/cluster/server_program.h"
 
 #include <algorithm>
