@@ -41,14 +41,13 @@ std::vector<uint64_t> failing_seeds(const FailingScenario& scenario, Trials& tri
 
 // The place in the timeline of the step that this omission leaves out.
 std::size_t step_of(const Edit& fault) {
-    return static_cast<std::size_t>(std::max(fault.path.back(), 0));
+    return static_cast<std::size_t>(std::max(fault.path.at(1), 0));
 }
 
-// Without such steps, a run judges nothing.
-bool judges(const Step& step) {
-    return !questions_of(step).empty() ||
-           (step.action && (std::holds_alternative<Mark>(*step.action) ||
-                            std::holds_alternative<Choose>(*step.action)));
+// Without such actions, a run judges nothing.
+bool judges(const Action& action) {
+    return question_of(action) != nullptr || std::holds_alternative<Mark>(action) ||
+           std::holds_alternative<Choose>(action);
 }
 
 // The steps that make a run harder, in the order of the file. `setup` is that of the file.
@@ -57,7 +56,18 @@ std::vector<Edit> faults_in(const google::protobuf::Message& file, const Setup& 
     for (Edit& edit : omissions(file, 1)) {
         if (fields_on_path(file, edit).front() != "step") continue;
         const bool is_one = edit.path.back() != kWhole || setup.timeline.size() == 1;
-        if (is_one && !judges(setup.timeline.at(step_of(edit)))) faults.push_back(std::move(edit));
+        if (!is_one) continue;
+        const Step& step = setup.timeline.at(step_of(edit));
+        if (step.action ? judges(*step.action) : step.when.has_value()) continue;
+        if (step.when) {  // the wait stays
+            const auto index = static_cast<int>(step_of(edit));
+            const auto& written = file.GetReflection()->GetRepeatedMessage(
+                file, file.GetDescriptor()->FindFieldByName("step"), index);
+            const auto* action = written.GetReflection()->GetOneofFieldDescriptor(
+                written, written.GetDescriptor()->oneof_decl(0));
+            edit.path = {edit.path[0], index, action->number(), kWhole};
+        }
+        faults.push_back(std::move(edit));
     }
     return faults;
 }

@@ -506,6 +506,14 @@ TEST_F(CiTest, AnAmbushKeepsTheLimitsOfItsNemesis) {
     EXPECT_THAT(real("run b.textproto --seeds 1..10").out, HasSubstr("ambush")) << "it never acts";
 }
 
+TEST_F(CiTest, ExplainNamesAFaultThatWaitsForACondition) {
+    write("a.textproto", R"(story: "x"
+        step { when { operations_ok: 5 } pause { target { servers: 1 } resume_after: "1ms" } }
+        step { when { operations_ok: 9 } crash { target { servers: 2 } } }
+        step { after: "1s" expect { server { target { servers: 2 } is: UP } } })");
+    EXPECT_THAT(real("explain 1 a.textproto").out, HasSubstr("1 of 2"));
+}
+
 TEST_F(CiTest, AShrunkScenarioCanStillPass) {
     write("a.textproto", R"(story: "x" servers: 4
         step { when { operations_ok: 1 } change_members { remove { servers: 1 } } }
