@@ -51,25 +51,39 @@ std::string in_one_line(const RunRecord& record) {
 void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup* setup) {
     // Without the defect, the server may not be down. With another seed, there may be no leader
     // yet.
+    bool may_be_down = setup->nemesis.has_value();
     for (Step& step : setup->timeline) {
         if (!step.action) continue;
         if (auto* restart = std::get_if<Restart>(&*step.action))
             restart->target.may_be_nobody = true;
         if (finding.oracle == kTimelineRule) continue;
-        if (auto* swap = std::get_if<SwapDisk>(&*step.action)) swap->target.may_be_nobody = true;
-        if (auto* change = std::get_if<ChangeMembership>(&*step.action))
-            change->may_be_nobody = true;
-        if (auto* transfer = std::get_if<TransferLeadership>(&*step.action))
-            transfer->may_be_nobody = true;
+        const auto allow = [&]<class Kind>(Kind& action) {
+            if constexpr (requires { action.may_be_nobody; }) action.may_be_nobody = true;
+            if constexpr (std::is_same_v<Kind, Recover>) {
+                action.may_fail |= action.again;  // otherwise that also stops the server
+            } else if constexpr (requires { action.may_fail; }) {
+                action.may_fail = true;
+            } else if constexpr (std::is_same_v<Kind, SwapDisk>) {
+                action.target.may_be_nobody = true;
+            } else if constexpr (std::is_same_v<Kind, Crash> || std::is_same_v<Kind, Pause> ||
+                                 std::is_same_v<Kind, TakeSnapshot>) {
+                action.target.may_be_nobody |= may_be_down;
+            }
+        };
+        std::visit(allow, *step.action);
+        may_be_down |= std::holds_alternative<Crash>(*step.action) ||
+                       std::holds_alternative<ChangeDisk>(*step.action);
     }
     // Without the defect, or with another seed, fewer messages may be sent.
     for (MessageFault& fault : setup->message_faults) fault.may_be_nobody = true;
     // A run in which the faults leave no time for an answer would be UNKNOWN. The recovery answers
-    // the open operations and one more.
+    // the open operations, and its own of each kind.
+    constexpr uint64_t kProbesMax = 12;
     WorkloadSetup& clients = setup->workload;
     const uint64_t open = uint64_t{clients.clients} * clients.lanes + clients.readers;
     const bool has_faults = !setup->timeline.empty() || !setup->client_network.loss.never();
-    if (open > 0 && has_faults && fewest_answers <= open + 1 && !tests_without_clients(*setup)) {
+    if (open > 0 && has_faults && fewest_answers <= open + kProbesMax &&
+        !tests_without_clients(*setup)) {
         clients.may_be_unanswered = true;
     }
 }

@@ -203,6 +203,13 @@ TEST_F(RunnerTest, AHuntKnowsACauseUnderAnEarlierKey) {
     }
     EXPECT_THAT(real(hunt).out, StartsWith("FAIL  1 cause in "));
     EXPECT_FALSE(exists("hunt/liveness_2.textproto"));
+    {
+        auto results = SqliteDatabase::open({folder_ + "/hunt/hunt.db", ""}, SQLITE_OPEN_READWRITE);
+        ASSERT_FALSE(results.value().execute(
+            "UPDATE scenarios SET cause = CAST('store (offset 0x4f)' AS BLOB);"
+            "UPDATE failures SET cause = CAST('store (offset 0x4f)' AS BLOB)"));
+    }
+    EXPECT_THAT(real(hunt).out, StartsWith("FAIL  2 causes in ")) << "a function is no earlier key";
 }
 
 }  // namespace
