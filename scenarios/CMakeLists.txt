@@ -26,6 +26,8 @@ add_test(NAME swarm_coverage COMMAND bash -o pipefail -c [[
 
 # A leader confirms a query that needs a fresh time, and steps down in the same turn.
 add_test(NAME swarm_query_of_deposed_leader COMMAND wavetank run --swarm --seeds 79002193,79012939,79031248)
+# A timeout ends while the write that gives a server its vote back is stalled.
+add_test(NAME swarm_vote_in_stalled_write COMMAND wavetank run --swarm --seeds 812002227,812039282,812047090)
 
 # This seed draws session limits with which the writes that its profile waits for would fail.
 add_test(NAME swarm_large_backups COMMAND wavetank run --swarm --seed 9051811)

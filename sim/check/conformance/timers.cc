@@ -196,6 +196,8 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
     if (!must_campaign(server)) {
         if (!step.woken()) return;
         begin_timeout(step, timers, "let a timeout pass");
+        // The stalled write may give it its vote back. Then the campaign only waits for that.
+        if (timers.disk_stalls(server) && !may_vote(server)) timers.least = {};
         timers.leader_is_silent = true;
         return;
     }
