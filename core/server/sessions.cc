@@ -178,8 +178,7 @@ void SessionTable::remember(Session& session, uint64_t sequence, std::string&& r
         std::iter_swap(at, at - 1);
     }
     digest_ += digest;
-    // This session is the newest one.
-    if (order_of(session).reply_bytes > limits_.reply_bytes_max) enforce_limits();
+    enforce_limits();  // this session is the newest one
 }
 
 SessionTable::Session& SessionTable::open(SessionId id, uint64_t unacknowledged) {
