@@ -40,20 +40,27 @@ MemberRole member_role_of(const Configuration& members, ServerId id) {
     return members.is_voter(id) ? MemberRole::Voter : MemberRole::Learner;
 }
 
+// The change that is under way may be requested again, for example after a timeout.
+static Result<MembersRequest> members_after(const ServerStatus& leader, ServerId id,
+                                            std::optional<MemberRole> as) {
+    Configuration::Members goal = leader.configuration.members();
+    goal.outgoing.clear();
+    Configuration::Members members = goal;
+    std::erase(members.voters, id);
+    std::erase(members.learners, id);
+    if (as) (as == MemberRole::Learner ? members.learners : members.voters).push_back(id);
+    if (leader.configuration.joint() && Configuration(members) != Configuration(goal)) {
+        return Error{"another change is under way"};
+    }
+    return MembersRequest{leader.configured_at, members};
+}
+
 Result<MembersRequest> members_without(const ServerStatus& leader, ServerId id) {
-    if (leader.configuration.joint()) return Error{"another change is under way"};
-    MembersRequest wanted{leader.configured_at, leader.configuration.members()};
-    std::erase(wanted.members.voters, id);
-    std::erase(wanted.members.learners, id);
-    return wanted;
+    return members_after(leader, id, std::nullopt);
 }
 
 Result<MembersRequest> members_with(const ServerStatus& leader, ServerId id, MemberRole as) {
-    Result<MembersRequest> wanted = members_without(leader, id);
-    if (!wanted.ok()) return wanted;
-    Configuration::Members& members = wanted.value().members;
-    (as == MemberRole::Learner ? members.learners : members.voters).push_back(id);
-    return wanted;
+    return members_after(leader, id, as);
 }
 
 }  // namespace wavetank

@@ -90,7 +90,7 @@ void OperatorRequests::change_role(uint32_t leader, const Configuration& members
     const Result<MembersRequest> wanted =
         members_with(world_.node(leader).replica().status(), subject_,
                      to_voter ? MemberRole::Voter : MemberRole::Learner);
-    if (!wanted.ok()) return;
+    if (!wanted.ok() || world_.node(leader).replica().raft().configuration().joint()) return;
     if (wanted.value().members.voters.empty()) {
         advance(Stage::Answers);
     } else {

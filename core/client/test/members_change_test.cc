@@ -51,6 +51,17 @@ TEST(MembersChange, OneChangeAtATime) {
     EXPECT_FALSE(members_without(leader, ServerId(1)).ok());
 }
 
+TEST(MembersChange, TheChangeThatIsUnderWayMayBeRepeated) {
+    const auto leader =
+        leader_of({.voters = {ServerId(1), ServerId(2)}, .outgoing = {ServerId(3)}});
+    for (const auto& again : {members_with(leader, ServerId(1), MemberRole::Voter),
+                              members_without(leader, ServerId(3))}) {
+        ASSERT_TRUE(again.ok());
+        EXPECT_EQ(Configuration(again.value().members),
+                  Configuration::of_voters({ServerId(1), ServerId(2)}));
+    }
+}
+
 TEST(MembersChange, RolesHaveNames) {
     for (const MemberRole role : {MemberRole::Voter, MemberRole::Learner}) {
         EXPECT_EQ(member_role_of(name_of(role)), role);
