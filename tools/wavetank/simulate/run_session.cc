@@ -346,7 +346,7 @@ std::optional<std::string> RunSession::write_failures() {
             session_.failures);
         problem = write_failure(folder, session_, entry, text);
     }
-    unfinished_.remove();
+    if (!problem) unfinished_.remove();  // otherwise they may be the only folders
     if (!problem) notes_ += note_on_folders(session_);
     return problem;
 }
