@@ -12,20 +12,29 @@ from typing import Any, TypeVar
 
 PERCENT_MAX = 10  # of steal time, and of other load
 SPREAD_MAX = 1.5
+REPEATS_MIN = 3
+PROBE_S = 0.2
 PAUSES_S = (0, 0, 2, 5, 15, 30, 60, 120)  # before each try; a host may be busy for minutes
 
 T = TypeVar("T")
 
 
 class Refused(Exception):
-    """The results are too noisy to publish."""
+    """The results are too noisy or too incomplete to publish."""
 
 
-def ticks() -> tuple[float, int, int]:
-    """Real, working and stolen time, as in tools/throughput/machine.cc."""
-    cpu = pathlib.Path("/proc/stat").read_text().split()
-    return (time.monotonic() * os.sysconf("SC_CLK_TCK"), sum(int(cpu[i]) for i in (1, 2, 3, 8)),
-            int(cpu[8]))
+def ticks() -> tuple[float, int, int, int]:
+    """Real, user, system and stolen time, as in tools/throughput/machine.cc."""
+    cpu = [int(word) for word in pathlib.Path("/proc/stat").read_text().split()[1:9]]
+    return time.monotonic() * os.sysconf("SC_CLK_TCK"), cpu[0] + cpu[1], cpu[2], cpu[7]
+
+
+def other_load() -> int:
+    """Per cent of all processors while we sleep. System time may be the rest of our own work."""
+    before = ticks()
+    time.sleep(PROBE_S)
+    real, user, _, _ = (now - then for now, then in zip(ticks(), before))
+    return int(100 * user / max(real, 1) / (os.cpu_count() or 1))
 
 
 @dataclasses.dataclass
@@ -37,14 +46,15 @@ class Rounds:
     steal: list[int] = dataclasses.field(default_factory=list)  # per cent, of each kept round
 
     def run(self, measure: Callable[[], T], samples: Callable[[Any], Any] = lambda _: ()) -> T:
-        """The first undisturbed try, whatever its figures. `samples` are those of `bench`."""
+        """The first undisturbed try, whatever its figures. `samples` add what `bench` saw."""
         for tries, pause in enumerate(PAUSES_S):
             time.sleep(pause)
-            before, result = ticks(), measure()
-            real, working, stolen = (now - then for now, then in zip(ticks(), before))
+            load, before, result = other_load(), ticks(), measure()
+            real, user, system, stolen = (now - then for now, then in zip(ticks(), before))
             steal, others = (max((sample[field] or 0 for sample in samples(result)), default=0)
                              for field in ("steal_percent", "others_percent"))
-            steal = max(steal, int(100 * stolen / max(real, working, 1)))
+            steal = max(steal, int(100 * stolen / max(real, user + system + stolen, 1)))
+            others = max(others, load, other_load())
             if max(steal, others) <= PERCENT_MAX or not self.strict:
                 self.repeated += tries > 0
                 self.steal.append(steal)
@@ -55,6 +65,9 @@ class Rounds:
 
     def check(self, cells: Iterable[Sequence[float]]) -> str:
         """Takes the repeats of each cell. Refuses them, or describes their noise."""
+        cells = list(cells)
+        if self.strict and any(len(each) < REPEATS_MIN for each in cells):
+            raise Refused(f"a cell has fewer than {REPEATS_MIN} good repeats")
         spreads = [max(each) / min(each) for each in cells if len(each) > 1] or [1]
         typical = statistics.median(spreads)
         if self.strict and typical > SPREAD_MAX:
@@ -63,12 +76,21 @@ class Rounds:
                 f"{self.repeated} of {len(self.steal)} rounds were repeated. "
                 f"Steal time was at most {max(self.steal, default=0)} %.")
 
+    def headline(self, repeats: Sequence[float]) -> str:
+        """A figure for the README. Apart from the two extremes, its repeats must agree."""
+        middle = sorted(repeats)[1:-1] if len(repeats) > REPEATS_MIN else repeats
+        if self.strict and (spread := max(middle) / min(middle)) > SPREAD_MAX:
+            raise Refused(f"a headline's repeats differ {spread:.2f} times, more than {SPREAD_MAX}")
+        return figure(*repeats)
+
 
 def figure(*repeats: float) -> str:
-    """The median, in one to three digits. The last has the magnitude of half the range."""
+    """The median, in two digits, or three if the range is narrow. It is never rounded up to 1."""
     if not repeats:
         return ""
     median = statistics.median(repeats)
-    error = min(max((max(repeats) - min(repeats)) / 2, median / 100), median)
+    error = min(max((max(repeats) - min(repeats)) / 2, median / 100), median / 10)
     places = -math.floor(math.log10(error or 1))
+    while median < 1 <= round(median, places):
+        places += 1
     return f"{round(median, places):,.{max(places, 0)}f}"

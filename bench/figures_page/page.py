@@ -22,9 +22,9 @@ HEAD = f"""{SIGNATURE}
 `bench/figures` measures everything on this page and writes it. `bench/figures PART` does so for one
 section. [Measuring throughput](throughput.md) explains the terms, and how to measure your cluster.
 
-Figures are medians, with only the digits that their spread supports. A round
-is repeated if steal time exceeds {PERCENT_MAX} %, or if `wavetank bench` warns of other load,
-and never because of its result.
+Figures are medians. A round is repeated if steal time or other load exceeds {PERCENT_MAX} %, never
+because of its result. Compare figures only within a section: the machine's speed drifts, and
+clients and warm-ups differ.
 *Memory* is the peak of the largest server, and *CPU* the time of all servers for one message.
 """
 

@@ -20,15 +20,20 @@ class Cell(NamedTuple):
     rate: int  # zero: a closed loop
 
 
+def problem_of(row: sqlite3.Row) -> str:
+    """Empty for a good sample."""
+    return row["problem"] or (f"{row['failed']} messages failed" if row["failed"] else
+                              "" if row["per_second"] else "no message was acknowledged")
+
+
 class Repeats(list[sqlite3.Row]):
     """The samples of one cell with one system, one for each round."""
 
     def values(self, column: str, unit: float = 1) -> list[float]:
-        return [row[column] / unit for row in self if row[column] and not row["problem"]]
+        return [row[column] / unit for row in self if row[column] and not problem_of(row)]
 
     def problems(self) -> list[str]:
-        return [row["problem"] or f"{row['failed']} messages failed" for row in self
-                if row["problem"] or row["failed"]]
+        return list(filter(None, map(problem_of, self)))
 
 
 @dataclasses.dataclass

@@ -6,9 +6,9 @@ from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
 from .gains import Gain
-from .noise import Rounds, figure
+from .noise import Refused, Rounds, figure
 from .older import RELEASE
-from .results import Bug, Cell, Hunt, Repeats, Speed, Throughput
+from .results import Bug, Cell, Hunt, Repeats, Speed, Throughput, problem_of
 
 OURS = "wavetank"
 # The columns beside a throughput: heading, column of a sample, and unit.
@@ -66,24 +66,34 @@ def varying(cells: Sequence[Cell]) -> list[str]:
 
 def caption(cells: Sequence[Cell], unit: str = "") -> str:
     same = [field for field in DIMENSIONS if field not in varying(cells)]
-    return f"**{cells[0].table}** ({'; '.join(filter(None, [unit, described(cells[0], same)]))})"
+    title = cells[0].table
+    if title in ("Three servers", "Thirteen servers"):
+        same.remove("servers")
+    details = "; ".join(filter(None, [unit, described(cells[0], same)]))
+    return f"**{title}**" + (f" ({details})" if details else "")
 
 
-def problems_of(results: Throughput) -> list[str]:
-    return [f"- Failed: {system}, {described(cell, Cell._fields)}: {' '.join(problem.split())}"
+def problems_of(results: Throughput, only: str = "") -> list[str]:
+    return [f"- {system} failed in {len(problems)} of {len(repeats)} rounds with "
+            f"{described(cell, Cell._fields)}: "
+            + " ".join("; ".join(dict.fromkeys(problems)).split())
             for cell, systems in results.cells.items() for system, repeats in systems.items()
-            for problem in dict.fromkeys(repeats.problems())]
+            if only in ("", system) and (problems := repeats.problems())]
 
 
 def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, origin: str) -> Section:
+    if ours := problems_of(results, OURS):
+        raise Refused("\n".join(["Wavetank has failed", *ours]))
+    problems = problems_of(results)
     every = [repeats for systems in results.cells.values() for repeats in systems.values()]
-    counts = " or ".join(dict.fromkeys(str(len(each)) for each in every))
-    method = (f"Method: {'; '.join(dict.fromkeys(results.methods))}. Each figure is the median of "
-              f"{counts} repeats with new servers. "
+    counts = {cell.table: len(systems[OURS]) for cell, systems in results.cells.items()}
+    usual = statistics.mode(counts.values())
+    unusual = "".join(f' ({n} in "{title}")' for title, n in counts.items() if n != usual)
+    method = (f"Method: {'; '.join(dict.fromkeys(results.methods))}. Each cell has {usual} repeats"
+              f"{unusual} with new servers{'; failed ones are left out' if problems else ''}. "
               + rounds.check(each.values("per_second") for each in every))
     if any(each.values("cut_short") for each in every):
         method += " † The time limit ended a repeat before all messages were sent."
-    problems = problems_of(results)
     return section([*blocks, "\n".join(problems), method,
                     f"{origin} Disk: {results.conditions['disk']}."], not problems)
 
@@ -100,20 +110,22 @@ def by_servers(results: Throughput, cells: Sequence[Cell]) -> str:
                   for load in loads], text_columns=1)
 
 
-def cluster_headline(results: Throughput) -> str:
-    rates = {cell.concurrency: rate_text(systems[OURS]) for cell, systems in results.cells.items()
+def cluster_headline(results: Throughput, rounds: Rounds) -> str:
+    rates = {cell.concurrency: systems[OURS].values("per_second")
+             for cell, systems in results.cells.items()
              if (cell.servers, cell.messages, cell.payload_bytes) == (3, 0, 4)
              and not systems[OURS].problems()}
-    return (f"With 4-byte values, three real servers commit {rates[1]} sequential writes per "
-            f"second, and {rates[max(rates)]} with {max(rates)} writes in flight."
-            if 1 in rates else "")
+    return (f"With 4-byte values, three real servers commit {rounds.headline(rates[1])} "
+            f"sequential writes per second, and {rounds.headline(rates[max(rates)])} with "
+            f"{max(rates)} writes in flight." if 1 in rates else "")
 
 
 def cluster(results: Throughput, rounds: Rounds, origin: str) -> Section:
-    blocks = [cluster_headline(results),
-              "`wavetank bench cluster` puts keys over TCP. A message counts when a "
-              "majority has synced it to disk and the client has the answer. All servers and the "
-              "clients share one machine and one disk, which slows down large clusters."]
+    blocks = [cluster_headline(results, rounds),
+              "`wavetank bench cluster` puts keys over TCP with the full client. A message "
+              "counts when a majority has synced it to disk and the client has the answer. All "
+              "servers and the clients share one machine and one disk, which slows down large "
+              "clusters."]
     for cells in tables_of(results):
         blocks += ([caption(cells, "messages/s"), by_servers(results, cells)] if cells[0].messages
                    else [caption(cells), by_system(results, cells)])
@@ -124,17 +136,19 @@ def ratios_of(systems: dict[str, Repeats], other: str) -> list[float]:
     """The speed of a machine changes within minutes, so only turns of one round are compared."""
     return [ours["per_second"] / theirs["per_second"]
             for ours, theirs in zip(systems[OURS], systems[other])
-            if other != OURS and not ours["problem"] and not theirs["problem"]]
+            if other != OURS and not problem_of(ours) and not problem_of(theirs)]
 
 
-def score(results: Throughput, other: str) -> str:
+def score(results: Throughput, other: str, rounds: Rounds) -> str:
     cells = sorted(filter(None, (ratios_of(systems, other) for systems in results.cells.values())),
                    key=statistics.median)
     if not cells:
         return f"No cell could be compared with {other}."
     lost = sum(statistics.median(ratios) < 1 for ratios in cells)
-    return (f"Wavetank commits {figure(*cells[0])} to {figure(*cells[-1])} times as many writes "
-            f"per second as {other}, and is slower in {lost or 'none'} of {len(cells)} cases.")
+    return (f"Wavetank commits {rounds.headline(cells[0])} to {rounds.headline(cells[-1])} times "
+            f"as many writes per second as {other}"
+            + (", which does more work for each" if other == "etcd" else "")
+            + (f", and is slower in {lost} of {len(cells)} cases." if lost else "."))
 
 
 def by_system(results: Throughput, cells: Sequence[Cell]) -> str:
@@ -151,13 +165,13 @@ def by_system(results: Throughput, cells: Sequence[Cell]) -> str:
 def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
     others = [name for name in next(iter(results.cells.values())) if name != OURS]
     blocks = [
-        " ".join(score(results, other) for other in others),
+        " ".join(score(results, other, rounds) for other in others),
         "The systems take turns at each cell, with the same load and disk. Wavetank and libraft do "
         "the same work: the same keys and sessions, snapshots at the same sizes, and a bare socket "
         "as the client. Only Wavetank has a request and a reply for each message, and a checksum "
         "of each command from end to end. etcd speaks gRPC, and keeps every revision in a "
-        "database. A ratio is Wavetank's throughput divided by the other system's in the same "
-        "round, and is bold where Wavetank is slower.",
+        "database. A ratio is the median of Wavetank's throughput divided by the other's in each "
+        "round, so it may differ from the ratio of the medians. Bold means Wavetank is slower.",
         "libraft 0.15 computes its checksums one byte at a time. That is the likely cause of "
         "Wavetank's lead with large messages. With one message in flight, a write is mostly system "
         "calls: a sync puts Wavetank's thread to sleep twice, while libraft leaves it to the "
@@ -170,11 +184,12 @@ def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
 
 def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Section:
     """The first two are the tables of bench/memory and bench/recording."""
+    if not memory_passed and "is missed" not in memory:
+        raise Refused("bench/memory has failed")
     return section([
         "`bench/memory` writes values of 1 MB to three servers, one of which is down for a while. "
         "The table has the size of the state, and a server's memory beyond that, in MB.",
         memory.strip(),
-        "" if memory_passed or "is missed" in memory else "- Failed: the table is incomplete.",
         "`bench/recording` runs three servers with and without `--record`, in turns. Each column "
         "\"recorded\" is the median change of the figure to its left. The recordings are on the "
         "same disk as the data.",
@@ -259,7 +274,8 @@ def caught_within(bugs: Sequence[Bug], runs: int) -> int:
 
 def known_bugs(hunt: Hunt, origin: str) -> Section:
     limits = [10 ** power for power in range(9) if 10 ** power < hunt.runs_max] + [hunt.runs_max]
-    groups = {"all": hunt.bugs, "marked as hard": [bug for bug in hunt.bugs if bug.hard]}
+    groups = {"all": hunt.bugs,
+              "[hard](known-bugs.md#names)": [bug for bug in hunt.bugs if bug.hard]}
     missed = [bug.id for bug in hunt.bugs if bug.runs is None]
     times = [bug.cpu_s for bug in hunt.bugs if bug.cpu_s is not None]
     result = f"{len(hunt.bugs) - len(missed)} of {len(hunt.bugs)} known bugs are caught."

@@ -35,7 +35,7 @@ class WithFolder(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
         self.enterContext(mock.patch("time.sleep"))
-        self.ticks = self.enterContext(mock.patch.object(noise, "ticks", return_value=(0, 0, 0)))
+        self.ticks = self.enterContext(mock.patch.object(noise, "ticks", return_value=(0,) * 4))
         self.errors = self.enterContext(contextlib.redirect_stderr(io.StringIO()))
 
     def write(self, file, *changes):
@@ -65,7 +65,7 @@ class Throughput(WithFolder):
         self.assertIn("| 100 messages | 2,000 | 100 |\n| 2,000 messages | 12,300 | 700 † |",
                       section.text)
         words = " ".join(section.text.split())
-        for fact in ["median of 3 or 1 repeats", "differed 4.00 times", "† The time limit",
+        for fact in ["differed 4.00 times", "† The time limit",
                      "some method", "Origin. Disk: a disk"]:
             self.assertIn(fact, words)
 
@@ -73,7 +73,7 @@ class Throughput(WithFolder):
         section = sections.compare(self.read(
             {}, {"system": "libraft", "elapsed_ns": 5 * 10 ** 7},
             {"concurrency": 64}, {"concurrency": 64, "system": "libraft", "elapsed_ns": 10 ** 9}),
-            STRICT, "")
+            LENIENT, "")
         words = " ".join(section.text.split())
         for fact in ["0.500 to 10.0 times", "slower in 1 of 2 cases", "its settings",
                      "| ratio | p99, ms | slowest, ms | memory, MB | CPU, µs |",
@@ -89,21 +89,45 @@ class Throughput(WithFolder):
             ("simulated", 4, 1, 1250, 1e6)]]
         reports = {"--delay 2ms": {"rows": rows, "samples": rows}}
         self.assertIn("| `--delay 2ms` | 4 | 1 | 1,000 | +25% | 2.00 | -50% |",
-                      sections.prediction(reports, STRICT, "").text)
-        rows.append({**rows[0], "messages_per_second": 1600})
+                      sections.prediction(reports, LENIENT, "").text)
+        rows += [rows[0], {**rows[0], "messages_per_second": 1600}]
         self.assertRaises(noise.Refused, sections.prediction, reports, STRICT, "")
 
-    def test_failures_are_told(self):
-        section = sections.compare(self.read(
-            {"acknowledged": 98, "failed": 2},
-            {"system": "libraft", "problem": "no leader", "acknowledged": 0, "elapsed_ns": 0}),
-            STRICT, "")
+    def test_another_system_may_fail_while_three_pairs_remain(self):
+        good = [{}, {"system": "libraft"}]
+        bad = [{}, {"system": "libraft", "problem": "no leader", "elapsed_ns": 0},
+               {}, {"system": "libraft", "acknowledged": 2, "failed": 98}]
+        section = sections.compare(self.read(*good * 3, *bad), STRICT, "")
         self.assertFalse(section.complete)
-        words = " ".join(section.text.split())
-        for fact in ["| 980 |", "| failed |", "No cell could be compared", "in flight: no leader",
-                     "2 messages failed"]:
+        for fact in ["libraft failed in 2 of 5 rounds", "no leader; 98 messages failed",
+                     "| libraft | 1,000 | 1.00 |", "failed ones are left out"]:
+            self.assertIn(fact, " ".join(section.text.split()))
+        with self.assertRaisesRegex(noise.Refused, "fewer than 3"):
+            sections.compare(self.read(*good * 2, *bad), STRICT, "")
+        self.assertIn("| failed |", sections.compare(self.read(*bad), LENIENT, "").text)
+
+    def test_a_headline_bears_an_outlier_but_no_wide_spread(self):
+        def measured(noisy, *rates):
+            return self.read(*(
+                {"messages": 0, "concurrency": lanes, "system": system,
+                 "acknowledged": rate if (lanes, system) == (noisy, "wavetank") else 30}
+                for rate in rates for lanes in (1, 64, 256) for system in ("wavetank", "libraft")))
+
+        for write, lanes in itertools.product([sections.cluster, sections.compare], [1, 256]):
+            write(measured(lanes, 30, 31, 32, 33, 90), STRICT, "")
+            for median in 29, 31:
+                with self.assertRaisesRegex(noise.Refused, "headline"):
+                    write(measured(lanes, 20, 25, median, 80, 90), STRICT, "")
+
+    def test_captions_repeats_and_the_score_are_plain(self):
+        measured = self.read(*({"table_title": title, "system": system}
+                               for title in ["Three servers"] * 3 + ["Long"] * 5
+                               for system in ("wavetank", "etcd")))
+        measured.conditions["etcd"] = ""
+        words = " ".join(sections.compare(measured, STRICT, "").text.split())
+        for fact in ["**Three servers** (100 messages", "**Long** (3 servers",
+                     '3 repeats (5 in "Long")', "etcd, which does more work for each. "]:
             self.assertIn(fact, words)
-        self.assertNotIn("†", words)
 
 
 class OtherSections(WithFolder):
@@ -113,10 +137,10 @@ class OtherSections(WithFolder):
                         '"wavetank, idle, on",500,5\n"wavetank, load, on",900,2\n'
                         '"libraft fixture, idle",1000,10\n"libraft fixture, load, a",100,1\n'
                         '"libraft fixture, load, b",300,8\n')
-        text = sections.simulator(results.read_speeds(file.read_text()), STRICT, "").text
+        text = sections.simulator(results.read_speeds(file.read_text()), LENIENT, "").text
         self.assertIn("| wavetank, idle, on | 500 | **0.500** | 5.00 | **0.500** |", text)
         self.assertIn("| wavetank, load, on | 900 | 3.00 | 2.00 | **0.250** |", text)
-        noisy = results.read_speeds(file.read_text(), file.read_text().replace("00,", "0,"))
+        noisy = results.read_speeds(*[file.read_text()] * 2, file.read_text().replace("00,", "0,"))
         self.assertRaises(noise.Refused, sections.simulator, noisy, STRICT, "")
 
     def bugs(self, runs, control_passes=True):
@@ -131,7 +155,8 @@ class OtherSections(WithFolder):
         section = self.bugs([1, 10, 11, 150])
         self.assertTrue(section.complete)
         self.assertIn("4 of 4 known bugs", section.text)
-        self.assertIn("| all | 4 | 1 | 2 | 3 | 4 |\n| marked as hard | 1 | 0 | 1 | 1 | 1 |",
+        self.assertIn("| all | 4 | 1 | 2 | 3 | 4 |\n"
+                      "| [hard](known-bugs.md#names) | 1 | 0 | 1 | 1 | 1 |",
                       section.text)
 
     def test_a_missed_bug_or_a_failed_control_is_a_failure(self):
@@ -146,12 +171,12 @@ class OtherSections(WithFolder):
 class Gains(WithFolder):
     def test_a_ratio_compares_the_turns_of_each_round(self):
         runs = [gains.Gain("runs", [[100, 200, 400], [50, 400, 200], [200, 400, 800]])]
-        self.assertIn("| 200 | 200 | **0.5** | 2.00 |", sections.gains(runs, LENIENT, "").text)
+        self.assertIn("| 200 | 200 | **0.50** | 2.00 |", sections.gains(runs, LENIENT, "").text)
         self.assertRaises(noise.Refused, sections.gains, runs, STRICT, "")
 
     def test_a_lower_latency_is_a_gain(self):
         measured = self.read({"system": "old", "rate": 1000, "p99_ns": 3e6}, {"rate": 1000})
-        text = sections.gains(gains.latencies(measured), STRICT, "").text
+        text = sections.gains(gains.latencies(measured), LENIENT, "").text
         self.assertIn("at 1,000 messages/s, p99 in µs | 3,000 | 2,000 | 1.50 |  |", text)
 
     def test_a_failed_measurement_gives_no_latency(self):
@@ -165,16 +190,45 @@ class Noise(WithFolder):
     def test_a_wider_spread_gives_fewer_digits(self):
         for text, repeats in {"71,400": [71_300, 71_432, 71_500], "1.0": [0.9, 1.04, 1.2],
                               "71,000": [68_000, 71_432, 75_000], "0.98": [0.95, 0.981, 1],
-                              "70,000": [50_000, 71_432, 80_000], "9": [8, 9.2, 900]}.items():
+                              "1.5": [1.45, 1.49, 3.5], "0.96": [0.85, 0.96, 1.1],
+                              "0.997": [0.8, 0.997, 1.2], "9.2": [8, 9.2, 900]}.items():
             self.assertEqual(noise.figure(*repeats), text)
 
     def test_steal_time_is_seen_without_samples(self):
-        self.ticks.side_effect = [(0, 0, 0), (100, 200, 22), (100, 200, 22), (200, 400, 42)]
-        self.assertEqual(noise.Rounds().run(iter("ab").__next__), "b")
+        self.ticks.side_effect = [(0,) * 4, (100, 100, 78, 22), (0,) * 4, (100, 100, 80, 20)]
+        with mock.patch.object(noise, "other_load", return_value=0):
+            self.assertEqual(noise.Rounds().run(iter("ab").__next__), "b")
+
+    def test_user_time_before_or_after_a_round_is_other_load(self):
+        busy, kernel, ours = (100, 22, 0, 0), (100, 20, 150, 0), (100, 200, 0, 0)
+        spans = [busy, ours, kernel, kernel, ours, busy, kernel, ours, kernel]
+        self.ticks.side_effect = [each for span in spans for each in ((0,) * 4, span)]
+        with mock.patch("os.cpu_count", return_value=2):
+            self.assertEqual(noise.Rounds().run(iter("abc").__next__), "c")
+
+    def test_costs_are_strict_and_refuse_a_failed_server(self):
+        with (mock.patch("subprocess.run") as run,
+              mock.patch.object(parts, "origin", lambda *_: ""),
+              mock.patch.object(parts, "call", return_value="") as call):
+            run.return_value = mock.Mock(stdout="", returncode=0)
+            for quick in False, True:
+                parts.costs(parts.Run(self.folder, quick, STRICT))
+                self.assertEqual("--strict" in call.call_args.args[0], not quick)
+            run.return_value.returncode = 1
+            self.assertRaises(noise.Refused, parts.costs, parts.Run(self.folder, False, STRICT))
+
+    def test_the_calibration_and_the_rounds_of_a_prediction_are_checked(self):
+        for load, others, last in (11, 0, "calibrate"), (0, 11, "--predict"):
+            report = json.dumps({"samples": [{**SAMPLE, "others_percent": others}]})
+            with (mock.patch.object(parts, "call", return_value=report) as call,
+                  mock.patch.object(noise, "other_load", return_value=load),
+                  self.assertRaisesRegex(noise.Refused, "other load 11")):
+                parts.prediction(parts.Run(self.folder, False, STRICT))
+            self.assertIn(last, call.call_args.args[0])
 
     def test_only_the_typical_spread_refuses(self):
-        STRICT.check([[1, 1], [1, 1.5], [1, 9]])
-        self.assertRaises(noise.Refused, STRICT.check, [[1, 1], [1, 1.51], [1, 9]])
+        STRICT.check([[1, 1, 1], [1, 1, 1.5], [1, 1, 9]])
+        self.assertRaises(noise.Refused, STRICT.check, [[1, 1, 1], [1, 1, 1.51], [1, 1, 9]])
 
     def test_a_plan_is_split_into_cells_and_repeats(self):
         self.assertEqual(parts.rounds_of("repeats: 2 table {a: [1,2] b: 3}table {c: 4}# [5,6]"),
@@ -202,7 +256,7 @@ class Command(WithFolder):
         self.enterContext(mock.patch.multiple(
             parts, ROOT=self.folder, PAGE=self.page, README=self.readme, build=mock.Mock(),
             CLUSTER_PLANS=["plan"], QUICK_PLAN="plan", origin=lambda *_: "2 cores, 1 GB."))
-        both = self.read({}, {"system": "libraft"})
+        both = self.read(*[{}, {"system": "libraft"}] * 3)
         self.enterContext(mock.patch.dict(
             parts.PARTS, compare=parts.Part(lambda run: sections.compare(both, run.rounds, "")),
             **{name: parts.Part(lambda _: sections.Section("7 of 7.\n\nMore.", True))
@@ -226,6 +280,9 @@ class Command(WithFolder):
         self.figures("cluster", "bugs")
         before = self.page.read_text(), self.readme.read_text()
         for tries, reason in [([{"steal_percent": 11}], "all 8 tries: steal time 11 %"),
+                              ([{}, {}, {"problem": "crash"}], "failed\n.*1 of 3 rounds"),
+                              ([{"failed": 1}], "failed\n.*1 messages failed"),
+                              ([{"acknowledged": 0}], "failed\n.*no message"),
                               ([{}, {"acknowledged": 160}], "differ 1.60 times")]:
             self.errors.truncate(0)
             self.assertEqual(self.figures("cluster", "bugs", tries=tries), 1)

@@ -97,7 +97,8 @@ class Bench(unittest.TestCase):
         self.assertEqual(self.columns("messages", "acknowledged"), [("1", "1"), ("30", "30")])
         self.assertIn("after 5 messages of warm-up", " ".join(ended.stdout.split()))
         self.assertNotIn("notice", ended.stderr)
-        section = sections.cluster(results.read_throughput(self.file), noise.Rounds(), "")
+        section = sections.cluster(results.read_throughput(self.file),
+                                   noise.Rounds(strict=False), "")
         self.assertRegex(section.text, r"\| 30 messages \| \d")
 
     def test_the_rounds_of_the_figures_are_valid_plans(self):
