@@ -118,6 +118,14 @@ std::optional<std::string> put_aside(const std::string& folder) {
     return write_file(file, commands);
 }
 
+std::optional<std::string> write_or_remove(const std::string& path, std::string_view content) {
+    std::error_code none;
+    const bool is_new = !std::filesystem::exists(std::filesystem::symlink_status(path, none));
+    std::optional<std::string> problem = write_file(path, content);
+    if (problem && is_new) std::filesystem::remove(path, none);
+    return problem;
+}
+
 std::optional<std::string> make_folder(const std::string& path) {
     std::error_code error;
     std::filesystem::create_directories(path, error);

@@ -56,6 +56,9 @@ inline constexpr const char* kEarlierFolder = "earlier";
 // Moves a folder there, and replaces nothing. Returns an error message, or nothing on success.
 std::optional<std::string> put_aside(const std::string& folder);
 
+// For a file that a folder may lack: after an error, no part of a new file is left.
+std::optional<std::string> write_or_remove(const std::string& path, std::string_view content);
+
 // Creates the folder and its parents. Returns an error message, or nothing on success.
 std::optional<std::string> make_folder(const std::string& path);
 

@@ -11,6 +11,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/stored/failure_folder.h"
 #include "reports/stored/record_format.h"
 #include "sim/explain/passing_story.h"
 #include "sim/explain/shown_steps.h"
@@ -186,7 +187,7 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
                             .keep_history = true})
                       .history;
     }
-    return write_file(path, format.write({session, entry, recording, steps, history}));
+    return write_or_remove(path, format.write({session, entry, recording, steps, history}));
 }
 
 MadeRun run_to_death(Runner& runner, const OneRun& run, const OneRunOptions& options,

@@ -11,6 +11,7 @@
 #include <fstream>
 
 #include "core/base/text.h"
+#include "reports/ci/overview_page.h"
 #include "reports/stored/failure_folder.h"
 #include "scenarios/language/files.h"
 #include "tools/wavetank/base/option_names.h"
@@ -69,6 +70,35 @@ std::optional<std::string> try_report(const std::string& path) {
     const std::string folder = std::filesystem::path(path).parent_path().string();
     const std::optional<std::string> problem = folder.empty() ? std::nullopt : make_folder(folder);
     return problem ? problem : write_file(path, "");
+}
+
+void report_unfinished(const CiReports& reports, const Runner& runner, const std::string& folder) {
+    Session session = session_from_now(runner);
+    session.file_results.push_back(
+        {.kind = FileResult::Kind::Runs,
+         .scenario = "wavetank",
+         .file = "",
+         .name = "unfinished",
+         .verdict = Verdict::Unknown,
+         .message =
+             "the command has not finished" +
+             (folder.empty() ? "" : "; any failures so far are below " + printable(folder))});
+    std::optional<std::string> told_at_the_end;
+    std::error_code none;
+    // A pipe or a terminal cannot take a report back.
+    if (std::filesystem::is_regular_file(
+            std::filesystem::symlink_status(reports.junit_file, none))) {
+        write_report(reports.junit_file, &told_at_the_end,
+                     [&](std::ostream& out) { write_junit(out, session, reports.junit_flavor); });
+    }
+    if (std::filesystem::is_regular_file(
+            std::filesystem::symlink_status(reports.html_file, none))) {
+        write_report(reports.html_file, &told_at_the_end, [&](std::ostream& out) {
+            Overview overview = overview_of(session);
+            overview.headline = session.file_results.front().message;
+            write_overview_page(out, overview, reports.html_file, {});
+        });
+    }
 }
 
 void write_report(const std::string& path, std::optional<std::string>* problem,

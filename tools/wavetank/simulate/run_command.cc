@@ -92,6 +92,7 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
         program.err << *problem << "\n";
         return kExitUsage;
     }
+    report_unfinished(request.value().reports, runner, request.value().out_directory);
     const std::string warnings = warnings_of_only(selected.value().scenarios);
     const int code =
         RunSession(program, runner, std::move(request.value()), std::move(selected.value())).run();

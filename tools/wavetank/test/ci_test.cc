@@ -174,18 +174,42 @@ TEST_F(CiTest, AKilledJobLeavesItsFailures) {
     write("bad.textproto", "fail 1\nfail 2\nfail 3\nunknown 4\nhang 5\n");
     const auto end_by = [&](const std::string& signal) {
         return shell(": >log; " WAVETANK_STUB
-                     " run bad.textproto --seeds 1..5 -j1 --details --out out --keep 2 >log 2>&1 & "
+                     " run bad.textproto --seeds 1..5 -j1 --details --out out --keep 2"
+                     " --junit j.xml --html all.html >log 2>&1 & "
                      "while kill -0 $! && ! grep -q 'UNKNOWN bad seed 4' log; do sleep 0.02; done; "
                      "kill -" +
                      signal + " $!; wait $!");
     };
     ASSERT_EQ(end_by("KILL").code, 137);
     ASSERT_THAT(names_in("out"), ElementsAre("unfinished"));
+    const auto says_so = HasSubstr("has not finished; any failures so far are below out");
+    EXPECT_THAT(read("j.xml"), AllOf(HasSubstr("<error "), says_so));
+    EXPECT_THAT(read("all.html"), AllOf(HasSubstr("UNKNOWN"), says_so));
     EXPECT_EQ(end_by("TERM").code, 143);
     EXPECT_THAT(names_in("out"),
                 ElementsAre("bad-seed-1", "bad-seed-2", "bad-seed-4", "unfinished"));
     EXPECT_THAT(names_in("out/unfinished"), ElementsAre("bad-seed-1", "bad-seed-2", "bad-seed-4"));
     EXPECT_EQ(stub("run out/unfinished/bad-seed-4").code, 2);
+    EXPECT_THAT(read("j.xml"), Not(says_so));
+}
+
+TEST_F(CiTest, TheEarlyFoldersStayIfTheFinalOnesCannotBeWritten) {
+    write("bad.textproto", "fail 1\n");
+    std::filesystem::create_directory(folder_ + "/out");
+    write("out/bad-seed-1", "a file in the place of the folder");
+    EXPECT_THAT(stub("run bad.textproto --seeds 1..2 --out out").err, HasSubstr("cannot create"));
+    EXPECT_EQ(stub("run out/unfinished/bad-seed-1").code, 1);
+}
+
+TEST_F(CiTest, AFolderHasNoPartOfALargeFile) {
+    write("bad.textproto",
+          "story: 'x' servers: 3 clients { count: 3 } step { at: '5s' expect { voters: 2 } }");
+    const Ended cut =
+        shell("ulimit -f 32; trap '' XFSZ; " WAVETANK_PROGRAM " run bad.textproto --out out");
+    EXPECT_THAT(cut.err, HasSubstr("File too large"));
+    EXPECT_THAT(names_in("out/bad-seed-1"),
+                ElementsAre("record.json", "reproduce.txt", "scenario.textproto"));
+    EXPECT_EQ(shell(WAVETANK_PROGRAM " replay out/bad-seed-1").code, 1);
 }
 
 TEST_F(CiTest, OlderFoldersAreMovedAndNothingIsLost) {
