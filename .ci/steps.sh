@@ -210,6 +210,9 @@ run_step() {
     set -e
     if [[ $code -ne 0 ]]; then
         rm -f "$logs/passed/$1" # also if .ci/run has seen it
+        # The last words of failed tests, which are far up in a long log.
+        awk '/Test +#[0-9]+: |^ +Start +[0-9]+: |% tests passed/ { failed = /\*\*\*(Failed|Timeout|Exception)/ }
+            failed && NF' "$logs/$1.log" | tail -n 20
         sed -n '/^SEED /p' "$logs/$1.log"
         say_when "step $1 FAILED; run it again with: .ci/full $(! is_long || echo '--long ')$1"
         exit 1

@@ -61,6 +61,12 @@ class Steps(InFolder):
                                  PATH=f"{self.root}/bin:{os.environ['PATH']}")
         return (self.root / "calls").read_text().splitlines()
 
+    def test_a_failed_step_ends_with_the_words_of_its_failed_tests(self):
+        failed = "1/2 Test #7: a ...***Failed 1 sec\nits reason\n"
+        self.write("tools/test", f"#!/bin/sh\necho '{failed}2/2 Test #8: b ... Passed'; exit 8")
+        self.ci(1, ".ci/full", "release")
+        self.assertIn(f"Passed\n{failed}[", self.output)
+
     def test_run_lints_and_tests_and_ends_with_the_summary(self):
         calls = self.ci(0, ".ci/run")
         self.assertIn("lint --new --changed --jobs 1", calls)

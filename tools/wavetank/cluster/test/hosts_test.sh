@@ -56,7 +56,10 @@ cluster() {
 
     # The others are stopped although a host is missing, and that is no success.
     ip -n c link set eth0 down
-    ends 1 cluster stop --dir far --timeout 3s
+    ends 1 cluster logs --dir far --timeout 1s 3
+    says 'host c cannot be reached: no answer within 1s'
+    ip neighbour flush dev switch # now ssh gives up by itself, so the others need no short timeout
+    ends 1 cluster stop --dir far
     says 'host c cannot be reached'
     running 1 || fail "only the relay of host c should be left"
     ip -n c link set eth0 up
@@ -69,7 +72,8 @@ cluster() {
     echo 'no cluster' >>far/cluster.textproto
     ends 0 cluster kill --dir far
     ip -n c link set eth0 down
-    ends 1 cluster remove --dir far --timeout 3s
+    ip neighbour flush dev switch
+    ends 1 cluster remove --dir far
     says 'gone for good'
     no_data a || fail "host a was not cleaned"
     ip -n c link set eth0 up
