@@ -26,13 +26,15 @@ constexpr std::array<std::string_view, 8> kMainCommands = {"run",    "check",   
 constexpr std::array<std::string_view, 3> kCopyCommands = {"backup", "restore", "recover"};
 
 std::string command_lines(const std::vector<const Subcommand*>& commands) {
-    const auto shared = std::ranges::search(commands, kCopyCommands, {}, &Subcommand::name);
+    const auto shared = std::search(
+        commands.begin(), commands.end(), kCopyCommands.begin(), kCopyCommands.end(),
+        [](const Subcommand* command, std::string_view name) { return command->name == name; });
     std::string out;
     for (auto command = commands.begin(); command != commands.end(); ++command) {
-        if (command == shared.begin()) {
+        if (command == shared) {
             out +=
                 "  backup, restore, recover   save a cluster's state, or start a new one from it\n";
-        } else if (command < shared.begin() || command >= shared.end()) {
+        } else if (command < shared || command - shared >= std::ssize(kCopyCommands)) {
             out += fmt::format("  {:<13}  {}\n", (*command)->name, (*command)->summary);
         }
     }
