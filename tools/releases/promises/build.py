@@ -62,7 +62,8 @@ class Build:
         return "".join(re.findall(rf"^{name}:\w+=(.*)$", cache, re.MULTILINE))
 
     def has_option(self, command: str, option: str) -> bool:
-        return option in run(self.wavetank, command, "--help")
+        return (option in run(self.wavetank, command, "--help")
+                or option in attempt(self.wavetank, command, "--help=all").stdout)
 
     def has_command(self, command: str) -> bool:
         return attempt(self.wavetank, command, "--help").returncode == 0

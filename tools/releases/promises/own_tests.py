@@ -26,7 +26,8 @@ NOT_PUBLIC = re.compile(
     r"libraft_snapshots|timers_with_clock|first_verdict|readme_over_http|sim_vfs|storage_sweep")
 UNDER_TEST = "(?:scenarios/)?systems"  # in a build folder
 MAY_FAIL = "tests_that_may_fail.txt"
-DEFINITION = re.compile(r"^add_test\(\[=\[(.*?)\]=\] (.*?)\)\n"
+# CMake 4.4 puts a name in quotes, and older ones in brackets.
+DEFINITION = re.compile(r'^add_test\((?:\[=\[|")(.*?)(?:\]=\]|") (.*?)\)\n'
                         r"set_tests_properties\(.*? PROPERTIES (.*?) ?_BACKTRACE", re.M | re.S)
 
 

@@ -96,6 +96,16 @@ class Release(unittest.TestCase):
                          [f"released.{name}" for name in names])
         self.assertEqual(failed.count("(Failed)"), len(names), "today's tests must pass")
 
+    def test_a_pin_finds_options_that_only_the_long_help_has(self):
+        self.write("old/wavetank", '#!/bin/sh\n[ "$2" != --help=all ] || echo " --request-id"\n')
+        self.start(0, sys.executable, "-Bc", """if True:
+            import pathlib, sys
+            sys.path.append("tools/releases")
+            from promises.build import Build
+            old = Build(pathlib.Path("old"), pathlib.Path())
+            assert old.has_option("client", "--request-id")
+            assert not old.has_option("client", "--other")""")
+
     def test_a_changed_kit_is_caught_unless_it_is_listed(self):
         self.assertNotIn("released.", self.ctest(0))
         self.start(0, *CHECK_TEXTS)
