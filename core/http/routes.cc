@@ -2,6 +2,7 @@
 #include "core/http/routes.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
