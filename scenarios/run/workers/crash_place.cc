@@ -5,6 +5,7 @@
 #include <execinfo.h>
 #include <link.h>
 
+#include <algorithm>
 #include <array>
 #include <climits>
 #include <csignal>
@@ -27,11 +28,15 @@ bool write_place(void* address, bool is_return) {
     link_map* library = nullptr;
     if (::dladdr1(address, &info, reinterpret_cast<void**>(&library), RTLD_DL_LINKMAP) == 0)
         return false;
-    crash_file = *library->l_name == 0 ? "/proc/self/exe" : library->l_name;
+    const bool is_program = *library->l_name == 0;
+    crash_file = is_program ? "/proc/self/exe" : library->l_name;
     const ElfFile loaded(crash_file);
     const ElfFile* original = original_of_copy_at(info.dli_fbase);
     const ElfFile& file = original != nullptr ? *original : loaded;
-    if (file.exported("abort") != nullptr || file.exported("__cxa_throw") != nullptr) return false;
+    // A program with a sanitizer exports these, too.
+    if (!is_program &&
+        (file.exported("abort") != nullptr || file.exported("__cxa_throw") != nullptr))
+        return false;
     const uintptr_t offset = reinterpret_cast<uintptr_t>(address) - library->l_addr;
     // After a call that never returns, the address may be behind its function.
     std::string_view name = file.function_at(is_return ? offset - 1 : offset);
@@ -44,12 +49,11 @@ bool write_place(void* address, bool is_return) {
 }
 
 void on_fatal_signal(int signal) {
-    constexpr int kInterrupted = 2;  // after this handler, and the return from it
     std::array<void*, 24> stack{};
-    const int depth = ::backtrace(stack.data(), stack.size());
-    for (int i = 1; i < depth && !write_place(stack[static_cast<std::size_t>(i)], i > kInterrupted);
-         ++i) {
-    }
+    void** const end = stack.data() + ::backtrace(stack.data(), stack.size());
+    // The interrupted code follows the return from this handler. A sanitizer adds frames before.
+    void** const back = std::find(stack.data(), end, __builtin_return_address(0));
+    for (void** frame = back; frame != end && !write_place(*frame, frame > back + 1);) ++frame;
     std::signal(signal, SIG_DFL);  // another handler may have called this one
     std::raise(signal);
 }
