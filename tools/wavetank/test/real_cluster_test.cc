@@ -277,7 +277,8 @@ TEST_F(RealClusterTest, TortureTakesOverAClusterWithItsIdsAndKeys) {
 }
 
 TEST_F(RealClusterTest, TortureWithDisastersAndSkewedClocks) {
-    ::setenv("ASAN_OPTIONS", "verify_asan_link_order=0", 0);  // libfaketime is loaded before it
+    // libfaketime is loaded before the sanitizer, and blocks an allocator that asks for the time.
+    ::setenv("ASAN_OPTIONS", "verify_asan_link_order=0:allocator_release_to_os_interval_ms=-1", 0);
     const std::string file = read("cluster.textproto");
     write("cluster.textproto",
           std::regex_replace(file.substr(0, file.rfind("servers")), std::regex("id: 3"), "id: 7"));
