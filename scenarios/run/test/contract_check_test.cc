@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <ctime>
 #include <map>
 
@@ -136,12 +137,24 @@ struct WithWallClock final : Leases {
         return Leases::apply(command) + std::to_string(std::time(nullptr) % 7);
     }
 };
+struct WithSystemClock final : Leases {
+    std::string apply(const Command& command) override {
+        using Clock = std::chrono::system_clock;
+        return Leases::apply(command) + std::to_string(Clock::to_time_t(Clock::now()) % 7);
+    }
+};
 struct OnlyLooksAtTheClock final : Leases {
     std::string apply(const Command& command) override {
         return std::time(nullptr) > 0 ? Leases::apply(command) : "";
     }
 };
 TEST(ContractCheck, TheClockOfTheHostIsNamed) {
+    EXPECT_THAT(check<WithSystemClock>(), HasSubstr("reads the clock of its host"));
+#if defined(__clang__)
+#if __has_feature(address_sanitizer)
+    GTEST_SKIP() << "only in part; clang's sanitizer defines time() in the program";
+#endif
+#endif
     EXPECT_THAT(check<WithWallClock>(),
                 AllOf(HasSubstr("not deterministic"), HasSubstr("reads the clock of its host")));
     EXPECT_EQ(check<OnlyLooksAtTheClock>(), "");
