@@ -33,7 +33,7 @@ foreach(test ${long})
     endif()
 endforeach()
 
-# These give a login or a stop only 3 s, which is too little while other tests fill the disk's queue.
+# These give a login or a stop only 3 s, which may be too little while other tests fill the disk's queue.
 list(FILTER tests INCLUDE REGEX "^released\\.hosts_(cluster|refusals)$")
 if(tests)
     set_tests_properties(${tests} PROPERTIES RUN_SERIAL ON)
