@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <ctime>
+#include <string>
 #include <string_view>
 
 #include "core/base/hash.h"
@@ -155,6 +156,11 @@ uintptr_t libc_replacement(std::string_view name) {
 
 void redirect_own_clocks() {
     redirect(::dlopen(nullptr, RTLD_NOW), true);
+    // clang links its sanitizers into the program, with their own versions of these.
+    for (const std::string name : {"time", "clock_gettime", "gettimeofday", "timespec_get"}) {
+        void* wrapper = ::dlsym(RTLD_DEFAULT, ("__interceptor_" + name).c_str());
+        if (wrapper != nullptr) divert(wrapper, replacement_of(name, true));
+    }
 }
 
 void begin_library_run(uint64_t seed) {

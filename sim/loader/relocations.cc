@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstring>
 #include <span>
 
 #include "core/base/check.h"
@@ -35,6 +36,11 @@ Thing* thing_at(uintptr_t address) {
     return reinterpret_cast<Thing*>(address);  // NOLINT(performance-no-int-to-ptr): as ELF has it.
 }
 
+void protect(void* place, std::size_t bytes, int rights) {
+    const auto in_page = address_of(place) % static_cast<uintptr_t>(::sysconf(_SC_PAGESIZE));
+    CHECK(::mprotect(thing_at<void>(address_of(place) - in_page), in_page + bytes, rights) == 0);
+}
+
 }  // namespace
 
 void for_each_relocation(void* handle, const std::function<void(const Relocation&)>& visit) {
@@ -57,10 +63,17 @@ void for_each_relocation(void* handle, const std::function<void(const Relocation
 }
 
 void overwrite(uintptr_t* place, uintptr_t value) {
-    const auto page = static_cast<uintptr_t>(::sysconf(_SC_PAGESIZE));
-    void* begin = thing_at<void>(address_of(place) / page * page);
-    CHECK(::mprotect(begin, page, PROT_READ | PROT_WRITE) == 0);
+    protect(place, sizeof(value), PROT_READ | PROT_WRITE);
     *place = value;
+}
+
+void divert([[maybe_unused]] void* function, [[maybe_unused]] uintptr_t replacement) {
+#if defined(__x86_64__)
+    unsigned char jump[14] = {0xff, 0x25};  // jmp *0(%rip), and then the address
+    std::memcpy(jump + 6, &replacement, sizeof(replacement));
+    protect(function, sizeof(jump), PROT_READ | PROT_WRITE | PROT_EXEC);
+    std::memcpy(function, jump, sizeof(jump));
+#endif
 }
 
 void* look_up_for(void* caller, void* handle, const char* name, uintptr_t replacement) {

@@ -22,6 +22,8 @@ struct Relocation {
 void for_each_relocation(void* handle, const std::function<void(const Relocation&)>& visit);
 // Also if the table has become read-only.
 void overwrite(uintptr_t* place, uintptr_t value);
+// For a function that is called without the table: puts a jump at its start. Only on x86-64.
+void divert(void* function, uintptr_t replacement);
 
 // The handles of a loaded library, and of all that it needs. They are valid as long as `handle`.
 std::vector<void*> loaded_with(void* handle);

@@ -150,11 +150,6 @@ struct OnlyLooksAtTheClock final : Leases {
 };
 TEST(ContractCheck, TheClockOfTheHostIsNamed) {
     EXPECT_THAT(check<WithSystemClock>(), HasSubstr("reads the clock of its host"));
-#if defined(__clang__)
-#if __has_feature(address_sanitizer)
-    GTEST_SKIP() << "only in part; clang's sanitizer defines time() in the program";
-#endif
-#endif
     EXPECT_THAT(check<WithWallClock>(),
                 AllOf(HasSubstr("not deterministic"), HasSubstr("reads the clock of its host")));
     EXPECT_EQ(check<OnlyLooksAtTheClock>(), "");
