@@ -102,6 +102,7 @@ class Throughput(WithFolder):
         for fact in ["libraft failed in 2 of 5 rounds", "no leader; 98 messages failed",
                      "| libraft | 1,000 | 1.00 |", "failed ones are left out"]:
             self.assertIn(fact, " ".join(section.text.split()))
+        self.assertNotIn("†", section.text)
         with self.assertRaisesRegex(noise.Refused, "fewer than 3"):
             sections.compare(self.read(*good * 2, *bad), STRICT, "")
         self.assertIn("| failed |", sections.compare(self.read(*bad), LENIENT, "").text)

@@ -154,11 +154,7 @@ function(wavetank_test name target sources extra_deps)
     target_compile_definitions(${name} PRIVATE
         WAVETANK_SOURCE_DIR="${CMAKE_SOURCE_DIR}" WAVETANK_SHARED_DIR="${CMAKE_SOURCE_DIR}/../shared")
     include(GoogleTest)
-    set(hangs_after 300)
-    if(WAVETANK_SANITIZE)
-        set(hangs_after 3000)  # the same work takes about ten times as long
-    endif()
-    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT ${hangs_after})
+    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300)
 endfunction()
 
 # Adds the program of the application in the current folder: NAME, from main.cc. It has all commands

@@ -25,8 +25,6 @@ missing=0
 finding() {
     bug=$1 seeds=$4 pattern=$5 library=$folder/$3 out=$folder/$2-$3
     set -- run "$here/$2.textproto" --jobs 1 --quiet
-    # This variant sleeps for longer than an election timeout, also after the faults. That alone can depose leaders.
-    [ "$library" != "$folder/slow_log" ] || set -- "$@" --known-failure liveness
     "$wavetank" "$@" --system "$library.so" --seeds "$seeds" --stop-on-failure --digests "$out.digests" >"$out.txt" || true
     seed=$(sed -nE "s/^FAILED .*, seeds? ([0-9]+).*($pattern).*/\1/p" "$out.txt")
     if [ -z "$seed" ]; then

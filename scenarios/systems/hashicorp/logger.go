@@ -16,17 +16,21 @@ import (
 //   - "slow_heartbeats": heartbeats take the same way as all other requests.
 var variant string
 
+// The delays alone can depose leaders, so they end with the faults of late_messages.textproto.
+const slowFor = 60 * time.Second
+
 // A logger writes to the trace of the run.
 type logger struct {
 	hclog.Logger
 	server *server
+	began  time.Time
 }
 
-func newLogger(s *server) hclog.Logger { return logger{hclog.NewNullLogger(), s} }
+func newLogger(s *server) hclog.Logger { return logger{hclog.NewNullLogger(), s, time.Now()} }
 
 func (l logger) write(text string, details []interface{}) {
 	l.server.host.Log(text + " " + fmt.Sprint(details...))
-	if variant == "slow_log" && l.server.raft != nil && rand.Intn(3) == 0 {
+	if variant == "slow_log" && l.server.raft != nil && time.Since(l.began) < slowFor && rand.Intn(3) == 0 {
 		time.Sleep(time.Duration(rand.Int63n(int64(1500 * time.Millisecond))))
 	}
 }

@@ -14,6 +14,7 @@ function(wavetank_tests_below folder result)
 endfunction()
 
 wavetank_tests_below(${PROJECT_SOURCE_DIR} tests)
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/tests.cmake "set(tests ${tests} \${released_tests})\n")
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/tests.cmake
+    "set(tests ${tests} \${released_tests})\nset(sanitizers ${WAVETANK_SANITIZE})\n")
 set_property(DIRECTORY PROPERTY TEST_INCLUDE_FILES
     ${CMAKE_CURRENT_BINARY_DIR}/tests.cmake ${CMAKE_CURRENT_SOURCE_DIR}/needs.cmake)

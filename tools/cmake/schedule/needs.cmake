@@ -33,6 +33,12 @@ foreach(test ${long})
     endif()
 endforeach()
 
+# These make many simulated runs, which take about ten times as long under sanitizers.
+list(FILTER long INCLUDE REGEX "^(SickServers|ProtoExamples)")
+if(sanitizers AND long)
+    set_tests_properties(${long} PROPERTIES TIMEOUT 3000)
+endif()
+
 # These give a login or a stop only 3 s, which may be too little while other tests fill the disk's queue.
 list(FILTER tests INCLUDE REGEX "^released\\.hosts_(cluster|refusals)$")
 if(tests)
