@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <cstring>
 #include <span>
 
@@ -73,6 +74,8 @@ void divert([[maybe_unused]] void* function, [[maybe_unused]] uintptr_t replacem
     std::memcpy(jump + 6, &replacement, sizeof(replacement));
     protect(function, sizeof(jump), PROT_READ | PROT_WRITE | PROT_EXEC);
     std::memcpy(function, jump, sizeof(jump));
+#else
+    std::fputs("warning: on this processor, a sanitizer may hide calls from the checks\n", stderr);
 #endif
 }
 
