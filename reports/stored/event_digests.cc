@@ -22,7 +22,7 @@ std::optional<std::string> write_event_digests(const std::string& path, const Ev
     Encoder encoder;
     encoder.rest(kMagic).u64(run.seed).u64(run.digests.size());
     for (const uint64_t digest : run.digests) encoder.u64(digest);
-    return write_or_remove(path, encoder.view());
+    return write_whole(path, encoder.view());
 }
 
 Result<EventDigests> read_event_digests(const std::string& path) {

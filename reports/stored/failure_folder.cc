@@ -2,6 +2,7 @@
 #include "reports/stored/failure_folder.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <filesystem>
 
@@ -115,14 +116,26 @@ std::optional<std::string> put_aside(const std::string& folder) {
     for (std::size_t at = 0; (at = commands.find(before, at)) != std::string::npos; ++at) {
         commands.replace(at, before.size(), after);
     }
-    return write_file(file, commands);
+    return write_whole(file, commands);
 }
 
-std::optional<std::string> write_or_remove(const std::string& path, std::string_view content) {
-    std::error_code none;
-    const bool is_new = !std::filesystem::exists(std::filesystem::symlink_status(path, none));
+std::optional<std::string> write_whole(const std::string& path, std::string_view content) {
+    namespace fs = std::filesystem;
+    std::error_code failed;
+    const fs::file_status old = fs::symlink_status(path, failed);
+    const fs::path folder = fs::path(path).replace_filename(".");
+    if (fs::is_regular_file(old) && fs::hard_link_count(path, failed) == 1 &&
+        ::access(path.c_str(), W_OK) == 0 && ::access(folder.c_str(), W_OK) == 0) {
+        const std::string part = folder / fmt::format(".{:x}.{}", hash_bytes(path), ::getpid());
+        std::optional<std::string> problem = write_whole(part, content);
+        if (problem) return problem->replace(problem->find(part), part.size(), path);
+        fs::permissions(part, old.permissions(), failed);
+        fs::rename(part, path, failed);
+        if (!failed) return std::nullopt;
+        fs::remove(part, failed);  // the file may be a mount point
+    }
     std::optional<std::string> problem = write_file(path, content);
-    if (problem && is_new) std::filesystem::remove(path, none);
+    if (problem && !fs::exists(old)) fs::remove(path, failed);
     return problem;
 }
 
@@ -146,10 +159,10 @@ std::optional<std::string> write_failure(const std::string& folder, const Sessio
         indented(problem_text(session, entry), "# "), kScenarioFile, kRecordFile);
     auto problem = make_folder(folder);
     if (!problem)
-        problem = write_file(folder + "/" + kRecordFile,
-                             record_to_json(entry.record, session.build, session.system));
-    if (!problem) problem = write_file(folder + "/" + kScenarioFile, scenario_text);
-    if (!problem) problem = write_file(folder + "/" + kReproduceFile, guide);
+        problem = write_whole(folder + "/" + kRecordFile,
+                              record_to_json(entry.record, session.build, session.system));
+    if (!problem) problem = write_whole(folder + "/" + kScenarioFile, scenario_text);
+    if (!problem) problem = write_whole(folder + "/" + kReproduceFile, guide);
     return problem;
 }
 

@@ -56,8 +56,9 @@ inline constexpr const char* kEarlierFolder = "earlier";
 // Moves a folder there, and replaces nothing. Returns an error message, or nothing on success.
 std::optional<std::string> put_aside(const std::string& folder);
 
-// For a file that a folder may lack: after an error, no part of a new file is left.
-std::optional<std::string> write_or_remove(const std::string& path, std::string_view content);
+// Like write_file, but after an error an old file is unchanged, and no part of a new one is left.
+// What cannot be replaced, such as a link or a device, is written in its place.
+std::optional<std::string> write_whole(const std::string& path, std::string_view content);
 
 // Creates the folder and its parents. Returns an error message, or nothing on success.
 std::optional<std::string> make_folder(const std::string& path);

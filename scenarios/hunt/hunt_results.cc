@@ -8,6 +8,7 @@
 
 #include "core/base/format_version.h"
 #include "core/base/text.h"
+#include "reports/stored/failure_folder.h"
 
 namespace wavetank {
 namespace {
@@ -95,7 +96,7 @@ std::optional<Error> HuntResults::add_scenario(const KnownCause& known, const st
     for (int number = 2; std::filesystem::exists(folder_ + "/" + name); ++number) {
         name = fmt::format("{}_{}.textproto", stem, number);
     }
-    if (const auto problem = write_file(folder_ + "/" + name, text)) return Error{*problem};
+    if (const auto problem = write_whole(folder_ + "/" + name, text)) return Error{*problem};
     if (write("INSERT OR REPLACE INTO scenarios VALUES (?1, ?2, ?3, ?4)",
               std::string_view(known.cause), std::string_view(name), static_cast<int64_t>(seed),
               std::string_view(text))) {

@@ -187,7 +187,7 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
                             .keep_history = true})
                       .history;
     }
-    return write_or_remove(path, format.write({session, entry, recording, steps, history}));
+    return write_whole(path, format.write({session, entry, recording, steps, history}));
 }
 
 MadeRun run_to_death(Runner& runner, const OneRun& run, const OneRunOptions& options,

@@ -10,6 +10,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/reduce/shrink.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"
@@ -101,7 +102,7 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
         program.out << smallest.text << std::flush;
         return code;
     }
-    if (const auto problem = write_file(file, smallest.text)) {
+    if (const auto problem = write_whole(file, smallest.text)) {
         program.out << smallest.text << std::flush;  // the search may have taken long
         program.err << *problem << "\n";
         return kExitNotWritten;

@@ -212,6 +212,26 @@ TEST_F(CiTest, AFolderHasNoPartOfALargeFile) {
     EXPECT_EQ(shell(WAVETANK_PROGRAM " replay out/bad-seed-1").code, 1);
 }
 
+TEST_F(CiTest, AFullDiskLeavesOldFilesWhole) {
+    write("bad.textproto", "story: 'x' servers: 3 step { at: '1s' expect { voters: 2 } }");
+    write("small.textproto", "story: 'mine'");
+    write("small.html", "mine");
+    ASSERT_EQ(real("run bad.textproto --out out").code, 1);
+    const auto sums = [&] {
+        return shell("cksum out/bad-seed-1/[rs]* small.*; find . -name '.?*'").out;
+    };
+    const std::string before = sums();
+    for (const std::string command :
+         {"run bad.textproto --out out", "explain out/bad-seed-1 --html small.html",
+          "shrink out/bad-seed-1 --to small.textproto"}) {
+        const Ended cut =
+            shell("(ulimit -f 0; trap '' XFSZ; " WAVETANK_PROGRAM " " + command + " 2>&1) | cat");
+        EXPECT_THAT(cut.out, HasSubstr("File too large")) << command;
+        EXPECT_EQ(sums(), before) << command;
+    }
+    EXPECT_EQ(real("replay out/bad-seed-1").code, 1);
+}
+
 TEST_F(CiTest, OlderFoldersAreMovedAndNothingIsLost) {
     write("bad.textproto", "fail 1\nfail 2\nfail 9\n");
     write("other.textproto", "fail 1\n");
