@@ -68,7 +68,7 @@ void try_as_text(std::string_view text) {
     // Addresses are single words in files and logs.
     if (const Result<Address> address = parse_listen_address(text, 1); address.ok()) {
         const std::string word = to_string(address.value());
-        for (const char c : word) CHECK(static_cast<uint8_t>(c) > ' ');
+        for (const char c : word) CHECK(static_cast<uint8_t>(c) > uint8_t{' '});
         CHECK(parse_address(word).ok());
     }
     // Servers send the hosts of a cluster's file to each other.
