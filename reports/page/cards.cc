@@ -52,7 +52,7 @@ std::string words_of_needed(const Recording& run, const Finding& finding, const 
     if (is_alone && !line.empty() && line.find('\n') == std::string::npos) {
         if (server)
             return fmt::format("Server {}{} {}", server.value(),
-                               line.starts_with("its ") ? ":" : "", line);
+                               run.marks[*mark].is_about_device ? ":" : "", line);
         const std::string links = run.words_of_links(step.fact.event);
         if (!links.empty()) return "The network " + links;
     }
@@ -72,7 +72,7 @@ std::vector<StoryStep> reworded_for_cards(const Recording& run, std::vector<Stor
             step.fact.what = words_of_needed(run, *finding, step,
                                              std::ranges::count_if(story, is_needed_here) == 1);
         // The arrow and the panel of the event show the message that caused a change.
-        step.fact.what = step.fact.what.substr(0, step.fact.what.find(" (receives "));
+        if (!step.without_message.empty()) step.fact.what = step.without_message;
         if (!step.moment || step.moment->fault != FaultKind::Network) continue;
         const std::string links = run.words_of_links(step.moment->event);
         if (!links.empty()) step.fact.what = links;

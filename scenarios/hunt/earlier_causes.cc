@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "reports/causes.h"
+#include "scenarios/run/workers/crash_place.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -65,7 +66,7 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
             earlier.passing.insert(known.cause);
         }
         // Another build moves a crash within its function, but not into another one.
-        const std::size_t offset = known.cause.find("(offset ");
+        const std::size_t offset = known.cause.find(kCrashOffsetMark);
         if (offset != std::string::npos &&
             !cause_key(record).starts_with(known.cause.substr(0, offset)))
             continue;

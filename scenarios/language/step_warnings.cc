@@ -19,7 +19,7 @@ class StepWalk {
  public:
     explicit StepWalk(const Setup& setup) : setup_(setup) {}
 
-    std::vector<std::string> warnings() {
+    std::vector<StepWarning> warnings() {
         for (const Step& step : setup_.timeline) {
             step_ = &step;
             pass_time();
@@ -37,8 +37,8 @@ class StepWalk {
     using Servers = std::set<ServerId>;
 
     void warn(const std::string& words) {
-        std::string warning = place_in_file(*step_) + ": " + words;
-        if (told_.insert(warning).second) warnings_.push_back(std::move(warning));
+        StepWarning warning{place_in_file(*step_), words};
+        if (told_.insert(warning.place + words).second) warnings_.push_back(std::move(warning));
     }
 
     void pass_time() {
@@ -184,13 +184,20 @@ class StepWalk {
     bool has_requests_ = false;
     bool has_backup_ = false;
     std::set<std::string> told_;
-    std::vector<std::string> warnings_;
+    std::vector<StepWarning> warnings_;
 };
 
 }  // namespace
 
-std::vector<std::string> step_warnings(const Setup& setup) {
+std::vector<StepWarning> warnings_by_step(const Setup& setup) {
     return StepWalk(setup).warnings();
+}
+
+std::vector<std::string> step_warnings(const Setup& setup) {
+    std::vector<std::string> lines;
+    for (const StepWarning& each : warnings_by_step(setup))
+        lines.push_back(each.place + ": " + each.words);
+    return lines;
 }
 
 }  // namespace wavetank

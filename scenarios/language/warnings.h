@@ -15,5 +15,10 @@ std::vector<std::string> setup_warnings(const Setup& setup);
 // The same for steps that cannot work, or that test less than they seem to. Each begins with its
 // line.
 std::vector<std::string> step_warnings(const Setup& setup);
+struct StepWarning {
+    std::string place;
+    std::string words;
+};
+std::vector<StepWarning> warnings_by_step(const Setup& setup);
 
 }  // namespace wavetank

@@ -108,7 +108,8 @@ void Inputs::note_changes(uint64_t event, ServerId server, const ShownState& now
     for (const auto& [part, words] : parts) {
         auto& [older, newest] = changes_[{server, part}];
         if (newest.event != event) older = newest;
-        newest = {event, phrase("{} ({})", words, input)};
+        newest = {event, phrase("{} ({})", words, input),
+                  handled->input.kind == TraceKind::Deliver ? words : ""};
     }
 }
 
@@ -170,10 +171,9 @@ void Inputs::on_library_send(uint64_t event, const Messages::Bytes& message) {
     std::vector<std::string>& results = handled->results;
     if (!message.text.empty()) {
         // An answer may repeat the request that is just being handled.
-        const std::size_t arrow = message.text.find(" -> ");
-        const bool answers = arrow != std::string::npos &&
-                             handled->input.words.ends_with(message.text.substr(0, arrow));
-        results.push_back(answers ? "answers " + message.text.substr(arrow + 4)
+        const MessageText text(message.text);
+        const bool answers = text.answer && handled->input.words.ends_with(text.call);
+        results.push_back(answers ? "answers " + text.answer.value()
                                   : phrase("sends to {}: {}", message.to, message.text));
         return;
     }

@@ -44,7 +44,8 @@ struct Handled {
 struct StateChange {
     enum Part : uint8_t { Election, Log, Commit, Members };
     uint64_t event = 0;
-    std::string words;  // with the input behind it
+    std::string words;                 // with the input behind it
+    std::string without_message = {};  // see StoryStep
 };
 
 class Inputs {

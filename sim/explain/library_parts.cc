@@ -15,7 +15,7 @@ struct Repeats {
     uint64_t alike = 0;
     uint64_t equal = 0;  // to the last one, in a row
     const Said* before = nullptr;
-    bool has_answer() const { return last->text.find(" -> ") != std::string::npos; }
+    bool has_answer() const { return MessageText(last->text).answer.has_value(); }
 };
 
 std::vector<Repeats> repeats_in(const Teller& teller) {
@@ -72,7 +72,7 @@ void tell_repeats(Teller& teller) {
         return each.last->from == first->last->to && each.last->to == first->last->from;
     });
     const auto contains_request = [](const Repeats& each) {
-        return each.last->text.find("} -> ") != std::string::npos;
+        return MessageText(each.last->text).repeats_call();
     };
     if (back == all.end() || contains_request(*first)) return tell(teller, *first);
     if (!contains_request(*back)) tell(teller, *first);
@@ -88,7 +88,7 @@ void tell_last_snapshot_call(Teller& teller) {
     const Said* last = nullptr;
     for (const Said& said : teller.course().messages.all()) {
         const std::string_view kind = std::string_view(said.text).substr(0, said.text.find('{'));
-        const bool is_call = kind.find("Snap") != kind.npos && said.text.find(" -> ") == kind.npos;
+        const bool is_call = kind.find("Snap") != kind.npos && !MessageText(said.text).answer;
         if (!is_call || said.to.server != server || said.first_came <= came) continue;
         came = said.first_came;
         last = &said;

@@ -112,6 +112,12 @@ std::string words_of(const Party& party) {
     return party.client ? phrase("client {}", party.client) : "operator";
 }
 
+MessageText::MessageText(const std::string& text) {
+    constexpr std::string_view kArrow = " -> ";
+    call = text.substr(0, text.find(kArrow));
+    if (call != text) answer = text.substr(call.size() + kArrow.size());
+}
+
 std::string in_short(Duration span) {
     const int64_t millis = span.nanos / 1'000'000;
     return millis < 1000 ? fmt::format("{} ms", millis)

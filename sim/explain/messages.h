@@ -64,6 +64,16 @@ struct Said {
     bool is_of_library() const { return sent_at.has_value(); }
 };
 
+// The text of wavetank_describe: "CALL", or "CALL -> ANSWER". In an answer, the call may be only
+// its kind, without its fields in braces.
+struct MessageText {
+    explicit MessageText(const std::string& text);
+    bool repeats_call() const { return answer && call.ends_with('}'); }
+
+    std::string call;
+    std::optional<std::string> answer;
+};
+
 std::string in_short(Duration span);  // "12 ms", "3.1 s"
 
 class Messages {

@@ -203,6 +203,7 @@ void Recorder::on_event(const TraceEvent& event) {
     if (mark == nullptr) return;
     const bool decided = mark->kind == MarkKind::Start || mark->kind == MarkKind::Crash;
     if (mark->words.empty() && !decided) mark->kind = mark_kind_of(event);
+    mark->is_about_device |= event.topic == TraceTopic::Device;
     mark->words += (mark->words.empty() ? "" : "\n") + event.words;
 }
 
@@ -326,7 +327,7 @@ void Recorder::on_library_send(ServerId from, ServerId to, uint64_t message) {
     const std::string& text = text_of_next_message();
     std::string type = text.substr(0, text.find_first_of("{( "));
     if (type.empty()) type = "message";
-    if (text.find(" -> ") != std::string::npos) type += "Reply";
+    if (MessageText(text).answer) type += "Reply";
     Moments::on_library_send(from, to, message);
     depart({.came = {}, .from = from, .to = to, .type = std::move(type), .digest = message});
 }

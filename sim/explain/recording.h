@@ -29,6 +29,7 @@ struct Recording {
         std::string words;  // as `replay --narrate` tells it
         // The mark at which its message was sent, or at which its write was begun.
         std::optional<uint32_t> cause;
+        bool is_about_device = false;  // see TraceTopic::Device
     };
     // A message between servers. One that arrives twice is there twice.
     struct Flight {

@@ -22,8 +22,10 @@ const Said* sent_last(const Teller& teller, const Wanted& wanted) {
 void tell_change(Teller& teller, Teller::Weight weight, ServerId server,
                  const StateChange& change) {
     if (change.event == 0 || teller.has({change.event, server})) return;
-    teller.choose(weight, {phrase("server {}", server), change.words, change.event},
-                  {change.event, server});
+    teller
+        .choose(weight, {phrase("server {}", server), change.words, change.event},
+                {change.event, server})
+        .without_message = change.without_message;
 }
 
 void tell_last_heard(Teller& teller, ServerId server, ServerId from) {

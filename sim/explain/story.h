@@ -32,6 +32,8 @@ struct StoryStep {
     // What it tells of, or the first of them.
     std::optional<Moment> moment = {};
     std::optional<Said> said = {};
+    // If the fact is a change, and names the message that caused it: only the change.
+    std::string without_message = {};
 };
 // The same story, from the course of the run. Without a finding: who led, and the first faults.
 // `of_application`: the servers run a user's application, so wrong states and replies are its own.

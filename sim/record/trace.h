@@ -43,6 +43,7 @@ enum class TraceTopic : uint8_t {
     StepFails,  // the words have its label
     Storage,    // what the production storage has done with its files
     Sends,      // a library describes the message that it sends next; the gist is that text
+    Device,     // a fault of the server's disk or clock; the words may have a subject of their own
 };
 
 struct TraceEvent {

@@ -101,13 +101,14 @@ bool is_true(const Expect& question, const Questions& cluster, const ServerQuest
     return question.of ? servers.holds(question) : cluster.holds(question);
 }
 
-std::string answer_words(const Expect& question, const Questions& cluster,
-                         const ServerQuestions& servers) {
+// `subject` stands for the metric.
+static std::string answer_with_subject(const std::string& subject, const Expect& question,
+                                       const Questions& cluster, const ServerQuestions& servers) {
     if (!question.parts.empty()) {
         std::string words;
         for (const Expect& part : question.parts) {
-            std::string own = answer_words(part, cluster, servers);
-            if (own.starts_with("it ")) own.replace(0, 2, name_of(part.metric));
+            const std::string own =
+                answer_with_subject(name_of(part.metric), part, cluster, servers);
             if (!words.ends_with(own)) words += (words.empty() ? "" : ", and ") + own;
         }
         return words;
@@ -116,8 +117,8 @@ std::string answer_words(const Expect& question, const Questions& cluster,
         return answer_words({.metric = Metric::Leader}, cluster, servers);
     if (!question.of) {
         const uint64_t value = cluster.answer(question.metric, question.since_mark);
-        if (is_outage(question.metric)) return "it has reached " + rounded(as_time(value));
-        if (question.metric != Metric::Leader) return fmt::format("it is {}", value);
+        if (is_outage(question.metric)) return subject + " has reached " + rounded(as_time(value));
+        if (question.metric != Metric::Leader) return fmt::format("{} is {}", subject, value);
         return value == 0 ? "there is no leader" : fmt::format("server {} is the leader", value);
     }
     std::vector<uint32_t> told = servers.failing(question);
@@ -130,6 +131,11 @@ std::string answer_words(const Expect& question, const Questions& cluster,
     }
     if (told.size() <= kServersToldMax) return words;
     return fmt::format("{}, and {} more", words, told.size() - kServersToldMax);
+}
+
+std::string answer_words(const Expect& question, const Questions& cluster,
+                         const ServerQuestions& servers) {
+    return answer_with_subject("it", question, cluster, servers);
 }
 
 }  // namespace wavetank

@@ -271,6 +271,7 @@ void World::deliver_reply(const QueuedEvent& event) {
             trace({TraceKind::Client, {}, nodes_[flight.from]->id()}, words_of(flight.reply));
         }
         reply_sent_in_ = flight.sent_in;
+        reply_sender_ = ServerId(flight.from + 1);
         client_port_->on_reply(flight.client, std::move(flight.reply));
     }
     reply_flights_.give_back(event.subject);
@@ -559,7 +560,9 @@ void World::describe_input(const TraceLine& line, std::string words) {
 }
 
 void World::trace_fault(const Node& node, FaultKind kind, const char* what) {
-    trace({TraceKind::Fault, node.id(), {}, kind}, what);
+    trace(
+        {.kind = TraceKind::Fault, .server = node.id(), .fault = kind, .topic = TraceTopic::Device},
+        what);
 }
 
 void World::note_lost(Network::Direction direction, const char* what) {

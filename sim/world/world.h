@@ -160,6 +160,7 @@ class World {
     void reply(uint32_t from, ClientReply reply);
     // In ClientPort::on_reply: the event in which the server sent that reply.
     uint64_t reply_sent_in() const { return reply_sent_in_; }
+    ServerId reply_sender() const { return reply_sender_; }
     // `client` is the position. The request's ClientId must be position + 1.
     void request(uint32_t client, ServerId to, const ClientRequest& request);
     void stepped(const Raft& raft, const Input& input, const Output& output, StepPart part);
@@ -319,6 +320,7 @@ class World {
     Slab<RequestFlight> request_flights_;
     Slab<ReplyFlight> reply_flights_;
     uint64_t reply_sent_in_ = 0;
+    ServerId reply_sender_;
     AnswerFilter* answer_filter_ = nullptr;
     LastRequests last_requests_;
     Reached reached_;

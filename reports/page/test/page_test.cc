@@ -150,8 +150,9 @@ TEST(PageData, SaysWhatANeededFaultDoes) {
 TEST(PageData, SaysThatALeaderLacksACommittedEntry) {
     Example example;
     example.story[0].moment = {.kind = Moment::Kind::Leads, .server = ServerId(2), .term = Term(2)};
-    example.story[1] = {.fact = {"server 1", "follows (receives X)", 10},
+    example.story[1] = {.fact = {"server 1", "follows (gets X)", 10},
                         .places = example.story[0].places};
+    example.story[1].without_message = "follows";
     const json card = example.data()["steps"][0];
     EXPECT_EQ(card["text"], "leads; server 1 follows");
     EXPECT_EQ(card["why"], "it lacks entry 5 of term 1, which server 1 has committed");

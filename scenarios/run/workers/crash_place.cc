@@ -42,9 +42,9 @@ bool write_place(void* address, bool is_return) {
     std::string_view name = file.function_at(is_return ? offset - 1 : offset);
     if (name.starts_with("wt_")) return false;
     name = name.substr(0, crash_text.size() - 32);
-    std::snprintf(crash_text.data(), crash_text.size(), "%.*s (offset %#zx)",
+    std::snprintf(crash_text.data(), crash_text.size(), "%.*s %s%#zx)",
                   static_cast<int>(name.empty() ? 10 : name.size()),
-                  name.empty() ? "a function" : name.data(), offset);
+                  name.empty() ? "a function" : name.data(), kCrashOffsetMark, offset);
     return true;
 }
 
