@@ -121,7 +121,9 @@ std::vector<std::string> checks_never_made(const Session& session) {
         const auto is_made = [&](const CountedCheck& other) { return other.check == made; };
         const bool is_choice = check.missing_because == kConformanceIsOff;
         if (!is_choice && std::any_of(all.begin(), all.end(), is_made)) continue;
-        if (check.what != kCheckOfReuse && !is_missing_in_a_whole_scenario(check, groups)) continue;
+        const bool is_always_shown =
+            check.what == kCheckOfReuse || check.what == kCheckOfLargeCommands;
+        if (!is_always_shown && !is_missing_in_a_whole_scenario(check, groups)) continue;
         if (count < runs) check.what += fmt::format(" (in {} of {} runs)", count, runs);
         missing.push_back(check);
     }

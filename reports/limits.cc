@@ -73,7 +73,10 @@ LimitTally::LimitTally(std::string scenario, std::string file,
 void LimitTally::add(const RunRecord& record) {
     ++runs_;
     has_unknown_run_ |= record.verdict == Verdict::Unknown;
-    for (const auto& [name, values] : record.figures) values_[name].add(values);
+    for (const auto& [name, values] : record.figures) {
+        values_[name].add(values);
+        ++runs_with_[name];
+    }
     for (Tally& each : limits_) {
         const auto found = record.figures.find(each.limit.figure);
         if (found == record.figures.end()) continue;
@@ -95,16 +98,37 @@ LimitTally::Judged LimitTally::not_checked(const std::string& limit, const std::
     return judged;
 }
 
+JudgedLimit LimitTally::judge_over(const FigureLimit& limit, const FigureValues& values,
+                                   bool is_complete) const {
+    JudgedLimit judged = judge_limit(
+        limit,
+        {values, is_complete, has_unknown_run_ ? "the verdict of some runs is unknown" : ""});
+    accept_if_known(known_, &judged);
+    return judged;
+}
+
+// It never fails, because the variants may still meet it.
+LimitTally::Judged LimitTally::judge_of_variants(const FigureLimit& limit, bool is_whole,
+                                                 KnownFailures* known) const {
+    const std::string why = "it is for the variants, which `measure` runs";
+    const auto found = values_.find(limit.text);
+    if (!scope_.is_strict || found == values_.end()) return not_checked(limit.text, why);
+    JudgedLimit judged = judge_over(limit, {{limit.figure, found->second}},
+                                    is_whole && runs_with_.at(limit.text) == runs_);
+    if (judged.verdict != Verdict::Pass)
+        return not_checked(limit.text, why + "; without them, " + judged.message);
+    if (judged.is_known) known->count_limit(file_, judged.message);
+    judged.message += " (without the variants, which `measure` runs)";
+    return {result_of(judged, scenario_, file_), ""};
+}
+
 std::vector<LimitTally::Judged> LimitTally::judge(bool is_whole, KnownFailures* known) const {
     std::vector<Judged> all;
     all.reserve(scope_.of_variants.size() + limits_.size());
-    for (const std::string& limit : scope_.of_variants)
-        all.push_back(not_checked(limit, "it is for the variants, which `measure` runs"));
+    for (const FigureLimit& limit : scope_.of_variants)
+        all.push_back(judge_of_variants(limit, is_whole, known));
     for (const Tally& each : limits_) {
-        JudgedLimit judged = judge_limit(
-            each.limit, {values_, is_whole && each.runs == runs_,
-                         has_unknown_run_ ? "the verdict of some runs is unknown" : ""});
-        accept_if_known(known_, &judged);
+        const JudgedLimit judged = judge_over(each.limit, values_, is_whole && each.runs == runs_);
         const bool is_broken = judged.verdict == Verdict::Fail;
         const bool lacks_seeds =
             runs_ < scope_.seeds && std::ranges::count(scope_.given, each.limit.text) == 0;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,10 +34,11 @@ FileResult result_of(const JudgedLimit& limit, const std::string& scenario,
 
 // The runs that a file has written its limits for.
 struct LimitScope {
-    std::vector<std::string> of_variants = {};  // limits; `run` and `hunt` do not run variants
+    std::vector<FigureLimit> of_variants = {};  // `run` and `hunt` do not run variants
     std::vector<std::string> given = {};  // limits of the command, for whichever seeds it runs
     uint64_t seeds = 0;                   // of the others, from 1 on; 0: whichever are run
-    bool is_strict = false;               // a limit that is not checked is Unknown
+    // A limit that is not checked is Unknown. One of the variants passes if these runs meet it.
+    bool is_strict = false;
 };
 
 // The limits of one scenario that no single run can judge, with the values of its runs so far.
@@ -67,6 +69,9 @@ class LimitTally {
         uint64_t worst_seed = 0;
     };
     Judged not_checked(const std::string& limit, const std::string& why) const;
+    JudgedLimit judge_over(const FigureLimit& limit, const FigureValues& values,
+                           bool is_complete) const;
+    Judged judge_of_variants(const FigureLimit& limit, bool is_whole, KnownFailures* known) const;
 
     std::string scenario_;
     std::string file_;
@@ -74,6 +79,7 @@ class LimitTally {
     LimitScope scope_;
     std::vector<Tally> limits_;
     FigureValues values_;
+    std::map<std::string, uint64_t> runs_with_;  // by the keys of `values_`
     uint64_t runs_ = 0;
     bool has_unknown_run_ = false;
 };

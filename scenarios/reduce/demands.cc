@@ -180,12 +180,14 @@ bool gives_as_much_time(const LivenessSetup& limits, const LivenessSetup& origin
            limits.caught_up_within >= original.caught_up_within;
 }
 
+bool demands_size(const WorkloadSetup& clients) {
+    return clients.value_bytes > 0 && !clients.size_may_be_refused;
+}
+
 // Without their steps, numbers and units, which edits change.
 std::set<std::string> kinds_of_warnings(const Setup& setup) {
     std::vector<std::string> warnings = setup_warnings(setup);
-    for (const std::string& warning : step_warnings(setup)) {
-        warnings.push_back(warning.substr(std::min(warning.find(": "), warning.size())));
-    }
+    for (const StepWarning& warning : warnings_by_step(setup)) warnings.push_back(warning.words);
     std::set<std::string> kinds;
     for (const std::string& warning : warnings) {
         std::istringstream words(warning);
@@ -214,6 +216,7 @@ std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
         if (!holds_no_longer_than(setup, original)) return false;
         if (setup.liveness.owed && !original.liveness.owed) return false;
         if (setup.workload.clients > 0 && original.workload.clients == 0) return false;
+        if (demands_size(setup.workload) && !demands_size(original.workload)) return false;
         if (failed_liveness && !gives_as_much_time(setup.liveness, original.liveness)) return false;
         if (shortest_wait(setup) < shortest_wait(original)) return false;
         if (can_win && !leaders_can_win(setup)) return false;

@@ -24,9 +24,8 @@ struct LoadedScenario {
     // and the name and value of everything that was varied.
     std::string options;
     std::vector<std::pair<std::string, std::string>> coordinates;
-    // The limits that these options give, and those of variants that had to leave `setup` for them.
+    // The limits that these options give.
     std::vector<std::string> given_limits = {};
-    std::vector<std::string> limits_of_variants = {};
 };
 // --filter and --exclude. A pattern fits if it occurs, in any letter case, in the name of a
 // scenario or in its path below the folder that all files share. It may have the wildcards of a

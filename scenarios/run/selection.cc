@@ -20,8 +20,7 @@ namespace {
 
 LimitScope limit_scope_of(const LoadedScenario& file, const Selection& selection) {
     const MeasureSetup& measure = file.setup.measure;
-    return {.of_variants =
-                limits_are_for_variants(file.setup) ? measure.limits : file.limits_of_variants,
+    return {.of_variants = limits_of_variants(file.setup),
             .given = file.given_limits,
             .seeds = measure.names_seeds ? measure.seeds : 0,
             .is_strict = selection.strict_skipped};

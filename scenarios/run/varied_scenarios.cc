@@ -126,6 +126,7 @@ Result<LoadedScenario> with_own_limits(const Engine& engine, LoadedScenario scen
         return other.ok() && engine.print(other.value().setup) == engine.print(scenario.setup);
     });
     std::vector<std::string> settings = {"measure.variant=", "measure.limit="};
+    std::vector<std::string> removed;
     if (same != measure.variants.end()) {
         settings = {fmt::format("measure.variant[{}].set=", same - measure.variants.begin() + 1)};
     } else if (scenario.given_limits.empty()) {
@@ -133,7 +134,7 @@ Result<LoadedScenario> with_own_limits(const Engine& engine, LoadedScenario scen
     } else {
         for (const std::string& limit : measure.limits) {
             if (std::ranges::count(scenario.given_limits, limit) == 0) {
-                scenario.limits_of_variants.push_back(limit);
+                removed.push_back(limit);
             } else {
                 settings.push_back("measure.limit[+]=" + limit);
             }
@@ -143,6 +144,7 @@ Result<LoadedScenario> with_own_limits(const Engine& engine, LoadedScenario scen
     if (!changed.ok()) return changed;
     scenario.text = std::move(changed.value().text);
     scenario.setup = std::move(changed.value().setup);
+    scenario.setup.measure.limits_of_removed_variants = std::move(removed);
     return scenario;
 }
 

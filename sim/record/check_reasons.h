@@ -7,7 +7,8 @@ namespace wavetank {
 
 // The user's choice. It is shown even if other runs of a job have made the check.
 constexpr std::string_view kConformanceIsOff = "conformance is turned off";
-// A check that is shown even if only one run lacks it.
+// Checks that are shown even if only one run lacks them.
+constexpr const char* kCheckOfLargeCommands = "large commands";
 constexpr const char* kCheckOfReuse = "memory that the library damages, or shares between runs";
 
 // Whoever judges these limits removes this check from the record.

@@ -42,6 +42,7 @@ class RecoveryCheck {
 
     // Requires that all faults have ended.
     void begin();
+    bool is_size_refused() const { return service_ && service_->is_size_refused(); }
 
  private:
     enum class Phase : uint8_t {

@@ -26,33 +26,37 @@ void report_broken(const MeasuredRun& run, const FigureLimit& limit, uint64_t va
     findings.report(RuleAt(kLimitRule, "limit", limit.text.c_str()), message);
 }
 
+// Why this run cannot show that the limit holds; or empty.
+std::string doubt_about(const FigureLimit& limit, const MeasuredRun& run) {
+    if (limit.facts.kind != FigureKind::OfStep && !run.meter.gap().empty()) return run.meter.gap();
+    if (!run.figures.contains(limit.figure)) return "this run has no value of " + limit.figure;
+    if (limit.lacks_clients(run.figures))
+        return "no client waited for an answer in the measured time";
+    return doubt_about_latency(limit, run.figures, run.setup.workload.operation_timeout);
+}
+
 }  // namespace
+
+FigureValues values_for_limits_of_variants(const MeasuredRun& run) {
+    FigureValues values;
+    for (const FigureLimit& limit : limits_of_variants(run.setup)) {
+        if (doubt_about(limit, run).empty()) values[limit.text] = run.figures.at(limit.figure);
+    }
+    return values;
+}
 
 FigureValues judge_limits(const MeasuredRun& run, Findings& findings, Checks& checks) {
     FigureValues for_others;
     for (const FigureLimit& limit : figure_limits_of(run.setup)) {
-        const auto doubt = [&](const std::string& why) {
-            findings.unknown(kJudgementRule,
-                             "the limit " + limit.text + " cannot be judged: " + why);
-        };
         const auto found = run.figures.find(limit.figure);
-        const std::string gap = limit.facts.kind == FigureKind::OfStep ? "" : run.meter.gap();
-        if (found == run.figures.end()) {
-            doubt(gap.empty() ? "this run has no value of " + limit.figure : gap);
-            continue;
-        }
-        if (!limit.bounds_each_value()) for_others.insert(*found);
-        const uint64_t value = limit.statistic.of(found->second);
-        const std::string given_up =
-            doubt_about_latency(limit, run.figures, run.setup.workload.operation_timeout);
-        if (limit.bounds_each_value() && !limit.allows(value)) {
+        const bool has_values = found != run.figures.end();
+        if (has_values && !limit.bounds_each_value()) for_others.insert(*found);
+        const uint64_t value = has_values ? limit.statistic.of(found->second) : 0;
+        if (has_values && limit.bounds_each_value() && !limit.allows(value)) {
             report_broken(run, limit, value, findings);
-        } else if (!gap.empty()) {
-            doubt(gap);
-        } else if (!given_up.empty()) {
-            doubt(given_up);
-        } else if (limit.lacks_clients(run.figures)) {
-            doubt("no client waited for an answer in the measured time");
+        } else if (const std::string doubt = doubt_about(limit, run); !doubt.empty()) {
+            findings.unknown(kJudgementRule,
+                             "the limit " + limit.text + " cannot be judged: " + doubt);
         } else if (limit.bounds_each_value()) {
             checks.made("the limit " + limit.text);
         }

@@ -10,9 +10,10 @@
 #include "sim/world/members.h"
 
 namespace wavetank {
+namespace {
 
-uint32_t largest_value(const Setup& setup) {
-    uint32_t largest = setup.workload.clients > 0 ? setup.workload.value_bytes : 0;
+uint32_t largest_value_with(const Setup& setup, uint32_t value_bytes) {
+    uint32_t largest = setup.workload.clients > 0 ? value_bytes : 0;
     for (const Step& step : setup.timeline) {
         const auto* invoke = step.action ? std::get_if<Invoke>(&*step.action) : nullptr;
         if (invoke != nullptr && invoke->value)
@@ -21,8 +22,16 @@ uint32_t largest_value(const Setup& setup) {
     return largest;
 }
 
+}  // namespace
+
+uint32_t largest_value(const Setup& setup) {
+    return largest_value_with(setup, setup.workload.value_bytes);
+}
+
 ServiceProbe::ServiceProbe(const Setup& setup, World& world, Clients& clients, uint64_t seed)
-    : world_(world),
+    : setup_(setup),
+      clients_(clients),
+      world_(world),
       client_(clients.prober()),
       first_serves_(!setup.system.can().shows_state),
       patience_(WorkloadSetup().request_timeout + slowest_command(setup)),
@@ -32,29 +41,64 @@ ServiceProbe::ServiceProbe(const Setup& setup, World& world, Clients& clients, u
     std::vector<ServerId> members = present_configuration(world).all();
     std::erase_if(members, [&](ServerId id) { return !world.node(id.value() - 1).running(); });
     first_ = members.empty() ? ServerId(1) : members[seed % members.size()];
+    note_server(client_.attempt());
+    plan(setup.workload.value_bytes);
+}
 
-    WorkloadSetup workload = setup.workload;
+void ServiceProbe::plan(uint32_t value_bytes) {
+    left_.clear();
+    WorkloadSetup workload = setup_.workload;
     const auto add = [&](std::size_t kind, const Call& call) {
         const char* watch = call.kind == Call::Kind::Watch ? "watch of " : "";
         left_.push_back({watch + name_of_kind(workload, kind), {call, first_}});
     };
     // Nobody knows the size of their answers, so a narrow link may not carry them.
-    if (setup.client_network.bytes_per_second == 0) {
-        for (const auto& [kind, call] : clients.unanswered_reads()) add(kind, call);
+    if (setup_.client_network.bytes_per_second == 0) {
+        for (const auto& [kind, call] : clients_.unanswered_reads()) add(kind, call);
     }
-    const uint32_t largest = std::min(largest_value(setup), carried_value_bytes(setup));
-    workload.value_bytes = std::min(workload.value_bytes, largest);
+    const uint32_t largest =
+        std::min(largest_value_with(setup_, value_bytes), carried_value_bytes(setup_));
+    workload.value_bytes = std::min(value_bytes, largest);
     if (largest > workload.value_bytes) {
         const KvCommand put{KvFunction::Put, "probe", std::string(largest, '_')};
         left_.push_back({"put", {call_of(put), first_}});
     }
-    const auto unused = static_cast<uint32_t>(clients.probe().value() + 1);
-    for (const auto& [kind, call] : sample_calls(workload, world.chance(), unused)) add(kind, call);
+    const auto unused = static_cast<uint32_t>(clients_.probe().value() + 1);
+    for (const auto& [kind, call] : sample_calls(workload, world_.chance(), unused))
+        add(kind, call);
     if (workload.keep_alive > Duration())
         left_.push_back({"keep-alive", {.first = first_, .keeps_alive = true}});
 }
 
+void ServiceProbe::note_server(const Client::Attempt& attempt) {
+    if (!attempt.answered || !attempt.served_by) return;
+    const Node& node = world_.node(attempt.served_by.value() - 1);
+    serving_ = node.id();
+    serving_term_ = node.running() ? node.facts().term : Term();
+}
+
+void ServiceProbe::try_small_write(const Client::Attempt& failed) {
+    const WorkloadSetup& workload = setup_.workload;
+    const Call& call = left_.front().operation.command;
+    const bool may_refuse = workload.size_may_be_refused && workload.commands.empty();
+    if (!may_refuse || is_size_refused_ || call.read_only() || failed.refused_by.empty()) return;
+    const ServerId server =
+        failed.refused_by.contains(serving_) ? serving_ : *failed.refused_by.begin();
+    small_write_ = Client::Extra{clients_.extra_command("probe", "small"), server};
+}
+
+void ServiceProbe::take_small_write(const Client::Attempt& attempt) {
+    const ServerId refuser = std::exchange(small_write_, std::nullopt).value().first;
+    const std::pair before(serving_, serving_term_);
+    note_server(attempt);
+    is_size_refused_ =
+        attempt.answered && serving_ == refuser && std::pair(serving_, serving_term_) == before;
+    if (is_size_refused_) plan(0);
+}
+
 void ServiceProbe::take(const Client::Attempt& attempt) {
+    if (small_write_) return take_small_write(attempt);
+    note_server(attempt);
     first_serves_ |= attempt.first_reply == ReplyStatus::Ok;
     Request& request = left_.front();
     request.was_answered |= attempt.answered;
@@ -62,7 +106,7 @@ void ServiceProbe::take(const Client::Attempt& attempt) {
         patience_ = std::min(patience_ * 2, patience_max_);
         return;
     }
-    if (!attempt.answered) return;
+    if (!attempt.answered) return try_small_write(attempt);
     if (!attempt.first_reply) ignored_.push_back(std::move(request));
     left_.pop_front();
     if (left_.empty() && first_serves_) left_.swap(ignored_);
@@ -75,8 +119,9 @@ std::size_t ServiceProbe::advance() {
         next_at_ = world_.now() + pause_;
     }
     if (left_.empty() || world_.now() < next_at_) return left_.size();
-    left_.front().operation.patience = patience_;
-    client_.invoke(left_.front().operation);
+    Client::Extra& operation = small_write_ ? *small_write_ : left_.front().operation;
+    operation.patience = patience_;
+    client_.invoke(operation);
     is_asking_ = true;
     return left_.size();
 }

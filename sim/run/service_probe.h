@@ -4,9 +4,14 @@
 //
 // Each request goes first to one member, which the seed chooses. That one may refuse it, but must
 // not stay silent. Only a follower that serves no request at all may ignore clients.
+//
+// With WorkloadSetup::size_may_be_refused, the probe starts again with small values if the size is
+// refused. Followers refuse everything, so that needs a proof: within one term, one server serves a
+// request, refuses the large write, and then serves a small one.
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <string>
 
 #include "sim/setup/setup.h"
@@ -23,6 +28,7 @@ class ServiceProbe {
     std::size_t advance();
     // "the cluster answered no get". Requires that a request is left.
     std::string missing() const;
+    bool is_size_refused() const { return is_size_refused_; }
 
  private:
     struct Request {
@@ -30,8 +36,14 @@ class ServiceProbe {
         Client::Extra operation;
         bool was_answered = false;  // by any server
     };
+    void plan(uint32_t value_bytes);
     void take(const Client::Attempt& attempt);
+    void note_server(const Client::Attempt& attempt);
+    void try_small_write(const Client::Attempt& failed);
+    void take_small_write(const Client::Attempt& attempt);
 
+    const Setup& setup_;
+    Clients& clients_;
     World& world_;
     Client& client_;
     std::deque<Request> left_;
@@ -43,6 +55,10 @@ class ServiceProbe {
     const Duration patience_max_;
     const Duration pause_;  // before each request, if the clients always make one
     Instant next_at_;
+    ServerId serving_;  // has served the last request that was answered
+    Term serving_term_;
+    std::optional<Client::Extra> small_write_;  // is made before the present request is repeated
+    bool is_size_refused_ = false;
 };
 
 // The size of the largest value that clients or steps write.

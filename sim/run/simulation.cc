@@ -516,7 +516,9 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
         checks.skipped("the service to clients during the faults",
                        "no operation was answered until the faults had ended");
     }
-    if (recovery_judged_ && largest_value(setup_) > carried_value_bytes(setup_)) {
+    if (recovery_.is_size_refused()) {
+        checks.skipped(kCheckOfLargeCommands, "the system refuses them");
+    } else if (recovery_judged_ && largest_value(setup_) > carried_value_bytes(setup_)) {
         checks.skipped("values of the full size in the recovery",
                        "a link, disk or processor may be too slow for them");
     }
@@ -577,17 +579,20 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     record->figures_gap = meter_.gap();
     if (setup_.measure.limits.empty() || !setup_.oracles) return;
     Checks checks;
+    const MeasuredRun run{setup_, meter_, figures, timing_};
+    const bool is_whole =
+        phase_ == Phase::Over && !cut_short_ && !findings_.ends_run() && !timeline_.is_cut_short();
+    if (is_whole) record->figures = values_for_limits_of_variants(run);
     if (limits_are_for_variants(setup_)) {
         checks.skipped("the limits in the variants", "only 'wavetank measure' runs variants");
-    } else if (phase_ != Phase::Over || cut_short_ || findings_.ends_run() ||
-               timeline_.is_cut_short()) {
+    } else if (!is_whole) {
         checks.skipped("limits of figures", "the run was stopped early");
         if (findings_.kept().empty() && !findings_.known().empty())
             findings_.unknown(
                 kJudgementRule,
                 "the limits cannot be judged: a known failure has ended the run early");
     } else {
-        record->figures = judge_limits({setup_, meter_, figures, timing_}, findings_, checks);
+        record->figures.merge(judge_limits(run, findings_, checks));
         const auto broken = std::ranges::find(findings_.kept(), kLimitRule, &Finding::oracle);
         if (broken != findings_.kept().end())
             record->timeline = timeline_.with_broken_limit(setup_.story, broken->message);

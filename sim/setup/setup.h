@@ -76,6 +76,8 @@ struct MeasureSetup {
     std::vector<std::string> figures;  // for parse_figure_choice (sim/figures/figures.h)
     std::vector<std::string> limits;   // for parse_figure_limit
     std::vector<Variant> variants;
+    // Those that have left `limits` with their variants, because a command gave its own limits.
+    std::vector<std::string> limits_of_removed_variants;
 };
 
 struct Setup {

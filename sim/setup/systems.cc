@@ -77,6 +77,7 @@ void leave_out_impossible_parts(Setup* setup) {
     std::erase_if(setup->timeline,
                   [&](const Step& step) { return is_unmet(needs_of(step, *setup)); });
     setup->system.faults_left_out.clear();  // nobody has asked for them
+    setup->workload.size_may_be_refused = setup->workload.value_bytes > 0;
     // What is left may be calm, but was drawn without time for a first election. Elections can also
     // fail again and again. Then the operations of the recovery are the test.
     if (setup->nemesis) return;

@@ -141,6 +141,11 @@ void Client::on_reply(ClientReply reply) {
     if (reply.request == request_) {
         answered_in_ = owner_.world_.reply_sent_in();
         if (std::exchange(patience_, {}) > Duration()) attempt_.first_reply = reply.status;
+        if (kind_.is_probe && reply.status == ReplyStatus::Ok) {
+            attempt_.served_by = owner_.world_.reply_sender();
+        } else if (kind_.is_probe && reply.status != ReplyStatus::SessionExpired) {
+            attempt_.refused_by.insert(owner_.world_.reply_sender());
+        }
     }
     inbox_.push_back(std::move(reply));
     if (wants_reply_) fiber_.resume();

@@ -75,6 +75,9 @@ class Client final : public ClientTransport {
     struct Attempt {
         bool answered = false;
         std::optional<ReplyStatus> first_reply = {};  // within Extra::patience
+        // Only for the probe.
+        ServerId served_by = {};
+        std::set<ServerId> refused_by = {};
     };
     const Attempt& attempt() const { return attempt_; }
     void invoke(Extra operation);

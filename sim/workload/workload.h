@@ -79,6 +79,8 @@ struct WorkloadSetup {
     bool may_be_unanswered = false;
     Ratio watches;          // reads after which the client also waits until the value changes
     Duration keep_alive{};  // time until an idle session is kept alive; zero: it may expire
+    // The system need not take commands with values of `value_bytes` (sim/run/service_probe.h).
+    bool size_may_be_refused = false;
 };
 
 // The memory that padded values take after this number of operations: the history has each one, and

@@ -21,6 +21,7 @@ student_system(student_that_goes_on that_goes_on.c)
 student_system(student_that_storms that_storms.c)
 student_system(student_that_spins that_storms.c STUDENT_SPINS)
 student_system(student_without_empty_entry raft.c STUDENT_WITHOUT_EMPTY_ENTRY)
+student_system(student_with_size_limit with_size_limit.c)
 student_system(student_without_transfers without_transfers.c)
 student_system(student_that_renames that_renames.c)
 student_system(student_that_renames_too_early that_renames.c STUDENT_RENAMES_TOO_EARLY)
@@ -28,6 +29,8 @@ student_system(student_that_renames_too_early that_renames.c STUDENT_RENAMES_TOO
 add_test(NAME student_system COMMAND wavetank run --swarm --system $<TARGET_FILE:student> --seeds 1..500 --jobs 1)
 add_test(NAME student_without_effect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_effect.sh $<TARGET_FILE:wavetank>
          $<TARGET_FILE:student_that_goes_on>)
+add_test(NAME student_size_limit COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/size_limit.sh $<TARGET_FILE:wavetank>
+         $<TARGET_FILE:student_with_size_limit>)
 
 # Seeds with which a bug of the student is found.
 function(student_bug name seeds finding)

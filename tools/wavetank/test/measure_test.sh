@@ -214,6 +214,20 @@ limits_of_files() {
         echo "$failover servers: 3 measure { limit: '$limit' $variant variant { name: 'same' set: 'servers=3' } }" >same.textproto
         ends 1 run same.textproto --seeds 1..10
     done
+    # With --strict-skipped, the scenario itself can meet the limits of its variants.
+    echo "$failover measure { limit: 'failover.max < 5s' limit: 'failover.mean < 5s' $variant }" >holds.textproto
+    local strict=(holds.textproto --seeds 1..4 --strict-skipped)
+    ends 0 run "${strict[@]}"
+    says '^PASSED .*failover.max < 5s holds over 4 values'
+    ends 0 run "${strict[@]}" --set 'measure.limit[+]=failover.mean < 9s'
+    ends 0 hunt holds.textproto --duration 100ms --strict-skipped
+    mkdir halves
+    for half in 1 2; do ends 0 run holds.textproto --seeds 1..4 --shard $half/2 --json halves/$half.json; done
+    ends 0 run "${strict[@]}" --merge halves
+    ends 0 run variants.textproto --seeds 1..4 --strict-skipped --known-failure "limit: $limit" --strict-known
+    sed -i 's/failover.max/outage.max/' holds.textproto # but it has no clients
+    ends 2 run "${strict[@]}"
+
     ends 1 run variants.textproto --seed 1 --set 'measure.limit=failover.max < 90ms' --out given
     ends 1 run given/*
     ends 0 run variants.textproto --seed 1 "${short[@]/#/--set=}" --details

@@ -1,0 +1,42 @@
+#!/bin/bash
+# size_limit.sh WAVETANK LIBRARY: with_size_limit.c may refuse a size that the swarm has drawn, and no other.
+set -euo pipefail
+program=$1
+system=(--system "$2")
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$(dirname "$0")/../../../tools/wavetank/test/expect.sh"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+unchecked='did not check large commands'
+swarm=(run --swarm --seeds 1..30 --jobs 1 "${system[@]}")
+for manner in refuses names_no_leader; do
+    LARGE=$manner ends 0 "${swarm[@]}"
+    says "$unchecked .in [0-9]+ of 30 runs"
+done
+
+# Followers refuse every command, and so does a former leader. That excuses no silent leader.
+echo 'story: "s" duration: "1s" client_network { duplicate: "30%" }
+      clients { value_bytes: 500 size_may_be_refused: true may_be_unanswered: true }' >free.textproto
+ends 0 run free.textproto --seeds 1..9 "${system[@]}"
+for manner in ignores steps_down; do
+    LARGE=$manner ends 1 run free.textproto --seeds 1..9 "${system[@]}" --json runs.json
+    ! grep -qE '"verdict": ?"pass"' runs.json || fail "a seed passes although the leader $manner"
+done
+ends 1 run free.textproto --seed 1 "${system[@]}" --set clients.size_may_be_refused=
+says 'answered no put of 5[0-9]{2}'
+ends 1 run free.textproto --seed 1 "${system[@]}" --set "step[+]={ invoke { value: '$(printf '%0300d' 0)' key: 'k' } }"
+says 'answered no put of 3[0-9]{2}'
+
+# The files that come from the swarm demand no more than it did.
+LARGE=ignores ends 1 "${swarm[@]}" --stop-on-failure --keep 1 --out failures
+seed=$(grep -oE -m 1 'seed [0-9]+' out | cut -d ' ' -f 2)
+ends 0 run --swarm --seed "$seed" "${system[@]}" --print-scenario
+mv out printed.textproto
+LARGE=aborts ends 0 shrink free.textproto --seed 1 "${system[@]}" --jobs 1 --to shrunk.textproto
+for what in --swarm printed.textproto shrunk.textproto failures/*/; do
+    for command in run replay; do
+        ends 0 "$command" "$what" --seed "$seed" "${system[@]}"
+        says "$unchecked"
+    done
+done
