@@ -9,12 +9,14 @@ namespace {
 
 // Users copy the words of a finding into `known_failure`, so a release has promised them. Whoever
 // rewords a finding adds a row, below the name of the last release that had the earlier words. The
-// newest release comes first. tools/releases/check --kind texts reads these rows.
+// newest release comes first. tools/releases/check --kind texts says when a row is missing.
 struct Rewording {
     std::string_view now;      // each "{}" stands for a number
     std::string_view earlier;  // with the same numbers, in the same order
 };
 constexpr Rewording kRewordings[] = {
+    // The words of 0.4.0
+    {"snapshot decode error: it hands out", "nil snapshot: it hands out"},
     // The words of 0.2.0
     {"the cluster answered no client operation within ",
      "the leader answered no client operation within "},
@@ -35,7 +37,7 @@ constexpr Rewording kRewordings[] = {
 // them.
 struct MovedFinding {
     std::string_view rule;
-    std::string_view words;  // a part of the finding; empty: any
+    std::string_view words;  // a part of the finding, in the words of any release; empty: any
     std::string_view earlier_rule;
     std::string_view earlier_text = {};  // empty: as now
 };
@@ -84,6 +86,15 @@ std::string in_earlier_words(const Rewording& words, std::string_view text) {
     return out;
 }
 
+template <class Test>
+bool holds_in_some_release(std::string text, const Test& test) {
+    for (const Rewording& words : kRewordings) {
+        if (test(text)) return true;
+        text = in_earlier_words(words, text);
+    }
+    return test(text);
+}
+
 bool is_part_of(std::string_view text, const KnownFailure& failure) {
     const std::string& message = failure.message;
     const auto is_digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9'; };
@@ -117,20 +128,19 @@ bool KnownFailure::covers(std::string_view oracle, std::string_view text) const 
     }
     if (oracle != rule) {
         return std::ranges::any_of(kMovedFindings, [&](const MovedFinding& moved) {
+            const auto has_words = [&](std::string_view each) {
+                return each.find(moved.words) != each.npos;
+            };
             return moved.rule == oracle && moved.earlier_rule == rule &&
-                   text.find(moved.words) != std::string_view::npos &&
+                   holds_in_some_release(std::string(text), has_words) &&
                    covers(rule, moved.earlier_text.empty() ? text : moved.earlier_text);
         });
     }
     if (message.empty()) return true;
     std::size_t end = text.find('\n');
     if (rule == kCrashRule && end != std::string_view::npos) end = text.find('\n', end + 1);
-    std::string line(text.substr(0, end));
-    for (const Rewording& words : kRewordings) {
-        if (is_part_of(line, *this)) return true;
-        line = in_earlier_words(words, line);
-    }
-    return is_part_of(line, *this);
+    return holds_in_some_release(std::string(text.substr(0, end)),
+                                 [this](std::string_view line) { return is_part_of(line, *this); });
 }
 
 }  // namespace wavetank
