@@ -2,6 +2,7 @@
 #include "reports/stored/failure_folder.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -129,10 +130,14 @@ std::optional<std::string> write_whole(const std::string& path, std::string_view
         const std::string part = folder / fmt::format(".{:x}.{}", hash_bytes(path), ::getpid());
         std::optional<std::string> problem = write_whole(part, content);
         if (problem) return problem->replace(problem->find(part), part.size(), path);
-        fs::permissions(part, old.permissions(), failed);
-        fs::rename(part, path, failed);
-        if (!failed) return std::nullopt;
-        fs::remove(part, failed);  // the file may be a mount point
+        struct stat owner {};
+        if (::stat(path.c_str(), &owner) == 0 &&
+            ::chown(part.c_str(), owner.st_uid, owner.st_gid) == 0) {
+            fs::permissions(part, old.permissions(), failed);
+            fs::rename(part, path, failed);
+            if (!failed) return std::nullopt;
+        }
+        fs::remove(part, failed);  // the file may be a mount point, or of another user
     }
     std::optional<std::string> problem = write_file(path, content);
     if (problem && !fs::exists(old)) fs::remove(path, failed);
