@@ -1,6 +1,9 @@
 // Prints the condition that failed to standard error and aborts.
 #include "core/base/check.h"
 
+#include <poll.h>
+#include <unistd.h>
+
 #include <cinttypes>
 #include <cstdio>
 #include <cstdlib>
@@ -13,6 +16,9 @@ void check_failed(const char* condition, const char* file, int line) {
 }
 
 void check_failed(const char* condition, const char* file, int line, Operands sides) {
+    // A server must end even if nobody reads its log.
+    pollfd room{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
+    if (::poll(&room, 1, 5000) == 0) std::abort();
     // Print the path from the project's top level only, so that the message is the same on every
     // machine.
     const char* core = std::strstr(file, "core/");

@@ -8,6 +8,8 @@
 
 #include <chrono>
 #include <climits>
+#include <cstdlib>
+#include <exception>
 #include <iostream>
 #include <memory>
 #include <mutex>
@@ -15,6 +17,8 @@
 
 namespace wavetank {
 namespace {
+
+constexpr int kPatienceAtExitMs = 1000;
 
 std::string stamped_line(ServerId id, const std::string& line) {
     const auto now =
@@ -27,10 +31,14 @@ std::string stamped_line(ServerId id, const std::string& line) {
 
 // O_NONBLOCK would also affect other processes that share the pipe. But a pipe that is ready takes
 // PIPE_BUF bytes without blocking.
-bool write_without_waiting(std::ostream& err, std::string_view text) {
+bool has_room(int patience_ms) {
+    pollfd room{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
+    return ::poll(&room, 1, patience_ms) != 0;
+}
+
+bool write_if_room(std::ostream& err, std::string_view text, int patience_ms) {
     while (!text.empty()) {
-        pollfd room{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
-        if (&err == &std::cerr && ::poll(&room, 1, 0) == 0) return false;
+        if (&err == &std::cerr && !has_room(patience_ms)) return false;
         const std::string_view piece = text.substr(0, PIPE_BUF);
         err.clear();  // a full disk may have room again
         if (!(err << piece << std::flush)) return false;
@@ -53,8 +61,20 @@ OperatorLog log_to(std::ostream& err, ServerId id) {
             text.insert(0, stamped_line(id, fmt::format("{} lines could not be written to this log",
                                                         state->dropped)));
         }
-        state->dropped = write_without_waiting(err, text) ? 0 : state->dropped + 1;
+        state->dropped = write_if_room(err, text, 0) ? 0 : state->dropped + 1;
     };
+}
+
+void write_before_exit(std::ostream& err, std::string_view text) {
+    write_if_room(err, text, kPatienceAtExitMs);
+}
+
+void terminate_despite_stalled_log() {
+    static const std::terminate_handler report = std::get_terminate();
+    std::set_terminate([] {
+        if (has_room(kPatienceAtExitMs)) report();
+        std::abort();
+    });
 }
 
 }  // namespace wavetank

@@ -136,18 +136,19 @@ int serve(const Program& program, const ServeRequest& request, const StartGuarde
     const sigset_t signals = block_signals();
     // A log without a reader, or at the limit of its size, must not end the server.
     for (const int signal : {SIGPIPE, SIGXFSZ}) std::signal(signal, SIG_IGN);
+    terminate_despite_stalled_log();
     raise_file_limit();
     const OperatorLog log = log_to(program.err, request.id);
     const Result<std::unique_ptr<Service>> opened = open_interruptibly(request, log);
     const Result<Beside> beside =
         opened.ok() ? start(opened.value()->deployment(), log) : opened.error();
     if (!beside.ok()) {
-        program.err << "wavetank serve: " << beside.error().message << "\n";
+        write_before_exit(program.err, "wavetank serve: " + beside.error().message + "\n");
         return kExitUsage;
     }
     Service& service = *opened.value();
     if (const auto problem = service.load(beside.value().guard)) {
-        program.err << "wavetank serve: " << problem->message << "\n";
+        write_before_exit(program.err, "wavetank serve: " + problem->message + "\n");
         return kExitFailed;
     }
     Result<bool> ended = true;
