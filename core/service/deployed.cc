@@ -7,7 +7,6 @@
 #include "core/service/joining/announced.h"
 #include "core/service/no_leader.h"
 #include "core/service/talk.h"
-#include "core/tcp/last_copy.h"
 
 namespace wavetank {
 namespace {
@@ -136,23 +135,35 @@ void talk_to_each(const Deployed& deployed, const OperatorLog& log,
     loop->run();
 }
 
-std::vector<ServerStatus> statuses_of(const Deployed& deployed, const OperatorLog& log) {
+namespace {
+
+struct Statuses {
     std::vector<ServerStatus> answers;
+    bool has_last_copy = false;  // only such a server refuses its status
+};
+
+Statuses ask_all(const Deployed& deployed, const OperatorLog& log) {
+    Statuses all;
     talk_to_each(deployed, log, [&](ClientSession& session, ServerId server) {
-        if (auto status = ask_status(session, server)) answers.push_back(*std::move(status));
-        if (!session.refused().empty()) log(session.refused());
+        if (auto status = ask_status(session, server)) all.answers.push_back(*std::move(status));
+        if (session.refused().empty()) return;
+        all.has_last_copy = true;
+        log(session.refused());
     });
-    return answers;
+    return all;
+}
+
+}  // namespace
+
+std::vector<ServerStatus> statuses_of(const Deployed& deployed, const OperatorLog& log) {
+    return ask_all(deployed, log).answers;
 }
 
 std::string complaints_about(const Deployed& deployed, bool with_cause) {
     std::string lines;
-    const std::vector<ServerStatus> answers =
-        statuses_of(deployed, [&](const std::string& line) { lines += line + "\n"; });
+    const Statuses all = ask_all(deployed, [&](const std::string& line) { lines += line + "\n"; });
     // The usual advice would end the last copy.
-    return with_cause && lines.find(kHasLostDisk) == std::string::npos
-               ? lines + why_no_leader(answers)
-               : lines;
+    return with_cause && !all.has_last_copy ? lines + why_no_leader(all.answers) : lines;
 }
 
 }  // namespace wavetank

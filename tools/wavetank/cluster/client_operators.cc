@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/text.h"
+#include "core/client/ask_status.h"
 #include "core/client/members_change.h"
 #include "core/service/deployed.h"
 #include "core/service/no_leader.h"
-#include "core/tcp/last_copy.h"
 #include "tools/cluster/kept_process.h"
 #include "tools/wavetank/base/json_output.h"
 
@@ -172,8 +172,12 @@ int list_members(const Program& program, const ClientCall& call) {
 int show_status(const Program& program, const Deployed& deployment, std::string* json) {
     std::vector<std::optional<ServerStatus>> answers;
     const ServerStatus* leader = nullptr;
+    bool has_last_copy = false;  // only such a server refuses its status
     for (const DeployedServer& server : deployment.servers) {
-        answers.push_back(status_of(deployment, server.id, kStatusPatience));
+        talk_to(deployment, {kStatusPatience, kStatusPatience}, [&](ClientSession& session) {
+            answers.push_back(ask_status(session, server.id));
+            has_last_copy |= !session.refused().empty();
+        });
     }
     for (const auto& status : answers) {
         if (!status || status->role != Role::Leader) continue;
@@ -205,8 +209,7 @@ int show_status(const Program& program, const Deployed& deployment, std::string*
     for (const std::string& line : table_lines(rows)) program.out << line << "\n";
     const std::string complaints = silent ? complaints_about(deployment, false) : "";
     program.out << remarks;
-    if (leader != nullptr || complaints.find(kHasLostDisk) == std::string::npos)
-        program.out << why_no_leader(answered);
+    if (leader != nullptr || !has_last_copy) program.out << why_no_leader(answered);
     program.err << complaints;
     return leader != nullptr && why_split(answered).empty() ? kExitPassed : kExitFailed;
 }
