@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
+
 #include "core/process/durable_file.h"
 #include "core/process/ownership.h"
 #include "core/server/version_1_state.h"
@@ -61,6 +63,9 @@ Result<OpenedStore> open_storage(const StoreRequest& request, const Deployment& 
                                      ? recover(LogFileStorage::open(storage), request)
                                      : recover(LogFileStorage::open_database(storage), request);
     if (!opened.ok()) return opened;
+    // Cleaning jobs remove empty files. SQLite takes a file of one byte for an empty one.
+    std::error_code ignored;
+    std::filesystem::resize_file(request.data + "/raft.lock", 1, ignored);
     const auto error = check_options_of_version_1({request.data + "/raft.db", ""},
                                                   opened.value().recovered, setup.conversion);
     if (error) return *error;

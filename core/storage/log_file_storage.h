@@ -68,8 +68,9 @@ class LogFileStorage final : public Store {
     }
     std::optional<Error> seal() override;
     std::optional<Error> lost_file() override {
+        const std::optional<Error> of_log = log_->lost_file();
         const std::optional<Error> of_database = database_->lost_file();
-        return of_database ? of_database : log_->lost_file();
+        return of_log ? of_log : of_database;  // the latter may say that no data is lost
     }
 
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override {

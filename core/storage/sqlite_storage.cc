@@ -115,6 +115,13 @@ Result<SqliteDatabase> open_reader(const SqliteDatabase::Place& place) {
     return database;
 }
 
+Error overwritten_database(std::string_view path) {
+    return Error{fmt::format(
+        "{} was overwritten, with an older copy or by the checkpoint of another SQLite program. "
+        "After a checkpoint the data is intact, and a restart is enough",
+        path)};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open(const Setup& setup) {
@@ -153,20 +160,24 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open(const Setup& setup) {
     return storage;
 }
 
+// The worst loss is named.
 std::optional<Error> SqliteStorage::lost_file() {
+    constexpr std::string_view kHarmless = "That file holds no data, so a restart is enough";
+    enum { Database, Wal, WalIndex, Lock };
     if (files_.empty()) {
-        for (const char* name : {"/raft.db", "/raft.db-wal", "/raft.lock", "/raft.db-shm"})
+        for (const char* name : {"/raft.db", "/raft.db-wal", "/raft.db-shm", "/raft.lock"})
             files_.emplace_back(directory_ + name);
     }
-    for (const NamedFile& file : files_) {
-        if (auto loss = file.loss()) return loss;
-    }
-    if (const char* path = vfs_->overwritten()) return overwritten_file(path);
+    if (auto loss = files_[Database].loss()) return loss;
+    if (auto loss = files_[Wal].loss()) return loss;
+    if (const char* path = vfs_->overwritten()) return overwritten_database(path);
+    if (auto loss = files_[WalIndex].loss(kHarmless)) return loss;
     // SQLite takes an older index of its log for the commit of another program. It maps that file
     // in parts of 32 KiB, and would get a SIGBUS from a shorter one.
-    if (files_.back().is_shorter_than(32 << 10) || writer_->has_foreign_commit())
-        return overwritten_file(directory_ + "/raft.db or raft.db-shm");
-    return std::nullopt;
+    has_foreign_change_ = has_foreign_change_ || files_[WalIndex].is_shorter_than(32 << 10) ||
+                          writer_->has_foreign_commit();
+    if (has_foreign_change_) return overwritten_database(directory_ + "/raft.db or raft.db-shm");
+    return files_[Lock].loss(kHarmless);
 }
 
 Result<Recovered> SqliteStorage::recover() {

@@ -150,6 +150,7 @@ class SqliteStorage final : public Store {
     uint64_t recovered_bytes_max_ = 0;
     std::string directory_;
     std::vector<NamedFile> files_;
+    bool has_foreign_change_ = false;
 };
 
 }  // namespace wavetank

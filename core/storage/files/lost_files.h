@@ -15,16 +15,29 @@
 
 namespace wavetank {
 
-// Remembers which file of the operating system has this path now, if any.
+// The absolute path without symbolic links; `path` itself if there is none.
+std::string real_path_of(const std::string& path);
+
+// Remembers which file of the operating system has this path now, if any. If only a symbolic link
+// to its folder is missing later, the file is still in its place.
 class NamedFile {
  public:
-    explicit NamedFile(std::string path);
-    std::optional<Error> loss() const;
+    struct Paths {
+        std::string given;
+        std::string real;  // without links to its folder
+    };
+    explicit NamedFile(const std::string& path);
+    // For a file in this open folder, which may have lost its name already.
+    NamedFile(Paths paths, int folder);
+    // It ends when the file is back. The message ends with `advice`.
+    std::optional<Error> loss(
+        std::string_view advice = "The server goes on if the same file comes back");
     bool is_shorter_than(int64_t bytes) const;
 
  private:
-    std::string path_;
+    Paths paths_;
     std::optional<std::pair<uint64_t, uint64_t>> number_;  // device and inode
+    const char* problem_ = nullptr;                        // at the last look that had a result
 };
 
 // The first bytes of the last write to a file, and of the last one before the previous look. A
@@ -38,6 +51,7 @@ class WriteSamples {
     void forget(uint64_t offset, uint64_t size);
     void wrote(uint64_t offset, std::string_view head);
     // `read` fills its zeroed buffer as far as the file reaches. False if the disk refuses.
+    // Once true, it stays so.
     bool are_gone(const std::function<bool(uint64_t offset, std::span<char> out)>& read);
 
  private:
@@ -46,6 +60,7 @@ class WriteSamples {
         std::string bytes;
     };
     std::array<Sample, 2> samples_;  // the newest first
+    bool are_gone_ = false;
 };
 
 Error overwritten_file(std::string_view path);

@@ -22,7 +22,8 @@ Error refused(const char* what, const std::string& path) {
 
 class SystemFile final : public FileDirectory::File {
  public:
-    SystemFile(int file, std::string path) : file_(file), path_(std::move(path)) {}
+    SystemFile(int file, const NamedFile::Paths& paths, int folder)
+        : file_(file), path_(paths.given), name_(paths, folder) {}
     SystemFile(const SystemFile&) = delete;
     SystemFile& operator=(const SystemFile&) = delete;
     ~SystemFile() override { ::close(file_); }
@@ -74,27 +75,38 @@ class SystemFile final : public FileDirectory::File {
  private:
     const int file_;
     const std::string path_;
-    const NamedFile name_{path_};
+    NamedFile name_;
     WriteSamples samples_;
 };
 
 }  // namespace
 
+SystemDirectory::SystemDirectory(std::string path, Access access)
+    : path_(std::move(path)),
+      real_path_(real_path_of(path_)),
+      folder_(::open(path_.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC)),
+      access_(access) {}
+
+SystemDirectory::~SystemDirectory() {
+    if (folder_ >= 0) ::close(folder_);
+}
+
 Result<FileDirectory::FileRef> SystemDirectory::open(const std::string& name) {
     const std::string path = path_ + "/" + name;
     const int mode = access_ == Access::ReadOnly ? O_RDONLY : O_RDWR;
-    const int file = ::open(path.c_str(), mode | O_CLOEXEC);
+    const int file = ::openat(folder_, name.c_str(), mode | O_CLOEXEC);
     if (file < 0) return refused("open", path);
-    return FileRef(std::make_shared<SystemFile>(file, path));
+    return FileRef(std::make_shared<SystemFile>(
+        file, NamedFile::Paths{path, real_path_ + "/" + name}, folder_));
 }
 
 // Syncs often, because syncs of other files have to wait meanwhile. The parts are even smaller,
 // because the system caches each part as one unit, and later syncs look at all blocks of a unit.
 void SystemDirectory::fill(const std::string& name, uint64_t bytes, Zeros zeros) {
     const std::string path = path_ + "/" + name;
-    const int file = ::open(path.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_EXCL, 0644);
+    const int file = ::openat(folder_, name.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_EXCL, 0644);
     if (file < 0) return;
-    SystemFile out(file, path);
+    SystemFile out(file, {path, path}, folder_);
     if (zeros == Zeros::Reserved) {
         (void)::posix_fallocate(file, 0, static_cast<off_t>(bytes));
         return;
@@ -121,12 +133,13 @@ Result<std::vector<std::string>> SystemDirectory::list() {
 
 std::optional<Error> SystemDirectory::remove(const std::string& name) {
     const std::string path = path_ + "/" + name;
-    if (::unlink(path.c_str()) != 0 && errno != ENOENT) return refused("remove", path);
+    if (::unlinkat(folder_, name.c_str(), 0) != 0 && errno != ENOENT)
+        return refused("remove", path);
     return std::nullopt;
 }
 
 std::optional<Error> SystemDirectory::sync() {
-    const int directory = ::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const int directory = ::openat(folder_, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     const bool done = directory >= 0 && ::fsync(directory) == 0;
     const auto error = done ? std::nullopt : std::optional(refused("sync", path_));
     if (directory >= 0) ::close(directory);

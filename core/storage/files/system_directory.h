@@ -1,10 +1,9 @@
 // A directory of the operating system. Errors say what was tried on which file, and the system's
-// reason.
+// reason. The directory must exist. It is kept open, so a rename of it lets no write fail.
 #pragma once
 
 #include <cstdint>
 #include <string>
-#include <utility>
 
 #include "core/storage/files/file_directory.h"
 
@@ -14,8 +13,10 @@ class SystemDirectory : public FileDirectory {
  public:
     // `ReadOnly`: for somebody who only looks at the files, and may have no right to change them.
     enum class Access : uint8_t { ReadOnly, ReadAndWrite };
-    explicit SystemDirectory(std::string path, Access access = Access::ReadAndWrite)
-        : path_(std::move(path)), access_(access) {}
+    explicit SystemDirectory(std::string path, Access access = Access::ReadAndWrite);
+    SystemDirectory(const SystemDirectory&) = delete;
+    SystemDirectory& operator=(const SystemDirectory&) = delete;
+    ~SystemDirectory() override;
 
     Result<FileRef> open(const std::string& name) override;
     void fill(const std::string& name, uint64_t bytes, Zeros zeros) override;
@@ -25,6 +26,8 @@ class SystemDirectory : public FileDirectory {
 
  private:
     const std::string path_;
+    const std::string real_path_;
+    const int folder_;
     const Access access_;
 };
 

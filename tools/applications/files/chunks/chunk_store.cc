@@ -25,7 +25,18 @@ std::optional<Error> sync_chunks(const std::string& folder) {
     return ::access(folder.c_str(), F_OK) == 0 ? sync_path(folder) : std::nullopt;
 }
 
-ChunkStore::ChunkStore(std::string folder) : folder_(std::move(folder)) {
+namespace {
+
+// The server goes on if a symbolic link to its folder is removed.
+std::string without_links(std::string folder) {
+    std::error_code failure;
+    std::string real = std::filesystem::weakly_canonical(folder, failure);
+    return failure ? std::move(folder) : std::move(real);
+}
+
+}  // namespace
+
+ChunkStore::ChunkStore(std::string folder) : folder_(without_links(std::move(folder))) {
     std::error_code failure;
     for (const auto& file : std::filesystem::directory_iterator(folder_, failure)) {
         if (!is_chunk_name(file.path().filename().string())) ::unlink(file.path().c_str());
@@ -39,7 +50,8 @@ bool ChunkStore::has(const std::string& chunk) const {
 std::optional<Error> ChunkStore::put(const std::string& chunk, std::string_view bytes) {
     if (has(chunk)) return std::nullopt;  // another client was faster
     std::error_code ignored;              // then the file cannot be created
-    std::filesystem::create_directories(folder_, ignored);
+    // Not those above it: they may have another name for a moment.
+    std::filesystem::create_directory(folder_, ignored);
     const std::string draft = fmt::format("{}.{}", path(chunk), ++drafts_);
     std::optional<Error> error = replace_durably({.path = path(chunk), .draft = draft}, bytes);
     if (error) remove(chunk);  // it may have its name, which is not durable

@@ -50,6 +50,22 @@ TEST(ChunkStore, KeepsAChunkThatCannotBeWrittenAgain) {
     std::filesystem::remove_all(folder);
 }
 
+TEST(ChunkStore, DoesNotCreateAMissingDataFolderAgain) {
+    namespace fs = std::filesystem;
+    const fs::path top = testing::TempDir() + "/chunk_store_link_test";
+    fs::remove_all(top);
+    fs::create_directories(top / "real");
+    fs::create_symlink("real", top / "link");
+    ChunkStore store(top / "link/chunks");
+    fs::remove(top / "link");
+    EXPECT_FALSE(store.put(name_of_chunk("a"), "a"));
+    EXPECT_TRUE(fs::exists(top / "real/chunks" / name_of_chunk("a")));
+    fs::rename(top / "real", top / "away");
+    EXPECT_TRUE(store.put(name_of_chunk("b"), "b"));
+    EXPECT_FALSE(fs::exists(top / "real"));
+    fs::remove_all(top);
+}
+
 TEST(ChunkStore, AFolderThatCannotBeSyncedIsAnError) {
     EXPECT_TRUE(sync_chunks("/proc"));
     EXPECT_FALSE(sync_chunks(testing::TempDir()));
