@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -87,6 +88,29 @@ bool read_about(std::string_view bytes, Backup& backup) {
     return in.finished();
 }
 
+// The process that had the lock before may have published this file meanwhile.
+bool lock_draft(int file, const std::string& path) {
+    if (::flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) return false;
+    struct stat opened {};
+    struct stat named {};
+    return ::fstat(file, &opened) == 0 && ::stat(path.c_str(), &named) == 0 &&
+           opened.st_ino == named.st_ino;
+}
+
+// A copy is for file systems without hard links.
+std::optional<Error> link_or_copy(const std::string& path, const Draft& kept) {
+    std::error_code failure;
+    if (fs::equivalent(path, kept.path, failure)) return std::nullopt;
+    fs::remove(kept.draft, failure);
+    fs::create_hard_link(path, kept.draft, failure);
+    if (failure) fs::copy_file(path, kept.draft, failure);
+    std::optional<Error> error =
+        failure ? Error{fmt::format("cannot keep {} as {}: {}", path, kept.path, failure.message())}
+                : publish_draft(kept);
+    fs::remove(kept.draft, failure);
+    return error;
+}
+
 }  // namespace
 
 std::optional<Error> refuse_pipe(const std::string& path) {
@@ -148,7 +172,7 @@ Result<std::unique_ptr<BackupWriter>> BackupWriter::open(const std::string& give
     const int file =
         ::open(part.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
     if (file < 0) return system_error("create", part);
-    if (::flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    if (!lock_draft(file, part)) {
         ::close(file);
         return Error{fmt::format("another process writes the backup {}", given)};
     }
@@ -184,6 +208,20 @@ std::optional<Error> BackupWriter::add(const std::string& name, std::string_view
     return write(Encoder().u64(check_).view());
 }
 
+// An interrupted call may have given the file its second name already.
+std::optional<std::string> BackupWriter::keep_earlier(const std::string& stem) {
+    for (int number = 1; number <= kKeptMax; ++number) {
+        const std::string name = number == 1 ? stem : stem + std::to_string(number);
+        std::error_code failure;
+        const fs::file_status found = fs::symlink_status(name, failure);
+        const bool is_second_name = fs::is_regular_file(found) &&
+                                    fs::equivalent(name, path_, failure) &&
+                                    fs::canonical(name, failure) != fs::canonical(path_, failure);
+        if (found.type() == fs::file_type::not_found || is_second_name) return kept_ = name;
+    }
+    return std::nullopt;
+}
+
 Result<uint64_t> BackupWriter::finish(const Backup& backup) {
     Encoder about;
     about.bytes(backup.state.application).u64(backup.cluster);
@@ -197,6 +235,10 @@ Result<uint64_t> BackupWriter::finish(const Backup& backup) {
     if (::fsync(file_) != 0) return system_error("write", part);
     ::posix_fadvise(file_, 0, 0, POSIX_FADV_DONTNEED);  // so that it is read back from the disk
     if (const Result<Backup> read = read_backup(part); !read.ok()) return read.error();
+    if (!kept_.empty()) {
+        if (auto error = link_or_copy(path_, {.path = kept_, .draft = kept_ + ".link"}))
+            return *std::move(error);
+    }
     if (auto error = publish_draft({.path = path_, .draft = part})) return *std::move(error);
     finished_ = true;
     return bytes_;

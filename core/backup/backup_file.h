@@ -43,6 +43,10 @@ class BackupWriter {
     // Requires a new name that does not begin with '/'.
     std::optional<Error> add(const std::string& name, std::string_view content);
     bool has(const std::string& name) const { return names_.contains(name); }
+    // Lets `finish` keep the file that it replaces, as `stem`, or with a number from 2 on after it.
+    // Returns that name; nothing if kKeptMax names are taken.
+    static constexpr int kKeptMax = 10;
+    std::optional<std::string> keep_earlier(const std::string& stem);
     // Makes the file durable, reads it back, and gives it its name. Returns its size.
     Result<uint64_t> finish(const Backup& backup);
 
@@ -52,6 +56,7 @@ class BackupWriter {
 
     const std::string path_;
     const int file_;
+    std::string kept_;
     std::set<std::string> names_;
     uint64_t check_ = 0;
     uint64_t bytes_ = 0;

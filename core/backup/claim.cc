@@ -47,12 +47,13 @@ std::optional<Error> claim(Store& store, const Machine& machine) {
 }
 
 Result<Origin> note_start(Store& store, uint64_t drawn) {
-    constexpr std::size_t kStartsKept = 256;
     const Result<std::string> record = store.origin();
     if (!record.ok()) return record.error();
     Origin origin = decode_origin(record.value()).value_or(Origin());
+    if (!origin.starts.empty())
+        drawn = (origin.starts.front() & Origin::kFolderBits) | (drawn & ~Origin::kFolderBits);
     origin.starts.insert(origin.starts.begin(), drawn);
-    if (origin.starts.size() > kStartsKept) origin.starts.pop_back();
+    if (origin.starts.size() > Origin::kStartsKept) origin.starts.pop_back();
     if (auto error = store.set_origin(encode(origin))) return *std::move(error);
     return origin;
 }

@@ -47,14 +47,16 @@ std::string encode(const Origin& origin) {
         .u64(origin.traits.class_name)
         .u64(origin.traits.verbs);
     for (const uint64_t start : origin.starts) out.u64(start);
+    if (origin.has_uncommitted) out.u8(1);
     return out.take();
 }
 
 std::optional<Origin> decode_origin(std::string_view bytes) {
     Decoder in(bytes);
     Origin origin{std::string(in.bytes()), {in.u64(), in.u64(), in.u64()}};
-    for (std::string_view rest = in.rest(); rest.size() >= 8; rest.remove_prefix(8))
-        origin.starts.push_back(Decoder(rest).u64());
+    std::string_view rest = in.rest();
+    for (; rest.size() >= 8; rest.remove_prefix(8)) origin.starts.push_back(Decoder(rest).u64());
+    origin.has_uncommitted = !rest.empty();
     return in.finished() ? std::optional(std::move(origin)) : std::nullopt;
 }
 

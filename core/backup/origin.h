@@ -2,6 +2,7 @@
 // backups store this, and servers tell each other their application.
 //
 // Format (core/base/bytes.h): bytes name, the three u64 of the traits, and a u64 for each start.
+// One more byte follows if `has_uncommitted` is set; release 0.4.0 ignores it.
 #pragma once
 
 #include <cstdint>
@@ -33,8 +34,14 @@ struct Origin {
     ApplicationTraits traits;
     // A server draws a number at each start. Its folder keeps the last ones, the newest first, and
     // a backup has the newest of each server. A cluster that was created again, or put back from a
-    // copy of stopped servers, knows none of these.
+    // copy of stopped servers, knows none of these. After release 0.4.0, a start has the
+    // kFolderBits of the one before it.
     std::vector<uint64_t> starts = {};
+    // A backup from the memory of a server may end with entries that were never committed.
+    bool has_uncommitted = false;
+
+    static constexpr std::size_t kStartsKept = 256;
+    static constexpr uint64_t kFolderBits = ~uint64_t{0} << 32;
 };
 Origin origin_of(const Machine& machine);
 std::string encode(const Origin& origin);

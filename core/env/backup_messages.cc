@@ -59,4 +59,25 @@ std::optional<FolderReply> decode_folder_reply(std::string_view bytes) {
     return status ? std::optional(FolderReply{origin, is_lost, *status}) : std::nullopt;
 }
 
+std::string encode(const ChainsRequest& request) {
+    return Encoder().bytes("chains").u64(request.earlier.value()).u64(request.later.value()).take();
+}
+
+std::optional<ChainsRequest> decode_chains_request(std::string_view bytes) {
+    Decoder in(bytes);
+    if (in.bytes() != "chains") return std::nullopt;
+    const ChainsRequest request{.earlier = LogIndex(in.u64()), .later = LogIndex(in.u64())};
+    return in.finished() ? std::optional(request) : std::nullopt;
+}
+
+std::string encode(const ChainsReply& reply) {
+    return Encoder().u64(reply.earlier).u64(reply.later).u32(reply.founders).take();
+}
+
+std::optional<ChainsReply> decode_chains_reply(std::string_view bytes) {
+    Decoder in(bytes);
+    const ChainsReply reply{.earlier = in.u64(), .later = in.u64(), .founders = in.u32()};
+    return in.finished() ? std::optional(reply) : std::nullopt;
+}
+
 }  // namespace wavetank

@@ -6,6 +6,8 @@
 //   ReadSnapshot           u64 at_least, u64 offset
 //   its reply              bytes application, last, u64 bytes, u64 digest, rest data
 //   reply to kAskForFolder bytes kAskForFolder, bytes origin, u8 is_lost, rest status
+//   ReadSnapshot of chains bytes "chains", u64 earlier, u64 later
+//   its reply              u64 earlier, u64 later, u32 founders
 //   last                   as in core/raft/log_base_bytes.h
 #pragma once
 
@@ -51,5 +53,22 @@ struct FolderReply {
 };
 std::string encode(const FolderReply& reply);
 std::optional<FolderReply> decode_folder_reply(std::string_view bytes);
+
+// Asks for the digests of the server's log up to two entries (chain_entry). Releases up to 0.4.0
+// refuse it.
+struct ChainsRequest {
+    LogIndex earlier;
+    LogIndex later;
+};
+std::string encode(const ChainsRequest& request);
+std::optional<ChainsRequest> decode_chains_request(std::string_view bytes);
+
+struct ChainsReply {
+    uint64_t earlier = 0;  // zero: unknown
+    uint64_t later = 0;
+    uint32_t founders = 0;  // the cluster's first voters; zero if the server has joined later
+};
+std::string encode(const ChainsReply& reply);
+std::optional<ChainsReply> decode_chains_reply(std::string_view bytes);
 
 }  // namespace wavetank

@@ -66,7 +66,7 @@ class Replica {
     // taken or transferred, or if nothing was applied since the last one.
     bool take_snapshot();
     // For a server that has lost its disk: applies the rest of its log, committed or not, and saves
-    // the state. Returns the last entry in it, if there is one. The replica is stuck afterwards.
+    // the state. Returns the last entry in it, if there is one. The replica may be stuck then.
     std::optional<LogBase> save_all(std::string& out);
 
     ServerStatus status() const;

@@ -166,7 +166,7 @@ void Replica::read_for_backup(const ClientRequest& request) {
 
 // Another server may have acknowledged entries that are not known to be committed here.
 std::optional<LogBase> Replica::save_all(std::string& out) {
-    stuck_ = true;
+    if (sizing_ || snapshot_ || applied_ < raft_.log().last_index()) stuck_ = true;
     give_up_sizing();
     if (snapshot_) give_up_snapshot();
     const Log& log = raft_.log();

@@ -1,5 +1,5 @@
 wavetank_layer(NAME core/tcp
-    SOURCES acceptor.cc connection.cc dialer.cc filling_directory.cc greetings.cc last_copy.cc operator_log.cc
+    SOURCES acceptor.cc backup_marks.cc connection.cc dialer.cc filling_directory.cc greetings.cc last_copy.cc operator_log.cc
             peer.cc rivals.cc role_log.cc send_queue.cc server_recording.cc storage_worker.cc tcp_server.cc
             roster/members_gate.cc roster/roster.cc roster/roster_messages.cc roster/roster_service.cc
             sockets/address.cc sockets/address_race.cc sockets/asio.cc sockets/listener.cc

@@ -11,20 +11,23 @@
 
 namespace wavetank {
 
-// Part of the reason with which such a server refuses its status.
+// Part of the reason with which such a server refuses its status. Clients of release 0.4.0 look
+// for these words; later ones look at the reply's status.
 inline constexpr std::string_view kHasLostDisk = "has lost its disk";
 
 class LastCopy {
  public:
-    // `replica` must outlive this object, and gets no more inputs.
+    // `replica` must outlive this object, and gets no inputs meanwhile.
     LastCopy(RecordedReplica& replica, std::string why) : replica_(replica), why_(std::move(why)) {}
+    // True if this is a new reason.
+    bool set_reason(const std::string& why) { return std::exchange(why_, why) != why; }
     ClientReply answer(const ClientRequest& request);
 
  private:
     std::optional<std::string> piece_for(const ClientRequest& request);
 
     RecordedReplica& replica_;
-    const std::string why_;
+    std::string why_;
     const LogIndex committed_ = replica_.replica().raft().commit_index();
     // The state is saved at the first request for it.
     std::optional<LogBase> last_;

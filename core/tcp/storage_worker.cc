@@ -54,6 +54,14 @@ void StorageWorker::submit(std::vector<Write>& writes) {
     wake_.notify_one();
 }
 
+void StorageWorker::resume() {
+    wake_.notify_one();
+    thread_.join();
+    has_lost_file_ = failed_ = false;
+    busy_ = true;
+    thread_ = std::thread([this] { run(); });
+}
+
 // Requires the lock.
 bool StorageWorker::is_quick(const std::vector<Write>& writes) const {
     if (writes.empty() || !events_.stand_in) return false;
@@ -181,7 +189,11 @@ std::optional<Error> StorageWorker::look_at_files() {
 Result<WriteId> StorageWorker::timed_commit(const std::vector<Write>& writes) {
     const Clock::time_point began = Clock::now();
     if (began - looked_at_ >= kBetweenLooks) {
-        if (auto loss = look_at_files()) return *std::move(loss);
+        if (auto loss = look_at_files()) {
+            const std::lock_guard lock(mutex_);
+            queued_.insert(queued_.begin(), writes.begin(), writes.end());
+            return *std::move(loss);
+        }
     }
     Result<WriteId> upto = store_.commit(writes);
     if (!upto.ok()) return upto;

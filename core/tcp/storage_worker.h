@@ -3,7 +3,8 @@
 // Writes submitted during a commit are queued, and the next commit includes all of them. So the
 // batches grow with the load, and no write waits for a timer. After a short time without writes it
 // seals the store; then it sleeps until the next write. Before commits and while it is idle, it
-// looks now and then for files that the store has lost. A loss counts as a failed write.
+// looks now and then for files that the store has lost. A loss counts as a failed write,
+// but that write was not begun, so the worker can resume.
 //
 // On a fast disk, waking the thread and the loop in turn costs as much as the sync. So the loop may
 // commit by itself. If the disk stalls meanwhile, the two threads change places: the worker's
@@ -64,6 +65,9 @@ class StorageWorker {
 
     // True if the last event was about a lost file.
     bool has_lost_file() const { return has_lost_file_; }
+    // Goes on with the writes that are not durable. Requires that event. Between the event and this
+    // call, the caller may use the store.
+    void resume();
     // The number of durable writes.
     uint64_t writes() const { return durable_writes_.load(std::memory_order_relaxed); }
 

@@ -16,7 +16,9 @@
 #include "core/env/backup_messages.h"
 #include "core/process/durable_file.h"
 #include "core/recording/recorded_replica.h"
+#include "core/storage/files/lost_files.h"
 #include "core/tcp/acceptor.h"
+#include "core/tcp/backup_marks.h"
 #include "core/tcp/greetings.h"
 #include "core/tcp/last_copy.h"
 #include "core/tcp/peer.h"
@@ -34,6 +36,7 @@ namespace {
 constexpr uint64_t kRequestBytes = 256;
 // For so long after a request for a snapshot, a failure of the disk may be its result.
 constexpr Duration kAfterSnapshot = seconds(3);
+constexpr std::chrono::milliseconds kBetweenLooksForLostFiles{100};
 
 uint64_t random_seed() {
     std::random_device device;
@@ -119,7 +122,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Duration disk_silence() const;
     void show_counts();
     StorageWorker::Events storage_events();
-    bool goes_on() const { return !failure_ && !(stopping_ && may_end()); }
+    bool goes_on() const { return !failure_ && !lost_file_ && !(stopping_ && may_end()); }
     void take_turn(std::optional<WriteId> written);
     std::optional<WriteId> commit_here();
     void flush();
@@ -129,7 +132,10 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     void on_write_failed(WriteId id, const Error& why);
     void stop_if(const std::optional<Error>& problem);
     void stop_for_disk(const char* verb, const Error& why);
+    void wait_for_files();
     void keep_last_copy();
+    void refuse_as_last_copy(const Error& why);
+    std::optional<std::string> answer_for_backup(const ClientRequest& request);
     void claim_store();
     void look_for_damage();
     void look_for_fork();
@@ -174,6 +180,8 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         Instant::never();  // the time for which the timer is set; never: it is not set
 
     uint64_t log_bytes_peak_ = 0;  // in memory, since return_memory has acted
+    LogIndex loads_upto_;  // the end of a log or snapshot that was loaded, until it is applied
+    bool log_has_shrunk_ = false;  // since the start
     uint64_t group_bytes_ = 0;     // of the requests in this turn
     std::vector<Write> writes_;    // of this turn
     // The requests that one handler passes on have all arrived before the first of them is handled.
@@ -187,6 +195,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         0;  // local clock, see Counts::disk_silence; 0 if no write is pending
     std::optional<Error> failure_;
     std::optional<Error> disk_failure_;  // if that is the cause of `failure_`
+    std::optional<Error> lost_file_;     // no write has failed, so the server may go on later
     Instant serves_snapshot_until_;
     std::unique_ptr<LastCopy> last_copy_;
     Origin origin_;
@@ -200,6 +209,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
 
     std::unique_ptr<RecordedReplica> recorded_;  // gets all calls that change the replica
     const Replica* replica_ = nullptr;
+    std::unique_ptr<BackupMarks> marks_;
     std::unique_ptr<MembersGate> gate_;
     std::shared_ptr<Roster> roster_;
     std::unique_ptr<RosterService> roster_service_;  // null without a roster
@@ -209,10 +219,10 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
 RealServer::RealServer(Setup setup)
     : id_(setup.options.id),
       cluster_(setup.cluster),
-      directory_(setup.directory),
+      directory_(real_path_of(setup.directory)),
       split_note_(directory_.empty()
                       ? ""
-                      : fmt::format("{}/split-of-{}", directory_, setup.cluster.value())),
+                      : fmt::format("{}/split-of-{}", setup.directory, setup.cluster.value())),
       sessions_(setup.sessions),
       log_(setup.log),
       companion_(setup.companion),
@@ -242,6 +252,8 @@ RealServer::RealServer(Setup setup)
                                                   std::move(setup.machine));
     replica_ = &recorded_->replica();
     log_bytes_peak_ = replica_->raft().log().bytes_in_memory();
+    loads_upto_ = replica_->raft().log().last_index();
+    marks_ = std::make_unique<BackupMarks>(directory_, replica_->raft(), *store_);
     roster_ = std::move(setup.roster);
     open_administration(std::move(setup.members_guard));
 }
@@ -308,6 +320,7 @@ Result<bool> RealServer::run() {
     while (goes_on()) {
         const std::optional<WriteId> written = commit_here();
         if (written || goes_on()) take_turn(written);
+        if (lost_file_) wait_for_files();
     }
     worker_->submit(writes_);
     for (const auto& [server, peer] : peers_) peer->close();
@@ -326,23 +339,49 @@ void RealServer::claim_store() {
     origin_ = origin.value();
 }
 
+// The replica gets no inputs meanwhile. For the protocol, this is a pause of the process.
+void RealServer::wait_for_files() {
+    shown_.leader = 0;
+    while (lost_file_ && !stopping_ && !failure_) {
+        refuse_as_last_copy(*lost_file_);
+        const auto next_look = std::chrono::steady_clock::now() + kBetweenLooksForLostFiles;
+        acceptor_.flush();
+        while (io_->run_one_until(next_look) > 0) acceptor_.flush();
+        lost_file_ = store_->lost_file();
+        // A backup has applied entries that may not be committed.
+        if (!lost_file_ && replica_->stuck())
+            lost_file_ = Error{"its files are back and intact, so a restart is enough"};
+    }
+    if (lost_file_) return stop_for_disk("write to", *lost_file_);
+    log_("its files are back, so it goes on");
+    last_copy_.reset();
+    request_time_.reset();
+    if (silent_since_ != 0) silent_since_ = clock_.now().local.nanos;
+    worker_->resume();
+    flush();
+}
+
 void RealServer::keep_last_copy() {
-    const bool is_known = worker_->has_lost_file();
     recorded_->hold();
     handle(WriteFailed{last_write_});  // a leader steps down, and waiting clients learn of it
     recorded_->release();
     show_counts();
     worker_.reset();
-    const std::optional<Error> loss = is_known ? disk_failure_ : store_->lost_file();
+    const std::optional<Error> loss = store_->lost_file();
     if (!loss && clock_.now().local >= serves_snapshot_until_) return;
-    const std::string why = fmt::format(
-        "server {} {}, and acknowledges nothing more: {}. If the others have no leader, run "
-        "`backup` first: the data may be only in its memory. Then replace it, or mend the disk and "
-        "restart it (docs/data.md)",
-        id_.value(), kHasLostDisk, loss.value_or(disk_failure_.value()).message);
-    log_("ERROR: " + why);
-    last_copy_ = std::make_unique<LastCopy>(*recorded_, why);
+    if (loss) log_("ERROR: " + loss->message);
+    refuse_as_last_copy(
+        {disk_failure_.value().message + ". It needs a restart when the disk is mended"});
     for (acceptor_.flush(); !stopping_; acceptor_.flush()) io_->run_one();
+}
+
+void RealServer::refuse_as_last_copy(const Error& why) {
+    const std::string words = fmt::format(
+        "server {} {}, and acknowledges nothing: {}. If the others have no leader, run `backup` "
+        "before you stop it (docs/data.md, \"Lost files\")",
+        id_.value(), kHasLostDisk, why.message);
+    if (!last_copy_) last_copy_ = std::make_unique<LastCopy>(*recorded_, "");
+    if (last_copy_->set_reason(words)) log_("ERROR: " + words);
 }
 
 StorageWorker::Events RealServer::storage_events() {
@@ -400,6 +439,7 @@ void RealServer::take_turn(std::optional<WriteId> written) {
     look_for_refused_snapshot();
     look_for_unreadable_data();
     flush();
+    marks_->after_turn();
     return_memory();
     ++counts_.turns;
     show_counts();
@@ -415,16 +455,36 @@ void RealServer::handle(const Input& input) {
 void RealServer::on_request(const ClientRequest& request) {
     ++counts_.steps;
     if (!request_time_) request_time_ = clock_.now();
-    if (request.kind == RequestKind::Status && request.body.bytes() == kAskForFolder) {
-        const FolderReply folder{encode(origin_), last_copy_ != nullptr, replica_->status()};
-        return reply({request.client, request.request, ReplyStatus::Ok, {}, {}, encode(folder)});
-    }
+    if (auto body = answer_for_backup(request))
+        return reply({request.client, request.request, ReplyStatus::Ok, {}, {}, *std::move(body)});
     if (last_copy_) return reply(last_copy_->answer(request));
     if (request.kind == RequestKind::ReadSnapshot || request.kind == RequestKind::TakeSnapshot)
         serves_snapshot_until_ = request_time_->local + kAfterSnapshot;
     if (request.kind == RequestKind::ChangeMembers) return gate_->request(request);
     recorded_->request(request);
     group_bytes_ += request.body.size() + kRequestBytes;
+}
+
+std::optional<std::string> RealServer::answer_for_backup(const ClientRequest& request) {
+    if (request.kind == RequestKind::Status && request.body.bytes() == kAskForFolder)
+        return encode(FolderReply{encode(origin_), last_copy_ != nullptr, replica_->status()});
+    if (request.kind != RequestKind::ReadSnapshot) return std::nullopt;
+    // A snapshot that this turn has installed is not reported yet.
+    if (!last_copy_) {
+        recorded_->release();
+        recorded_->hold();
+    }
+    // A busy server may compact this entry before the client asks for its chain.
+    const auto piece = decode_snapshot_piece_request(request.body.bytes());
+    const std::optional<SnapshotMeta>& snapshot = replica_->raft().snapshot();
+    if (piece && snapshot && snapshot->index() >= piece->at_least) marks_->mark(snapshot->index());
+    const std::optional<ChainsRequest> wanted = decode_chains_request(request.body.bytes());
+    if (!wanted) return std::nullopt;
+    const auto& founders = founders_.voters();
+    const bool is_founder = std::ranges::count(founders, id_) > 0;
+    return encode(ChainsReply{.earlier = marks_->mark(wanted->earlier),
+                              .later = marks_->mark(wanted->later),
+                              .founders = is_founder ? static_cast<uint32_t>(founders.size()) : 0});
 }
 
 void RealServer::show_counts() {
@@ -453,6 +513,10 @@ void RealServer::on_written(WriteId upto) {
 }
 
 void RealServer::on_write_failed(WriteId id, const Error& why) {
+    if (!failure_ && worker_->has_lost_file()) {
+        lost_file_ = why;
+        return;
+    }
     handle(WriteFailed{id});
     stop_for_disk("write to", why);
 }
@@ -465,11 +529,18 @@ void RealServer::stop_for_disk(const char* verb, const Error& why) {
 }
 
 // After a start or a long backlog, the allocator would keep the memory of the log for ever.
+// A start loads at most log_memory_bytes, so the first drop is smaller than later ones.
 void RealServer::return_memory() {
-    constexpr uint64_t kWorthReturning = 64 << 20;
-    const uint64_t held = replica_->raft().log().bytes_in_memory();
+    const Raft& raft = replica_->raft();
+    const uint64_t held = raft.log().bytes_in_memory();
     log_bytes_peak_ = std::max(log_bytes_peak_, held);
-    if (log_bytes_peak_ - held < kWorthReturning) return;
+    const uint64_t worth_returning = log_has_shrunk_ ? 64 << 20 : 8 << 20;
+    const bool has_shrunk = log_bytes_peak_ - held >= worth_returning;
+    const bool has_loaded =
+        loads_upto_ && raft.last_applied() >= std::min(loads_upto_, raft.log().last_index());
+    if (!has_loaded && !has_shrunk) return;
+    if (has_loaded) loads_upto_ = {};
+    log_has_shrunk_ |= has_shrunk;
     log_bytes_peak_ = held;
 #ifdef __GLIBC__
     ::malloc_trim(0);
@@ -573,10 +644,12 @@ void RealServer::send(Send& send) {
 
 void RealServer::stepped(const Raft& raft, const Input&, const Output& output) {
     role_log_.stepped(raft, output);
+    marks_->stepped(output);
     if (companion_) companion_->stepped(raft, output);
 }
 
 void RealServer::restored(const SnapshotMeta& snapshot, uint64_t) {
+    loads_upto_ = std::max(loads_upto_, snapshot.index());
     log_(fmt::format("loaded the snapshot at {}", snapshot.index().value()));
 }
 

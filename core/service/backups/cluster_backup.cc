@@ -20,10 +20,11 @@ constexpr int kBackupRoundsMax = 10;
 }  // namespace
 
 Result<GatheredState> gather_state(MakeMachine machine, const Deployed& cluster, Duration patience,
-                                   const DataBeside& beside, BackupWriter& writer) {
+                                   const DataBeside& beside, BackupWriter& writer,
+                                   LogIndex earlier) {
     DataBeside::Names lost_before;
     for (int round = 0; round < kBackupRoundsMax; ++round) {
-        Result<ClusterState> saved = state_for_backup(cluster, patience);
+        Result<ClusterState> saved = state_for_backup(cluster, patience, earlier);
         if (!saved.ok()) return saved.error();
         ReplicatedState state(machine());
         if (auto error = load_saved(saved.value().state, state)) return *error;

@@ -31,9 +31,11 @@ struct GatheredState {
     ClusterState found;
     DataBeside::Names lost;  // parts that it needs, and that no server has
 };
-// Downloads a state that `machine` can load, and adds its parts to `writer`.
+// Downloads a state that `machine` can load, and adds its parts to `writer`. For `earlier`, see
+// state_for_backup.
 Result<GatheredState> gather_state(MakeMachine machine, const Deployed& cluster, Duration patience,
-                                   const DataBeside& beside, BackupWriter& writer);
+                                   const DataBeside& beside, BackupWriter& writer,
+                                   LogIndex earlier = {});
 
 struct RestoreCall {
     std::string backup;  // its path

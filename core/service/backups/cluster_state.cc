@@ -11,7 +11,7 @@
 namespace wavetank {
 namespace {
 
-using Folders = std::vector<FolderReply>;
+using Folders = std::vector<ServerHistory>;
 
 // `server` is zero for the one that confirms the index.
 Result<SavedState> download_from(ServerId server, const Deployed& cluster, Duration patience) {
@@ -44,14 +44,21 @@ Result<SavedState> download_from(ServerId server, const Deployed& cluster, Durat
                              complaints_about(cluster))};
 }
 
-Folders folders_of(const Deployed& cluster) {
+Folders folders_of(const Deployed& cluster, const ChainsRequest& wanted) {
     Folders folders;
     talk_to_each(
         cluster, [](const std::string&) {},
         [&](ClientSession& session, ServerId) {
             const auto reply = session.administer(RequestKind::Status, kAskForFolder);
-            if (auto folder = reply ? decode_folder_reply(reply->body) : std::nullopt)
-                folders.push_back(*std::move(folder));
+            const auto folder = reply ? decode_folder_reply(reply->body) : std::nullopt;
+            if (!folder) return;
+            const auto chains = session.administer(RequestKind::ReadSnapshot, encode(wanted));
+            ServerHistory server{*folder};
+            // Only an earlier release refuses.
+            if (!chains || chains->status != ReplyStatus::Refused)
+                server.chains =
+                    decode_chains_reply(chains ? chains->body : "").value_or(ChainsReply());
+            folders.push_back(std::move(server));
         });
     return folders;
 }
@@ -72,7 +79,8 @@ std::optional<ClusterState> rescue(const Deployed& cluster, const Folders& folde
     std::optional<ClusterState> best;
     Configuration members;
     std::vector<ServerId> whole;
-    for (const FolderReply& folder : folders) {
+    for (const ServerHistory& server : folders) {
+        const FolderReply& folder = server.folder;
         if (!folder.is_lost) continue;
         Result<SavedState> saved = download_from(folder.status.server, cluster, patience);
         if (!saved.ok()) continue;
@@ -89,14 +97,17 @@ std::optional<ClusterState> rescue(const Deployed& cluster, const Folders& folde
 // A server without a leader may be left over from an earlier cluster of this number.
 void add_origin(const Folders& folders, ClusterState* found) {
     std::optional<Origin>& all = found->state.origin;
-    for (const FolderReply& folder : folders) {
+    for (const ServerHistory& server : folders) {
+        const FolderReply& folder = server.folder;
         const std::optional<Origin> own = decode_origin(folder.origin);
         const bool takes_part =
             folder.is_lost ? bool(found->rescued_from) : bool(folder.status.leader);
         if (!own || own->starts.empty() || !takes_part) continue;
         if (!all) all = Origin{own->name, own->traits};
         all->starts.push_back(own->starts.front());
-        found->starts.insert(found->starts.end(), own->starts.begin(), own->starts.end());
+        if (folder.status.server == found->rescued_from)
+            all->has_uncommitted = folder.status.commit < found->state.last.index;
+        found->servers.push_back({folder, own->starts, server.chains});
     }
 }
 
@@ -106,11 +117,13 @@ Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
     return download_from(ServerId(), cluster, patience);
 }
 
-Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience) {
-    Folders folders = folders_of(cluster);
+Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience,
+                                      LogIndex earlier) {
+    // The servers remember this entry from now on. The new snapshot may compact it.
+    Folders folders = folders_of(cluster, {.earlier = earlier});
     const auto has_leader = [&] {
-        return std::ranges::any_of(folders, [](const FolderReply& each) {
-            return !each.is_lost && each.status.role == Role::Leader;
+        return std::ranges::any_of(folders, [](const ServerHistory& each) {
+            return !each.folder.is_lost && each.folder.status.role == Role::Leader;
         });
     };
     std::optional<ClusterState> found;
@@ -118,7 +131,7 @@ Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience
     if (!found || !found->is_complete) {
         found.reset();
         Result<SavedState> saved = download_state(cluster, patience);
-        if (!saved.ok() || !has_leader()) folders = folders_of(cluster);
+        if (!saved.ok()) folders = folders_of(cluster, {});
         if (saved.ok()) {
             found = ClusterState{std::move(saved.value())};
         } else if (!has_leader()) {
@@ -126,7 +139,8 @@ Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience
         }
         if (!found) return saved.error();
     }
-    add_origin(folders, &*found);
+    add_origin(folders_of(cluster, {.earlier = earlier, .later = found->state.last.index}),
+               &*found);
     return *std::move(found);
 }
 

@@ -2,7 +2,7 @@
 // have lost their disks (core/tcp/last_copy.h).
 #pragma once
 
-#include "core/backup/saved_state.h"
+#include "core/backup/continuity.h"
 
 namespace wavetank {
 
@@ -14,11 +14,13 @@ Result<SavedState> download_state(const Deployed& cluster, Duration patience);
 
 struct ClusterState {
     SavedState state;
-    ServerId rescued_from = {};         // zero: the cluster has a leader
-    bool is_complete = true;            // false: other servers may have answered later commands
-    std::vector<uint64_t> starts = {};  // all that the servers remember; see Origin
+    ServerId rescued_from = {};  // zero: the cluster has a leader
+    bool is_complete = true;     // false: other servers may have answered later commands
+    std::vector<ServerHistory> servers = {};
 };
-// The same with its origin, and also without a leader.
-Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience);
+// The same with its origin, and also without a leader. `earlier` is the last entry of the
+// backup with which the state will be compared.
+Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience,
+                                      LogIndex earlier = {});
 
 }  // namespace wavetank

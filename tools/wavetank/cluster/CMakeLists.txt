@@ -29,6 +29,22 @@ if(wavetank_IS_TOP_LEVEL)
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:job_queue>)
         set_tests_properties(operator_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
     endforeach()
+    foreach(part short whole_log compacted_log kept_files walks)
+        add_test(NAME between_backups_${part}
+                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/between_backups_test.sh ${part} $<TARGET_FILE:wavetank>)
+        set_tests_properties(between_backups_${part} PROPERTIES TIMEOUT 400 SKIP_RETURN_CODE 77)
+    endforeach()
+    set_tests_properties(between_backups_whole_log between_backups_compacted_log between_backups_walks
+                         PROPERTIES LABELS slow TIMEOUT 1800)
+    foreach(part files_come_back back_after_rescue links harmless_losses stalled_log memory_of_start
+            owner_of_replaced_file)
+        add_test(NAME mishap_${part}
+                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/mishaps_test.sh ${part} $<TARGET_FILE:wavetank>)
+        set_tests_properties(mishap_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+    endforeach()
+    if(WAVETANK_SANITIZE)  # they have their own allocators
+        set_tests_properties(mishap_memory_of_start PROPERTIES DISABLED TRUE)
+    endif()
     add_library(failing_files MODULE test/failing_files.c)
     foreach(fault deleted renamed replaced overwritten failing)
         add_test(NAME operator_files_${fault} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/lost_files_test.sh ${fault}

@@ -2,9 +2,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "core/base/text.h"
@@ -29,45 +27,39 @@ std::string words_of(const Backup& backup) {
                        backup.state.last.index.value(), backup.state.last.term.value());
 }
 
-// Up to release 0.3.0, nothing tells whether a longer log continues a shorter one.
-std::optional<Error> keep_earlier(const Program& program, const std::string& target) {
-    namespace fs = std::filesystem;
-    std::string kept = target + ".earlier";
-    std::error_code failure;
-    for (int number = 2; fs::exists(kept, failure); ++number)
-        kept = fmt::format("{}.earlier{}", target, number);
-    fs::create_hard_link(fs::canonical(target, failure), kept, failure);
-    if (failure) fs::copy_file(target, kept, failure);
-    if (failure)
-        return Error{fmt::format("cannot keep {} as {}: {}", target, kept, failure.message())};
-    program.err << fmt::format(
-        "{} is of another release, and cannot be compared, so it is kept as {}\n", target, kept);
-    return std::nullopt;
+// The backup at `target`, without its data.
+Result<Backup> read_earlier(const std::string& target) {
+    Result<Backup> backup = read_backup(target);
+    if (backup.ok()) std::string().swap(backup.value().state.data);
+    return backup;
 }
 
-// A cluster that was made anew by mistake has no data, and its backup would replace the good one.
-std::optional<Error> refuse_replacement(const Program& program, const Arguments& given,
-                                        const std::string& target, const Backup& next,
-                                        const std::vector<uint64_t>& starts) {
-    if (option::kYes.in(given) || !is_backup_file(target)) return std::nullopt;
-    const Result<Backup> before = read_backup(target);
-    if (!before.ok()) return std::nullopt;
-    const LogBase& old = before.value().state.last;
-    const bool continues =
-        before.value().cluster == next.cluster && old.index <= next.state.last.index &&
-        old.term <= next.state.last.term &&
-        (old.index != next.state.last.index || old.chain == next.state.last.chain);
-    const std::optional<Origin>& then = before.value().state.origin;
-    if (continues && (old.index == next.state.last.index || (!then && starts.empty())))
-        return std::nullopt;
-    if (continues && (!then || starts.empty())) return keep_earlier(program, target);
-    if (continues && then && std::ranges::find_first_of(starts, then->starts) != starts.end())
-        return std::nullopt;
-    return Error{
-        fmt::format("{} is a backup of {}. The new one would be of {}, but does not continue it: "
-                    "it is of another cluster or history. "
-                    "Name another file, or add --yes to replace it",
-                    target, words_of(before.value()), words_of(next))};
+// The earlier backup may be the only copy of some writes. Returns a notice if it will be kept.
+Result<std::string> protect_earlier(const std::string& target, const Result<Backup>& earlier,
+                                    const Backup& next, const ClusterState& found,
+                                    BackupWriter& writer) {
+    const Continuity continuity =
+        earlier.ok() ? continuity_of(earlier.value(), next, found.servers) : Continuity::Unknown;
+    if (continuity == Continuity::Continues) return std::string();
+    if (continuity == Continuity::Differs) {
+        return Error{fmt::format(
+            "{} is a backup of {}. The new one would be of {}, but does not continue it: "
+            "it is of another cluster or history. "
+            "Name another file, or add --yes to replace it",
+            target, words_of(earlier.value()), words_of(next))};
+    }
+    const std::string why = earlier.ok() ? "the servers cannot prove that they continue " + target
+                                         : earlier.error().message;
+    if (const auto kept = writer.keep_earlier(target + ".earlier")) {
+        return fmt::format(
+            "{}, so it is kept as {}. At most {} such files are kept; remove those that you do not "
+            "need\n",
+            why, *kept, BackupWriter::kKeptMax);
+    }
+    return Error{fmt::format(
+        "{0}, and {1} such files are kept already. Move or remove some of {2}.earlier*, "
+        "name another file, or add --yes to replace {2}",
+        why, BackupWriter::kKeptMax, target)};
 }
 
 }  // namespace
@@ -86,9 +78,12 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
     const std::string& target = given.words.front();
     const auto writer = BackupWriter::open(target);
     if (!writer.ok()) return backup_failed(program, writer.error());
+    const bool protects = !option::kYes.in(given) && is_backup_file(target);
+    const Result<Backup> earlier = protects ? read_earlier(target) : Backup();
     const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
     Result<GatheredState> gathered =
-        gather_state(program.machine, cluster.value(), patience, beside, *writer.value());
+        gather_state(program.machine, cluster.value(), patience, beside, *writer.value(),
+                     earlier.ok() ? earlier.value().state.last.index : LogIndex());
     if (!gathered.ok()) return backup_failed(program, gathered.error());
     const DataBeside::Names& lost = gathered.value().lost;
     if (!lost.empty() && is_backup_file(target)) {
@@ -100,12 +95,14 @@ Result<int> backup_with(const Program& program, const Arguments& given, const Da
     }
     ClusterState& found = gathered.value().found;
     const Backup backup{std::move(found.state), cluster.value().cluster, now};
-    if (auto error = refuse_replacement(program, given, target, backup, found.starts))
-        return backup_failed(program, *error);
+    const Result<std::string> notice =
+        protects ? protect_earlier(target, earlier, backup, found, *writer.value()) : std::string();
+    if (!notice.ok()) return backup_failed(program, notice.error());
     const Result<uint64_t> bytes = writer.value()->finish(backup);
     if (!bytes.ok()) return backup_failed(program, bytes.error());
     program.out << fmt::format("{}: {}, {} bytes, verified\n", target, words_of(backup),
                                bytes.value());
+    program.err << notice.value();
     if (found.rescued_from) {
         program.err << fmt::format(
             "the cluster has no leader; this is the memory of server {}, which has lost its disk. "
@@ -156,7 +153,8 @@ constexpr CommandRow kBackupRows[] = {
 Saves the state of a running cluster in the file TARGET. Clients keep running.
 The backup contains every command acknowledged before it began. It is written to
 a temporary file, synced, verified, and then renamed. An existing TARGET is kept
-until then.
+until then. If the servers cannot prove that they continue its history, it stays
+as TARGET.earlier; at most 10 such files are kept.
 
 )"),
     row::option(option::kCluster, "FILE", "the cluster file"),
