@@ -52,3 +52,6 @@ add_test(NAME go_journal_keeps_what_was_saved
 add_test(NAME go_installed_kit_repeats
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_test.sh $<TARGET_FILE:wavetank> ${CMAKE_CURRENT_BINARY_DIR})
 set_tests_properties(go_installed_kit_repeats PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
+
+add_test(NAME go_types_keep_their_sizes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test/run.sh)
+set_tests_properties(go_types_keep_their_sizes PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})

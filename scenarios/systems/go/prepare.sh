@@ -78,9 +78,11 @@ build_failed() {
         # What a later language or standard library has.
         grep -Eq 'requires go|requires Go|GOROOT|not in std|undefined: [a-z0-9]+[.]|cannot range|infer|does not match|\(type [*]?[a-z0-9]+[.].* has no field' "$1" || exit 1
     fi
-    wanted=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "${WAVETANK_GO_MOD:-$(go env GOMOD)}" 2>/dev/null) || wanted=
-    if [ "${wanted:-0}" -gt "$go_minor" ]; then
-        echo "This was Go 1.$go_minor, and go.mod asks for Go 1.$wanted." >&2
+    wanted=$(sed -n 's/^go \(1\.[0-9.]*\).*/\1/p' "${WAVETANK_GO_MOD:-$(go env GOMOD)}" 2>/dev/null) || wanted=
+    present=${version#go version go}
+    present=${present%%[!0-9.]*}
+    if ! printf '%s\n' "$wanted" "$present" | sort -CV; then
+        echo "This was Go $present, and go.mod asks for Go $wanted. Take a newer Go, or lower the version in go.mod." >&2
         tell_how_to_get_go
     fi
     exit 1

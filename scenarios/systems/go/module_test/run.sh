@@ -58,9 +58,14 @@ for library in vendor workspace; do
 done
 
 echo "== a module for a later Go"
-printf 'module example.org/mine\n\ngo 1.99\n' >mine/go.mod
-if "$kit/build.sh" mine later.so 2>later.txt; then fail "a module for Go 1.99 is built"; fi
-grep 'go.mod asks for Go 1.99' later.txt
+for later in 1.99 "1.$go_minor.99"; do
+    printf 'module example.org/mine\n\ngo %s\n' "$later" >mine/go.mod
+    if "$kit/build.sh" mine later.so 2>later.txt; then fail "a module for Go $later is built"; fi
+    grep "go.mod asks for Go $later" later.txt
+done
+
+echo "== the sizes of types"
+"$kit/sizes_test/run.sh"
 
 echo "== the journal, and a hang"
 "$kit/build.sh" "$kit/journal_test" journal.so

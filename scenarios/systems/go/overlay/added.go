@@ -310,20 +310,23 @@ import (
 	_ "unsafe"
 )
 
-//go:linkname virtualNotesHolders
-var virtualNotesHolders bool
+// Where each locked mutex was locked. Nothing is noted while this is nil.
+//
+//go:linkname virtualHolders
+var virtualHolders map[*Mutex][3]uintptr
 
-// Who has locked the mutex that was asked for last.
+// The mutex that was asked for last.
 //
 //go:linkname virtualWanted
-var virtualWanted *[3]uintptr
+var virtualWanted *Mutex
 
 func (m *Mutex) Lock() {
-	virtualWanted = &m.virtualHolder
+	virtualWanted = m
 	m.virtualLock()
-	if virtualNotesHolders {
-		m.virtualHolder = [3]uintptr{}
-		runtime.Callers(2, m.virtualHolder[:])
+	if virtualHolders != nil {
+		var stack [3]uintptr
+		runtime.Callers(2, stack[:])
+		virtualHolders[m] = stack
 	}
 }
 `

@@ -1,4 +1,5 @@
 // The changes to files of the standard library. Each pattern must match, or nothing is built.
+// No exported type may get another size, because libraries pad their structs to cache lines.
 package main
 
 type edit struct {
@@ -138,10 +139,9 @@ var servers = []change{
 	in("runtime/time.go", since(23), edit{`\n\tt\.init = true`, "$0; virtualNoteTicker(&t.timer)"}),
 	in("time/sleep.go", until(22), edit{`(?s)(\nfunc AfterFunc.*?arg:\s*)f,`, "${1}virtualOwned(f),"}),
 	in("time/sleep.go", since(23), edit{`\bgoFunc, f,`, "goFunc, virtualOwned(f),"}),
-	// Not at its beginning: some libraries read the state of a mutex there.
-	in("sync/mutex.go", all, edit{`(?s)(\ntype Mutex struct \{.*?)\n\}`, "$1; virtualHolder [3]uintptr\n}"},
-		edit{`\nfunc \(m \*Mutex\) Lock\(`, "\nfunc (m *Mutex) virtualLock("}),
-	in("sync/rwmutex.go", all, begin(`\(rw \*RWMutex\) RLock`, "virtualWanted = &rw.w.virtualHolder")),
+	in("sync/mutex.go", all, edit{`\nfunc \(m \*Mutex\) Lock\(`, "\nfunc (m *Mutex) virtualLock("},
+		begin(`\(m \*Mutex\) Unlock`, "if virtualHolders != nil { delete(virtualHolders, m) }")),
+	in("sync/rwmutex.go", all, begin(`\(rw \*RWMutex\) RLock`, "virtualWanted = &rw.w")),
 	in("os/proc.go", all, begin("Exit", "if virtualExit != nil { virtualExit(code) }")),
 	in("os/file.go", all, begin(`\(f \*File\) Write`,
 		"if (f == Stdout || f == Stderr) && virtualPrint != nil && virtualPrint(b) { return len(b), nil }")),

@@ -25,6 +25,7 @@ import "C"
 
 import (
 	"runtime"
+	"sync"
 	"time"
 	"unsafe"
 )
@@ -128,7 +129,7 @@ type Host struct {
 	state       *C.wt_state // for Wavetank. Its address is the name of this server
 	server      Server      // nil while it starts
 	watches     int64       // since when Watch has been running, or 0
-	wanted      *[3]uintptr // who has locked the mutex that Watch has asked for
+	wanted      *sync.Mutex // the mutex that Watch has asked for
 	toldOfMutex bool
 	hasWatched  bool
 	stopped     bool                 // because of its disk

@@ -7,17 +7,18 @@ import (
 	"runtime"
 	"sort"
 	"strings"
+	"sync"
 	"unsafe"
 )
 
 //go:linkname virtualGoroutines runtime.virtualGoroutines
 func virtualGoroutines(server unsafe.Pointer, to []byte) int
 
-//go:linkname virtualNotesHolders sync.virtualNotesHolders
-var virtualNotesHolders bool
+//go:linkname virtualHolders sync.virtualHolders
+var virtualHolders map[*sync.Mutex][3]uintptr
 
 //go:linkname virtualWanted sync.virtualWanted
-var virtualWanted *[3]uintptr
+var virtualWanted *sync.Mutex
 
 // Without the minutes of the wait, which depend on the garbage collector.
 var waitState = regexp.MustCompile(`\[[^],]*`)
@@ -50,10 +51,11 @@ func (h *Host) whyStuck() string {
 
 // A line about the mutex for which Watch waits. Its holder may have returned long ago.
 func (h *Host) holder() string {
-	if h.wanted == nil || Places(h.wanted[:]) == "" {
+	stack := virtualHolders[h.wanted]
+	if Places(stack[:]) == "" {
 		return ""
 	}
-	return "the mutex was locked last in " + Places(h.wanted[:]) + "\n"
+	return "the mutex was locked last in " + Places(stack[:]) + "\n"
 }
 
 // Places returns "persist (raft.go:12), called by Start (raft.go:80)" for a stack of runtime.Callers: its first

@@ -17,6 +17,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strings"
+	"sync"
 	"unsafe"
 )
 
@@ -293,7 +294,9 @@ func (h *Host) show(s State) {
 func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
 	calls = 0
-	virtualNotesHolders = ShowsOnlyApplied
+	if ShowsOnlyApplied {
+		virtualHolders = map[*sync.Mutex][3]uintptr{}
+	}
 	if BeginRun != nil {
 		BeginRun()
 	}
