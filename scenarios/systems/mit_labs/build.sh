@@ -19,5 +19,12 @@ rm -rf "$work"
 mkdir -p "$work"
 (cd "$here/shim/gather" && GO111MODULE=off GOFLAGS=-trimpath=false go build -o "$work/gather")
 options=$("$work/gather" "$raft" "$here/shim" "$work/src")
+failed=0
 # shellcheck disable=SC2086  # each word is an option
-WAVETANK_GO_MOD=$work/src/course/raft/go.mod GO111MODULE=off GOPATH=$work "$kit/build.sh" "$work/src/main" "$library" $options
+WAVETANK_GO_MOD=$work/src/course/raft/go.mod GO111MODULE=off GOPATH=$work "$kit/build.sh" "$work/src/main" "$library" $options \
+    2>"$work/errors" || failed=$?
+cat "$work/errors" >&2
+if [ $failed -ne 0 ] && grep -Eq '(labrpc|labgob|tester)[.]|[.]Call|Persister' "$work/errors"; then
+    echo "note: the kit replaces labrpc, labgob and tester1 with its own, so your changes to them have no effect." >&2
+fi
+exit $failed

@@ -21,3 +21,11 @@ func AnnotateContinuousEnd(string) {}
 
 // GetAnnotateTimestamp is for AnnotateInterval.
 func GetAnnotateTimestamp() int64 { return time.Now().UnixNano() }
+
+// GetAnnotatorTimestamp is what a server calls instead since 2026.
+func GetAnnotatorTimestamp() int64 { return GetAnnotateTimestamp() }
+
+// PostAnnotatorInfoInterval adds a line to the trace.
+func PostAnnotatorInfoInterval(_ int64, description, details string) {
+	Annotate("info", description, details)
+}

@@ -147,8 +147,24 @@ END
 mkdir "$folder/2025/src"
 mv "$folder/2025/raft1" "$folder/2025/src"
 
+# The tester of 2026 has more files, whose names must not matter. The student has added to them.
+raft=$folder/2026/raft
+mkdir -p "$raft"
+cp "$here"/example_with_snapshots/*.go "$raft"
+sed -i 's/^func (rf \*Raft) applier.*/& rf.checkReach()/' "$raft/raft.go"
+grep -q checkReach "$raft/raft.go"
+awk -v raft="$raft" '/^== / { file = raft "/" $2; $0 = "package raft" } { print >file }' "$here/test/folder_of_2026.txt"
+
 for raft in "$folder"/*/raft "$folder/2025/src/raft1"; do
     echo "$raft"
     "$here/build.sh" "$raft" "$raft.so"
     "$wavetank" run "$here/snapshots.textproto" --system "$raft.so" --set duration=6s --seeds 1..2 --jobs 1 --check-determinism
 done
+
+# What Make reaches is never left out, even if the kit cannot compile it.
+raft=$folder/2026/raft
+sed -i -e 's/Call("Raft.RequestVote"/&, 1/' -e 's/^func (rf \*Raft) RequestVote.*/& misspelt()/' "$raft/rpc.go"
+if "$here/build.sh" "$raft" "$raft.so" 2>"$raft.errors"; then exit 1; fi
+grep 'undefined: misspelt' "$raft.errors"
+grep 'the kit replaces labrpc' "$raft.errors"
+grep 'server.go:.*this init does not run.*tester.Tgid' "$raft.errors"

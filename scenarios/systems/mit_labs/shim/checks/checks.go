@@ -252,7 +252,11 @@ func (s *Server) OnBadSnapshot(snapshot []byte) {
 			hint = erased(id)
 		}
 	}
-	s.fail("nil snapshot: it hands out a snapshot of %d bytes%s%s", len(snapshot), hint+seeSender(), s.see("applyCh"))
+	fault := "nil snapshot"
+	if len(snapshot) > 0 {
+		fault = "snapshot decode error"
+	}
+	s.fail("%s: it hands out a snapshot of %d bytes%s%s", fault, len(snapshot), hint+seeSender(), s.see("applyCh"))
 }
 
 // OnSnapshot gets the index that the snapshot itself has, and the SnapshotIndex of its ApplyMsg.

@@ -41,7 +41,7 @@ func main() {
 		text := strings.NewReplacer(replacements...).Replace(read(filepath.Join(shim, from)))
 		write(filepath.Join(src, to), "//line /wavetank/tester/"+from+":1\n"+text)
 	}
-	solution := readSolution(raft)
+	solution := readSolution(raft, shim)
 	packages := newPackages(raft, src, solution.hasAPI)
 	packages.copy(raft, "course/raft", solution.files)
 	for _, name := range []string{"checks", "disks", "pauses", "votes"} {

@@ -144,7 +144,7 @@ func (p *packages) find(name string) string {
 func (p *packages) follow(name string, importer string) string {
 	var folder string
 	switch base := path.Base(name); {
-	case base == "labrpc" || base == "labgob" || base == "tester1":
+	case replacedPackages[base] != nil:
 		return "course/" + base
 	case base == "raftapi":
 		name, folder = "course/raftapi", filepath.Join(p.raft, "../raftapi")

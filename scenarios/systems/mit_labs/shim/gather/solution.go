@@ -1,5 +1,4 @@
-// Tells the solution from the tester, which is in the same package. Students add to the tester's files, too, so the
-// declarations decide.
+// Reads the folder of a solution, and removes the tester from it (reach.go).
 package main
 
 import (
@@ -20,11 +19,13 @@ type file struct {
 	path string
 	text []byte
 	tree *ast.File
+
+	declarations []*declaration // without the imports
 }
 
 func parse(path string, text string) (*file, error) {
 	tree, err := parser.ParseFile(positions, path, text, 0)
-	return &file{path, []byte(text), tree}, err
+	return &file{path: path, text: []byte(text), tree: tree}, err
 }
 
 // The files that Go would compile. A test that cannot be read is left out.
@@ -64,11 +65,6 @@ func codeOf(node interface{}) string {
 	return out.String() + "\n"
 }
 
-func (f *file) isOfTester() bool {
-	return strings.HasSuffix(f.path, "_test.go") || matches(
-		`(?m)^type (Persister|rfsrv) struct|^func (make_config|makeTest)\(|^func \(\w+ \*config\) start1\(`, codeOf(f.tree))
-}
-
 // A method goes with its type.
 func namesOf(declaration ast.Decl) (names []string) {
 	if function, ok := declaration.(*ast.FuncDecl); ok {
@@ -90,20 +86,6 @@ func namesOf(declaration ast.Decl) (names []string) {
 	return names
 }
 
-// Adds the names of packages and of top-level declarations that the node refers to.
-func (f *file) addUses(node ast.Node, used map[string]bool) {
-	elsewhere := map[*ast.Ident]bool{}
-	for _, name := range f.tree.Unresolved {
-		elsewhere[name] = true
-	}
-	ast.Inspect(node, func(node ast.Node) bool {
-		if name, ok := node.(*ast.Ident); ok && (elsewhere[name] || name.Obj != nil && name.Obj == f.tree.Scope.Lookup(name.Name)) {
-			used[name.Name] = true
-		}
-		return true
-	})
-}
-
 type solution struct {
 	name       string // of its package
 	files      []*file
@@ -115,32 +97,38 @@ type solution struct {
 // What the course's persister.go declares besides the Persister.
 const ofPersister = "\nfunc clone(data []byte) []byte { return append([]byte{}, data...) }\n"
 
-func readSolution(folder string) *solution {
+func readSolution(folder string, shim string) *solution {
 	s := &solution{}
-	var tester []*file
-	used := map[string]bool{"Make": true}
+	files := filesIn(folder, true)
 	hasClone := false
-	for _, f := range filesIn(folder, true) {
+	for _, f := range files {
 		s.name = f.tree.Name.Name
 		hasClone = hasClone || f.tree.Scope.Lookup("clone") != nil
-		if f.isOfTester() {
-			tester = append(tester, f)
-			s.testerCode += codeOf(f.tree)
-		} else {
-			s.files = append(s.files, f)
-			f.addUses(f.tree, used)
+		for _, spec := range f.tree.Imports {
+			name, _ := importedBy(spec)
+			hasClone = hasClone || name == "clone"
 		}
 	}
 	if !hasClone {
 		f, err := parse(filepath.Join(folder, "wavetank_clone.go"), "package "+s.name+ofPersister)
 		check(err)
-		tester = append(tester, f)
+		files = append(files, f)
 	}
-	// The shim has the fields of the course's Persister, so it can take the student's methods for them.
-	used["Persister"] = matches(`type Persister struct \{(\s+(mu\s+sync\.\w+|(raftstate|snapshot)\s+\[\]byte))+\s+\}`, s.testerCode)
-	kept := neededOf(tester, used)
-	for _, f := range tester {
-		s.files = append(s.files, f.only(kept))
+	reached := reachedIn(files, shim)
+	for _, f := range files {
+		isNeeded := false
+		for _, d := range f.declarations {
+			if reached.kept[d] {
+				isNeeded = true
+			} else {
+				s.testerCode += codeOf(d.node)
+			}
+		}
+		if reached.whole[f] {
+			s.files = append(s.files, f)
+		} else if isNeeded {
+			s.files = append(s.files, f.only(reached.kept))
+		}
 	}
 	for _, f := range s.files {
 		s.code += codeOf(f.tree)
@@ -152,53 +140,28 @@ func readSolution(folder string) *solution {
 	return s
 }
 
-func neededOf(tester []*file, used map[string]bool) map[ast.Decl]bool {
-	kept, ownPersister := map[ast.Decl]bool{}, used["Persister"]
-	for before := -1; before != len(kept); {
-		before = len(kept)
-		for _, f := range tester {
-			for _, declaration := range f.tree.Decls {
-				_, isMethod := declaration.(*ast.FuncDecl)
-				for _, name := range namesOf(declaration) {
-					if used[name] && (name != "Persister" || isMethod && ownPersister) && !kept[declaration] {
-						kept[declaration] = true
-						f.addUses(declaration, used)
-					}
-				}
-			}
-		}
-	}
-	return kept
-}
-
 // The file with these declarations, and with the imports that they need.
-func (f *file) only(kept map[ast.Decl]bool) *file {
+func (f *file) only(kept map[*declaration]bool) *file {
 	used := map[string]bool{}
-	for _, declaration := range f.tree.Decls {
-		if kept[declaration] {
-			f.addUses(declaration, used)
+	for _, d := range f.declarations {
+		if !kept[d] {
+			f.erase(d.node)
+			continue
+		}
+		for _, name := range d.uses {
+			used[name] = true
 		}
 	}
-	isUsed := func(spec *ast.ImportSpec) bool {
-		name := path.Base(strings.Trim(spec.Path.Value, `"`))
-		if spec.Name != nil {
-			name = spec.Name.Name
-		}
-		return used[name] || name == "tester1" && used["tester"]
-	}
-	for _, declaration := range f.tree.Decls {
-		imports, ok := declaration.(*ast.GenDecl)
-		if ok && imports.Tok == token.IMPORT {
-			for _, spec := range imports.Specs {
-				if isUsed(spec.(*ast.ImportSpec)) {
-					kept[declaration] = true
-				} else {
-					f.erase(spec)
+	for _, node := range f.tree.Decls {
+		if group, ok := node.(*ast.GenDecl); ok && group.Tok == token.IMPORT {
+			for _, spec := range group.Specs {
+				if name, _ := importedBy(spec.(*ast.ImportSpec)); used[name] {
+					continue
+				}
+				if f.erase(spec); len(group.Specs) == 1 {
+					f.erase(group)
 				}
 			}
-		}
-		if !kept[declaration] {
-			f.erase(declaration)
 		}
 	}
 	rest, err := parse(f.path, string(f.text))
