@@ -8,6 +8,11 @@ foreach(path ${pinned})
         add_test(NAME release_${release}_${kind} COMMAND ${check} --release ${release} --kind ${kind})
         set_tests_properties(release_${release}_${kind} PROPERTIES TIMEOUT 900)
     endforeach()
+    if(NOT release STREQUAL 82b04be)  # it could not run the programs of users
+        add_test(NAME release_${release}_examples COMMAND ${check} --release ${release} --kind examples)
+        set_tests_properties(release_${release}_examples PROPERTIES TIMEOUT 900
+                             SKIP_REGULAR_EXPRESSION "NOT RUN: git lacks")
+    endif()
 endforeach()
 # Not every release has a library, and interface and behaviour are observed once for all.
 foreach(kind programs interface texts simulator servers shop)

@@ -81,9 +81,7 @@ class Release:
 
     def unpack(self, part: str, target: Path) -> Path:
         with tarfile.open(self.folder / f"{part}.tar.xz") as archive:
-            # Newer versions of Python ask for a filter; older ones have none.
-            setattr(archive, "extraction_filter", getattr(tarfile, "data_filter", None))
-            archive.extractall(target)
+            extract(archive, target)
         return target
 
     def pins(self) -> dict[str, Any]:
@@ -122,6 +120,12 @@ def releases(folder: Path = RELEASES) -> list[Release]:
              for path in folder.glob("*/release.json")]
     need(found, f"no release is pinned in {folder}")
     return sorted(found, key=lambda release: release.date)
+
+
+def extract(archive: tarfile.TarFile, target: Path) -> None:
+    # Newer versions of Python ask for a filter; older ones have none.
+    setattr(archive, "extraction_filter", getattr(tarfile, "data_filter", None))
+    archive.extractall(target)
 
 
 def files_in(archive: tarfile.TarFile) -> dict[str, bytes]:

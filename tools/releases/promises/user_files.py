@@ -15,11 +15,11 @@ from promises.servers import Servers, cluster_text
 
 KEPT = ("*.textproto", "tools/examples/jobs/*", "tools/applications/election/example.cc")
 SWARM_SEEDS = range(1, 21)
-ELECTION_PROJECT = """cmake_minimum_required(VERSION 3.16)
-project(election LANGUAGES CXX)
+PROJECT = """cmake_minimum_required(VERSION 3.16)
+project(example LANGUAGES CXX)
 find_package(Wavetank REQUIRED)
-add_executable(scheduler example.cc)
-target_link_libraries(scheduler Wavetank::application)
+add_executable(example example.cc)
+target_link_libraries(example Wavetank::application)
 """
 
 
@@ -139,22 +139,16 @@ def install(build: Build, prefix: Path) -> str:
     return build.setting("CMAKE_CXX_COMPILER")
 
 
-def compile_project(folder: Path, prefix: Path, compiler: str) -> Path:
+def compile_project(folder: Path, prefix: Path, compiler: str, *targets: str) -> Path:
     run("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja",
         f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCMAKE_CXX_COMPILER={compiler}")
-    run("cmake", "--build", folder / "build", "-j", 1)
+    run("cmake", "--build", folder / "build", "-j", 1, "--target", *(targets or ["all"]))
     return folder / "build"
-
-
-def build_jobs(top: Path, prefix: Path, compiler: str) -> None:
-    built = compile_project(top / "tools/examples/jobs", prefix, compiler)
-    run(built / "jobs", "test", "--seeds", "1..5", "--jobs", 1)
-    run(built / "timed_jobs_test")
 
 
 def build_election(top: Path, prefix: Path, compiler: str) -> None:
     folder = next(top.glob("*/applications/election/example.cc")).parent  # in core/ or tools/
-    (folder / "CMakeLists.txt").write_text(ELECTION_PROJECT)
+    (folder / "CMakeLists.txt").write_text(PROJECT)
     compile_project(folder, prefix, compiler)
 
 
@@ -177,14 +171,8 @@ def program_checks(build: Build, release: Release, work: Path) -> Iterator[Check
     top, prefix = release.unpack("files", work / "own"), work / "prefix"
     if not (top / "tools/examples/jobs").exists():
         return
-    later = later_files(release, work)
-
-    def is_own(pattern: str) -> bool:
-        return all(contents(top, pattern) != contents(other, pattern) for other in later)
-
-    compiler = install(build, prefix)
-    if is_own("tools/examples/jobs/*"):
-        yield "the example jobs", partial(build_jobs, top, prefix, compiler)
-    if is_own("*/applications/election/example.cc"):
+    compiler, election = install(build, prefix), "*/applications/election/example.cc"
+    if all(contents(top, election) != contents(other, election)
+           for other in later_files(release, work)):
         yield "the example of an election", partial(build_election, top, prefix, compiler)
     yield "a Raft in C", partial(build_system, build, top, prefix)
