@@ -167,6 +167,7 @@ clients {
     repeats: 2
     watches: "10%"
     may_be_unanswered: true
+    size_may_be_refused: true
 }
 region { name: "east" servers: [1, 2, 3] clients: [1] }
 region { name: "west" servers: [4, 5, 6, 7] }

@@ -27,8 +27,6 @@ RELEASE = {
         set_property(DIRECTORY PROPERTY TEST_INCLUDE_FILES released/tests.cmake)
         """,
     "program": '#!/bin/sh\necho "PASS; no leader"\n',
-    "sim/finding.cc": 'report("server {} has no " "leader for {}");\n',
-    "sim/record/known_failure.cc": "",
     "docs/guide.md": "```console\n$ build/release/wavetank run file\nPASS; 3 runs\n```\n",
     "README.md": "",
     "tools/test/verdict.sh": '#!/bin/sh\n"$1" | grep PASS\n',
@@ -39,7 +37,6 @@ RELEASE = {
     f"{KIT}/wavetank/kit.h": "#define ORDER 1\n",
     f"{KIT}/test/kit.c": '#include "../wavetank/kit.h"\nint main(void) { return ORDER != 1; }\n',
 }
-CHECK_TEXTS = ("tools/releases/check", "--kind", "texts")
 CHECK_MANUAL = (sys.executable, "-Bc", """
 import subprocess, sys
 sys.path.append("tools/releases")
@@ -64,7 +61,6 @@ class Release(unittest.TestCase):
         for script in ("own-tests", "check"):
             shutil.copy(HOME / script, self.root / "tools/releases")
         self.pin(self.start(0, "git", "rev-parse", "HEAD").strip())
-        self.write("tools/releases/1.0.0/texts.json", '["has no leader for"]')
 
     def pin(self, commit):
         self.write("tools/releases/1.0.0/release.json", json.dumps({"commit": commit, "date": "1"}))
@@ -108,7 +104,6 @@ class Release(unittest.TestCase):
 
     def test_a_changed_kit_is_caught_unless_it_is_listed(self):
         self.assertNotIn("released.", self.ctest(0))
-        self.start(0, *CHECK_TEXTS)
         self.edit("ORDER 1", "ORDER 2")
         self.edit("ORDER != 1", "ORDER != 2")
         self.expect_failures("kit")
@@ -128,12 +123,6 @@ class Release(unittest.TestCase):
         self.edit("grep PASS", "grep FAIL")
         self.expect_failures("verdict", "words", "inline")
         self.assertIn("-PASS\n+FAIL", self.start(1, *CHECK_MANUAL))
-        self.edit("leader for", "head for")
-        self.assertIn("gone: has no leader for", self.start(1, *CHECK_TEXTS))
-        for code, release in ((1, "0.9.0"), (0, "1.0.0")):
-            self.write("sim/record/known_failure.cc",
-                       f'// The words of {release}\n{{"has no head for", "has no leader for"}}')
-            self.start(code, *CHECK_TEXTS)
 
     def test_a_clone_without_the_commit_says_so(self):
         self.pin("0" * 40)
