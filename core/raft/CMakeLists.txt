@@ -10,5 +10,7 @@ file(GLOB story_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/test/story
 file(GLOB stories CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/test/stories/*.txt)
 if(wavetank_IS_TOP_LEVEL)
     wavetank_test(core_raft_story_test wavetank_core_raft "${story_sources}" core/config)
-    set_target_properties(core_raft_story_test PROPERTIES UNITY_BUILD OFF LINK_DEPENDS "${stories}")
+    set_target_properties(core_raft_story_test PROPERTIES LINK_DEPENDS "${stories}")
+    list(FILTER story_sources INCLUDE REGEX "/commands_[a-z]+\\.cc$")  # they use the same private names
+    set_source_files_properties(${story_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
