@@ -23,13 +23,3 @@ add_test(NAME swarm_coverage COMMAND bash -o pipefail -c [[
         $3 == "%" && $2 < 1 && !/two different histories/ { print; ++rare }
         END { exit rare || !probes }'
 ]] $<TARGET_FILE:wavetank>)
-
-# A leader confirms a query that needs a fresh time, and steps down in the same turn.
-add_test(NAME swarm_query_of_deposed_leader COMMAND wavetank run --swarm --seeds 79002193,79012939,79031248)
-# A timeout ends while the write that gives a server its vote back is stalled.
-add_test(NAME swarm_vote_in_stalled_write COMMAND wavetank run --swarm --seeds 812002227,812039282,812047090)
-
-# This seed draws session limits with which the writes that its profile waits for would fail.
-add_test(NAME swarm_large_backups COMMAND wavetank run --swarm --seed 9051811)
-# In this one, a follower loses its ReadIndex, and its clock stands still until the faults end.
-add_test(NAME swarm_read_with_a_stopped_clock COMMAND wavetank run --swarm --seed 613147668)

@@ -50,6 +50,18 @@ TEST(Swarm, DependsOnTheSeedAlone) {
     EXPECT_NE(draw_swarm(5).options, draw_swarm(6).options);
 }
 
+// The profile waits for the only write of each client, which a small limit of sessions could fail.
+TEST(Swarm, LargeBackupsHaveTheDefaultLimitsOfSessions) {
+    for (uint64_t seed = 0, drawn = 0; drawn < 50; ++seed) {
+        ASSERT_LT(seed, 1'000'000U) << "the profile is not drawn";
+        Draws draws(seed);
+        const std::string name = draw_profile(draws, SwarmTarget::KeyValue).name;
+        if (name != "backups of a large state") continue;
+        ++drawn;
+        EXPECT_TRUE(draw_swarm(seed).server_sessions.empty()) << seed;
+    }
+}
+
 TEST(Swarm, EachSeedHasOneProfileByItsWeight) {
     std::map<std::string, uint64_t> seeds;
     std::map<Duration, uint64_t> timeouts;
