@@ -37,9 +37,9 @@ void compare(const Kind& message, Samples& samples, int* taken) {
     }
 }
 
-TEST(QuickCodec, HasTheBytesOfTheGeneralOne) {
+void compare_codecs(uint64_t seeds) {
     int taken[4] = {};
-    for (uint64_t seed = 1; seed <= 3000; ++seed) {
+    for (uint64_t seed = 1; seed <= seeds; ++seed) {
         Samples samples(seed);
         compare(samples.message(4), samples, &taken[0]);
         const AppendEntriesReply success{.term = Term(seed),
@@ -56,7 +56,15 @@ TEST(QuickCodec, HasTheBytesOfTheGeneralOne) {
         reply.status = ReplyStatus::Ok;
         compare(reply, samples, &taken[3]);
     }
-    for (const int count : taken) EXPECT_GT(count, 3000);
+    for (const int count : taken) EXPECT_GT(count, static_cast<int>(seeds));
+}
+
+TEST(QuickCodec, HasTheBytesOfTheGeneralOne) {
+    compare_codecs(200);
+}
+
+TEST(QuickCodec, HasTheBytesOfTheGeneralOneWithManySeeds) {
+    compare_codecs(3000);
 }
 
 TEST(QuickCodec, LeavesUnusualMessagesToTheGeneralOne) {

@@ -231,7 +231,7 @@ Setup recipe_in(const std::string& context, const std::string& recipe) {
 }
 
 // The table "How to say it" in the guide: what stands there can be copied.
-TEST(ProtoExamples, LinesOfTheGuide) {
+void try_lines_of_the_guide(uint64_t seeds) {
     const std::regex row(R"(^\| (.*) \| `(.*)` \|$)");
     int tried = 0;
     bool in_table = false;
@@ -242,7 +242,7 @@ TEST(ProtoExamples, LinesOfTheGuide) {
         SCOPED_TRACE(line);
         const std::string words = match[1].str();
         const std::string context = kContexts.contains(words) ? kContexts.at(words).first : "%";
-        EXPECT_EQ(result_of_seeds(recipe_in(context, match[2].str()), 200), "pass");
+        EXPECT_EQ(result_of_seeds(recipe_in(context, match[2].str()), seeds), "pass");
         ++tried;
         if (!words.starts_with('"')) continue;
         const auto untrue = recipe_in(kContexts.at(words).second, match[2].str());
@@ -251,8 +251,23 @@ TEST(ProtoExamples, LinesOfTheGuide) {
     EXPECT_GE(tried, 15);
 }
 
-TEST(ProtoExamples, ActionsPassWithManySeeds) {
-    for (const ActionExample& example : examples_of_actions()) {
+TEST(ProtoExamples, LinesOfTheGuide) {
+    try_lines_of_the_guide(5);
+}
+
+TEST(ProtoExamples, LinesOfTheGuideWithManySeeds) {
+    try_lines_of_the_guide(200);
+}
+
+constexpr std::size_t kPartsOfActions = 4;
+using PartOfActions = testing::TestWithParam<std::size_t>;
+INSTANTIATE_TEST_SUITE_P(ProtoExamples, PartOfActions,
+                         testing::Range<std::size_t>(0, kPartsOfActions));
+
+TEST_P(PartOfActions, PassWithManySeeds) {
+    const std::vector<ActionExample> examples = examples_of_actions();
+    for (std::size_t i = GetParam(); i < examples.size(); i += kPartsOfActions) {
+        const ActionExample& example = examples[i];
         wavetank::Setup setup = small_scenario(example.steps).value();
         setup.duration = milliseconds(3500);
         setup.workload.think.spread = milliseconds(50);

@@ -63,7 +63,7 @@ Setup setup_with(std::string cluster, std::string fault, bool of_leader) {
                                         fault + "; after: '3s' wait {}"));
 }
 
-Duration p99_of_outage(const Setup& setup, uint64_t seeds = 100) {
+Duration p99_of_outage(const Setup& setup, uint64_t seeds) {
     std::vector<Duration> outages;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
         const RunRecord record = run_simulation(setup, seed);
@@ -90,46 +90,49 @@ TEST(SickServers, HaveEachLastingFaultOfTheSchema) {
     EXPECT_EQ(known, fields_in_schema("Step"));
 }
 
-void compare_with_crash(bool of_leader) {
-    std::vector<Duration> crashed;
-    std::string head = fmt::format("{:18}", "p99 in ms");
-    std::string crashes = fmt::format("{:18}", "crash");
-    for (const auto& [name, cluster] : kClusters) {
-        const Setup setup = setup_with(cluster, kCrash, of_leader);
-        const Duration crash = p99_of_outage(setup);
-        crashed.push_back(crash);
-        head += fmt::format("{:>13}", name);
-        crashes += fmt::format("{:13}", crash.nanos / 1'000'000);
-    }
-    std::string table = head + "\n" + crashes;
+// Of fewer than 100 seeds, the second longest outage counts.
+void compare_with_crash(std::size_t cluster, bool of_leader, uint64_t seeds) {
+    const auto& [cluster_name, servers] = kClusters[cluster];
+    const Setup with_crash = setup_with(servers, kCrash, of_leader);
+    const Duration crashed = p99_of_outage(with_crash, seeds);
+    fmt::print("{:18}{:>13}\n{:18}{:13}\n", "p99 in ms", cluster_name, "crash",
+               crashed.nanos / 1'000'000);
     for (const auto& [name, step] : kFaults) {
-        table += fmt::format("\n{:18}", name);
-        for (std::size_t i = 0; i < crashed.size(); ++i) {
-            SCOPED_TRACE(step + " " + kClusters[i].first);
-            // docs/limits.md states this exception.
-            const int64_t times = of_leader && step.find("70%") != std::string::npos ? 2 : 1;
-            const Setup setup = setup_with(kClusters[i].second, step, of_leader);
-            const Duration notice = setup.options.election_timeout_max;
-            Duration crash = crashed[i];
-            Duration outage = p99_of_outage(setup);
-            // About one election in 100 has split votes, so 100 seeds cannot prove an excess.
-            if (outage > (crash + notice) * times) {
-                outage = p99_of_outage(setup, 3000);
-                crash = p99_of_outage(setup_with(kClusters[i].second, kCrash, of_leader), 3000);
-            }
-            EXPECT_LE(outage.nanos, (crash + notice).nanos * times);
-            table += fmt::format("{:13}", outage.nanos / 1'000'000);
+        SCOPED_TRACE(step + " " + cluster_name);
+        // docs/limits.md states this exception.
+        const int64_t times = of_leader && step.find("70%") != std::string::npos ? 2 : 1;
+        const Setup setup = setup_with(servers, step, of_leader);
+        const Duration notice = setup.options.election_timeout_max;
+        Duration crash = crashed;
+        Duration outage = p99_of_outage(setup, seeds);
+        // About one election in 100 has split votes, so 100 seeds cannot prove an excess.
+        if (outage > (crash + notice) * times) {
+            outage = p99_of_outage(setup, seeds * 30);
+            crash = p99_of_outage(with_crash, seeds * 30);
         }
+        EXPECT_LE(outage.nanos, (crash + notice).nanos * times);
+        fmt::print("{:18}{:13}\n", name, outage.nanos / 1'000'000);
     }
-    fmt::print("{}\n", table);
 }
 
 TEST(SickServers, ALeaderIsNoWorseThanADeadOne) {
-    compare_with_crash(true);
+    compare_with_crash(0, true, 4);
 }
 
 TEST(SickServers, AFollowerIsNoWorseThanADeadOne) {
-    compare_with_crash(false);
+    compare_with_crash(0, false, 4);
+}
+
+using EachClusterWithManySeeds = testing::TestWithParam<std::size_t>;
+INSTANTIATE_TEST_SUITE_P(SickServers, EachClusterWithManySeeds,
+                         testing::Range<std::size_t>(0, std::size(kClusters)));
+
+TEST_P(EachClusterWithManySeeds, ALeaderIsNoWorseThanADeadOne) {
+    compare_with_crash(GetParam(), true, 100);
+}
+
+TEST_P(EachClusterWithManySeeds, AFollowerIsNoWorseThanADeadOne) {
+    compare_with_crash(GetParam(), false, 100);
 }
 
 }  // namespace

@@ -10,14 +10,22 @@
 namespace wavetank {
 namespace {
 
-TEST(SwarmFile, EverySeedComesBack) {
-    for (uint64_t seed = 1; seed <= 2000; ++seed) {
+void print_and_parse_swarm(uint64_t seeds) {
+    for (uint64_t seed = 1; seed <= seeds; ++seed) {
         const wavetank::Setup setup = draw_swarm(seed);
         const std::string text = print_scenario(setup);
         const auto again = parse_scenario(text, "printed");
         ASSERT_TRUE(again.ok()) << again.error().message << "\n" << text;
         EXPECT_EQ(print_scenario(again.value()), text);
     }
+}
+
+TEST(SwarmFile, EverySeedComesBack) {
+    print_and_parse_swarm(100);
+}
+
+TEST(SwarmFile, ComesBackWithManySeeds) {
+    print_and_parse_swarm(2000);
 }
 
 TEST(SwarmFile, TheFileGivesTheSameRun) {
