@@ -12,15 +12,15 @@ function(wavetank_fuzz target source corpus)
         set(ARG_BYTES_MAX 4096)
     endif()
     math(EXPR seconds "${WAVETANK_FUZZ_MINUTES} * 60")
-    math(EXPR timeout "${seconds} + 240")
+    math(EXPR timeout "${seconds} + 600")  # the corpus is loaded first
     add_executable(${target} ${source})
     target_link_libraries(${target} PRIVATE ${ARG_LIBS})
     target_link_options(${target} PRIVATE -fsanitize=fuzzer)
     set(found ${CMAKE_CURRENT_BINARY_DIR}/found/${target})
     file(MAKE_DIRECTORY ${found})
     add_test(NAME ${target}
-        COMMAND ${target} -max_total_time=${seconds} -max_len=${ARG_BYTES_MAX} -timeout=10
-                -seed=${WAVETANK_FUZZ_SEED} -rss_limit_mb=2048 -print_final_stats=1
+        COMMAND ${PROJECT_SOURCE_DIR}/tools/cmake/run_fuzzer ${seconds} $<TARGET_FILE:${target}>
+                -max_len=${ARG_BYTES_MAX} -timeout=10 -seed=${WAVETANK_FUZZ_SEED} -rss_limit_mb=2048
                 -artifact_prefix=${CMAKE_CURRENT_BINARY_DIR}/${target}_
                 ${found} ${CMAKE_CURRENT_SOURCE_DIR}/${corpus} ${ARG_MORE_CORPUS})
     set_tests_properties(${target} PROPERTIES LABELS slow TIMEOUT ${timeout})
