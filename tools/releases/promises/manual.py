@@ -11,12 +11,14 @@ from promises.own_tests import MAY_FAIL, unpack
 
 # Their runs and figures may change with a release, but not their verdicts.
 SIMULATES = re.compile(r"\S (run|test|hunt|replay|shrink|explain|measure|check)\b|findings\.sh")
+EXIT_CODE = re.compile(r" +# exit code (\d+)$")
 
 
 def commands_in(page: Path) -> list[tuple[int, str, str]]:
     """The line, the words and the output of each command in a `console` block."""
     text = page.read_text() if page.exists() else ""
-    return [(text.count("\n", 0, block.start(1) + found.start()) + 1, found[1], found[2])
+    return [(text.count("\n", 0, block.start(1) + found.start()) + 1,
+             EXIT_CODE.sub("", found[1]), found[2])
             for block in re.finditer(r"```console\n(.*?)```", text, re.S)
             for found in re.finditer(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", block[1], re.M)]
 
