@@ -23,6 +23,8 @@ if(wavetank_IS_TOP_LEVEL)
     set_target_properties(wavetank_first PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
                           RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
     add_test(NAME first_verdict COMMAND wavetank_first run ${PROJECT_SOURCE_DIR}/scenarios/library/elections --seed 1)
+    add_test(NAME quick_start_screen COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/three_uses_test.sh $<TARGET_FILE:wavetank>
+             $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug> WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 endif()
 add_executable(wavetank_server server_main.cc)
 target_link_libraries(wavetank_server PRIVATE wavetank_tools_wavetank_cluster)
