@@ -1,13 +1,17 @@
-# Remembers on which sources each step of .ci/full has passed. Source this file after steps.sh.
+# Remembers on which sources each step of .ci/run and .ci/full has passed. Source this file after steps.sh.
 # shellcheck shell=bash
 passed=${logs:?}/passed
 
-# sources_of STEP: a hash of the files, also of those that are not committed. Markdown counts only for
-# the steps that read it. Outside a git repository there is none, and so nothing is remembered.
+# sources_of STEP: a hash of the files, also of those that are not committed. Documents and the
+# scripts of their figures count only for the steps that read them. Outside a git repository there is no
+# hash, and so nothing is remembered.
 sources_of() {
     local paths=(. ':!out' ':!build')
     [[ -e .git ]] || return 0
-    [[ " release readme asan-ubsan clang newest " == *" $1 "* ]] || paths+=(':!*.md')
+    if [[ " release long-tests readme asan-ubsan clang newest " != *" $1 "* ]]; then
+        paths+=(':!*.md' ':!docs')
+        [[ $1 == lint ]] || paths+=(':!bench/figures*')
+    fi
     git ls-files -z --cached --others --exclude-standard -- "${paths[@]}" | LC_ALL=C sort -zu |
         { xargs -0 sh -c 'sha256sum "$@"; stat -c %A "$@"' - 2>/dev/null || true; } |
         sha256sum | cut -c1-12 # some may be deleted

@@ -6,17 +6,20 @@ source tools/lib.sh
 
 export WAVETANK_WERROR=1
 logs=out/ci
-# change: .ci/run. gate: .ci/full, whose searches have a budget. long: .ci/full --long.
-form=change
+# gate: .ci/run and .ci/full, whose searches have a budget. long: .ci/full --long.
+form=gate
 # The searches of .ci/full begin with this seed, so each run of it tries something new.
 first_seed=${WAVETANK_CI_SEED:-$((SRANDOM % 2000000000 + 2000000))}
 
-# What .ci/run does for each change, and what .ci/full does after that.
+# What .ci/run does for each change, what .ci/full does after that, and what --long adds.
 # shellcheck disable=SC2034
-each_change=(packages lint release budget readme page mutants-quick sanitizers)
+each_change=(packages lint release long-tests budget readme page mutants-quick sanitizers)
 # shellcheck disable=SC2034
-before_a_release=(headers tsan slow real torture real-bugs rolling-upgrade clang asan-ubsan newest compile-all go
-    mutants fuzz determinism package hunt)
+before_a_release=(tsan slow real torture rolling-upgrade go mutants fuzz determinism package hunt)
+# shellcheck disable=SC2034
+between_releases=(headers real-bugs clang asan-ubsan newest compile-all)
+
+due=() # the steps of this run
 
 is_long() { [[ $form == long ]]; }
 tell_seed() { echo "SEED     $first_seed; to repeat this search: WAVETANK_CI_SEED=$first_seed .ci/full $1"; }
@@ -32,7 +35,7 @@ step_packages() {
 
 step_lint() {
     local which=(--new)
-    [[ $form != change ]] || which+=(--changed)
+    is_long || which+=(--changed)
     install_packages
     cmake --preset release --log-level=WARNING
     tools/lint "${which[@]}" --jobs "$(jobs_number)"
@@ -44,6 +47,7 @@ sanitized_tests=(core_wire_test sim_histories_test sim_replay_test core_http_tes
     core_backup_test)
 
 step_release() { tools/test release; }
+step_long-tests() { tools/test --only-long release; }
 
 # The code that meets disks, networks and people's files, and some hundred runs of the simulator.
 # This build is made with clang++, so it also shows that the whole program compiles with it.
@@ -92,6 +96,7 @@ step_slow() {
 step_go() {
     local version
     tools/toolchain go
+    is_long || return 0
     for version in 1.22 1.23 1.24 1.25; do tools/toolchain "go=$version"; done
 }
 
@@ -109,10 +114,10 @@ step_rolling-upgrade() {
     if is_long; then tools/releases/rolling-upgrade; else tools/releases/rolling-upgrade --newest; fi
 }
 
-# In the gate, these two and determinism use the build of the step sanitizers.
+# Without --long, these two and determinism use the build of the step sanitizers.
 step_clang() {
     if is_long; then
-        tools/test clang
+        tools/test --all clang
     else
         install_packages
         build clang-asan
@@ -121,7 +126,7 @@ step_clang() {
 step_asan-ubsan() {
     local results=$PWD/build/clang-asan/ctest.xml
     if is_long; then
-        tools/test asan-ubsan
+        tools/test --all asan-ubsan
         return
     fi
     install_packages
@@ -147,9 +152,16 @@ step_fuzz() {
     tools/fuzz "$minutes" "$first_seed"
 }
 
-# The tuned build gives the digests of the usual one, and its packages work on a bare Debian.
+# The packages work on a bare Debian. The long form packs the tuned build, which must give the digests
+# of the usual one.
 step_package() {
     local preset
+    if ! is_long; then
+        install_packages
+        build release wavetank wavetank_library
+        tools/cmake/test/bare_debian build/release
+        return
+    fi
     tools/tuned wavetank_library
     build release wavetank
     for preset in release tuned; do
@@ -209,7 +221,6 @@ run_step() {
     code=$?
     set -e
     if [[ $code -ne 0 ]]; then
-        rm -f "$logs/passed/$1" # also if .ci/run has seen it
         # The last words of failed tests, which are far up in a long log.
         awk '/Test +#[0-9]+: |^ +Start +[0-9]+: |% tests passed/ { failed = /\*\*\*(Failed|Timeout|Exception)/ }
             failed && NF' "$logs/$1.log" | tail -n 20
@@ -227,15 +238,7 @@ summary() {
     sed -n '/% tests passed,/,/^Total Test time/p' "$logs/$1.log"
 }
 
-# run_steps NAME...: stops at the first step that fails. The summary of `release` comes last.
-run_steps() {
-    local name
-    due=("$@")
-    mkdir -p "$logs"
-    for name in "$@"; do run_step "$name"; done
-    summaries "$@"
-}
-
+# summaries NAME...: that of `release` comes last.
 summaries() {
     local name
     say_when "passed: $*"

@@ -94,12 +94,13 @@ build() {
 }
 
 # run_ctest FOLDER [OPTION...]: a job for each processor, and further ones for the tests that wait
-# (tools/cmake/schedule/needs.cmake).
+# (tools/cmake/schedule/needs.cmake). The timeout is for the tests that have none of their own.
 run_ctest() {
     local processors waiting resources=$PWD/$1/test_resources.json
     processors=$(jobs_number) waiting=$((processors + 1))
-    printf '{"version": {"major": 1, "minor": 0}, "local": [{"waiting": [{"id": "all", "slots": %s}]}]}\n' \
-        "$waiting" >"$resources"
+    printf '{"version": {"major": 1, "minor": 0}, "local": [{
+        "waiting": [{"id": "all", "slots": %s}], "computing": [{"id": "all", "slots": %s}]}]}\n' \
+        "$waiting" "$processors" >"$resources"
     ctest --test-dir "$1" -j $((processors + waiting)) --resource-spec-file "$resources" \
-        --no-tests=error --output-on-failure "${@:2}"
+        --timeout 900 --no-tests=error --output-on-failure "${@:2}"
 }

@@ -32,7 +32,7 @@ class InFolder(unittest.TestCase):
         return done.stdout
 
 
-class Steps(InFolder):
+class WithFakeTools(InFolder):
     """The real .ci/ with tools that only write down how they were called."""
 
     def setUp(self):
@@ -61,35 +61,52 @@ class Steps(InFolder):
                                  PATH=f"{self.root}/bin:{os.environ['PATH']}")
         return (self.root / "calls").read_text().splitlines()
 
+
+class FailedSteps(WithFakeTools):
+    def test_each_tool_that_fails_ends_the_run(self):
+        for tool in {call.split()[0] for call in self.ci(0, ".ci/full", "--long")}:
+            calls = self.ci(1, ".ci/full", "--long", failing=tool)
+            self.assertEqual([call for call in calls if call.split()[0] == tool], calls[-1:])
+        self.ci(1, ".ci/full", "package", failing="bare_debian")
+        self.ci(1, ".ci/full", "go", failing="toolchain")
+        self.ci(1, ".ci/run", failing="lint")
+        self.assertIn("step lint FAILED", self.output)
+
     def test_a_failed_step_ends_with_the_words_of_its_failed_tests(self):
         failed = "1/2 Test #7: a ...***Failed 1 sec\nits reason\n"
         self.write("tools/test", f"#!/bin/sh\necho '{failed}2/2 Test #8: b ... Passed'; exit 8")
         self.ci(1, ".ci/full", "release")
         self.assertIn(f"Passed\n{failed}[", self.output)
 
+
+class Steps(WithFakeTools):
     def test_run_lints_and_tests_and_ends_with_the_summary(self):
         calls = self.ci(0, ".ci/run")
         self.assertIn("lint --new --changed --jobs 1", calls)
-        self.assertIn("test release", calls)
+        self.assertEqual(calls[calls.index("test release") + 1], "test --only-long release")
         self.assertIn("mutants --quick", calls)
         self.assertTrue(any(call.startswith("test clang-asan ") for call in calls))
         self.assertTrue(self.output.endswith("NOT RUN  a: why\n" + SUMMARY), self.output)
 
-    def test_each_tool_that_fails_ends_the_run(self):
-        for tool in {call.split()[0] for call in self.ci(0, ".ci/full")}:
-            calls = self.ci(1, ".ci/full", failing=tool)
-            self.assertEqual([call for call in calls if call.split()[0] == tool], calls[-1:])
-        self.ci(1, ".ci/run", failing="lint")
-        self.assertIn("step lint FAILED", self.output)
-
     def test_full_does_all_that_run_does_and_more(self):
         run, full = self.ci(0, ".ci/run"), self.ci(0, ".ci/full")
-        self.assertEqual(full[:len(run)], [call.replace(" --changed", "") for call in run])
-        for more in ("test tsan core_tcp_test", "-L slow", "toolchain newest",
-                     "toolchain compile-all", "rolling-upgrade", "real-runs library",
-                     "bare_debian build/tuned", "--test-dir build/clang-asan",
-                     "determinism --quick"):
+        self.assertEqual(full[:len(run)], run)
+        for more in ("test tsan core_tcp_test", "-L slow", "toolchain go", "rolling-upgrade",
+                     "real-runs library", "bare_debian build/release", "determinism --quick"):
             self.assertIn(more, "\n".join(full[len(run):]))
+        self.assertNotRegex("\n".join(full), "toolchain (newest|compile-all|go=)|tuned")
+
+    def test_full_does_not_repeat_a_green_run(self):
+        whole = self.ci(0, ".ci/full")
+        self.start(0, "git", "init", "-q")
+        self.write(".gitignore", "calls\n")
+        run = self.ci(0, ".ci/run")
+        rest = [call for call in self.ci(0, ".ci/full") if not call.startswith("need ")]
+        self.assertEqual(run + rest, whole)
+        self.write("bench/figures_page/new.py", "new")
+        self.ci(1, ".ci/full", "--table")
+        self.assertEqual(re.findall(r"(\S+) +outdated", self.output),
+                         ["lint", "release", "long-tests", "readme"])
 
     def test_searches_have_a_budget_and_tell_their_new_seeds(self):
         seeds = set()
@@ -108,7 +125,9 @@ class Steps(InFolder):
         self.ci(0, ".ci/full")
         self.ci(1, ".ci/full", "--long", "--table")
         calls = self.ci(0, ".ci/full", "--long")
-        for call in ("real-runs torture", "rolling-upgrade ", "test asan-ubsan", "test clang",
+        for call in ("real-runs torture", "rolling-upgrade ", "test --all asan-ubsan",
+                     "test --all clang", "toolchain newest", "toolchain compile-all",
+                     "toolchain go=1.22", "bare_debian build/tuned", "real-bugs ",
                      "mutants ", "fuzz 10 7", "determinism ", "lint --new --jobs 1",
                      "long_hunt build/release/wavetank out/ci/long/hunt 1 1000000"):
             self.assertIn(call, calls)
@@ -151,6 +170,7 @@ class Steps(InFolder):
         self.ci(1, ".ci/full", "--table")
 
     def test_full_takes_names_of_steps(self):
+        self.assertIn("--test-dir build/clang-asan", self.ci(0, ".ci/full", "asan-ubsan")[0])
         self.assertEqual(self.ci(0, ".ci/full", "fuzz", "newest"), ["fuzz 1 7", "toolchain newest"])
         self.assertEqual(self.ci(64, ".ci/full", "fuzz", "fuzzz"), [])
 
@@ -194,11 +214,77 @@ class NothingIsSilent(InFolder):
         self.assertNotIn("etcd_", output)
 
 
-class NamedPrograms(InFolder):
-    def test_each_one_runs_and_any_failure_counts(self):
-        self.write("tools/test", (HOME / "tools/test").read_text())
+class Manual(InFolder):
+    def page(self, code, block, *options):
+        self.write("README.md", f"```console\n$ {block}\n```\n")
+        return self.start(code, "tools/readme", "--file", "README.md", "--program", "/bin/sh",
+                          *options, PYTHONPATH=f"{HOME}/tools:{HOME}/tools/releases")
+
+    def test_exit_codes_are_compared(self):
+        self.write("tools/readme", (HOME / "tools/readme").read_text())
+        for right in ("true", "false  # exit code 1", "false || true", "seq 999999 | head -1\n1",
+                      "(exit 2); echo $?  # exit code 2\n2"):
+            self.page(0, right)
+        for wrong in ("false | cat", "false; true", "false && true", "true  # exit code 1",
+                      "(exit 2)  # exit code 1", "echo a\nb"):
+            self.page(1, wrong)
+        self.assertIn("not found", self.page(1, "no_such_program\nkept", "--rewrite"))
+        self.assertIn("kept", (self.root / "README.md").read_text())
+
+
+class Fuzzers(InFolder):
+    def test_a_pass_needs_new_inputs_and_no_finding(self):
+        self.write("corpus/slow", "this input takes longer than the whole search")
+        self.write("fuzzer.c", """
+            #include <stdlib.h>
+            #include <unistd.h>
+            int LLVMFuzzerTestOneInput(const char* data, size_t size) {
+                static int calls;
+                if (++calls == 2 && getenv("SLOW_CORPUS")) sleep(4);
+                if (calls == 500 && getenv("FINDING")) abort();
+                return 0;
+            }""")
+        self.start(0, "clang", "-fsanitize=fuzzer", "fuzzer.c", "-o", "fuzzer")
+        run, fuzzer = HOME / "tools/cmake/run_fuzzer", ("./fuzzer", "corpus")
+        self.start(0, run, "3", *fuzzer, SLOW_CORPUS="1")
+        self.assertIn("tried 0 new inputs", self.start(1, run, "200", *fuzzer, "-runs=0"))
+        self.assertIn("deadly signal", self.start(1, run, "200", *fuzzer, FINDING="1"))
+
+
+class ChoiceOfTests(InFolder):
+    """The real tools/test and ctest, with a build and an installation that only print."""
+
+    def setUp(self):
+        super().setUp()
+        for name in ("test", "tests_not_run", "packages", "packages_for_tests"):
+            self.write(f"tools/{name}", (HOME / "tools" / name).read_text())
+        self.write("tools/npm_install", "#!/bin/sh\necho npm\n")
         self.write("tools/lib.sh", (HOME / "tools/lib.sh").read_text()
-                   + "install_packages() { :; }\nbuild() { :; }\n")
+                   + 'install_packages_of() { cat "$@"; }\nbuild() { echo "build $*"; }\n')
+        self.write("build/release/CTestTestfile.cmake", """
+            foreach(name quick etcd_passes hours)
+                add_test(${name} sh -c "test ${name} != \\"$FAILING\\"")
+            endforeach()
+            set_tests_properties(etcd_passes PROPERTIES LABELS long)
+            set_tests_properties(hours PROPERTIES LABELS "long;slow")
+            """)
+
+    def test_short_and_long_tests_together_are_all(self):
+        for options, names in (([], {"quick"}), (["--only-long"], {"etcd_passes"}),
+                               (["release", "--all"], {"quick", "etcd_passes"})):
+            output = self.start(0, "tools/test", *options)
+            self.assertEqual(set(re.findall(r"Start \d+: (.*)", output)), names)
+            self.assertNotIn("NOT RUN  etcd", output)
+            for needed_by_long_tests in ("npm\n", "clang-tidy\n", "build release\n"):
+                self.assertEqual(needed_by_long_tests in output, bool(options))
+            self.assertEqual("1 long tests; to add them: tools/test --all" in output, not options)
+            self.start(8, "tools/test", *options, FAILING=min(names))
+
+    def test_wrong_options_are_refused(self):
+        for options in (["--al"], ["--all", "--only-long"], ["--only-long", "release", "a_test"]):
+            self.start(64, "tools/test", *options)
+
+    def test_each_named_program_runs_and_any_failure_counts(self):
         for name, end in (("good", "exit 0"), ("bad", "exit 1"), ("killed", "kill -9 $$")):
             self.write(f"build/some/{name}", f"#!/bin/sh\necho ran\n{end}\n")
         self.assertEqual(self.start(0, "tools/test", "some", *["good"] * 3).count("ran\n"), 3)

@@ -36,7 +36,8 @@ def find_tool(*names: str, package: str) -> str:
     for name in names:
         if found := shutil.which(name):
             return found
-    raise CannotRun(f"{names[-1]} is not installed: apt-get install {package}, or run tools/test")
+    raise CannotRun(f"{names[-1]} is not installed: apt-get install {package}, or run "
+                    ".ci/full packages")
 
 
 class Runner(NamedTuple):

@@ -11,20 +11,32 @@ set(waiting
     bench_with_servers compare_smoke go_shows_what "job_queue_(beanstalk|front_end|side_by_side)" measure_real
     operator_ output_json_of_servers readme_over_http real_runs recordings "release_(.*_(data|plans)|servers|shop)"
     stack_client)
-# These take over 20 s. They begin early, so that no processor is idle at the end.
-set(long
+# These take longest. They begin early, so that no processor is idle at the end.
+set(early
     real_runs "release_(.*_plans|interface|programs|servers)" operator_bench bench_with_servers hosts_cluster
-    "(chat|job_queue)_scenarios" swarm_coverage "library$" "mit_labs_(years|verdicts|mistakes)" install_prefix "tidy$"
-    http_behind_nginx "lint.TypeScript" "SystemTest.NewProjects" SickServers.A operator_files
-    "guide$" "ProtoExamples.(Lines|ActionsPass)")
+    job_queue_scenarios swarm_coverage "mit_labs_(years|verdicts|mistakes)" install_prefix http_behind_nginx
+    "SystemTest.NewProjects" operator_files)
 
-foreach(kind waiting long)
-    list(JOIN ${kind} "|" pattern)
-    set(${kind} ${tests})
-    list(FILTER ${kind} INCLUDE REGEX "^(released\\.)?(${pattern})")
-endforeach()
+# select(RESULT PREFIX SUFFIX PATTERN...): the tests whose names match one of the patterns.
+function(select result prefix suffix)
+    set(found)
+    foreach(pattern ${ARGN})  # one expression can have only nine groups
+        set(matching ${tests})
+        list(FILTER matching INCLUDE REGEX "^${prefix}${pattern}${suffix}")
+        list(APPEND found ${matching})
+    endforeach()
+    set(${result} ${found} PARENT_SCOPE)
+endfunction()
+select(long "" "$" ${long_tests})
+select(waiting "(released\\.)?" "" ${waiting})
+select(early "(released\\.)?" "" ${early})
+
+set_tests_properties(${long} PROPERTIES LABELS long)
+# A long test has a processor to itself, so that its time does not grow with the number of jobs.
+list(REMOVE_ITEM long ${waiting})
+set_tests_properties(${long} PROPERTIES RESOURCE_GROUPS computing:1)
 set_tests_properties(${waiting} PROPERTIES RESOURCE_GROUPS waiting:1 COST 2000)
-foreach(test ${long})
+foreach(test ${early})
     list(FIND waiting ${test} place)
     if(place EQUAL -1)
         set_tests_properties(${test} PROPERTIES COST 1000)
@@ -37,10 +49,4 @@ endforeach()
 list(FILTER long INCLUDE REGEX "^(SickServers|ProtoExamples)")
 if(sanitizers AND long)
     set_tests_properties(${long} PROPERTIES TIMEOUT 3000)
-endif()
-
-# These give a login or a stop only 3 s, which may be too little while other tests fill the disk's queue.
-list(FILTER tests INCLUDE REGEX "^released\\.hosts_(cluster|refusals)$")
-if(tests)
-    set_tests_properties(${tests} PROPERTIES RUN_SERIAL ON)
 endif()

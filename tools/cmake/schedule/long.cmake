@@ -1,0 +1,22 @@
+# The long tests, which tools/test leaves out unless it is given --all. Each pattern is a regular
+# expression for a whole name. Every feature needs a test that is not listed here; short_forms.cmake
+# has those that differ from a long test only in their seeds.
+
+# Sweeps over many seeds, or over many variants of one feature.
+set(long_tests
+    ".*WithManySeeds.*" library guide tutorial swarm_coverage "(chat|election|files|job_queue|stack)_scenarios"
+    student_system kit_journal threads_race_LostWakeUp "sabotage_(maelstrom|mit_labs).*"
+    "maelstrom_(raft|wrong_read|spins|java|ruby)" "mit_labs_(example|example_with_snapshots|snapshots)")
+# Builds of other projects: users' projects, other Rafts, and earlier releases.
+list(APPEND long_tests
+    install_prefix subdirectory "SystemTest.NewProjects.*" "kit_project_.*" go_installed_kit_repeats
+    "mit_labs_(years|habits|verdicts|mistakes).*" "(etcd|hashicorp|libraft|pysyncobj)_.*" compare_smoke
+    "released.*" "release_.*")
+# Tests of the project's own scripts and benchmarks.
+list(APPEND long_tests
+    "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test swarm_reach figures_page
+    ".*bench_smoke" bench_with_servers)
+
+# The targets that only long tests need, besides those in bench/.
+set(targets_of_long_tests
+    released_tests "(etcd|hashicorp|libraft|pysyncobj).*" "maelstrom_(java|ruby)_system" mit_labs_example_system)
