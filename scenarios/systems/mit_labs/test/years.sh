@@ -37,6 +37,10 @@ type config struct{ t *testing.T }
 
 func (cfg *config) start1() { notInTheShim() }
 
+func init() { panic("the tester's init runs") }
+
+var _ = func() int { panic("the tester's variable is initialized") }()
+
 var starts time.Duration
 
 func (rf *Raft) habits(apply chan ApplyMsg) {
@@ -167,4 +171,5 @@ sed -i -e 's/Call("Raft.RequestVote"/&, 1/' -e 's/^func (rf \*Raft) RequestVote.
 if "$here/build.sh" "$raft" "$raft.so" 2>"$raft.errors"; then exit 1; fi
 grep 'undefined: misspelt' "$raft.errors"
 grep 'the kit replaces labrpc' "$raft.errors"
-grep 'server.go:.*this init does not run.*tester.Tgid' "$raft.errors"
+grep 'server.go:.*this init does not run.*belongs to' "$raft.errors"
+grep 'indirect.go:.*this init does not run.*tester.Tgid' "$raft.errors"

@@ -30,6 +30,9 @@ func reachedIn(files []*file, shim string) *reach {
 		code := codeOf(f.tree)
 		hasPersister := strings.Contains(code, "\ntype Persister struct")
 		for _, d := range f.declarations {
+			if d.method != "" {
+				d.names[0] = withoutAlias(d.names[0], files)
+			}
 			if hasPersister && d.names[0] == "Persister" && (d.method == "" || !matches(usualPersister, code)) {
 				d.lacks = "the course's Persister"
 				continue
@@ -50,8 +53,11 @@ func reachedIn(files []*file, shim string) *reach {
 	for _, f := range files {
 		for _, d := range f.declarations {
 			if d.names[0] == "init" && !r.kept[d] && !f.isTest() {
-				log.Printf("note: %s: this init does not run, because its file needs %s, which the kit does not have",
-					positions.Position(d.node.Pos()), r.try(f.declarations...))
+				why := "belongs to the course's tester"
+				if !f.isOfTester() {
+					why = "needs " + r.try(f.declarations...) + ", which the kit does not have"
+				}
+				log.Printf("note: %s: this init does not run, because its file %s", positions.Position(d.node.Pos()), why)
 			}
 		}
 	}
@@ -59,6 +65,12 @@ func reachedIn(files []*file, shim string) *reach {
 }
 
 func (f *file) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
+
+// Such a file gives only what the solution uses, even if its init could be compiled.
+func (f *file) isOfTester() bool {
+	return f.isTest() || matches(
+		`(?m)^type (Persister|rfsrv) struct|^func (make_config|makeTest)\(|^func \(\w+ \*config\) start1\(`, codeOf(f.tree))
+}
 
 // Adds what may run although no kept code names it. Other packages call exported methods, such as String.
 func (r *reach) addFrom(f *file) {
@@ -74,7 +86,7 @@ func (r *reach) addFrom(f *file) {
 	}
 	// A tester has types or imports. Unused helpers of the student are compiled, and must not decide the year.
 	hasOnlyHelpers := !matches(`(?m)^(type|import) `, codeOf(f.tree))
-	if f.isTest() || !isReached && !starts && !hasOnlyHelpers {
+	if f.isOfTester() || !isReached && !starts && !hasOnlyHelpers {
 		return
 	}
 	r.whole[f] = r.try(f.declarations...) == ""

@@ -65,13 +65,18 @@ func codeOf(node interface{}) string {
 	return out.String() + "\n"
 }
 
+// "T" for (*T[K]).
+func nameOfType(expression ast.Expr) string {
+	return strings.Trim(strings.Split(codeOf(expression), "[")[0], "*() \t\n")
+}
+
 // A method goes with its type.
 func namesOf(declaration ast.Decl) (names []string) {
 	if function, ok := declaration.(*ast.FuncDecl); ok {
 		if function.Recv == nil {
 			return []string{function.Name.Name}
 		}
-		return []string{strings.Trim(strings.Split(codeOf(function.Recv.List[0].Type), "[")[0], "*\n")}
+		return []string{nameOfType(function.Recv.List[0].Type)}
 	}
 	for _, spec := range declaration.(*ast.GenDecl).Specs {
 		switch spec := spec.(type) {

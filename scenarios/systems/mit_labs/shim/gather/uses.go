@@ -49,6 +49,21 @@ func knownNames(files []*file, shim string) map[string]bool {
 	return known
 }
 
+// The type that a name stands for. The compiler reports a cycle of aliases.
+func withoutAlias(name string, files []*file) string {
+	for seen := map[string]bool{}; !seen[name]; {
+		seen[name] = true
+		for _, f := range files {
+			if object := f.tree.Scope.Lookup(name); object != nil {
+				if spec, ok := object.Decl.(*ast.TypeSpec); ok && spec.Assign.IsValid() {
+					name = nameOfType(spec.Type)
+				}
+			}
+		}
+	}
+	return name
+}
+
 var notOfPackageName = regexp.MustCompile(`"|[./]v\d+"|\bgo-`)
 
 // The name of a package in the importing file, and the last word of its path.
