@@ -163,9 +163,9 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open(const Setup& setup) {
 // The worst loss is named.
 std::optional<Error> SqliteStorage::lost_file() {
     constexpr std::string_view kHarmless = "That file holds no data, so a restart is enough";
-    enum { Database, Wal, WalIndex, Lock };
+    enum { Database, Wal, WalIndex, Lock, Folder };
     if (files_.empty()) {
-        for (const char* name : {"/raft.db", "/raft.db-wal", "/raft.db-shm", "/raft.lock"})
+        for (const char* name : {"/raft.db", "/raft.db-wal", "/raft.db-shm", "/raft.lock", "/."})
             files_.emplace_back(directory_ + name);
     }
     if (auto loss = files_[Database].loss()) return loss;
@@ -177,6 +177,10 @@ std::optional<Error> SqliteStorage::lost_file() {
     has_foreign_change_ = has_foreign_change_ || files_[WalIndex].is_shorter_than(32 << 10) ||
                           writer_->has_foreign_commit();
     if (has_foreign_change_) return overwritten_database(directory_ + "/raft.db or raft.db-shm");
+    // New log files would still be made in the old folder, where no start finds them.
+    if (log_files() && files_[Folder].loss())
+        return Error{directory_ +
+                     " is another folder now. It has all files, so a restart is enough"};
     return files_[Lock].loss(kHarmless);
 }
 
