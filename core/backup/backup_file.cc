@@ -5,12 +5,14 @@
 #include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
+#include <tuple>
 
 #include "core/base/bytes.h"
 #include "core/base/format_version.h"
@@ -111,6 +113,22 @@ std::optional<Error> link_or_copy(const std::string& path, const Draft& kept) {
     return error;
 }
 
+// Gives `file` the owner, group and mode of the backup at `path`, as far as this user may.
+void inherit_access(int file, const std::string& path) {
+    struct stat old {};
+    struct stat folder {};
+    if (!is_backup_file(path) || ::stat(path.c_str(), &old) != 0 ||
+        ::stat(fs::path(path).replace_filename(".").c_str(), &folder) != 0)
+        return;
+    // In a folder like /tmp, any user could have made the old file to get the data.
+    if ((folder.st_mode & S_IWOTH) != 0 && old.st_uid != ::geteuid()) return;
+    const bool has_group = ::fchown(file, static_cast<uid_t>(-1), old.st_gid) == 0;
+    // With an access control list, the group's bits are only its mask.
+    const bool has_list = ::getxattr(path.c_str(), "system.posix_acl_access", nullptr, 0) > 0;
+    ::fchmod(file, S_IRUSR | (old.st_mode & (has_group && !has_list ? 0777U : 0700U)));
+    std::ignore = ::fchown(file, old.st_uid, static_cast<gid_t>(-1));
+}
+
 }  // namespace
 
 std::optional<Error> refuse_pipe(const std::string& path) {
@@ -166,6 +184,7 @@ Result<std::unique_ptr<BackupWriter>> BackupWriter::open(const std::string& give
     }
     const bool is_empty_file = fs::is_regular_file(path, failure) && fs::is_empty(path, failure);
     if (fs::exists(fs::symlink_status(path, failure)) && !is_empty_file && !is_backup_file(path)) {
+        if (::access(path.c_str(), R_OK) != 0) return system_error("read the existing", given);
         return Error{fmt::format("{} exists and is not a backup; name a new file", given)};
     }
     const std::string part = unfinished(path);
@@ -239,6 +258,7 @@ Result<uint64_t> BackupWriter::finish(const Backup& backup) {
         if (auto error = link_or_copy(path_, {.path = kept_, .draft = kept_ + ".link"}))
             return *std::move(error);
     }
+    inherit_access(file_, path_);
     if (auto error = publish_draft({.path = path_, .draft = part})) return *std::move(error);
     finished_ = true;
     return bytes_;

@@ -20,6 +20,12 @@ Continuity compare_logs(const LogBase& earlier, const LogBase& later, const Serv
     return Continuity::Unknown;
 }
 
+// Without a chosen name, only the origin names the class.
+const std::string& application_of(const Backup& backup) {
+    const SavedState& state = backup.state;
+    return state.application.empty() && state.origin ? state.origin->name : state.application;
+}
+
 bool leads_term(const ServerHistory& server, Term term) {
     return server.folder.status.role == Role::Leader && server.folder.status.term == term;
 }
@@ -37,6 +43,8 @@ bool was_reset(const Origin& backup, Term term, const Servers& servers) {
             should_remember |= ((start ^ server.starts.front()) & Origin::kFolderBits) == 0;
         should_remember |= leads_term(server, term);
         if (!server.chains || server.chains->founders == 0) continue;
+        // Most founders may have missed a backup from the memory of a minority.
+        if (backup.starts.size() * 2 <= server.chains->founders) continue;
         const std::size_t voters = server.folder.status.configuration.voters().size();
         should_remember |= ++founders * 2 > std::max<std::size_t>(server.chains->founders, voters);
     }
@@ -52,7 +60,7 @@ Continuity continuity_of(const Backup& earlier, const Backup& later, const Serve
     const Continuity logs = compare_logs(last, later.state.last, servers);
     if (logs == Continuity::Continues) {
         // After --adopt, the same log may lead to another state.
-        return earlier.state.application == later.state.application ? logs : Continuity::Unknown;
+        return application_of(earlier) == application_of(later) ? logs : Continuity::Unknown;
     }
     if (was_reset(origin, last.term, servers)) return Continuity::Differs;
     if (logs == Continuity::Differs) {

@@ -42,10 +42,17 @@ TEST_F(ContinuityTest, AServerWithoutChainsMustHaveLedAllTheTime) {
 }
 
 TEST_F(ContinuityTest, OneFounderMayHaveMissedTheBackup) {
+    earlier_.state.origin = Origin{.starts = {kStart, 3 * kStart}};
     server_.starts = {kOtherStart};
     server_.chains = {.later = 99, .founders = 3};
     EXPECT_EQ(verdict(), Continuity::Unknown);
     EXPECT_EQ(continuity_of(earlier_, later_, {server_, server_}), Continuity::Differs);
+}
+
+TEST_F(ContinuityTest, MostFoundersMayHaveMissedABackupFromOneServer) {
+    server_.starts = {kOtherStart};
+    server_.chains = {.later = 99, .founders = 3};
+    EXPECT_EQ(continuity_of(earlier_, later_, {server_, server_}), Continuity::Unknown);
 }
 
 TEST_F(ContinuityTest, UncommittedEntriesMayBeReplacedInALaterTerm) {
@@ -60,6 +67,16 @@ TEST_F(ContinuityTest, UncommittedEntriesMayBeReplacedInALaterTerm) {
 TEST_F(ContinuityTest, AnotherApplicationMayHaveDestroyedTheState) {
     server_.chains = {.earlier = 55, .later = 99};
     later_.state.application = "Other";
+    EXPECT_EQ(verdict(), Continuity::Unknown);
+}
+
+TEST_F(ContinuityTest, UnnamedApplicationsDifferByTheirClasses) {
+    server_.chains = {.earlier = 55, .later = 99};
+    earlier_.state.origin = later_.state.origin = Origin{.name = "Notes"};
+    EXPECT_EQ(verdict(), Continuity::Continues);
+    later_.state.origin = Origin{.name = "Counter"};
+    EXPECT_EQ(verdict(), Continuity::Unknown);
+    earlier_.state.origin.reset();
     EXPECT_EQ(verdict(), Continuity::Unknown);
 }
 

@@ -45,6 +45,7 @@ Result<std::string> protect_earlier(const std::string& target, const Result<Back
         return Error{fmt::format(
             "{} is a backup of {}. The new one would be of {}, but does not continue it: "
             "it is of another cluster or history. "
+            "The file may be the only copy of some writes. "
             "Name another file, or add --yes to replace it",
             target, words_of(earlier.value()), words_of(next))};
     }
@@ -58,7 +59,8 @@ Result<std::string> protect_earlier(const std::string& target, const Result<Back
     }
     return Error{fmt::format(
         "{0}, and {1} such files are kept already. Move or remove some of {2}.earlier*, "
-        "name another file, or add --yes to replace {2}",
+        "name another file, or add --yes to replace {2}, "
+        "which may be the only copy of some writes",
         why, BackupWriter::kKeptMax, target)};
 }
 

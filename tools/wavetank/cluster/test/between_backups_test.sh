@@ -166,7 +166,23 @@ begin() {
     up_all --create
     settle_all
 }
-short() { begin compacted; for name in power_loss replace_all images stopped_copies; do between $name; done; }
+# Server 3 remembers the backup, and then gets a snapshot of another history.
+images_of_majority() {
+    try client --cluster file snapshot 3 || says 'nothing new'
+    eventually is_at_rest
+    end KILL 1 2 3
+    rm -r $data/[12] && mv disk/copy/[12] $data && rm -r disk/copy
+    up 1 && up 2
+    for _ in $(seq 10); do client put filler value; done
+    for id in 1 2; do client snapshot $id; done
+    eventually is_at_rest
+    up 3
+    at_best $protected
+}
+short() {
+    begin compacted
+    for name in power_loss replace_all images{,_with_newer_marks,_of_majority} stopped_copies; do between "$name"; done
+}
 each_once() { for name in "${legal[@]}" "${breaking[@]}"; do between "$name"; done; }
 whole_log() { begin whole; each_once; }
 compacted_log() { begin compacted; each_once; }
