@@ -60,6 +60,13 @@ bool all_threads_stopped(const std::string& folder) {
     return true;
 }
 
+// Unlike a path on the command line, this follows a folder that was renamed.
+bool writes_to(const std::string& folder, const std::filesystem::path& log) {
+    std::error_code unknown;
+    const auto output = std::filesystem::read_symlink(folder + "/fd/1", unknown);
+    return !unknown && output == log && std::filesystem::is_regular_file(log, unknown);
+}
+
 }  // namespace
 
 std::shared_ptr<ServerHost> this_machine() {
@@ -83,7 +90,8 @@ Result<ProcessState> ThisMachine::look(const KeptProcess& process) {
     const std::string folder = fmt::format("/proc/{}", noted);
     // Each word of its command line is followed by a zero byte.
     const std::string words = content_of(folder + "/cmdline");
-    if (words.find(process.mark + '\0') != std::string::npos) {
+    if (words.find(process.mark + '\0') != std::string::npos ||
+        (!words.empty() && writes_to(folder, process.log))) {
         const ProcessUsage usage = usage_of(noted);
         state = {.id = noted,
                  .gone = false,

@@ -78,6 +78,43 @@ links() {
     survives_restart
 }
 
+# New log files would be made in the old folder, where no start finds them.
+new_folder() {
+    mkdir disk/real && ln -s real $data
+    alone
+    mv $data/1 disk/away
+    eventually reports 1 'deleted or renamed'
+    mkdir $data/1 && mv disk/away/log-* $data/1
+    eventually reports 1 'raft.db was deleted'
+    mv disk/away/* $data/1
+    eventually reports 1 'another folder.*a restart is enough'
+    survives_restart
+    # Here no file is missing at any moment.
+    eventually is_at_rest
+    cp -al disk/real disk/linked && ln -sfn linked $data
+    eventually reports 1 'another folder.*a restart is enough'
+    ln -sfn real $data
+    client put other value
+    survives_restart
+}
+
+moved_cluster() {
+    ends 0 cluster start --dir disk/old --port 7001 --cuttable
+    cat disk/old/*.pid >processes
+    mkdir disk/copy && cp disk/old/*.{pid,log,textproto} disk/copy
+    ends 0 cluster kill --dir disk/copy
+    mv disk/old disk/new
+    eventually all_have_lost
+    for verb in start stop; do
+        ends 1 cluster $verb --dir disk/new
+        says 'deleted or renamed'
+    done
+    cat disk/new/*.pid | cmp processes
+    ends 0 cluster kill --dir disk/new
+    ! pgrep -af disk/old || fail "these processes still run"
+    ends 0 cluster start --dir disk/new
+}
+
 harmless_losses() {
     alone
     find $data -empty -delete
@@ -127,6 +164,23 @@ owner_of_replaced_file() {
     ends 0 shrink failures/red-seed-1 --jobs 1 --to small.textproto
     ! cmp -s red.textproto small.textproto || fail "nothing was written"
     [[ $(stat -c %u:%g:%a small.textproto) == 1234:1235:640 ]] || fail "$(ls -l small.textproto)"
+}
+
+saves_as() {
+    ends 0 backup --cluster file saved
+    [[ $(stat -c %u:%g:%a saved) == "$1" ]] || fail "$(ls -l saved)"
+}
+owner_of_backup() {
+    alone
+    install -m 644 /dev/null saved
+    saves_as 0:0:600
+    chown 1234:1235 saved && chmod 640 saved
+    saves_as 1234:1235:640
+    install "$program" disk/program && chmod 644 file
+    program=setpriv ends 1 --reuid 1236 --regid 1236 --clear-groups disk/program backup --cluster file saved
+    says 'cannot read.*Permission denied'
+    chmod 1777 .
+    saves_as 0:0:600
 }
 
 "$part"
