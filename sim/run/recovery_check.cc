@@ -160,6 +160,7 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
                            faults_.replacing() ? "; the operator still replaces a server" : "");
     }
     what += advice_on_no_leader(world_);
+    if (phase_ == Phase::Service) what += service_.value().advice();
     return {std::move(what), std::move(subject)};
 }
 

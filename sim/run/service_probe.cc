@@ -22,6 +22,29 @@ uint32_t largest_value_with(const Setup& setup, uint32_t value_bytes) {
     return largest;
 }
 
+// Commands with equal values differ by fewer bytes, which are those of their keys.
+constexpr std::size_t kFramingBytes = 16;
+
+// Its body is empty if there is none.
+Call largest_acknowledged_write(const History& history) {
+    Call largest;
+    for (const Operation& each : history.operations()) {
+        if (each.outcome != OperationOutcome::Ok || each.command.read_only()) continue;
+        if (each.command.body.size() > largest.body.size()) largest = each.command;
+    }
+    return largest;
+}
+
+// A write that fits every limit on commands or values that `served` has fitted.
+Call write_just_below(const Call& served) {
+    KvCommand write = decode_kv_command(served.body).value_or(KvCommand{});
+    if (write.value.size() <= kFramingBytes) return call_of({KvFunction::Put, "probe", "small"});
+    if (write.function == KvFunction::Append) write.function = KvFunction::Put;
+    write.key = "probe";
+    write.value.assign(write.value.size() - kFramingBytes, '-');
+    return call_of(write);
+}
+
 }  // namespace
 
 uint32_t largest_value(const Setup& setup) {
@@ -80,11 +103,14 @@ void ServiceProbe::note_server(const Client::Attempt& attempt) {
 void ServiceProbe::try_small_write(const Client::Attempt& failed) {
     const WorkloadSetup& workload = setup_.workload;
     const Call& call = left_.front().operation.command;
-    const bool may_refuse = workload.size_may_be_refused && workload.commands.empty();
-    if (!may_refuse || is_size_refused_ || call.read_only() || failed.refused_by.empty()) return;
+    if (!workload.commands.empty() || call.read_only() || failed.refused_by.empty()) return;
+    left_.front().was_refused |= failed.refused_by.contains(serving_);
+    if (!workload.size_may_be_refused || is_size_refused_) return;
+    const Call served = largest_acknowledged_write(clients_.history());
+    if (served.body.size() >= call.body.size() + kFramingBytes) return;
     const ServerId server =
         failed.refused_by.contains(serving_) ? serving_ : *failed.refused_by.begin();
-    small_write_ = Client::Extra{clients_.extra_command("probe", "small"), server};
+    small_write_ = Client::Extra{write_just_below(served), server};
 }
 
 void ServiceProbe::take_small_write(const Client::Attempt& attempt) {
@@ -135,6 +161,18 @@ std::string ServiceProbe::missing() const {
         return fmt::format("server {} answered no {}{}", first_.value(), request.name, size);
     return fmt::format("the cluster answered no {}{}, first sent to server {},", request.name, size,
                        first_.value());
+}
+
+std::string ServiceProbe::advice() const {
+    const WorkloadSetup& workload = setup_.workload;
+    const Request& request = left_.front();
+    if (setup_.system.empty() || !request.was_refused || workload.value_bytes == 0) return "";
+    const std::string& body = request.operation.command.body;
+    const std::size_t served = largest_acknowledged_write(clients_.history()).body.size();
+    if (served + kFramingBytes > body.size())
+        return fmt::format("; it is refused, but a write of {} bytes was acknowledged", served);
+    if (workload.size_may_be_refused || largest_value(setup_) > workload.value_bytes) return "";
+    return "; if the system limits the size of commands, say clients { size_may_be_refused: true }";
 }
 
 }  // namespace wavetank

@@ -7,7 +7,8 @@
 //
 // With WorkloadSetup::size_may_be_refused, the probe starts again with small values if the size is
 // refused. Followers refuse everything, so that needs a proof: within one term, one server serves a
-// request, refuses the large write, and then serves a small one.
+// request, refuses the large write, and then serves a smaller one. A limit must not shrink, so
+// that one is nearly as large as the largest write that was acknowledged in the run.
 #pragma once
 
 #include <deque>
@@ -28,6 +29,8 @@ class ServiceProbe {
     std::size_t advance();
     // "the cluster answered no get". Requires that a request is left.
     std::string missing() const;
+    // Empty, or a clause to append if the size of that request may be the cause.
+    std::string advice() const;
     bool is_size_refused() const { return is_size_refused_; }
 
  private:
@@ -35,6 +38,7 @@ class ServiceProbe {
         std::string name;
         Client::Extra operation;
         bool was_answered = false;  // by any server
+        bool was_refused = false;   // a write, by the server that served last
     };
     void plan(uint32_t value_bytes);
     void take(const Client::Attempt& attempt);

@@ -25,8 +25,24 @@ for manner in ignores steps_down; do
 done
 ends 1 run free.textproto --seed 1 "${system[@]}" --set clients.size_may_be_refused=
 says 'answered no put of 5[0-9]{2}'
+says 'size_may_be_refused:'
 ends 1 run free.textproto --seed 1 "${system[@]}" --set "step[+]={ invoke { value: '$(printf '%0300d' 0)' key: 'k' } }"
 says 'answered no put of 3[0-9]{2}'
+
+# A size that was served must stay so. With 120 bytes, only a cas is large.
+for bytes in 120 500; do
+    LARGE=takes_at_first ends 1 run free.textproto --seed 1 "${system[@]}" --set clients.value_bytes=$bytes \
+        --set 'clients.mix={ put: 1 cas: 1 }' --set client_network=
+    tr -s '\n ' ' ' <out | grep -E 'a write of [0-9]{3,4} bytes was acknowledged' >/dev/null || fail 'the cause is not named'
+done
+# Near the limit, the length of the key decides whether a value fits.
+ends 0 run free.textproto --seed 1 "${system[@]}" --set 'clients.mix={ put: 1 cas: 1 }' \
+    --vary "clients.value_bytes=$(seq -s , 68 71),$(seq -s , 141 145)"
+
+# All clients wait for their first write until the recovery.
+ends 0 run free.textproto --seeds 1..3 "${system[@]}" --set clients.may_be_unanswered= --set 'clients.mix={ put: 1 }'
+says 'large commands'
+says 'the service to clients'
 
 # The files that come from the swarm demand no more than it did.
 LARGE=ignores ends 1 "${swarm[@]}" --stop-on-failure --keep 1 --out failures

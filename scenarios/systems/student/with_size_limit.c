@@ -14,7 +14,8 @@ static int does(const char* what) {
 
 void wavetank_request(void* me, uint64_t request, wt_bytes command, int is_question) {
     server* s = me;
-    if (s->role != WT_LEADER || command.size <= 200) {
+    const int has_quota = does("takes_at_first") && s->commit <= 20;
+    if (s->role != WT_LEADER || command.size <= 200 || has_quota) {
         request_of_raft(me, request, command, is_question);
     } else if (does("steps_down")) {
         follow(s, s->disk->term);
