@@ -8,8 +8,10 @@ today's. A test is left out if today's tests have the same one, with the same in
 import dataclasses
 import functools
 import hashlib
+import json
 import os
 import re
+import shlex
 from pathlib import Path, PurePosixPath
 
 from promises.build import Build, Release, files_in, has_commit, need, run, sources_of
@@ -23,7 +25,8 @@ KITS = re.compile(
 NOT_PUBLIC = re.compile(
     r"release_|tidy|reference$|manual_links|lint\.|ci\.|mutants|swarm_(reach|coverage)|install_|"
     r"subdirectory|build_setup|.*_smoke$|bench_with_servers|figures_page|headline_figures|"
-    r"libraft_snapshots|timers_with_clock|first_verdict|readme_over_http|sim_vfs|storage_sweep")
+    r"libraft_snapshots|timers_with_clock|first_verdict|readme_over_http|sim_vfs|storage_sweep|"
+    r"sabotage_")
 UNDER_TEST = "(?:scenarios/)?systems"  # in a build folder
 MAY_FAIL = "tests_that_may_fail.txt"
 # CMake 4.4 puts a name in quotes, and older ones in brackets.
@@ -108,23 +111,33 @@ def libraries_of(old: Build, tests: dict[str, Test]) -> dict[str, set[str]]:
             for name, test in tests.items()}
 
 
-def sources_of_library(old: Build, target: str) -> set[str]:
-    """All code in the folders of its sources, with the build rules: a header may be anywhere."""
-    systems = re.findall(rf"^'?{re.escape(str(old.source))}/(scenarios/systems/\w+)/",
-                         run("ninja", "-C", old.folder, "-t", "inputs", target), re.M)
-    return {str(file.relative_to(old.source)) for system in set(systems)
-            for file in (old.source / system).rglob("*")
-            if file.suffix not in (".md", ".textproto")}
+def commands_of(build: Build) -> set[tuple[str, str]]:
+    """Each file that the build makes, with its command."""
+    text = run("ninja", "-C", build.folder, "-t", "compdb").replace("-Werror", "")
+    text = text.replace(str(build.folder), "<build>").replace(str(build.source), "<source>")
+    return {(step["output"], " ".join(step["command"].split())) for step in json.loads(text)}
 
 
-def differing(old: Build, tests: dict[str, Test], today: dict[str, Test],
+def is_edited(old: Build, target: str, changed: set[str], other_commands: set[str]) -> bool:
+    """True if today's library has other commands, or other code in the folders of its sources:
+    a header may be anywhere. The scripts and lists of tests in those folders do not count."""
+    listed = shlex.split(run("ninja", "-C", old.folder, "-t", "inputs", target))
+    inputs = {target, *(path.removeprefix(f"{old.source}/") for path in listed)}
+    systems = tuple(re.findall(r"^scenarios/systems/\w+/", "\n".join(inputs), re.M))
+    return bool(inputs & (changed | other_commands)) or any(
+        path.startswith(systems) and not path.endswith((".md", ".textproto", ".txt", ".sh", ".in"))
+        for path in changed)
+
+
+def differing(old: Build, build: Build, tests: dict[str, Test], today: dict[str, Test],
               changed: set[str]) -> dict[str, set[str]]:
     """The tests that today's tests do not contain, with the libraries of each."""
     scripts = {path for test in tests.values() for path in test.paths("source")
                if os.access(old.source / path, os.X_OK) and (old.source / path).is_file()}
     libraries = libraries_of(old, tests)
+    other_commands = {output for output, _ in commands_of(old) - commands_of(build)}
     edited = {target for target in set().union(*libraries.values())
-              if changed & sources_of_library(old, target)}
+              if is_edited(old, target, changed, other_commands)}
     return {name: libraries[name] for name, test in tests.items()
             if today.get(name) != test or edited & libraries[name]
             or reads_changed_file(test.paths("source"), scripts, changed, old.source)}
@@ -160,7 +173,7 @@ def register(build: Build, release: Release) -> str:
     configure(old, build, today)
     public = {name: test for name, test in tests_of(old).items() if not NOT_PUBLIC.match(name)}
     need(public, f"no test of {release.name} was found in {old.folder}")
-    due = differing(old, public, today, changed)
+    due = differing(old, build, public, today, changed)
     if targets := set().union(*due.values()):
         run("ninja", "-C", old.folder, "-j", 1, *sorted(targets), patience=None)
     print(f"{release.name}: {len(due)} of its {len(public)} tests differ from today's")

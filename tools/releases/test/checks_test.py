@@ -114,6 +114,12 @@ class Release(unittest.TestCase):
         self.edit("ORDER", "RENAMED")
         self.assertIn("released (Failed)", self.ctest(8))
 
+    def test_a_library_runs_again_for_new_flags_but_not_for_a_new_test(self):
+        self.edit("COMMAND kit)", "COMMAND kit)\nadd_test(NAME more COMMAND kit)")
+        self.assertNotIn("released.", self.ctest(0))
+        self.edit("add_executable", "add_compile_definitions(OTHER)\nadd_executable")
+        self.assertIn("released.kit", self.ctest(0))
+
     def test_a_changed_verdict_and_a_changed_message_are_caught(self):
         self.edit("3 runs", "4 runs")
         self.edit("no leader", "nobody leads")
