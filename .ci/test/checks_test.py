@@ -248,6 +248,7 @@ class Fuzzers(InFolder):
         run, fuzzer = HOME / "tools/cmake/run_fuzzer", ("./fuzzer", "corpus")
         self.start(0, run, "3", *fuzzer, SLOW_CORPUS="1")
         self.assertIn("tried 0 new inputs", self.start(1, run, "200", *fuzzer, "-runs=0"))
+        self.start(1, run, "200", *fuzzer, "-runs=50")
         self.assertIn("deadly signal", self.start(1, run, "200", *fuzzer, FINDING="1"))
 
 
@@ -262,11 +263,12 @@ class ChoiceOfTests(InFolder):
         self.write("tools/lib.sh", (HOME / "tools/lib.sh").read_text()
                    + 'install_packages_of() { cat "$@"; }\nbuild() { echo "build $*"; }\n')
         self.write("build/release/CTestTestfile.cmake", """
-            foreach(name quick etcd_passes hours)
+            foreach(name quick etcd_passes hours days)
                 add_test(${name} sh -c "test ${name} != \\"$FAILING\\"")
             endforeach()
             set_tests_properties(etcd_passes PROPERTIES LABELS long)
-            set_tests_properties(hours PROPERTIES LABELS "long;slow")
+            set_tests_properties(hours PROPERTIES LABELS slow)
+            set_tests_properties(days PROPERTIES LABELS "long;slow")
             """)
 
     def test_short_and_long_tests_together_are_all(self):

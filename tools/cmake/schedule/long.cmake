@@ -6,17 +6,20 @@
 set(long_tests
     ".*WithManySeeds.*" library guide tutorial swarm_coverage "(chat|election|files|job_queue|stack)_scenarios"
     student_system kit_journal threads_race_LostWakeUp "sabotage_(maelstrom|mit_labs).*"
-    "maelstrom_(raft|wrong_read|spins|java|ruby)" "mit_labs_(example|example_with_snapshots|snapshots)")
-# Builds of other projects: users' projects, other Rafts, and earlier releases.
+    "maelstrom_(raft|wrong_read|spins|java|ruby)" "mit_labs_(example|example_with_snapshots|snapshots)"
+    "operator_files_.*" "between_backups_.*_log" SystemTest.HuntFindsTheBug student_with_a_short_log_is_told_so
+    "ProductionCore.IsAcceptedW.*")
+# Other projects: those of users, other Rafts and programs, and earlier releases.
 list(APPEND long_tests
-    install_prefix subdirectory "SystemTest.NewProjects.*" "kit_project_.*" go_installed_kit_repeats
+    install_prefix subdirectory "SystemTest.NewProjects.*" "kit_project_(rust|go)" go_installed_kit_repeats
+    go_types_keep_their_sizes http_behind_nginx
     "mit_labs_(years|habits|verdicts|mistakes).*" "(etcd|hashicorp|libraft|pysyncobj)_.*" compare_smoke
-    "released.*" "release_.*")
+    "released.*" "release_[^8].*" "release_82b04be_(scenarios|plans)")
 # Tests of the project's own scripts and benchmarks.
 list(APPEND long_tests
     "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test swarm_reach figures_page
-    ".*bench_smoke" bench_with_servers)
+    dropped_error ".*bench_smoke" bench_with_servers)
 
 # The targets that only long tests need, besides those in bench/.
 set(targets_of_long_tests
-    released_tests "(etcd|hashicorp|libraft|pysyncobj).*" "maelstrom_(java|ruby)_system" mit_labs_example_system)
+    released_tests "(etcd|hashicorp|libraft|pysyncobj).*" maelstrom_java_system mit_labs_example_system)

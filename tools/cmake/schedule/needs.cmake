@@ -10,10 +10,10 @@ set(waiting
     TlsClusterTest WorkerPool
     bench_with_servers compare_smoke go_shows_what "job_queue_(beanstalk|front_end|side_by_side)" measure_real
     operator_ output_json_of_servers readme_over_http real_runs recordings "release_(.*_(data|plans)|servers|shop)"
-    stack_client)
+    stack_client between_backups mishap_)
 # These take longest. They begin early, so that no processor is idle at the end.
 set(early
-    real_runs "release_(.*_plans|interface|programs|servers)" operator_bench bench_with_servers hosts_cluster
+    real_runs "release_(.*_plans|.*_examples|interface|servers)" operator_bench bench_with_servers hosts_cluster
     job_queue_scenarios swarm_coverage "mit_labs_(years|verdicts|mistakes)" install_prefix http_behind_nginx
     "SystemTest.NewProjects" operator_files)
 

@@ -18,3 +18,5 @@ short_form(kit_journal wavetank run scenarios/systems/kits/test/journal.textprot
 short_form(maelstrom_raft wavetank run --swarm --system ${systems}/maelstrom_raft.so --seed 1 --check-determinism)
 short_form(mit_labs_snapshots wavetank run scenarios/systems/mit_labs/snapshots.textproto
     --system ${systems}/mit_labs_example_with_snapshots.so --seed 1 --check-determinism)
+short_form(maelstrom_ruby wavetank run scenarios/systems/maelstrom/partitions.textproto
+    --system ${systems}/maelstrom_ruby.so --seed 1)

@@ -1,6 +1,7 @@
 # The ways in which users get Wavetank, each tried in a temporary folder.
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME install_prefix COMMAND ${here}/installed prefix ${PROJECT_BINARY_DIR})
+add_test(NAME install_programs COMMAND ${here}/installed programs ${PROJECT_BINARY_DIR})
 add_test(NAME install_package COMMAND ${here}/installed package ${PROJECT_BINARY_DIR})
 add_test(NAME install_fetch_content COMMAND ${here}/fetch_content)
 add_test(NAME build_setup COMMAND ${here}/build_setup)

@@ -34,10 +34,9 @@ if(wavetank_IS_TOP_LEVEL)
                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/between_backups_test.sh ${part} $<TARGET_FILE:wavetank>)
         set_tests_properties(between_backups_${part} PROPERTIES TIMEOUT 400 SKIP_RETURN_CODE 77)
     endforeach()
-    set_tests_properties(between_backups_whole_log between_backups_compacted_log between_backups_walks
-                         PROPERTIES LABELS slow TIMEOUT 1800)
+    set_tests_properties(between_backups_walks PROPERTIES LABELS slow TIMEOUT 1800)
     foreach(part files_come_back back_after_rescue links harmless_losses stalled_log memory_of_start
-            owner_of_replaced_file)
+            owner_of_replaced_file new_folder moved_cluster owner_of_backup)
         add_test(NAME mishap_${part}
                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/mishaps_test.sh ${part} $<TARGET_FILE:wavetank>)
         set_tests_properties(mishap_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
