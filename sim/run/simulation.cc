@@ -472,11 +472,12 @@ void Simulation::Impl::judge_evidence() {
     const WorkloadSetup& workload = setup_.workload;
     const bool has_clients =
         workload.clients + workload.readers > 0 || extra_clients_for(setup_.timeline) > 0;
-    // Clients repeat a refused write until its timeout, which may be after the start of the
-    // recovery.
-    const bool recovery_counts = tests_without_clients(setup_) || recovery_.is_size_refused();
-    const uint64_t answered = recovery_counts ? clients_.counts().ok : answered_;
-    if (has_clients && answered == 0) {
+    const uint64_t answered = tests_without_clients(setup_) ? clients_.counts().ok : answered_;
+    if (has_clients && answered == 0 && recovery_.is_size_refused()) {
+        findings_.unknown(kJudgementRule,
+                          "no client operation was answered before the recovery, so nothing was "
+                          "tested; the system refuses this size, so choose a smaller value_bytes");
+    } else if (has_clients && answered == 0) {
         findings_.unknown(kJudgementRule,
                           "no client operation was answered before the recovery, so nothing was "
                           "tested; if that is intended, say clients { count: 0 }, or clients { "

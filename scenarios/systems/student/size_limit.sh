@@ -39,10 +39,9 @@ done
 ends 0 run free.textproto --seed 1 "${system[@]}" --set 'clients.mix={ put: 1 cas: 1 }' \
     --vary "clients.value_bytes=$(seq -s , 68 71),$(seq -s , 141 145)"
 
-# All clients wait for their first write until the recovery.
-ends 0 run free.textproto --seeds 1..3 "${system[@]}" --set clients.may_be_unanswered= --set 'clients.mix={ put: 1 }'
-says 'large commands'
-says 'the service to clients'
+# All clients wait for their first write until the recovery, so the faults were not tested.
+ends 2 run free.textproto --seeds 1..3 "${system[@]}" --set clients.may_be_unanswered= --set 'clients.mix={ put: 1 }'
+says 'value_bytes'
 
 # The files that come from the swarm demand no more than it did.
 LARGE=ignores ends 1 "${swarm[@]}" --stop-on-failure --keep 1 --out failures
