@@ -45,6 +45,11 @@ foreach(test ${early})
     endif()
 endforeach()
 
+# These need over a fifth of the usual timeout, and splitting would not help: the first judges the sum of its
+# seeds, and the others would still run whole, as tests of the last release.
+select(undivided "(released\\.)?" "" swarm_coverage operator_files_ real_runs)
+set_tests_properties(${undivided} PROPERTIES TIMEOUT 1500)
+
 # These make many simulated runs, which take about ten times as long under sanitizers.
 list(FILTER long INCLUDE REGEX "^(SickServers|ProtoExamples)")
 if(sanitizers AND long)
