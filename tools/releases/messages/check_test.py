@@ -33,7 +33,7 @@ class Messages(unittest.TestCase):
 
     def check(self, message, case="Rule.Today", source=None):
         pins = {source or str(self.program): {case: [message]}}
-        (self.folder / "texts.json").write_text(json.dumps(pins))
+        (self.folder / "messages.json").write_text(json.dumps(pins))
         (_, compare), = texts.text_checks(BUILD, build.Release(self.folder, "", ""), self.folder)
         compare()
 

@@ -42,7 +42,7 @@ Cases = dict[str, list[str]]  # the messages of each case, as "RULE: MESSAGE"
 
 def pinned_messages(release: Release) -> dict[str, Cases]:
     """Releases before 0.4.0 have none. Their words are those of 0.4.0, or rows of kRewordings."""
-    pins = release.pins().get("texts")
+    pins = release.pins().get("messages")
     return pins if isinstance(pins, dict) else {}
 
 
