@@ -35,6 +35,8 @@ class PackedRuns {
     std::map<Origin, uint32_t> origin_numbers_;
     std::vector<std::vector<Check>> checks_;
     std::map<uint64_t, uint32_t> check_numbers_;  // by digest
+    std::vector<std::string> words_;              // of the evidence
+    std::map<std::string, uint32_t> word_numbers_;
     // No large array, because its growth would need the memory twice.
     std::deque<Place> places_;
     std::vector<std::string> blocks_;

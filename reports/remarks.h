@@ -23,6 +23,8 @@ class Remarks {
  private:
     bool has_run_ = false;
     std::map<std::string, std::string> notes_;  // by their keys
+    // For the checks in a repeat: the rounds that have tested nothing in any run, by the same keys.
+    std::map<std::string, std::vector<uint32_t>> rounds_;
     std::vector<std::string> idle_random_faults_;
 };
 

@@ -71,6 +71,7 @@ struct Overview {
         std::vector<Block> blocks = {};  // none for a hunt, whose seeds are random
         std::vector<FailedSeeds> failed = {};
         Remarks remarks = {};
+        std::vector<std::string> evidence = {};  // a line for each check
     };
 
     Verdict verdict = Verdict::Pass;

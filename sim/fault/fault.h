@@ -380,6 +380,7 @@ struct Step {
     std::shared_ptr<WrittenStep> written = {};
     std::vector<uint32_t> rounds = {};  // of the repeats around it, from 1; the innermost first
     bool may_be_idle = false;           // it gets no note (sim/record/account.h)
+    bool states_within = false;         // the file has a `within`, perhaps with the default value
 };
 
 }  // namespace wavetank

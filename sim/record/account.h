@@ -24,7 +24,11 @@ class Account {
     class Entry {
      public:
         bool is_done() const { return outcome_ == Outcome::Done; }
-        void set_done() { outcome_ = Outcome::Done; }
+        void set_done() {
+            outcome_ = Outcome::Done;
+            ++times_done_;
+        }
+        uint64_t times_done() const { return times_done_; }
         void close(Outcome outcome, std::string note) {
             if (outcome <= outcome_) return;
             outcome_ = outcome;
@@ -36,6 +40,7 @@ class Account {
      private:
         friend class Account;
         Outcome outcome_ = Outcome::Open;
+        uint64_t times_done_ = 0;
         std::string note_;
     };
 

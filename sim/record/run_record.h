@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -126,6 +127,8 @@ struct FailedTimeline {
     std::vector<StepRecord> steps;  // of a long file, only those near the failure
 };
 
+struct Evidence;  // sim/record/evidence.h
+
 struct RunRecord : RunCounts {
     std::string scenario;
     uint64_t seed = 0;
@@ -160,6 +163,8 @@ struct RunRecord : RunCounts {
     std::vector<std::string> remarks;
     std::vector<std::string> remark_keys;  // one for each; unlike its words, the same for all seeds
     std::vector<std::string> idle_random_faults;  // their kinds
+    // What the checks of the steps saw. Null if there are none.
+    std::shared_ptr<const Evidence> evidence;
 
     MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted

@@ -161,6 +161,7 @@ class Clients final : public ClientPort {
         uint64_t fail = 0;  // refused, so without effect
         uint64_t info = 0;
         uint64_t open = 0;
+        uint64_t writes_ok = 0;  // a part of `ok`
         bool last_was_given_up = false;
         std::optional<Instant> newest_answered = {};  // when that operation began
     };

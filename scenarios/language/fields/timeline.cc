@@ -250,7 +250,7 @@ class Timeline {
                 block.error("within", "within needs a when; add one, or use at or after");
             }
         }
-        block.read("within", &step->within);
+        step->states_within = block.read("within", &step->within);
     }
 
     void check_mark(const Block& condition) {
@@ -426,7 +426,7 @@ TextTree print_step(const Step& step, const LinkQuality& network) {
     if (step.jitter > Duration{}) tree.add("jitter", step.jitter);
     if (step.when) {
         tree.add("when", print_fields(*step.when, {}, *scenario::Condition::descriptor()));
-        if (step.within != Step().within) tree.add("within", step.within);
+        if (step.states_within || step.within != Step().within) tree.add("within", step.within);
     }
     if (step.may_be_idle) tree.add("may_be_idle", true);
     if (has_own_label(step)) tree.add("label", step.label);
