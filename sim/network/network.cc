@@ -122,9 +122,13 @@ bool Network::pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& 
     const Instant start = std::max(now, link.busy_until);
     const WideRate waiting =
         static_cast<WideRate>((start - now).nanos) * quality.bytes_per_second / 1'000'000'000;
-    if (waiting + bytes > quality.queue_bytes_max) return false;
+    if (waiting + bytes > quality.queue_bytes_max) {
+        ++congestion_.overflows;
+        return false;
+    }
     leaves = start + transfer_time(bytes, quality.bytes_per_second);
     link.busy_until = leaves;
+    congestion_.delay_nanos += static_cast<uint64_t>((leaves - now).nanos);
     return true;
 }
 

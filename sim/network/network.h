@@ -94,6 +94,12 @@ class Network {
     void on_lost(Direction direction) {
         if (is_cut(direction)) ++link_of(direction).hindered;
     }
+    // What limited bandwidth has done to all messages so far.
+    struct Congestion {
+        uint64_t delay_nanos = 0;  // in queues and on the wire; it may wrap around
+        uint64_t overflows = 0;    // messages that did not fit into a queue
+    };
+    const Congestion& congestion() const { return congestion_; }
     // Adds each fault of a message to `faults`, which must outlive the network. A run in which
     // they replace the random faults is the same run. Only the first copy of a message is logged.
     void log_to(std::vector<MessageFault>* faults) { log_ = faults; }
@@ -185,6 +191,7 @@ class Network {
     enum class Planned : uint8_t { Waits, Chosen, Happened };  // Chosen: to be corrupted
     std::map<std::tuple<uint32_t, uint64_t, MessageFate>, Planned> planned_;  // place, number, fate
     std::vector<MessageFault>* log_ = nullptr;
+    Congestion congestion_;
     uint64_t version_ = 0;
     uint64_t cuts_ = 0;       // of all links
     uint64_t clogs_ = 0;      // links

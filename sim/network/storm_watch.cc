@@ -86,8 +86,10 @@ std::optional<StormWatch::Alarm> StormWatch::look_at_time(const Moment& moment) 
                              kGrowthMax * (progress_.under_way.messages + pairs_);
     if (!standstill_ && events > allowed / 2) standstill_ = Since{moment, sent_by_servers()};
     if (events <= allowed) return std::nullopt;
-    return alarm(true, fmt::format("the time stands still: {} events took no time", events),
-                 *standstill_);
+    Alarm found = alarm(true, fmt::format("the time stands still: {} events took no time", events),
+                        *standstill_);
+    found.events_at_one_time = events;
+    return found;
 }
 
 std::vector<uint64_t> StormWatch::sent_by_servers() const {

@@ -37,7 +37,8 @@ class StormWatch {
     struct Alarm {
         bool is_storm = false;  // otherwise the run only exceeds what the simulator can hold
         std::string words;
-        ServerId busiest;  // sender; zero if no server has sent anything
+        ServerId busiest;                 // sender; zero if no server has sent anything
+        uint64_t events_at_one_time = 0;  // zero unless the time stands still
     };
     std::optional<Alarm> look(const Moment& moment);
 
