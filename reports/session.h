@@ -38,6 +38,8 @@ struct Session {
     BuildInfo build;
     // What the runs are results of, besides the build. Only results of the same may be merged.
     uint64_t tested = 0;  // a digest of the application and of the libraries of --system
+    uint64_t program_digest = 0;
+    uint64_t source_folder = 0;  // a digest of its path, on which the bytes of the program depend
     std::map<std::string, uint64_t> scenario_texts;  // digests, by the name of the scenario
     std::string started;                             // UTC, YYYY-MM-DDThh:mm:ss
     std::string host;

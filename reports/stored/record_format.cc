@@ -290,6 +290,10 @@ void fill(format::Session& out, const Session& session) {
     fill(*out.mutable_build(), session.build);
     out.set_format_version(kFormatVersion);
     out.set_tested(digest_text(session.tested));
+    if (session.program_digest != 0) {
+        out.set_program_digest(digest_text(session.program_digest));
+        out.set_source_folder(digest_text(session.source_folder));
+    }
     if (!session.real_runs.empty()) out.set_real(printable(session.system));
     for (const auto& [scenario, digest] : session.scenario_texts) {
         format::ScenarioText& text = *out.add_scenario_texts();
@@ -494,6 +498,8 @@ Result<Session> read_json(std::istream& in, bool only_failed,
     session.without_conformance = message.without_conformance();
     session.check_determinism = message.check_determinism();
     session.tested = parse_digest(message.tested()).value_or(0);
+    session.program_digest = parse_digest(message.program_digest()).value_or(0);
+    session.source_folder = parse_digest(message.source_folder()).value_or(0);
     for (const format::ScenarioText& text : message.scenario_texts()) {
         session.scenario_texts[text.scenario()] = parse_digest(text.digest()).value_or(0);
     }
