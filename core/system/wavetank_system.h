@@ -263,10 +263,31 @@ void wavetank_sync_failed(void* server, uint64_t token);
  * of the host. */
 void wavetank_describe(void* server, wt_bytes message, char* text, size_t size);
 
+/* Returns 0 if the adapter's transport has made this message by itself, as it makes an
+ * acknowledgement. Such a message does not count for the first assumption of wavetank_look. It is
+ * not called for a library with threads. */
+int wavetank_is_from_raft(wt_bytes message);
+
 /* Called when a run has failed because nothing goes on. If this server is in a deadlock, say why in
- * the first line, and where in the next ones. Otherwise leave `text` empty. The rules are those of
+ * the first line, and where in the next ones. Otherwise leave the first line empty; the next ones
+ * may still say where its threads wait, the most telling first. The rules are those of
  * wavetank_describe. */
 void wavetank_deadlock(void* server, char* text, size_t size);
+
+/* Called at the end of a run, for an adapter that has checks of its own, or knows of something that
+ * the run could not test. It returns their number. The result then says "Wavetank did not check
+ * WHAT, because MISSING_BECAUSE". The texts must be valid until the next call. It must call no
+ * function of a host, and is not called for a library with threads.
+ *
+ * WT_MAY_EXPLAIN_FAILURE: a failure of the run shows the reason, too.
+ * WT_VOIDS_FAILURE: the simulation may have caused a failure, so that becomes UNKNOWN. */
+enum { WT_MAY_EXPLAIN_FAILURE = 1, WT_VOIDS_FAILURE = 2 };
+typedef struct wt_check {
+    const char* what;
+    const char* missing_because; /* NULL: it was checked */
+    int effect;                  /* 0, or one of the two above */
+} wt_check;
+size_t wavetank_checks(const wt_check** checks);
 
 /* Returns a sum:
  *

@@ -15,7 +15,14 @@ std::string LibraryServer::describe() const {
     if (lost_) return "  down, because its disk is lost\n";
     if (!running()) return "  down\n";
     const char* paused = node_.paused() ? " (paused)" : "";
-    const std::string threads = library_->threads_of(server_);
+    std::string threads = library_->threads_of(server_);
+    if (library_->deadlock != nullptr && !has_ended_ && !library_->has_threads()) {
+        std::array<char, 8192> text{};
+        library_->deadlock(server_, text.data(), text.size() - 1);
+        for (const std::string_view line : lines_of(text[0] == '\n' ? &text[1] : "")) {
+            threads += fmt::format("  {}\n", line);
+        }
+    }
     const ServerFacts now = facts();
     if (!can_.shows_state && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
     const std::string log =

@@ -45,6 +45,8 @@ class SystemLibrary {
     decltype(&wavetank_describe) describe = nullptr;
     decltype(&wavetank_deadlock) deadlock = nullptr;
     decltype(&wavetank_traits) traits = nullptr;
+    decltype(&wavetank_checks) checks = nullptr;
+    decltype(&wavetank_is_from_raft) is_from_raft = nullptr;
 
     // The functions for one start of a server. This object must outlive the result. A library with
     // threads gets new globals, and tells the trace of `world` what its threads do.

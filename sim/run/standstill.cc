@@ -1,9 +1,42 @@
 #include "sim/run/standstill.h"
 
+#include <algorithm>
+
+#include "core/base/text.h"
 #include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
+namespace {
+
+// The facts of a stall begin with the server that is farthest behind, and end with the leader.
+std::vector<ServerId> suspects_of(const Finding& finding, const World& world) {
+    std::vector<ServerId> named = finding.subject.servers;
+    for (const Fact& fact : finding.facts) {
+        if (!fact.subject.servers.empty()) named.push_back(fact.subject.servers.front());
+    }
+    for (uint32_t i = 0; i < world.servers() && named.empty(); ++i) {
+        const Node& node = world.node(i);
+        if (node.running() && node.facts().role == Role::Leader) named.push_back(node.id());
+    }
+    if (named.empty()) return {ServerId(1)};
+    if (named.front() == named.back()) return {named.front()};
+    return {named.front(), named.back()};
+}
+
+void add_waiting_places(World& world, Finding& finding) {
+    constexpr std::size_t kPlacesMax = 5;
+    for (const ServerId id : suspects_of(finding, world)) {
+        const std::string text = world.node(id.value() - 1).deadlock();
+        const std::vector<std::string_view> lines = lines_of(text);
+        for (std::size_t i = 1; i < lines.size() && i <= kPlacesMax; ++i) {
+            finding.facts.push_back(
+                {phrase("server {}", id), std::string(lines[i]), finding.event});
+        }
+    }
+}
+
+}  // namespace
 
 void blame_deadlock(World& world, std::vector<Finding>& findings) {
     for (Finding& finding : findings) {
@@ -12,7 +45,7 @@ void blame_deadlock(World& world, std::vector<Finding>& findings) {
         if (finding.verdict != Verdict::Fail || !waits) continue;
         for (uint32_t i = 0; i < world.servers(); ++i) {
             const std::string why = world.node(i).deadlock();
-            if (why.empty()) continue;
+            if (why.empty() || why.front() == '\n') continue;
             // The first line stays, because known failures match it.
             const std::size_t end = std::min(finding.message.find('\n'), finding.message.size());
             finding.message.replace(end, std::string::npos,
@@ -20,6 +53,39 @@ void blame_deadlock(World& world, std::vector<Finding>& findings) {
             finding.site = kDeadlockSite;
             finding.facts.clear();
             break;
+        }
+        if (kind == RuleKind::Liveness && finding.site != kDeadlockSite) {
+            add_waiting_places(world, finding);
+        }
+    }
+}
+
+void add_checks_of(const SystemLibrary* library, RunRecord* record) {
+    if (library == nullptr || library->checks == nullptr) return;
+    const wt_check* all = nullptr;
+    const std::size_t count = library->checks(&all);
+    for (std::size_t i = 0; i < count; ++i) {
+        const char* because = all[i].missing_because;
+        const Check check{printable(all[i].what), printable(because == nullptr ? "" : because)};
+        if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
+        if (because == nullptr || record->verdict != Verdict::Fail) continue;
+        if (all[i].effect == WT_MAY_EXPLAIN_FAILURE) {
+            Finding& failure = record->findings.front();
+            failure.facts.push_back({"note", check.missing_because, failure.event});
+        } else if (all[i].effect == WT_VOIDS_FAILURE) {
+            const Finding failure = record->findings.front();
+            std::erase_if(record->findings,
+                          [](const Finding& each) { return each.verdict == Verdict::Fail; });
+            record->findings.insert(
+                record->findings.begin(),
+                Finding{.oracle = std::string(kJudgementRule),
+                        .verdict = Verdict::Unknown,
+                        .message = check.missing_because + "\nthe run has ended with: " +
+                                   failure.message.substr(0, failure.message.find('\n')),
+                        .at = failure.at,
+                        .event = failure.event});
+            record->verdict = Verdict::Unknown;
+            record->timeline.reset();
         }
     }
 }

@@ -19,6 +19,11 @@
 namespace wavetank {
 namespace {
 
+// A process that ends cannot be asked with wavetank_checks, so its adapter prints such reasons.
+constexpr std::string_view kStops = "wavetank cannot go on: ";
+constexpr std::string_view kVoids = "wavetank cannot judge this: ";
+constexpr std::string_view kExplains = "wavetank notes: ";
+
 // The first line with one of these marks; empty if there is none.
 std::string_view marked_line(std::string_view output, std::initializer_list<const char*> marks) {
     for (const std::string_view line : lines_of(output)) {
@@ -156,9 +161,7 @@ std::string how_far(const ProcessEnd& end) {
     return end.events == 0 ? " before the first event" : fmt::format(" after event {}", end.events);
 }
 
-}  // namespace
-
-Finding finding_of(const ProcessEnd& end) {
+Finding plain_finding_of(const ProcessEnd& end) {
     using Kind = ProcessEnd::Kind;
     const std::string status = describe_wait_status(end.status);
     const std::string timeout = to_string(end.timeout);
@@ -198,6 +201,39 @@ Finding finding_of(const ProcessEnd& end) {
             break;
     }
     return limit_finding(RunEnd::Stopped, end.output.empty() ? "interrupted" : end.output);
+}
+
+}  // namespace
+
+std::string without_reasons_of_adapter(std::string output) {
+    for (const std::string_view mark : {kStops, kVoids, kExplains}) {
+        for (std::size_t at = output.find(mark); at != output.npos; at = output.find(mark, at)) {
+            output.erase(at, std::min(output.find('\n', at), output.size() - 1) + 1 - at);
+        }
+    }
+    return output;
+}
+
+Finding finding_of(const ProcessEnd& end) {
+    ProcessEnd plain = end;
+    plain.output = without_reasons_of_adapter(end.output);
+    Finding finding = plain_finding_of(plain);
+    if (finding.verdict != Verdict::Fail) return finding;
+    for (const std::string_view line : lines_of(end.output)) {
+        if (line.starts_with(kStops)) {
+            return limit_finding(RunEnd::Stopped, std::string(line.substr(kStops.size())));
+        }
+        if (line.starts_with(kVoids)) {
+            return limit_finding(RunEnd::Stopped, fmt::format("{}\nthe run has ended with: {}",
+                                                              line.substr(kVoids.size()),
+                                                              lines_of(finding.message).front()));
+        }
+        if (line.starts_with(kExplains)) {
+            finding.facts.push_back(
+                {"note", std::string(line.substr(kExplains.size())), end.events});
+        }
+    }
+    return finding;
 }
 
 }  // namespace wavetank

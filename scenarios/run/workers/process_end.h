@@ -39,5 +39,7 @@ using Isolated = std::variant<T, ProcessEnd>;
 
 // The finding of a run that ended in this way. Its verdict is Fail or Unknown.
 Finding finding_of(const ProcessEnd& end);
+// Removes the lines that an adapter prints for finding_of, in case its process ends.
+std::string without_reasons_of_adapter(std::string output);
 
 }  // namespace wavetank

@@ -25,6 +25,7 @@ import "C"
 
 import (
 	"runtime"
+	"strings"
 	"sync"
 	"time"
 	"unsafe"
@@ -266,7 +267,7 @@ func (h *Host) Log(line string) {
 }
 
 func (h *Host) trace(line string) {
-	text := C.CString(line)
+	text := C.CString(strings.ReplaceAll(line, "\x00", `\x00`))
 	C.wt_log(h.host, text)
 	C.free(unsafe.Pointer(text))
 }

@@ -38,10 +38,10 @@ func (h *Host) tellOfMutex() {
 	}
 }
 
-// Empty unless Watch has waited for long, and not because of the disk.
+// The first line is empty unless Watch has waited for long, and not because of the disk.
 func (h *Host) whyStuck() string {
 	if h.watches == 0 || faketime-h.watches < 3e9 || len(h.syncs) > 0 {
-		return ""
+		return "\n" + strings.Join(h.placesOfStall(), "\n")
 	}
 	if h.Awaits != "" {
 		return h.Awaits + ", and its goroutines wait here:\n" + strings.Join(h.waitingPlaces(), "\n")
@@ -83,13 +83,34 @@ func isOfLibrary(function string, file string) bool {
 
 // The goroutine that holds the mutex waits for something else, so such places come first.
 func (h *Host) waitingPlaces() (lines []string) {
+	places, count := h.sortedPlaces(2)
+	for _, place := range places {
+		lines = append(lines, fmt.Sprintf("%4d  %s", count[place], place))
+	}
+	return lines
+}
+
+// Most goroutines of a sound server wait for a timer or a message, so those come last.
+func (h *Host) placesOfStall() (lines []string) {
+	places, count := h.sortedPlaces(0)
+	for _, place := range places {
+		if count[place] == 1 {
+			lines = append(lines, "a goroutine waits at "+place)
+		} else {
+			lines = append(lines, fmt.Sprintf("%d goroutines wait at %s", count[place], place))
+		}
+	}
+	return lines
+}
+
+// Those who send on a channel have the rank -1, and all others but those who wait for a mutex have 1.
+func (h *Host) sortedPlaces(rankOfMutex int) (places []string, count map[string]int) {
 	text := make([]byte, 1<<18)
 	for virtualGoroutines(unsafe.Pointer(h), text) == len(text) {
 		text = make([]byte, 8*len(text))
 	}
 	text = text[:virtualGoroutines(unsafe.Pointer(h), text)]
-	count := map[string]int{}
-	var places []string
+	count = map[string]int{}
 	for _, block := range strings.Split(string(text), "\ngoroutine ") {
 		place := placeOf(block)
 		if place == "" {
@@ -103,9 +124,9 @@ func (h *Host) waitingPlaces() (lines []string) {
 	rank := func(place string) int {
 		switch {
 		case strings.HasSuffix(place, "[chan send]"):
-			return 0
+			return -1
 		case strings.Contains(place, "[semacquire") || strings.Contains(place, "Lock]"):
-			return 2
+			return rankOfMutex
 		}
 		return 1
 	}
@@ -116,10 +137,7 @@ func (h *Host) waitingPlaces() (lines []string) {
 		}
 		return count[a] < count[b] || count[a] == count[b] && a < b
 	})
-	for _, place := range places {
-		lines = append(lines, fmt.Sprintf("%4d  %s", count[place], place))
-	}
-	return lines
+	return places, count
 }
 
 // The first function outside of Go's own packages and this one.

@@ -293,7 +293,7 @@ func (h *Host) show(s State) {
 // run must not disturb the next one. So their timers end, and they wait forever.
 func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
-	calls = 0
+	calls, remarks = 0, nil
 	if ShowsOnlyApplied {
 		virtualHolders = map[*sync.Mutex][3]uintptr{}
 	}
