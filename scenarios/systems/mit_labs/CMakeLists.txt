@@ -1,7 +1,8 @@
 if(wavetank_IS_TOP_LEVEL)
     set(installed share/wavetank/systems/mit_labs)
     install(DIRECTORY shim DESTINATION ${installed} COMPONENT library)
-    install(FILES counts.textproto majority.textproto snapshots.textproto DESTINATION ${installed} COMPONENT library)
+    install(FILES before_3c.textproto counts.textproto majority.textproto snapshots.textproto
+            DESTINATION ${installed} COMPONENT library)
     install(PROGRAMS build.sh DESTINATION ${installed} COMPONENT library)
 endif()
 if(NOT go_packages)
@@ -29,7 +30,9 @@ add_test(NAME mit_labs_habits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits.sh
          ${PROJECT_BINARY_DIR}/systems/mit_labs_habits)
 add_test(NAME mit_labs_verdicts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdicts.sh $<TARGET_FILE:wavetank>)
 add_test(NAME mit_labs_mistakes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/mistakes.sh $<TARGET_FILE:wavetank>)
-set_tests_properties(mit_labs_years mit_labs_habits mit_labs_verdicts mit_labs_mistakes
+add_test(NAME mit_labs_verdicts_name_missing_checks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/unchecked.sh
+         $<TARGET_FILE:wavetank>)
+set_tests_properties(mit_labs_years mit_labs_habits mit_labs_verdicts mit_labs_mistakes mit_labs_verdicts_name_missing_checks
     PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
 add_test(NAME mit_labs_alone COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/alone.textproto
          --system ${library} --seeds 1..3 --jobs 1)

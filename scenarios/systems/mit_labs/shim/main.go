@@ -79,6 +79,7 @@ func (s *server) make() {
 	}
 	s.raft = raft.Make(s.network.Peers(), s.host.ID-1, s.disk, messages)
 	s.checks.Raft, s.host.Awaits = s.raft, ""
+	_, checks.HasSnapshot = s.raft.(withSnapshots)
 	close(s.made)
 	if !checks.Year.ReadsFirst {
 		go s.apply(messages)

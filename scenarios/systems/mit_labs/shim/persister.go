@@ -90,6 +90,9 @@ func (p *Persister) onChange() {
 	if len(snapshot) == 0 && len(p.newest[1]) > 0 {
 		wavetankChecks.OnErase(p.host.ID, callerOfPersister())
 	}
+	if len(snapshot) > 0 {
+		wavetankChecks.OnSavedSnapshot()
+	}
 	if !bytes.Equal(state, p.newest[0]) || !bytes.Equal(snapshot, p.newest[1]) {
 		p.newest = [2][]byte{p.copyOf(state), p.copyOf(snapshot)}
 		wavetankChecks.OnSave(p.host.ID, p.newest[0], false)

@@ -21,6 +21,7 @@ type Tester struct {
 	IgnoresOld bool // a command that comes again
 	ReadsFirst bool // it reads applyCh while Make runs
 	ReadsNil   bool // the Persister returns nil if nothing was saved
+	Processes  bool // each server has a process, and so its own global variables
 }
 
 // Year is that of the solution.
@@ -52,28 +53,10 @@ type cluster struct {
 	snapshots      map[int][]byte
 	covered        int  // the highest index of a snapshot
 	plain          bool // saved states contain commands as they are
+	seen           evidence
 }
 
 var all cluster
-
-// Globals points to the solution's variables. A counter among them would make the repetition of a run differ.
-var Globals []interface{}
-
-var firstValues []reflect.Value
-
-func resetGlobals() {
-	for i, pointer := range Globals {
-		global := reflect.ValueOf(pointer).Elem()
-		if i == len(firstValues) {
-			firstValues = append(firstValues, reflect.New(global.Type()).Elem())
-			firstValues[i].Set(global)
-		}
-		global.Set(firstValues[i])
-		if global.Kind() == reflect.Map && !global.IsNil() && global.Len() == 0 {
-			global.Set(reflect.MakeMap(global.Type()))
-		}
-	}
-}
 
 func init() {
 	wavetank.BeginRun = func() {
@@ -82,6 +65,7 @@ func init() {
 			votes: map[int][]vote{}, leaders: map[int]int{}, terms: map[Command]int{}, commands: map[int]Command{},
 			snapshots: map[int][]byte{}}
 	}
+	wavetank.Checks = list
 }
 
 // A Server has the checks of one life of a server.
@@ -123,13 +107,16 @@ func New(host *wavetank.Host) *Server {
 		if before.learned != nil {
 			s.restart += fmt.Sprint("; it had got its last term in ", before.learned)
 		}
+		noteIfNothingIsSaved(before)
 		s.cause = erased(host.ID) + "; it has restarted, and the service needs all entries after the saved snapshot again"
 	}
 	all.servers[host.ID] = s
+	all.seen.isAlone = host.Servers == 1
 	return s
 }
 
 func (s *Server) fail(format string, values ...interface{}) {
+	watchGlobals()
 	s.host.Fail("breaks a rule of the course: " + fmt.Sprintf(format, values...))
 }
 
@@ -233,6 +220,7 @@ func (s *Server) OnCommand(applied int, index int, entry interface{}) {
 
 // OnNewSnapshot gets what the service hands to Snapshot.
 func OnNewSnapshot(index int, snapshot []byte) {
+	all.seen.askedForSnapshot = true
 	if !Year.Loads {
 		all.snapshots[index] = snapshot
 	}
@@ -264,6 +252,7 @@ func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 	if index != claimed {
 		s.fail("it sends a snapshot of index %d on applyCh with SnapshotIndex %d%s%s", index, claimed, seeSender(), s.see("applyCh"))
 	}
+	all.seen.installed = all.seen.installed || s.Raft != nil
 	s.cause = fmt.Sprintf(", after the snapshot of index %d", index)
 	if index < applied {
 		s.cause += fmt.Sprintf(", which took the state back from %d", applied)
@@ -275,6 +264,7 @@ func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 
 // Watch calls GetState, and judges its results. It returns the term that the server must keep in a crash.
 func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
+	watchGlobals()
 	// GetState may start a timer, whose event must not lead to the next GetState.
 	now := time.Since(programStart)
 	if now < s.nextWatch && len(s.foreign) == 0 && s.spoken == 0 {
@@ -308,6 +298,7 @@ func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
 // OnCompacted is called when the Persister has this state, and a snapshot of this index.
 func (s *Server) OnCompacted(state []byte, index int) {
 	old := index - entriesKeptMax
+	all.seen.longLog = all.seen.longLog || old > 0
 	if command, ok := all.commands[old]; ok && bytes.Contains(state, []byte(command)) {
 		s.fail("log size too large: it has saved the snapshot of index %d, and still entry %d; see %s", index, old, s.method("Snapshot"))
 	}

@@ -33,12 +33,16 @@ func OnSave(server int, state []byte, atRestart bool) {
 		s.fail("only a conflict or a snapshot removes entries (Figure 2): it has applied entry %d; it drops that before %v",
 			s.applied, now.by)
 	}
+	all.seen.saved = all.seen.saved || len(state) > 0
 	saves := append(all.saves[server], now)
 	if len(saves) > savesKept {
 		saves = saves[1:]
 	}
 	all.saves[server] = saves
 }
+
+// OnSavedSnapshot is called when the Persister gets a snapshot.
+func OnSavedSnapshot() { all.seen.savedSnapshot = true }
 
 // OnErase is called when an empty snapshot replaces another. That is no failure by itself, because a Raft may keep
 // the snapshot elsewhere.

@@ -52,7 +52,15 @@ func termOf(message interface{}) (int, bool) {
 func isTrue(value reflect.Value) bool { return value.Kind() == reflect.Bool && value.Bool() }
 
 func granted(reply interface{}) reflect.Value {
-	return field(reply, "VoteGranted", "Granted", "VoteGrant")
+	if named := field(reply, "VoteGranted", "Granted", "VoteGrant"); named.IsValid() {
+		return named
+	}
+	// Beside a third field, these names could mean something else.
+	_, hasTerm := termOf(reply)
+	if !hasTerm || reflect.Indirect(reflect.ValueOf(reply)).NumField() != 2 {
+		return reflect.Value{}
+	}
+	return field(reply, "Success", "Vote", "Voted", "Grant", "IsGranted", "Agree", "Accept", "Accepted")
 }
 
 func asksForVote(method string, args interface{}, reply interface{}) bool {
@@ -73,6 +81,7 @@ func (s *Server) OnCall(method string, args interface{}, reply interface{}) func
 		return func() {}
 	}
 	s.campaign = callers()
+	all.seen.campaign, all.seen.plainCampaign = true, all.seen.plainCampaign || isPlain(args)
 	term, _ := termOf(args)
 	s.hears(term, func() fmt.Stringer { return s.campaign })
 	return func() {
@@ -136,6 +145,7 @@ func (s *Server) OnReply(from int, method string, body []byte, args interface{},
 	}
 	term, _ := termOf(args)
 	s.spoken, _ = termOf(reply)
+	all.seen.reply, all.seen.termOfReply = true, all.seen.termOfReply || s.spoken != unknownTerm
 	if !asksForVote(method, args, reply) || !isTrue(granted(reply)) || from == s.host.ID {
 		return
 	}

@@ -43,16 +43,16 @@ func main() {
 	}
 	solution := readSolution(raft, shim)
 	packages := newPackages(raft, src, solution.hasAPI)
+	packages.watchesOwn = solution.hasProcesses(raft)
 	packages.copy(raft, "course/raft", solution.files)
-	for _, name := range []string{"checks", "disks", "pauses", "votes"} {
+	for _, name := range []string{"checks", "disks", "evidence", "globals", "pauses", "votes"} {
 		add("checks/"+name+".go", "course/checks/"+name+".go")
 	}
 	write(filepath.Join(src, "course/checks/solution.go"), fmt.Sprintf(
-		"package checks\n\nfunc init() { Year = %s }\n", solution.year()))
+		"package checks\n\nfunc init() { Year = %s }\n", solution.year(raft)))
 	write(filepath.Join(src, "course/raft/wavetank_added.go"),
 		"package "+solution.name+`; import wavetankChecks "course/checks"; type wavetankLoop = wavetankChecks.Loop; `+
-			"var wavetankNote = wavetankChecks.Note; "+
-			"func init() { wavetankChecks.Globals = []interface{}{"+solution.globals()+"} }")
+			"var wavetankNote = wavetankChecks.Note")
 	add("labrpc.go", "course/labrpc/labrpc.go")
 	add("labgob.go", "course/labgob/labgob.go")
 	add("alone.go", "main/alone.go")

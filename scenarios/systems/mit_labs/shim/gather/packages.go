@@ -24,6 +24,8 @@ type packages struct {
 	copied  map[string]bool
 	aliases map[string]string // the import paths of folders that are imported as "../name"
 	options []string
+
+	watchesOwn bool // the global variables of all packages in the solution's module, not only of its own
 }
 
 func newPackages(raft string, src string, hasAPI bool) *packages {
@@ -177,6 +179,11 @@ func (p *packages) copy(folder string, name string, files []*file) {
 		// Errors and stacks then name the original.
 		write(filepath.Join(to, strings.Replace(filepath.Base(f.path), "_test.go", "_test_.go", 1)),
 			"//line "+f.path+":1\n"+importComment.ReplaceAllString(text, "$1"))
+	}
+	root, _ := moduleOf(p.raft)
+	if isOwn := root != "" && strings.HasPrefix(folder, root+"/") && !strings.Contains(folder, "/vendor/"); len(files) > 0 &&
+		(folder == p.raft || isOwn && p.watchesOwn) {
+		write(filepath.Join(to, "wavetank_globals.go"), listOfGlobals(files))
 	}
 	listed, _ := build.ImportDir(folder, 0)
 	for _, patterns := range [][]string{listed.SFiles, listed.HFiles, listed.CFiles, listed.EmbedPatterns} {

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"fmt"
 	"go/ast"
 	"go/build"
 	"go/parser"
@@ -174,17 +175,19 @@ func (f *file) only(kept map[*declaration]bool) *file {
 	return rest
 }
 
-// "&a, &b, "
-func (s *solution) globals() (list string) {
-	for _, f := range s.files {
+// A file for the package of these files, which tells the checks of its variables.
+func listOfGlobals(files []*file) string {
+	calls := ""
+	for _, f := range files {
 		for _, declaration := range f.tree.Decls {
 			group, ok := declaration.(*ast.GenDecl)
 			for _, name := range namesOf(declaration) {
 				if ok && group.Tok == token.VAR && name != "_" {
-					list += "&" + name + ", "
+					calls += fmt.Sprintf("wavetankAdd(%q, &%s); ", name+" ("+filepath.Base(f.path)+")", name)
 				}
 			}
 		}
 	}
-	return list
+	return "package " + files[0].tree.Name.Name + `; import wavetankChecks "course/checks"; ` +
+		"var wavetankAdd = wavetankChecks.AddGlobal; func init() { " + calls + "}"
 }

@@ -3,6 +3,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 )
 
@@ -25,7 +26,7 @@ var years = []struct {
 func matches(pattern string, code string) bool { return regexp.MustCompile(pattern).MatchString(code) }
 
 // The row of the solution's year, as Go code.
-func (s *solution) year() string {
+func (s *solution) year(folder string) string {
 	y := years[0]
 	for _, y = range years {
 		if matches(y.mark, s.testerCode) {
@@ -36,5 +37,16 @@ func (s *solution) year() string {
 		y.asks = matches(`\.Save(RaftState|StateAndSnapshot)\(`, s.code)
 		y.readsNil = !matches(`\) Snapshot\(`, s.code)
 	}
-	return fmt.Sprintf("Tester{%t, %t, %t, %t, %t, %t}", y.snapshots, y.loads, y.asks, y.ignoresOld, y.readsFirst, y.readsNil)
+	return fmt.Sprintf("Tester{%t, %t, %t, %t, %t, %t, %t}", y.snapshots, y.loads, y.asks, y.ignoresOld, y.readsFirst, y.readsNil,
+		s.hasProcesses(folder))
+}
+
+// Whether its tester is that of 2026, which starts a process for each server.
+func (s *solution) hasProcesses(folder string) bool {
+	code := s.testerCode
+	files, _ := filepath.Glob(filepath.Join(folder, "../tester1/*.go"))
+	for _, file := range files {
+		code += read(file)
+	}
+	return matches(`\b(DaemonClnt|TesterClnt)\b`, code)
 }
