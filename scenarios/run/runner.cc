@@ -206,7 +206,7 @@ RunOutcome Runner::outcome_of(TaskResult result) const {
         made = rest_of_run(*end, result.notes);
     }
     RunOutcome outcome{std::get<MadeRun>(std::move(made)), result.task, result.wall,
-                       std::move(result.output)};
+                       without_reasons_of_adapter(std::move(result.output))};
     outcome.record.seed = result.task.seed;
     if (result.failed_before && outcome.record.verdict == Verdict::Pass) {
         outcome.record.checks.push_back(

@@ -286,7 +286,10 @@ void LibraryServer::carry_out() {
             stops_ = std::holds_alternative<Stop>(acts_.front());
             if (stops_) return;
             carry_out(acts_.front());
-            if (std::holds_alternative<SendMessage>(acts_.front())) has_sent_ = true;
+            if (const auto* send = std::get_if<SendMessage>(&acts_.front())) {
+                has_sent_ |= library_->is_from_raft == nullptr ||
+                             library_->is_from_raft(bytes_of(send->bytes)) != 0;
+            }
             const auto* sync = std::get_if<Sync>(&acts_.front());
             if (sync == nullptr || sync->token) continue;
             if (has_sent_) look_at_log();

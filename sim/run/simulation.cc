@@ -636,6 +636,8 @@ RunRecord Simulation::Impl::finish() {
     if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
     record.findings = findings_.kept();
     blame_deadlock(world_, record.findings);
+    add_checks_of(library_.get(), &record);
+    add_checks_of(upgrade_.get(), &record);
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();
     record.ended = world_.now();
