@@ -8,7 +8,17 @@
 #include <cstring>
 #include <utility>
 
+#include "sim/record/evidence.h"
+
 namespace wavetank {
+namespace {
+
+std::string rounds_words(const std::vector<uint32_t>& rounds) {
+    if (rounds.size() == 1) return fmt::format(" (in round {})", rounds.front());
+    return fmt::format(" (in {} rounds, from round {} on)", rounds.size(), rounds.front());
+}
+
+}  // namespace
 
 void Remarks::add(const RunRecord& record) {
     if (!record.has_account || record.remark_keys.size() != record.remarks.size()) return;
@@ -26,12 +36,27 @@ void Remarks::add(const RunRecord& record) {
     std::erase_if(idle_random_faults_, [&](const std::string& kind) {
         return std::ranges::count(record.idle_random_faults, kind) == 0;
     });
+    if (!record.evidence) return;
+    // Each round of a repeat is judged like a step of its own.
+    for (const CheckEvidence& check : record.evidence->checks) {
+        if (check.idle_rounds.empty()) continue;
+        const std::string key = remark_key_of(check);
+        std::vector<uint32_t>& rounds = rounds_[key];
+        if (is_first) rounds = check.idle_rounds;
+        std::erase_if(rounds, [&](uint32_t round) {
+            return !std::ranges::binary_search(check.idle_rounds, round);
+        });
+        if (rounds.empty()) notes_.erase(key);
+    }
 }
 
 std::vector<std::string> Remarks::lines() const {
     std::vector<std::string> lines;
     lines.reserve(notes_.size());
-    for (const auto& [key, note] : notes_) lines.push_back(note);
+    for (const auto& [key, note] : notes_) {
+        const auto rounds = rounds_.find(key);
+        lines.push_back(rounds == rounds_.end() ? note : note + rounds_words(rounds->second));
+    }
     std::ranges::sort(lines, [](const std::string& a, const std::string& b) {
         return ::strverscmp(a.c_str(), b.c_str()) < 0;
     });

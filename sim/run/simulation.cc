@@ -349,6 +349,7 @@ void Simulation::Impl::cut_short(const std::string& why) {
 void Simulation::Impl::update_health() {
     health_version_ = world_.condition_version();
     effects_.look();
+    timeline_.on_conditions();
     availability_.on_health(questions_.majority_healthy(), world_.now());
     if (!setup_.oracles) return;
     judge_.on_conditions(phase_ == Phase::Faults && questions_.clients_can_be_served(),
@@ -608,10 +609,10 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
 // for what the swarm draws.
 void Simulation::Impl::close_account(RunRecord* record) {
     const bool is_whole = faults_are_over_ && phase_ == Phase::Over && !timeline_.is_cut_short();
-    if (!is_whole || !setup_.is_from_file) return;
+    record->has_account = is_whole && setup_.is_from_file;
+    timeline_.end_of_run(!setup_.measure.limits.empty(), record);
+    if (!record->has_account) return;
     effects_.stop();
-    timeline_.end_of_run();
-    record->has_account = true;
     for (const auto& [key, entry] : world_.account().entries()) {
         if (entry.is_done()) continue;
         if (key.first == Account::Kind::RandomFault) {

@@ -16,6 +16,12 @@ Duration as_time(uint64_t nanos) {
     return nanoseconds(static_cast<int64_t>(nanos));
 }
 
+bool is_plain(const Expect& question) {
+    return question.parts.empty() && !question.of;
+}
+
+}  // namespace
+
 std::string range_words(const Expect& expect) {
     if (is_outage(expect.metric)) return "at most " + to_string(as_time(expect.max));
     if (expect.min == expect.max) return fmt::format("{}", expect.min);
@@ -23,12 +29,6 @@ std::string range_words(const Expect& expect) {
     if (expect.min == 0) return fmt::format("at most {}", expect.max);
     return fmt::format("{}..{}", expect.min, expect.max);
 }
-
-bool is_plain(const Expect& question) {
-    return question.parts.empty() && !question.of;
-}
-
-}  // namespace
 
 bool asks_for_any_leader(const Expect& question) {
     if (!is_plain(question) || question.min != 1) return false;
@@ -38,6 +38,31 @@ bool asks_for_any_leader(const Expect& question) {
 
 bool stays_true(const Expect& question) {
     return facts_of(question.metric).counts_up && question.max == UINT64_MAX;
+}
+
+bool uses_mark(const Expect& question) {
+    return question.since_mark || question.metric == Metric::NewLeader ||
+           std::ranges::any_of(question.parts, uses_mark);
+}
+
+bool uses_name(const Expect& question) {
+    const auto uses = [](const Target& each) {
+        return !each.named.empty() || !each.except.empty();
+    };
+    return (question.of && (uses(question.of->target) || uses(question.of->leader))) ||
+           std::ranges::any_of(question.parts, uses_name);
+}
+
+bool counts_work(const Expect& question) {
+    using enum Metric;
+    const Metric metric = question.metric;
+    return metric == OperationsOk || metric == Commit || metric == LeaseReads ||
+           metric == Messages || metric == Bytes;
+}
+
+bool asks_whether(const Expect& question, ServerState state) {
+    return question.of && question.of->kind == ServerQuestion::Kind::Is &&
+           question.of->state == state;
 }
 
 Expect deciding_part(const Expect& question, const Questions& cluster,

@@ -17,6 +17,8 @@ Expect deciding_part(const Expect& question, const Questions& cluster,
 
 // "a leader", "term to be at least 2".
 std::string question_words(const Expect& expect);
+// "at least 2", "3..5".
+std::string range_words(const Expect& expect);
 // "it is 3", "server 2 is down, server 3 is a follower in term 2".
 std::string answer_words(const Expect& question, const Questions& cluster,
                          const ServerQuestions& servers);
@@ -25,5 +27,11 @@ std::string answer_words(const Expect& question, const Questions& cluster,
 bool asks_for_any_leader(const Expect& question);
 // True for a lower limit of something that only grows.
 bool stays_true(const Expect& question);
+bool uses_mark(const Expect& question);
+bool uses_name(const Expect& question);
+// True for a count of operations, entries or messages.
+bool counts_work(const Expect& question);
+// True for `server { is: STATE }`.
+bool asks_whether(const Expect& question, ServerState state);
 
 }  // namespace wavetank

@@ -4,14 +4,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/timeline/check_values.h"
 #include "sim/timeline/step_effects.h"
 
 namespace wavetank {
 namespace {
-
-uint64_t nanos_of(Duration span) {
-    return static_cast<uint64_t>(span.nanos);
-}
 
 // count * factor / divisor, in millionths.
 uint64_t millionths(uint64_t count, uint64_t divisor, uint64_t factor = 1) {

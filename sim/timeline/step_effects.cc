@@ -6,11 +6,14 @@
 #include <algorithm>
 
 #include "sim/fault/targets.h"
+#include "sim/timeline/conditions.h"
+#include "sim/timeline/step_causes.h"
 
 namespace wavetank {
 namespace {
 
 constexpr std::size_t kRequestsKept = 16;
+constexpr std::size_t kStepsNear = 32;
 
 bool may_do_nothing(const Action& action) {
     if (std::holds_alternative<Invoke>(action)) return false;  // its target is only asked first
@@ -25,6 +28,24 @@ std::string note_on(const Step& step, const std::string& why) {
     return fmt::format("{}: the step had no effect: {}", place_in_file(step), why);
 }
 
+// True if a request of this kind, when it is carried out, changes what the question is about.
+bool is_against(const Expect& question, CauseKind request) {
+    using enum Metric;
+    const bool changes_members = request == CauseKind::MembershipChange;
+    if (question.join == Expect::Join::Not) return true;
+    if (const std::optional<ServerQuestion>& of = question.of) {
+        if (request == CauseKind::Invoke) return of->is_about_key();
+        if (of->state == ServerState::Leader) return !changes_members;
+        return changes_members && of->state >= ServerState::Voter &&
+               of->state <= ServerState::Member;
+    }
+    const Metric metric = question.metric;
+    if (question.max == UINT64_MAX) return false;
+    if (request == CauseKind::Invoke) return metric == OperationsOk || metric == Commit;
+    if (changes_members) return metric == ChangesDone || metric == Voters;
+    return metric == Leader || metric == HighestTerm || metric == TransfersDone;
+}
+
 template <class Kind, class... Kinds>
 concept among = (std::is_same_v<Kind, Kinds> || ...);
 
@@ -34,6 +55,28 @@ std::string place_in_file(const Step& step) {
     if (!step.written) return step.label.empty() ? "a step" : step.label;
     const std::string& label = step.written->label;
     return fmt::format("line {}{}", step.written->line, label.empty() ? "" : " (" + label + ")");
+}
+
+bool is_request_denied(const std::vector<Step>& steps, std::size_t position,
+                       const Questions& cluster, const ServerQuestions& servers) {
+    const CauseKind request = cause_kind_of(steps[position]).value_or(CauseKind::Switch);
+    if (request != CauseKind::Invoke &&
+        (request < CauseKind::MembershipChange || request > CauseKind::Campaign))
+        return false;
+    const auto denies = [&](const Expect* question) {
+        return is_against(*question, request) && ((question->since_mark && question->max == 0) ||
+                                                  is_true(*question, cluster, servers));
+    };
+    const std::size_t end = std::min(position + kStepsNear, steps.size());
+    for (std::size_t i = position - std::min(position, kStepsNear); i < end; ++i) {
+        const std::optional<Action>& action = steps[i].action;
+        const bool covers_it =
+            action && (std::holds_alternative<Always>(*action) ||
+                       (std::holds_alternative<Expect>(*action) && i > position));
+        if (covers_it && std::ranges::any_of(required_by(*question_of(*action)), denies))
+            return true;
+    }
+    return false;
 }
 
 // There is no default, so a new action does not compile before it says how its effect is seen.

@@ -10,11 +10,17 @@
 #include <vector>
 
 #include "sim/fault/faults.h"
+#include "sim/timeline/questions.h"
+#include "sim/timeline/server_questions.h"
 
 namespace wavetank {
 
 // "line 7", with the label if it has one. It is the same for all rounds of a repeat.
 std::string place_in_file(const Step& step);
+
+// True if a check near this step says that its request comes to nothing.
+bool is_request_denied(const std::vector<Step>& steps, std::size_t position,
+                       const Questions& cluster, const ServerQuestions& servers);
 
 class StepEffects {
  public:

@@ -8,9 +8,9 @@
 
 #include "core/base/text.h"
 #include "sim/record/oracles.h"
+#include "sim/timeline/check_values.h"
 #include "sim/timeline/step_reasons.h"
 #include "sim/timeline/timeline_advice.h"
-#include "sim/timeline/vacuous_conditions.h"
 
 namespace wavetank {
 namespace {
@@ -83,7 +83,7 @@ Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
     : parts_(parts), steps_(std::move(steps)) {}
 
 void Timeline::start() {
-    claims_.start();
+    checks_.start();
     advance();
 }
 
@@ -117,11 +117,11 @@ bool Timeline::due(const Step& step) {
     if (!condition_started_) {
         condition_started_ = true;
         condition_since_ = parts_.world.now();
-        claims_.on_waiting(position_);
+        checks_.on_waiting(position_);
     }
     if (condition_is_true(step)) {
         note_servers(step, *step.when);
-        claims_.on_held(position_, *step.when);
+        checks_.on_held(position_, CheckForm::When);
         return true;
     }
     repeat_transfer(*step.when);
@@ -251,7 +251,8 @@ void Timeline::trace_step(const Step& step) {
 void Timeline::end_watches(const std::function<bool(const Watch&)>& ends, bool is_awaited) {
     watches_.remove_if([&](Watch& watch) {
         if (!ends(watch)) return false;
-        if (!is_outage(watch.question.metric) || check(watch)) claims_.on_held(watch, is_awaited);
+        if (!is_outage(watch.span.question.metric) || check(watch))
+            checks_.on_held(watch.span, is_awaited);
         return true;
     });
     look();
@@ -261,29 +262,29 @@ void Timeline::look() {
     Campaigns& campaigns = parts_.faults.campaigns();
     if (campaigns.under_way()) campaigns.look();
     if (parts_.effects.awaits_election()) parts_.effects.look();
-    if (claims_.has_pending()) claims_.look();
+    if (checks_.looks()) checks_.look();
     watches_.remove_if([&](Watch& watch) { return !check(watch); });
-    is_watching_ = !watches_.empty() || campaigns.under_way() || claims_.has_pending() ||
+    is_watching_ = !watches_.empty() || campaigns.under_way() || checks_.looks() ||
                    parts_.effects.awaits_election();
 }
 
-const char* Timeline::why_vacuous_now(const Watch& watch) const {
-    return why_vacuous(deciding_part(watch.question, watch.cluster, watch.servers), parts_.world,
-                       parts_.clients, watch.cluster, watch.servers);
+void Timeline::on_conditions() {
+    checks_.on_conditions();
+    is_watching_ |= checks_.looks();
 }
 
 // Returns false if the watch is over.
 bool Timeline::check(Watch& watch) {
-    const Step& step = steps_[watch.step];
-    const Expect& question = watch.question;
-    if (is_true(question, watch.cluster, watch.servers)) {
-        if (watch.vacuous != nullptr) watch.vacuous = why_vacuous_now(watch);
+    StepChecks::Span& span = watch.span;
+    const Step& step = steps_[span.step];
+    const Expect& question = span.question;
+    if (checks_.holds(span)) {
         return !watch.last_outage ||
-               watch.last_outage == watch.cluster.outages(question.metric).open_since();
+               watch.last_outage == span.cluster.outages(question.metric).open_since();
     }
     if (has_new_failure_ && is_cut_short_) return false;
     // The statuses of real servers are from different moments.
-    if (parts_.timing.refresh() && is_true(question, watch.cluster, watch.servers)) {
+    if (parts_.timing.refresh() && is_true(question, span.cluster, span.servers)) {
         const std::string demand = demand_words(Demand::AllTheTime, step, question);
         parts_.findings.unknown(
             kTimelineRule,
@@ -292,7 +293,7 @@ bool Timeline::check(Watch& watch) {
             number_of(step));
         return true;
     }
-    if (fail(step, failure_of(Demand::AllTheTime, step, question, watch.cluster, watch.servers)))
+    if (fail(step, failure_of(Demand::AllTheTime, step, question, span.cluster, span.servers)))
         leave_out_the_rest();
     return false;
 }
@@ -305,26 +306,29 @@ void Timeline::leave_out_the_rest() {
 bool Timeline::finished() const {
     return position_ >= steps_.size() && !busy_ &&
            std::ranges::none_of(watches_, [&](const Watch& watch) {
-               return watch.always.lasts || claims_.may_still_break(watch.question, previous_done_);
+               return watch.always.lasts ||
+                      causes_.may_still_break(watch.span.question, previous_done_);
            });
 }
 
 void Timeline::end_of_faults() {
     watches_.remove_if([&](Watch& watch) {
         if (watch.always.also_in_recovery) return false;
-        claims_.on_held(watch, false);
-        if (!is_outage(watch.question.metric)) return true;
-        const Outages& outages = watch.cluster.outages(watch.question.metric);
+        checks_.on_held(watch.span, false);
+        const Metric metric = watch.span.question.metric;
+        if (!is_outage(metric)) return true;
+        const Outages& outages = watch.span.cluster.outages(metric);
         watch.last_outage = outages.open_since();
         return !outages.is_open();
     });
-    claims_.end_of_cause();
+    checks_.end_of_cause();
 }
 
-void Timeline::end_of_run() {
+void Timeline::end_of_run(bool has_limits, RunRecord* record) {
     for (const Watch& watch : watches_) {
-        if (watch.always.also_in_recovery) claims_.on_held(watch, true);
+        if (watch.always.also_in_recovery && record->has_account) checks_.on_held(watch.span, true);
     }
+    checks_.finish(has_limits, record);
 }
 
 FailedTimeline Timeline::with_broken_limit(const std::string& story,
@@ -394,15 +398,17 @@ void Timeline::carry_out(const Step& step) {
     Faults::Actor actor{reference_to(step), servers_.names()};
     parts_.faults.act_for(&actor);
     parts_.meter.on_step(step);
-    claims_.before_action(position_of(step));
-    parts_.effects.before_action(step, step.written && claims_.denies(position_of(step)));
+    checks_.before_action(position_of(step));
+    parts_.effects.before_action(
+        step,
+        step.written && is_request_denied(steps_, position_of(step), parts_.questions, servers_));
     begin(step, *step.action);
     parts_.effects.after_action(
         step, actor.selected.empty() ? std::vector<uint32_t>() : actor.selected[0].positions);
     parts_.faults.act_for(nullptr);
     parts_.faults.log_to(log);
     give_names(*step.action, actor);
-    claims_.after_action(position_of(step));
+    checks_.after_action(position_of(step));
     for (const auto& [target, positions] : actor.selected) {
         log_.add_selection(position_of(step), target, positions);
     }
@@ -451,7 +457,7 @@ void Timeline::carry_out(const Expect& expect, const Step& step) {
         return;
     }
     note_servers(step, expect);
-    claims_.on_held(position_of(step), expect);
+    checks_.on_held(position_of(step), CheckForm::Expect);
     if (!parts_.world.tracing()) return;
     parts_.world.trace({TraceKind::Check, {}, {}},
                        fmt::format("expects {}: {}", question_words(expect),
@@ -472,26 +478,26 @@ void Timeline::carry_out(const Always& always, const Step& step) {
                            fmt::format("expects {} from now on", question_words(question)));
     }
     has_watched_ = true;
-    for (const Expect* part : required_by(question)) {
-        watches_.push_back(
-            {{position_of(step), *part, cluster, servers_, parts_.world.now()}, always});
-        watches_.back().vacuous = why_vacuous_now(watches_.back());
-    }
+    for (const Expect* part : required_by(question))
+        watches_.push_back({checks_.begin_span(position_of(step), *part, cluster), always});
     if (!always.lasts) return;
     parts_.agenda.at(parts_.world.now() + *always.lasts, [this, &step] {
-        end_watches([&](const Watch& watch) { return watch.step == position_of(step); });
+        end_watches([&](const Watch& watch) { return watch.span.step == position_of(step); });
     });
 }
 
 void Timeline::carry_out(const MeasureFigure& measure, const Step& step) {
-    if (!measure.question)
-        return parts_.meter.record(measure.name, parts_.world.now() - marks_[measure.since]);
+    if (!measure.question) {
+        const Duration time = parts_.world.now() - marks_[measure.since];
+        checks_.on_held(position_of(step), CheckForm::Measure, nanos_of(time));
+        return parts_.meter.record(measure.name, time);
+    }
     const Expect& question = *measure.question;
     const bool holds = is_true(question, parts_.questions, servers_);
-    claims_.on_held(position_of(step), question);
     const uint64_t value = measure.is_share
                                ? (holds ? 100 : 0)
                                : parts_.questions.answer(question.metric, question.since_mark);
+    checks_.on_held(position_of(step), CheckForm::Measure, value);
     if (value > INT64_MAX / kMillion) {
         return parts_.findings.unknown(
             kJudgementRule,
@@ -533,7 +539,7 @@ std::size_t Timeline::position_of(const Step& step) const {
 
 // Returns false for a known failure after which the run goes on.
 bool Timeline::fail(const Step& step, const Failure& failure) {
-    claims_.on_failed(position_of(step));
+    checks_.on_failed(position_of(step));
     log_.set_failed(position_of(step), moment());
     const std::string message =
         labelled(step, failure.fact + (failure.reason.empty() ? "" : "; " + failure.reason));

@@ -16,10 +16,10 @@
 #include "sim/record/run_record.h"
 #include "sim/setup/real_servers.h"
 #include "sim/timeline/backups.h"
-#include "sim/timeline/claims.h"
 #include "sim/timeline/meter.h"
 #include "sim/timeline/questions.h"
 #include "sim/timeline/server_questions.h"
+#include "sim/timeline/step_checks.h"
 #include "sim/timeline/step_effects.h"
 #include "sim/timeline/step_log.h"
 #include "sim/workload/clients.h"
@@ -39,7 +39,7 @@ class Timeline {
         Timing& timing;
         Meter& meter;
         StepEffects& effects;
-        Claims::Times times;
+        StepCauses::Times times;
         bool beyond_limit = false;  // see Setup
         std::optional<Nemesis>* nemesis = nullptr;
     };
@@ -66,13 +66,16 @@ class Timeline {
     std::optional<FailedTimeline> failure(const std::string& story) const;
     // The same for a run whose steps have passed, but that has broken a limit.
     FailedTimeline with_broken_limit(const std::string& story, const std::string& fact) const;
-    // To be called before the account is read.
-    void end_of_run();
+    // To be called after each event in which a fault may have begun or ended.
+    void on_conditions();
+    // Adds the evidence of the checks to `record`, and their notes if it has an account.
+    void end_of_run(bool has_limits, RunRecord* record);
     const MissedTargets& missed_targets() const { return missed_targets_; }
 
  private:
     // A part of an Always that is in force.
-    struct Watch : Claims::Span {
+    struct Watch {
+        StepChecks::Span& span;
         const Always& always;
         // After the faults, a bound on an open outage stays until that outage is over.
         std::optional<Instant> last_outage = {};
@@ -103,7 +106,6 @@ class Timeline {
     void carry_out(const Expect& expect, const Step& step);
     void carry_out(const RunNemesis& order, const Step& step);
     void carry_out(const MeasureFigure& measure, const Step& step);
-    const char* why_vacuous_now(const Watch& watch) const;
     bool check(Watch& watch);
     void end_watches(const std::function<bool(const Watch&)>& ends, bool is_awaited = false);
     Backups::Done wait_for(const Step& step);
@@ -119,8 +121,9 @@ class Timeline {
     const std::vector<Step> steps_;
     ServerQuestions servers_{parts_.world};
     StepLog log_{steps_};
-    Claims claims_{
-        {parts_.world, parts_.clients, parts_.questions, servers_, steps_, parts_.times}};
+    StepCauses causes_{parts_.world, parts_.clients, parts_.questions, parts_.times};
+    StepChecks checks_{{parts_.world, parts_.clients, parts_.questions, servers_,
+                        parts_.faults.ongoing(), steps_, causes_}};
     std::list<Watch> watches_;
     std::optional<Failure> first_failure_;  // a known one only if there is no other
     bool is_watching_ = false;

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include <random>
+
 #include "scenarios/language/print.h"
 #include "scenarios/language/test/whole_language.h"
 
@@ -52,13 +54,45 @@ TEST(Notes, NameWhatNoSeedHasTested) {
         {kCalm + "after: '1s' partition { shape: ISOLATE @3 }; after: '2s' expect { server { @3 "
                  "is: CAUGHT_UP } }",
          "fall behind"},
-        {kCalm + "invoke { key: 'x' value: '1' }; after: '1s' crash { @* restart_after: '1s' }; "
-                 "when { key { name: 'x' exists: false } }",
-         "applied their logs"},
-        {"clients { readers: 2 }" + kBusy +
-             "stall_disk { @* }; mark {}; when { operations_ok: 10 since_mark: true }",
-         "only reads"},
+        {kCut + "when { leader_exists: true } within: '60s'; after: '1s' heal_network {}",
+         "at once"},
+        {kCut + "repeat { times: 40 step { wait {} } }; when { leader_exists: true }", "at once"},
+        {kCut + "when { leader_exists: true } measure { name: 'failover' }", "measured 0 ms"},
+        {kCut + "after: '1s' when { new_leader: true }; measure { name: 'failover' }",
+         "measured 1 s"},
+        {kCut + "after: '1s' when { new_leader: true } within: '50ms'", "end of at and after"},
+        {kBusy + "crash { @1 restart_after: '10ms' }; mark {}; when { new_leader: true }",
+         "no leader at the mark"},
+        {kBusy + "mark {}; repeat { times: 2 step { crash { target { random_followers: 1 } } } "
+                 "step { when { operations_ok: 20 since_mark: true } within: '2s' } }",
+         "move the mark next to that step (in round 2)"},
+        {"clients { operations_max: 10 }" + kBusy +
+             "always { holds { write_outage_max: '100ms' } }; after: '1s' crash { @1 }",
+         "no client wrote after line"},
+        {"nemesis { crash_leader: 1 ambush: '0%' interval { constant: '2s' } } | at: '1s' always { "
+         "holds { outage_max: '200ms' } lasts: '500ms' }; at: '3s' wait {}",
+         "no fault fell into the 500 ms"},
+        {"| at: '1s' mark {}; after: '1s' expect { " + kSameTerm +
+             " }; crash { target { leader: true } }",
+         "no fault fell into the 1 s"},
+        {kBusy + "always { holds { not { server { target { servers: [2, 3] } is: LEADER } } } }; "
+                 "crash { @1 }",
+         "is_not: LEADER"},
+        {kCalm + "invoke { key: 'x' value: '1' }; after: '1s' expect { key { name: 'y' exists: "
+                 "false } }",
+         "key was never written"},
+        {kCalm + "invoke { key: 'x' value: '1' }; after: '1s' expect { not { key { name: 'x' "
+                 "value: '2' } } }",
+         "value was never written"},
+        {kBusy + "crash { @3 restart_after: '9s' }; after: '1s' when { caught_up: true }; after: "
+                 "'9s' wait {}",
+         "caught_up ignores"},
+        {kBusy + "mark {}; crash { @1 }; expect { write_outage_max: '150ms' since_mark: true }",
+         "at once"},
         {kBusy + "expect { metric: TERM min: 0 }", "every value"},
+        {kBusy + "lose_disk { @3 }; mark {}; when { committed: 9 since_mark: true }; when { server "
+                 "{ target { followers: true } is: CAUGHT_UP } }",
+         "leaves out"},
         {kBusy + "expect { metric: LEADERS max: 3 }", "every value"},
         {kCalm + "crash { @3 }; after: '1s' expect { not { server { @3 is: LEADER } } }",
          "were down"},
@@ -96,6 +130,21 @@ TEST(Notes, SpareWhatCanFail) {
             "crash { @1 }; always { holds { no_leader: true } lasts: '80ms' }; after: '2s' wait {}",
         kBusy + "crash { @3 }; expect { server { @3 is: DOWN } }",
         kBusy +
+            "crash { @1 }; mark {}; when { new_leader: true } within: '2s' measure { name: "
+            "'failover' }",
+        kBusy +
+            "crash { @1 }; mark {}; when { committed: 20 since_mark: true }; when { caught_up: "
+            "true }",
+        kBusy +
+            "crash { @3 restart_after: '1s' }; after: '2s' when { server { @* is: UP } } within: "
+            "'100ms'",
+        kCut + "after: '1s' when { new_leader: true } within: '2s'",
+        "| at: '1s' mark {}; after: '1s' expect { " + kSameTerm +
+            " }; crash { target { leader: true } }; when { new_leader: true }",
+        kCalm +
+            "after: '1s' expect { key { name: 'x' exists: false } }; invoke { key: 'x' value: '1' "
+            "}; after: '1s' wait {}",
+        kBusy +
             "crash { @3 }; when { one_leader: true } within: '1s' transfer {}; when { leader_is: 2 "
             "}",
         kBusy + "mark {}; campaign { @2 }; after: '1s' expect { " + kSameTerm + " }",
@@ -111,39 +160,66 @@ TEST(Notes, SpareWhatCanFail) {
     for (const std::string& text : cases) EXPECT_EQ(result_of(text), "pass") << text;
 }
 
+TEST(Notes, KeepAWithinThatHasTheDefaultValue) {
+    const auto setup = setup_of_text("step { when { leader_exists: true } within: '1m' }");
+    EXPECT_THAT(print_scenario(setup), HasSubstr("within"));
+}
+
 TEST(Notes, DoNotChangeARun) {
     const std::string rest = "after: '60ms' expect { leader_is: 1 }; after: '1s' wait {}";
     EXPECT_EQ(run_shorthand(kCut + rest).digest,
               run_shorthand(kCut + "may_be_idle: true " + rest).digest);
 }
 
-// The rule needs no second run. This compares it with one, in which all servers are paused.
+// A timeline that ends with a claim, and the same with all servers paused after its last cause.
+struct Drawn {
+    std::string real;
+    std::string control;
+};
+Drawn draw_timeline(uint64_t seed) {
+    std::mt19937_64 bits(seed);
+    const auto one_of = [&](std::initializer_list<const char*> texts) {
+        return std::string(texts.begin()[bits() % texts.size()]);
+    };
+    std::string text = kBusy + "mark {}; ";
+    for (uint64_t earlier = bits() % 3; earlier > 0; --earlier) {
+        text += one_of(
+            {"crash { @2 restart_after: '200ms' }; ", "pause { @3 resume_after: '300ms' }; ",
+             "partition { shape: ISOLATE @1 heal_after: '600ms' }; ", "invoke { count: 3 }; "});
+        text += "after: '1500ms' wait {}; ";
+    }
+    text += one_of({"mark {}; ", ""});
+    text +=
+        one_of({"crash { target { leader: true } }; ", "crash { target { random_followers: 1 } }; ",
+                "partition { shape: ISOLATE target { leader: true } }; ", "transfer {}; ",
+                "stall_disk { target { random_followers: 1 } }; ",
+                "partition { shape: ISOLATE @3 }; after: '1s' heal_network {}; "});
+    const std::string claim = fmt::format(
+        "{}label: 'claim' when {{ {} }} within: '{}'",
+        one_of({"", "mark {}; ", "repeat { times: 40 step { wait {} } }; "}),
+        one_of({"leader_exists: true", "new_leader: true", "committed: 2", "operations_ok: 3",
+                "operations_ok: 30 since_mark: true", "committed: 20 since_mark: true", "voters: 3",
+                "server { @3 is: FOLLOWER }", "metric: TERM min: 2", "not { no_leader: true }",
+                "any_of [{ committed: 2 }, { new_leader: true }]"}),
+        one_of({"2s", "60s"}));
+    return {text + claim, text + "pause { @* }; " + claim};
+}
+
+// The rules need no second run. This compares them with one.
 TEST(Notes, AgreeWithControlRuns) {
-    const std::string causes[] = {"crash { @1 }; ", "crash { @3 }; ",
-                                  "partition { shape: ISOLATE @1 }; ", "transfer {}; ",
-                                  "partition { shape: ISOLATE @3 }; after: '1s' heal_network {}; "};
     int idle = 0;
     int tested = 0;
-    for (const std::string& cause : causes) {
-        for (const char* condition :
-             {"leader_exists: true", "new_leader: true", "committed: 2", "operations_ok: 3",
-              "operations_ok: 3 since_mark: true", "voters: 3", "server { @3 is: FOLLOWER }",
-              "metric: TERM min: 2"}) {
-            const auto run = [&](const char* control) {
-                return run_shorthand(
-                    fmt::format("{}{}mark {{}}; {}label: 'claim' when {{ {} }} within: '2s'", kBusy,
-                                cause, control, condition));
-            };
-            const RunRecord real = run("");
-            if (real.verdict != Verdict::Pass) continue;
-            const bool needs_no_server = run("pause { @* }; ").verdict == Verdict::Pass;
-            EXPECT_EQ(testing::Matches(testing::Contains(HasSubstr("(claim)")))(real.remarks),
-                      needs_no_server)
-                << cause << condition;
-            ++(needs_no_server ? idle : tested);
-        }
+    for (uint64_t seed = 1; seed <= 120; ++seed) {
+        const Drawn drawn = draw_timeline(seed);
+        const RunRecord real = run_shorthand(drawn.real, seed);
+        if (real.verdict != Verdict::Pass) continue;
+        const bool needs_no_server = run_shorthand(drawn.control, seed).verdict == Verdict::Pass;
+        EXPECT_EQ(testing::Matches(testing::Contains(HasSubstr("(claim)")))(real.remarks),
+                  needs_no_server)
+            << "seed " << seed << ": " << drawn.real;
+        ++(needs_no_server ? idle : tested);
     }
-    EXPECT_GE(std::min(idle, tested), 10);
+    EXPECT_GE(std::min(idle, tested), 30);
 }
 
 TEST(SinceMark, CountsNoEarlierWork) {
