@@ -103,6 +103,7 @@ std::vector<FileResult> results_of(const Measured& measured) {
         results.push_back(std::move(runs));
         for (const JudgedLimit& limit : judged_limits(cell))
             results.push_back(result_of(limit, name, cell.file));
+        if (measured.strict_notes) cell.remarks.make_unknown(name, cell.file, &results);
     }
     return results;
 }

@@ -57,6 +57,7 @@ struct Measured {
     std::vector<std::string> dimensions;  // "scenario", "variant", paths of settings, "system"
     std::vector<FigureChoice> figures;    // those to show
     bool in_detail = false;               // every figure with all its statistics
+    bool strict_notes = false;            // a note makes the verdict Unknown
     std::vector<MeasuredCell> cells;
     StepFigures of_steps = {};  // of all cells
     KnownFailures known = {};

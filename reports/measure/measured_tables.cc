@@ -302,6 +302,9 @@ std::string measured_verdict(const Measured& measured, bool colour) {
         measured.known.lines() +
         fmt::format("{}  runs: {}", verdict_word(verdict_of(measured), colour), to_string(runs));
     if (limits.passed + limits.failed + limits.unknown > 0) out += "; limits: " + to_string(limits);
+    const auto has_note = [](const MeasuredCell& cell) { return !cell.remarks.lines().empty(); };
+    if (measured.strict_notes && std::ranges::any_of(measured.cells, has_note))
+        out += "; --strict-notes allows no note";
     if (worst == nullptr || !worst->problem) return out + "\n";
     return out + fmt::format("\nto see why:\n  {} run {} --seed {}\n",
                              shell_quoted(measured.program), printable(worst->selection),

@@ -201,6 +201,7 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
     progress.clear();
     if (!measured.ok()) return measured.error();
     measured.value().in_detail = option::kDetails.in(arguments);
+    measured.value().strict_notes = option::kStrictNotes.in(arguments);
     if (json != nullptr) *json = measured_json(measured.value());
     const int code = report(program, measured.value(), output.value(), session);
     for (const MeasuredSystem& system : systems.value()) {
@@ -260,6 +261,7 @@ examples:
     row::as_for_run(option::kKnownFailure),
     row::as_for_run(option::kEndAtKnown),
     row::as_for_run(option::kStrictKnown),
+    row::as_for_run(option::kStrictNotes),
     row::as_for_run(option::kJobs),
     row::as_for_run(option::kTimeout),
     row::as_for_run(option::kNoConformance),
