@@ -4,10 +4,11 @@ add_subdirectory(page)
 add_subdirectory(throughput)
 
 wavetank_layer(NAME reports
-    SOURCES causes.cc checks.cc facts.cc known_failures.cc limits.cc narration.cc packed_runs.cc
+    SOURCES causes.cc checks.cc evidence_text.cc facts.cc known_failures.cc limits.cc narration.cc packed_runs.cc
             recorded_session.cc remarks.cc
             reproduction.cc result.cc seed_set.cc session.cc steps.cc summary.cc ci/junit.cc ci/overview.cc
-            ci/overview_page.cc stored/event_digests.cc stored/failure_folder.cc stored/json_list.cc
+            ci/overview_page.cc stored/event_digests.cc stored/evidence_format.cc
+            stored/failure_folder.cc stored/json_list.cc
             stored/record_format.cc stored/trace_file.cc
     DEPS core/base sim/figures sim/record
     LIBS fmt::fmt pugixml::pugixml

@@ -1,5 +1,5 @@
 // A run is: the number of its checks, its real time, its counts, and the size of the rest of its
-// record, as varints; then that rest in the binary format of records.
+// record, as varints; then that rest in the binary format of records; then its evidence as varints.
 #include "reports/packed_runs.h"
 
 #include <google/protobuf/io/coded_stream.h>
@@ -11,6 +11,7 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "reports/stored/record_format.h"
+#include "sim/record/evidence.h"
 
 namespace wavetank {
 namespace {
@@ -40,6 +41,37 @@ uint32_t number_of(const Key& key, Value value, std::map<Key, uint32_t>& numbers
     return place->second;
 }
 
+// Calls `f` with each number of a check that may differ from run to run.
+template <class F>
+void for_each_amount(CheckEvidence& check, const F& f) {
+    const auto visit = [&](ValueRange& range) {
+        uint64_t width = range.max - range.min;
+        f(range.min);
+        f(width);
+        range.max = range.min + width;
+    };
+    f(check.rounds);
+    for (const auto range : kEvidenceRanges) visit(check.*range);
+    if (check.margin) f(*check.margin);
+    for (ValueRange& range : check.causes) {
+        if (range.max > 0) visit(range);
+    }
+}
+
+// Moves these numbers to `bytes`. What is left is the same for most runs.
+std::string without_amounts(Evidence evidence, std::string& bytes) {
+    for (CheckEvidence& check : evidence.checks) {
+        const auto causes = check.causes;
+        for_each_amount(check,
+                        [&](uint64_t& amount) { append_varint(std::exchange(amount, 0), bytes); });
+        for (std::size_t kind = 0; kind < kCauseKinds; ++kind)
+            check.causes[kind].max = causes[kind].max > 0 ? 1 : 0;
+    }
+    RunRecord rest;
+    rest.evidence = std::make_shared<const Evidence>(std::move(evidence));
+    return encode_record(rest);
+}
+
 }  // namespace
 
 uint64_t digest_of(const std::vector<Check>& checks) {
@@ -59,9 +91,14 @@ void PackedRuns::add(RunEntry entry) {
     append_varint(static_cast<uint64_t>(entry.wall.nanos), bytes);
     for (const RunCount& count : kRunCounts)
         append_varint(std::exchange(record.*count.value, 0), bytes);
+    const std::shared_ptr<const Evidence> evidence = std::exchange(record.evidence, nullptr);
     const std::string rest = encode_record(record);
     append_varint(rest.size(), bytes);
     bytes += rest;
+    std::string amounts;
+    const std::string words = evidence ? without_amounts(*evidence, amounts) : "";
+    append_varint(number_of(words, words, word_numbers_, words_), bytes);
+    bytes += amounts;
     if (blocks_.empty() || blocks_.back().size() + bytes.size() > kPackedBlockBytes) {
         blocks_.emplace_back().reserve(kPackedBlockBytes);
     }
@@ -101,6 +138,15 @@ RunEntry PackedRuns::operator[](std::size_t position) const {
     entry.record.scenario = scenario;
     entry.record.seed = place.seed;
     entry.record.checks = checks_[checks];
+    in.Skip(static_cast<int>(size));
+    const std::string& words = words_[take_varint(in)];
+    if (words.empty()) return entry;
+    Evidence evidence = *decode_record(words).value().evidence;
+    for (CheckEvidence& check : evidence.checks) {
+        for_each_amount(check, [&](uint64_t& amount) { amount = take_varint(in); });
+        check.nearest_seed = place.seed;
+    }
+    entry.record.evidence = std::make_shared<const Evidence>(std::move(evidence));
     return entry;
 }
 

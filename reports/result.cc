@@ -11,6 +11,7 @@
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/ci/overview.h"
+#include "reports/evidence_text.h"
 #include "reports/facts.h"
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
@@ -204,9 +205,21 @@ std::string facts_of_many(const Session& session, std::size_t width) {
                            width);
 }
 
-std::string passed_text(const Session& session, bool is_outlined, std::size_t width) {
+// Only for one scenario; --details has that of several.
+std::string evidence_of_steps(const Session& session, const ResultStyle& style) {
+    const std::size_t width = style.is_log ? SIZE_MAX : style.columns - kIndent.size();
+    const SessionEvidence all = evidence_of(session);
+    if (all.empty() || suites_of(session).size() != 1) return "";
+    std::string out;
+    for (const std::string& line : evidence_on_screen(all.begin()->second, width))
+        out += fmt::format("{}{}\n", kIndent, line);
+    return out;
+}
+
+std::string passed_text(const Session& session, const ResultStyle& style, std::size_t width) {
     const bool single = session.runs.size() == 1;
-    std::string out = paragraph(printable(session.story), width);
+    std::string out =
+        paragraph(printable(session.story), width) + evidence_of_steps(session, style);
     if (single && died(session.runs[0].record)) return out;  // by a known failure
     out += single ? facts_of_run(session.runs[0].record, width) : facts_of_many(session, width);
     if (is_of_recordings(session)) {
@@ -220,9 +233,10 @@ std::string passed_text(const Session& session, bool is_outlined, std::size_t wi
     if (single) {
         const std::string replay = replay_command_line(session, session.runs[0]);
         return out + "\n" +
-               commands_text({is_outlined ? NextCommand{"all of its steps, faults and leaders",
-                                                        replay + " --only step,fault,leader"}
-                                          : NextCommand{"what happened", replay}});
+               commands_text({style.is_outlined
+                                  ? NextCommand{"all of its steps, faults and leaders",
+                                                replay + " --only step,fault,leader"}
+                                  : NextCommand{"what happened", replay}});
     }
     if (session.selection.empty()) return out;
     return out + "\n" +
@@ -352,14 +366,14 @@ static std::string text_of_verdict(const Session& session, const ResultStyle& st
     const std::string missing = missing_runs(session);
     if (!missing.empty()) out += paragraph(missing, width);
     if (causes.empty() && verdict_with(Verdict::Pass, session.file_results) != Verdict::Pass)
-        return out;
+        return style.brief ? out : out + evidence_of_steps(session, style);
     if (causes.empty() && verdict == Verdict::Fail)
         return out +
                paragraph("a known failure is gone, and --strict-known does not allow that", width);
     if (style.brief && style.names_files) return out + failing_files_text(session, causes);
     if (style.brief) return out + other_causes_text(session, causes, true);
     if (causes.empty())
-        return session.runs.empty() ? out : out + passed_text(session, style.is_outlined, width);
+        return session.runs.empty() ? out : out + passed_text(session, style, width);
     const RunEntry& run = *causes[0].runs[0];
     std::vector<NextCommand> commands = explaining_commands(session, run);
     if (style.is_explained) {

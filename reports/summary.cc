@@ -8,6 +8,7 @@
 
 #include "core/base/text.h"
 #include "reports/checks.h"
+#include "reports/evidence_text.h"
 #include "reports/facts.h"
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
@@ -153,9 +154,10 @@ std::string coverage_text(const Session& session) {
 
 namespace {
 
-// One line per scenario file.
+// One line per scenario file, and its evidence.
 std::string scenario_lines(const Session& session) {
     const std::vector<Suite> suites = suites_of(session);
+    const SessionEvidence evidence = evidence_of(session);
     std::size_t width = 0;
     for (const Suite& suite : suites) width = std::max(width, suite.scenario.size());
     std::string out;
@@ -170,6 +172,7 @@ std::string scenario_lines(const Session& session) {
             out += fmt::format(", steps with a missing target: {}", suite.missed_targets);
         }
         out += "\n";
+        for (const std::string& line : evidence_lines(evidence, suite)) out += "  " + line + "\n";
     }
     return out;
 }
@@ -203,6 +206,9 @@ std::string run_summary(const Session& session, const RunEntry& entry) {
     if (has_digest(record))
         out = session.real_runs.empty() ? figures(entry) : figures_of_real_run(entry);
     if (record.verdict != Verdict::Pass) out += problem_text(session, entry);
+    if (record.verdict == Verdict::Pass && record.evidence) {
+        for (const std::string& line : evidence_lines(*record.evidence)) out += line + "\n";
+    }
     for (const std::string& line : checks_in_words(record.checks)) out += line + "\n";
     out += fmt::format("verdict {}\n", name_of(record.verdict));
     out += fmt::format("digest {}\n", has_digest(record) ? digest_text(record.digest) : "none");

@@ -13,6 +13,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
+#include "reports/evidence_text.h"
 #include "reports/facts.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
@@ -115,7 +116,8 @@ void add_properties(pugi::xml_node suite, const Session& session, const Suite& f
 }
 
 // Adds the suite of the runs with the same scenario and file. An element "runs" holds their place.
-pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suite& runs) {
+pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suite& runs,
+                         const std::vector<std::string>& evidence = {}) {
     const std::size_t id = static_cast<std::size_t>(std::distance(root.begin(), root.end()));
     pugi::xml_node suite = root.append_child("testsuite");
     const VerdictCounts& counts = runs.counts;
@@ -132,8 +134,10 @@ pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suit
     add_properties(suite, session, runs);
     suite.append_child("runs");
     pugi::xml_node notes = suite.append_child("system-out");
-    if (const auto remarks = runs.remarks.lines(); !remarks.empty())
-        notes.text().set(printable(fmt::format("{}\n", fmt::join(remarks, "\n"))).c_str());
+    std::vector<std::string> lines = runs.remarks.lines();
+    lines.insert(lines.end(), evidence.begin(), evidence.end());
+    if (!lines.empty())
+        notes.text().set(printable(fmt::format("{}\n", fmt::join(lines, "\n"))).c_str());
     suite.append_child("system-err");
     return suite;
 }
@@ -253,7 +257,9 @@ void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor) 
     pugi::xml_document document;
     const pugi::xml_node root = add_root(document);
     const std::vector<Suite> suites = suites_of(session);
-    for (const Suite& suite : suites) add_suite(root, session, suite);
+    const SessionEvidence evidence = evidence_of(session);
+    for (const Suite& suite : suites)
+        add_suite(root, session, suite, evidence_lines(evidence, suite));
     add_file_results(root, session, flavor);
     if (session.interrupted) {
         add_own_test(root, session,

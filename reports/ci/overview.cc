@@ -12,6 +12,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/evidence_text.h"
 #include "reports/reproduction.h"
 #include "reports/result.h"
 #include "reports/stored/failure_folder.h"
@@ -59,6 +60,7 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
     };
     const auto others = static_cast<uint64_t>(std::ranges::count_if(suites, std::not_fn(is_calm)));
     const uint64_t blocks = std::clamp<uint64_t>(kBlocksMax / (others + 1), 1, kBlocksOfRowMax);
+    const SessionEvidence evidence = evidence_of(session);
     std::vector<Overview::ScenarioRow> rows;
     uint64_t left = 0;  // in the present suite
     uint64_t of_block = 0;
@@ -68,6 +70,7 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
             const Suite& suite = suites[rows.size()];
             rows.push_back({suite.scenario, suite.file, suite.counts, suite.known});
             rows.back().remarks = suite.remarks;
+            rows.back().evidence = evidence_lines(evidence, suite);
             left = suite.runs;
             of_block = is_calm(suite) ? suite.runs : (suite.runs + blocks - 1) / blocks;
         }

@@ -2,6 +2,7 @@
 #include "reports/ci/overview_page.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
@@ -36,6 +37,7 @@ b{color:var(--ground);padding:2px 8px;border-radius:4px;margin-right:8px}b.pass{
 section{border-left:4px solid #8886;padding-left:10px;margin:12px 0}
 section a{display:inline-block;margin-right:14px}
 code{font:12px ui-monospace,monospace;background:var(--wash);padding:3px 8px;border-radius:4px}
+pre{margin:0 0 0 16px;white-space:pre-wrap}
 .minor{color:var(--soft);font-size:13px}
 table{border-collapse:collapse;width:100%;table-layout:fixed}th{text-align:left}
 th:first-child{width:42%}th:nth-child(2){width:14%}
@@ -204,6 +206,11 @@ class OverviewPage {
         }
         for (const std::string& remark : row.remarks.lines())
             add(cell, "p", "Note: " + remark, "minor");
+        if (!row.evidence.empty()) {
+            pugi::xml_node whole = add(add(lines, "tr"), "td");
+            whole.append_attribute("colspan") = 3;
+            add(whole, "pre", fmt::to_string(fmt::join(row.evidence, "\n")), "minor");
+        }
         for (const FailedSeeds& failed : row.failed) {
             const pugi::xml_node words = add(cell, "p", {}, "minor");
             const auto number = numbers_.find({failed.verdict, failed.cause});

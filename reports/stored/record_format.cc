@@ -13,7 +13,9 @@
 
 #include "core/base/format_version.h"
 #include "core/base/text.h"
+#include "reports/evidence_text.h"
 #include "reports/reproduction.h"
+#include "reports/stored/evidence_format.h"
 #include "reports/stored/json_list.h"
 #include "run_record.pb.h"
 #include "sim/record/oracles.h"
@@ -177,6 +179,9 @@ void fill(format::RunRecord& out, const RunRecord& record) {
     for (const std::string& remark : record.remarks) out.add_remarks(printable(remark));
     for (const std::string& key : record.remark_keys) out.add_remark_keys(key);
     out.set_has_account(record.has_account);
+    if (record.evidence) {
+        for (const CheckEvidence& check : record.evidence->checks) fill(*out.add_evidence(), check);
+    }
     for (const std::string& kind : record.idle_random_faults) out.add_idle_random_faults(kind);
     for (const auto& [name, values] : record.figures) {
         format::Figure& figure = *out.add_figures();
@@ -244,6 +249,7 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
     record.longest_unavailability = nanoseconds(in.longest_unavailability_nanos());
     record.longest_outage = nanoseconds(in.longest_outage_nanos());
     record.has_account = in.has_account();
+    record.evidence = evidence_from(in);
     record.remark_keys = {in.remark_keys().begin(), in.remark_keys().end()};
     record.remarks = {in.remarks().begin(), in.remarks().end()};
     for (const format::Figure& figure : in.figures()) {
@@ -376,6 +382,19 @@ std::string to_json(const google::protobuf::Message& message, bool indent) {
     return json;
 }
 
+// Each check gets one line, or the evidence would be most of a file.
+std::string with_short_evidence(format::Run run) {
+    std::string checks;
+    for (const format::CheckEvidence& check : run.record().evidence())
+        checks += (checks.empty() ? "\n   " : ",\n   ") + to_json(check, false);
+    run.mutable_record()->clear_evidence();
+    std::string json = to_json(run, true);
+    constexpr std::string_view kEvidence = "\"evidence\": [";
+    const std::size_t list = json.find(kEvidence);
+    CHECK(list != std::string::npos);
+    return json.insert(list + kEvidence.size(), checks);
+}
+
 }  // namespace
 
 std::string encode_record(const RunRecord& record) {
@@ -413,6 +432,8 @@ Result<Finding> decode_finding(std::string_view bytes) {
 void write_json(std::ostream& out, const Session& session) {
     format::Session message;
     fill(message, session);
+    for (const auto& [name, evidence] : evidence_of(session))
+        fill(*message.add_evidence(), name, evidence);
     const std::string frame = to_json(message, true);
     constexpr std::string_view kRuns = "\"runs\": [";
     const std::size_t list = frame.find(kRuns);
@@ -422,7 +443,7 @@ void write_json(std::ostream& out, const Session& session) {
     for_each_run(session, [&](const RunEntry& entry) {
         format::Run run;
         fill(run, session, entry);
-        const std::string json = to_json(run, true);
+        const std::string json = with_short_evidence(std::move(run));
         out << std::exchange(between, ",");
         for (const std::string_view line : lines_of(json)) out << "\n  " << line;
     });

@@ -502,6 +502,44 @@ TEST_F(CiTest, ANoteIsRedOnlyWithStrictNotes) {
     }
 }
 
+TEST_F(CiTest, AllReportsHaveTheEvidenceAlsoOfShards) {
+    std::filesystem::create_directory(folder_ + "/two");
+    write("two/a.textproto", R"(story: "x" duration: "0s"
+step { when { operations_ok: 20 } mark {} }
+step { crash { target { leader: true } } }
+step { when { new_leader: true } within: "2s" })");
+    write("two/b.textproto", R"(story: "y" duration: "1s")");
+    const auto has_it = testing::ContainsRegex(
+        "line 4  a new leader within 2s +waited [0-9]+ to [0-9]+ ms, after 1 crash");
+    EXPECT_THAT(real("run two/a.textproto --seeds 1..6").out, has_it);
+    EXPECT_THAT(real("run two --seeds 1..6").out, Not(HasSubstr("waited")));
+    EXPECT_THAT(real("run two --seeds 1..6 --details").out, has_it);
+    const auto evidence_of = [&](const std::string& more) {
+        EXPECT_EQ(
+            real("run two --seeds 1..6 --junit a.xml --html a.html --json a.json" + more).code, 0);
+        for (const char* file : {"a.xml", "a.html"})
+            EXPECT_THAT(read(file), AllOf(has_it, HasSubstr("nearest to the bound: seed ")));
+        const std::string json = read("a.json");
+        return json.substr(json.rfind("\"evidence\""));
+    };
+    const std::string whole = evidence_of("");
+    EXPECT_THAT(whole, AllOf(HasSubstr("\"nearest_seed\""), HasSubstr("after 1 crash")));
+    real("run two --seeds 1..6 --shard 1/2 --json parts/1.json");
+    real("run two --seeds 1..6 --shard 2/2 --json parts/2.json");
+    EXPECT_EQ(evidence_of(" --merge parts"), whole);
+}
+
+TEST_F(CiTest, MeasureRefusesAWaitThatNeverWaited) {
+    write("zero.textproto", R"(story: "x" duration: "2s"
+step { when { operations_ok: 20 } mark {} }
+step { partition { shape: ISOLATE target { leader: true } } }
+step { when { leader_exists: true } measure { name: "failover" } })");
+    const Ended plain = real("measure zero.textproto --seeds 1..3");
+    EXPECT_EQ(plain.code, 0);
+    EXPECT_THAT(plain.out, HasSubstr("line 4: it measured 0 ms"));
+    EXPECT_EQ(real("measure zero.textproto --seeds 1..3 --strict-notes").code, 2);
+}
+
 TEST_F(CiTest, WhatOneSeedHasDoneGetsNoNote) {
     write("some.textproto",
           R"(story: "x" duration: "0s" step { at: "1s" transfer { to { servers: 3 } } })");

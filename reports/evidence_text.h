@@ -1,0 +1,30 @@
+// The evidence of a PASS in words: a line for each check of a scenario, with what it saw in all
+// runs that have passed (sim/record/evidence.h).
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "reports/session.h"
+#include "sim/record/evidence.h"
+
+namespace wavetank {
+
+// By scenario and file. Only those with checks are there. Requires complete(session).
+using SessionEvidence = std::map<std::pair<std::string, std::string>, Evidence>;
+SessionEvidence evidence_of(const Session& session);
+
+// "waited 161 to 420 ms, after 1 crash"
+std::string seen_by(const CheckEvidence& check);
+
+// For reports: all checks, each with the seed that came nearest to its bound.
+std::vector<std::string> evidence_lines(const Evidence& evidence);
+std::vector<std::string> evidence_lines(const SessionEvidence& all, const Suite& suite);
+// For a screen: at most ten lines. A check gets two lines if one would be wider than `columns`, and
+// there is room.
+std::vector<std::string> evidence_on_screen(const Evidence& evidence, std::size_t columns);
+
+}  // namespace wavetank

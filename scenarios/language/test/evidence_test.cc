@@ -1,0 +1,109 @@
+// What the checks of a scenario record, and how a result says it.
+#include <gmock/gmock.h>
+
+#include "reports/evidence_text.h"
+#include "reports/stored/record_format.h"
+#include "scenarios/language/test/whole_language.h"
+
+namespace wavetank::evidence_test {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+
+const std::string kFailover = kBusy +
+                              "mark {}; always { holds { write_outage_max: '1s' } }; crash { @1 }; "
+                              "when { new_leader: true } within: '2s' measure { name: 'failover' }";
+
+CheckEvidence check_named(const Evidence& evidence, const std::string& asks) {
+    const auto found = std::ranges::find(evidence.checks, asks, &CheckEvidence::asks);
+    EXPECT_NE(found, evidence.checks.end()) << asks;
+    return found == evidence.checks.end() ? CheckEvidence() : *found;
+}
+
+std::string last_line_of(const std::string& text) {
+    return evidence_lines(*run_shorthand(text).evidence).back();
+}
+
+TEST(Evidence, HasTheTimesOfTheRun) {
+    const RunRecord record = run_shorthand(kFailover);
+    const CheckEvidence wait = check_named(*record.evidence, "a new leader within 2s");
+    const CheckEvidence outage = check_named(*record.evidence, "always write_outage at most 1s");
+    EXPECT_GE(wait.time.min, 100'000'000U);
+    EXPECT_EQ(wait.margin, 2'000'000'000 - wait.time.max);
+    EXPECT_EQ(check_named(*record.evidence, "measure failover").last, wait.time);
+    EXPECT_EQ(wait.causes[static_cast<std::size_t>(CauseKind::Crash)], ValueRange::of(1));
+    EXPECT_EQ(wait.elections, ValueRange::of(1));
+    EXPECT_EQ(wait.down, ValueRange::of(1));
+    EXPECT_GT(outage.nearest.max, wait.time.max);
+    EXPECT_EQ(outage.margin, 1'000'000'000 - outage.nearest.max);
+}
+
+TEST(Evidence, AlwaysKeepsTheValueNearestToItsBound) {
+    const RunRecord record = run_shorthand(kCalm +
+                                           "always { holds { metric: OPERATIONS_OPEN max: 9 } }; "
+                                           "invoke { count: 7 }; after: '1s' wait {}");
+    const CheckEvidence open = record.evidence->checks.back();
+    EXPECT_THAT((std::array{open.first.max, open.nearest.max, open.last.max, open.writes.max}),
+                testing::ElementsAre(0, 7, 0, 7));
+    EXPECT_EQ(open.margin, 2U);
+}
+
+TEST(Evidence, ShowsWhatGetsNoNote) {
+    EXPECT_THAT(
+        last_line_of(kCalm +
+                     "invoke { key: 'x' value: '7' }; when { key { name: 'x' exists: true } }"),
+        HasSubstr("has the value \"7\""));
+    EXPECT_THAT(last_line_of("clients { readers: 2 }" + kBusy +
+                             "stall_disk { @* }; after: '50ms' mark {}; when { operations_ok: 10 "
+                             "since_mark: true }"),
+                AllOf(HasSubstr("1 disk fault"), HasSubstr("only reads")));
+    EXPECT_THAT(
+        last_line_of(kBusy +
+                     "may_be_idle: true after: '1s' expect { key { name: 'y' exists: false } }"),
+        HasSubstr("never written"));
+    EXPECT_THAT(
+        last_line_of(kBusy + "crash { @1 }; when { any_of [{ voters: 9 }, { no_leader: true }] }"),
+        AllOf(HasSubstr("waited 0 ms"), HasSubstr("true by no leader")));
+    EXPECT_THAT(last_line_of("nemesis { pause: 1 ambush: '0%' interval { constant: '1s' } } | at: "
+                             "'1500ms' always { holds { metric: TERM max: 99 } lasts: '2s' }"),
+                HasSubstr("with 2 random faults"));
+}
+
+// A session packs the runs after its first thousand.
+TEST(Evidence, MergesInAnyOrderAndForm) {
+    std::vector<RunRecord> records;
+    for (uint64_t seed = 1; seed <= 5; ++seed) records.push_back(run_shorthand(kFailover, seed));
+    Evidence plain;
+    for (const RunRecord& record : records) plain.add(*record.evidence);
+    const auto wait_of = [](const RunRecord& record) {
+        return check_named(*record.evidence, "a new leader within 2s").time.max;
+    };
+    const CheckEvidence wait = check_named(plain, "a new leader within 2s");
+    EXPECT_EQ(wait.rounds, 5U);
+    EXPECT_EQ(wait.nearest_seed, std::ranges::max(records, {}, wait_of).seed);
+    EXPECT_EQ(wait.time.min, wait_of(std::ranges::min(records, {}, wait_of)));
+
+    PackedRuns packed;
+    for (const RunRecord& record : records)
+        packed.add({.record = decode_record(encode_record(record)).value()});
+    Evidence unpacked;
+    for (std::size_t i = records.size(); i-- > 0;) unpacked.add(*packed[i].record.evidence);
+    EXPECT_EQ(evidence_lines(unpacked), evidence_lines(plain));
+}
+
+TEST(Evidence, TakesAtMostTenLinesOfAScreen) {
+    std::string text = kBusy;
+    for (int checks = 1; checks <= 14; ++checks) {
+        text += "when { committed: 1 }; expect { voters: 3 }; ";
+        const auto lines = evidence_on_screen(*run_shorthand(text + "wait {}").evidence, 60);
+        EXPECT_LE(lines.size(), 10U);
+        const auto is_claim = [](const std::string& line) {
+            return line.find("voters") != line.npos;
+        };
+        EXPECT_EQ(std::ranges::count_if(lines, is_claim), std::min(checks, 9));
+    }
+}
+
+}  // namespace
+}  // namespace wavetank::evidence_test
