@@ -11,7 +11,7 @@ namespace wavetank {
 namespace {
 
 constexpr std::size_t kEvidenceLinesOnScreen = 10;
-constexpr std::size_t kAsksColumnsMax = 44;  // longer ones are not aligned
+constexpr std::size_t kAsksColumnsMax = 56;  // longer ones are not aligned
 
 std::string number_words(uint64_t number) {
     std::string digits = std::to_string(number);

@@ -21,6 +21,13 @@ std::string result_of(const std::string& text) {
     return result_of_seeds(setup_of_text(from_shorthand(text)), 4);
 }
 
+void expect_notes(std::span<const std::pair<std::string, const char*>> cases) {
+    for (const auto& [text, words] : cases) {
+        const std::string result = result_of(text);
+        EXPECT_THAT(result, testing::AllOf(testing::StartsWith("NOTE"), HasSubstr(words))) << text;
+    }
+}
+
 TEST(Notes, NameWhatNoSeedHasTested) {
     const std::pair<std::string, const char*> cases[] = {
         {kCut + "when { leader_exists: true } within: '1ms'", "new_leader"},
@@ -54,6 +61,36 @@ TEST(Notes, NameWhatNoSeedHasTested) {
         {kCalm + "after: '1s' partition { shape: ISOLATE @3 }; after: '2s' expect { server { @3 "
                  "is: CAUGHT_UP } }",
          "fall behind"},
+        {kBusy + "expect { metric: TERM min: 0 }", "every value"},
+        {kBusy + "lose_disk { @3 }; mark {}; when { committed: 9 since_mark: true }; when { server "
+                 "{ target { followers: true } is: CAUGHT_UP } }",
+         "leaves out"},
+        {kBusy + "expect { metric: LEADERS max: 3 }", "every value"},
+        {kCalm + "crash { @3 }; after: '1s' expect { not { server { @3 is: LEADER } } }",
+         "were down"},
+        {kCalm + "pause { @3 }; after: '1s' resume { @3 }; when { server { @3 is: CAUGHT_UP } }",
+         "at once"},
+        {kBusy + "campaign { @2 }; after: '1s' transfer { to { servers: 2 } }", "won the election"},
+        {kBusy + kTwoDown + "invoke {}; after: '1s' wait {}", "no write was answered"},
+        {kBusy +
+             "change_members { remove { servers: 3 } }; change_members { remove { servers: 2 } }",
+         "not finished"},
+        {kBusy + "change_members { add { servers: 3 } }", "members already"},
+        {kBusy + "transfer { to { servers: 2 } }; transfer { to { servers: 3 } }", "not finished"},
+        {"clients { count: 1 readers: 1 mix { put: 1 } value_bytes: 9000 } client_network { "
+         "bytes_per_second: 1000000 queue_bytes_max: 5000 }" +
+             kBusy + "wait {}",
+         "no put was answered"},
+        {"clients { mix { get: 1 } watches: '50%' }" + kBusy + "wait {}", "no watch was told"},
+        {"nemesis { crash: 1 interval { constant: '1h' } }" + kBusy + "wait {}", "kind crash"},
+        {"servers: 1 nemesis { crash: 1 keep_majority_running: true } | at: '9s' wait {}",
+         "kind crash"},
+    };
+    expect_notes(cases);
+}
+
+TEST(Notes, ApplyToEachRoundAndKindOfCheck) {
+    const std::pair<std::string, const char*> cases[] = {
         {kCut + "when { leader_exists: true } within: '60s'; after: '1s' heal_network {}",
          "at once"},
         {kCut + "repeat { times: 40 step { wait {} } }; when { leader_exists: true }", "at once"},
@@ -89,35 +126,8 @@ TEST(Notes, NameWhatNoSeedHasTested) {
          "caught_up ignores"},
         {kBusy + "mark {}; crash { @1 }; expect { write_outage_max: '150ms' since_mark: true }",
          "at once"},
-        {kBusy + "expect { metric: TERM min: 0 }", "every value"},
-        {kBusy + "lose_disk { @3 }; mark {}; when { committed: 9 since_mark: true }; when { server "
-                 "{ target { followers: true } is: CAUGHT_UP } }",
-         "leaves out"},
-        {kBusy + "expect { metric: LEADERS max: 3 }", "every value"},
-        {kCalm + "crash { @3 }; after: '1s' expect { not { server { @3 is: LEADER } } }",
-         "were down"},
-        {kCalm + "pause { @3 }; after: '1s' resume { @3 }; when { server { @3 is: CAUGHT_UP } }",
-         "at once"},
-        {kBusy + "campaign { @2 }; after: '1s' transfer { to { servers: 2 } }", "won the election"},
-        {kBusy + kTwoDown + "invoke {}; after: '1s' wait {}", "no write was answered"},
-        {kBusy +
-             "change_members { remove { servers: 3 } }; change_members { remove { servers: 2 } }",
-         "not finished"},
-        {kBusy + "change_members { add { servers: 3 } }", "members already"},
-        {kBusy + "transfer { to { servers: 2 } }; transfer { to { servers: 3 } }", "not finished"},
-        {"clients { count: 1 readers: 1 mix { put: 1 } value_bytes: 9000 } client_network { "
-         "bytes_per_second: 1000000 queue_bytes_max: 5000 }" +
-             kBusy + "wait {}",
-         "no put was answered"},
-        {"clients { mix { get: 1 } watches: '50%' }" + kBusy + "wait {}", "no watch was told"},
-        {"nemesis { crash: 1 interval { constant: '1h' } }" + kBusy + "wait {}", "kind crash"},
-        {"servers: 1 nemesis { crash: 1 keep_majority_running: true } | at: '9s' wait {}",
-         "kind crash"},
     };
-    for (const auto& [text, words] : cases) {
-        const std::string result = result_of(text);
-        EXPECT_THAT(result, testing::AllOf(testing::StartsWith("NOTE"), HasSubstr(words))) << text;
-    }
+    expect_notes(cases);
 }
 
 TEST(Notes, SpareWhatCanFail) {
