@@ -300,11 +300,12 @@ TEST(JudgeHistory, KeysThatMayBeTheSame) {
 TEST(JudgeHistory, KeysWithinValues) {
     const std::string writes = done(0, "write", "[1 5]") + done(0, "write", "[2 6]");
     EXPECT_THAT(judged(writes + done(1, "read", "[1 5]")), no_verdict("[key nil]"));
-    EXPECT_EQ(judged(writes + "{:process 1 :type :invoke :f :get :value [1 nil]}{:process 1 :type "
-                              ":ok :f :get :value [1 5]}"
-                              "{:process 1 :type :invoke :f :write :value [1 7]}{:process 1 :type "
-                              ":info :f :write :value :timed-out}"),
-              "ok");
+    EXPECT_THAT(
+        judged(writes + "{:process 1 :type :invoke :f :get :value [1 nil]}{:process 1 :type "
+                        ":ok :f :get :value [1 5]}"
+                        "{:process 1 :type :invoke :f :write :value [1 7]}{:process 1 :type "
+                        ":info :f :write :value :timed-out}"),
+        StartsWith("ok"));
     EXPECT_EQ(judged(writes + done(1, "cas", "[[2 6] [3 7]]")), "ok");
     EXPECT_EQ(judged(done(1, "cas", "[1 2]")), "illegal");
 }
@@ -464,6 +465,20 @@ TEST(JudgeHistory, ReadsTheCorpusOfTheFuzzer) {
         ++files;
     }
     EXPECT_GE(files, 7);
+}
+
+TEST(JudgeHistory, FilesWithoutTimesMayBeJoined) {
+    const std::string writer = done(0, "write", "1") + done(0, "write", "2");
+    const auto reader = [](std::string_view first) {
+        return done(1, "read", first) + done(1, "read", "2");
+    };
+    EXPECT_THAT(judged(writer + reader("1")), no_verdict("from line 5 on"));
+    EXPECT_THAT(judged(reader("1") + writer), no_verdict("joined"));
+    EXPECT_THAT(judged(writer + reader("1"), {.order = HistoryOrder::Lines}),
+                StartsWith("illegal"));
+    EXPECT_THAT(judged(writer + reader("7")), StartsWith("illegal")) << "no order explains it";
+    EXPECT_THAT(judged(writer + reader("1") + done(0, "read", "2")), StartsWith("illegal"));
+    EXPECT_THAT(judged(writer + reader("2")), AllOf(StartsWith("ok"), HasSubstr("not checked")));
 }
 
 }  // namespace
