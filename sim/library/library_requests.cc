@@ -79,8 +79,9 @@ void LibraryServer::order(const ClientRequest& request) {
     if (library_->order == nullptr) return refuse(request, "the library takes no orders");
     const std::optional<Order> order = order_for(request);
     if (!order) return refuse(request, "the library cannot do this");
+    const Term term = cluster_->transfers.term_of(Term(seen_.term));
     const uint64_t number =
-        note({request.client, request.request, request.kind, {order->who, Term(seen_.term)}});
+        note({request.client, request.request, request.kind, {order->who, term}});
     if (request.kind == RequestKind::ChangeMembers) {
         world_.member_history().on_order(number, {order->what == WT_ADD, order->who},
                                          Term(seen_.term), world_.now());

@@ -431,7 +431,7 @@ void LibraryServer::show(const wt_state& before) {
             return LibraryEntry{Term(entry.term), hash_bytes(view_of(entry.data))};
         };
     }
-    if (wins) {
+    if (wins || (seen_.role == WT_LEADER && before.role != WT_LEADER)) {
         cluster_->transfers.on_win(step.server, step.current_term);
         count_transfers();
     }
