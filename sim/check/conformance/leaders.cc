@@ -91,6 +91,12 @@ void LeaderOracle::on_send(const ServerShadow& from, const ServerShadow& to, con
         peer.prev = append->prev_log_index;
         peer.epoch = append->epoch;
         if (count > 0) peer.sent = std::max(peer.sent, append->prev_log_index.plus(count));
+        // The peer would take these entries. A full queue or a changed byte may keep them from it,
+        // while heartbeats still arrive.
+        if (count > 0 && peer.answers > kAnswersMax / 2) {
+            const LogIndex agreed = to.memory.log.agreement(from.memory.log);
+            if (peer.prev <= agreed && agreed < peer.prev.plus(count)) peer.answers = 0;
+        }
     } else if (const auto* snapshot = std::get_if<InstallSnapshot>(&send.message)) {
         peer.epoch = snapshot->epoch;
         peer.goes_back = false;  // the snapshot makes the logs agree further
@@ -207,6 +213,9 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     // not reach it, such answers do not show that it could make progress.
     const auto& heard = from->memory.heard_leader;
     if (could && (heard.term != leader.term || heard.at == peer.heard_leader)) return;
+    // Nor does it while the peer still receives older messages from the queue of a slow link.
+    const auto* reply = step.received<AppendEntriesReply>();
+    if (could && reply != nullptr && reply->success && answer.match < peer.prev) return;
     peer.heard_leader = heard.at;
     peer.counted_at = step.server.memory.local_time;
     peer.answers = could ? peer.answers + 1 : 0;
