@@ -78,6 +78,33 @@ std::string listed(const std::vector<std::string_view>& names) {
     return out;
 }
 
+// What the servers did in a run has ended this check, so the user cannot know that beforehand.
+bool is_switched_off(const Check& check) {
+    if (check.missing_because.empty()) return false;
+    return check.missing_because == kSlownessExplainsIt || check.what == kCheckOfReuse ||
+           check.what == kCheckOfLargeCommands || check.what == kCheckOfLostLogs;
+}
+
+std::vector<std::string> missing_in_words(const std::vector<CheckedAlike>& groups,
+                                          bool only_switched_off) {
+    std::size_t runs = 0;
+    for (const CheckedAlike& group : groups) runs += group.runs;
+    const std::vector<CountedCheck> all = counted_checks(groups);
+    const auto is_never_made = [&](const Check& check) {
+        const bool is_choice = check.missing_because == kConformanceIsOff;
+        const Check made{check.what, ""};
+        return (is_choice || std::ranges::count(all, made, &CountedCheck::check) == 0) &&
+               is_missing_in_a_whole_scenario(check, groups);
+    };
+    std::vector<Check> missing;
+    for (auto [check, count] : all) {
+        if (!is_switched_off(check) && (only_switched_off || !is_never_made(check))) continue;
+        if (count < runs) check.what += fmt::format(" (in {} of {} runs)", count, runs);
+        missing.push_back(check);
+    }
+    return checks_in_words(missing);
+}
+
 }  // namespace
 
 std::vector<std::string> checks_in_words(const std::vector<Check>& checks) {
@@ -112,22 +139,21 @@ std::vector<std::string> checks_in_words(const Session& session) {
 }
 
 std::vector<std::string> checks_never_made(const Session& session) {
-    const std::size_t runs = run_count(session);
-    const std::vector<CheckedAlike> groups = checked_alike(session);
-    const std::vector<CountedCheck> all = counted_checks(groups);
-    std::vector<Check> missing;
-    for (auto [check, count] : all) {
-        const Check made{check.what, ""};
-        const auto is_made = [&](const CountedCheck& other) { return other.check == made; };
-        const bool is_choice = check.missing_because == kConformanceIsOff;
-        if (!is_choice && std::any_of(all.begin(), all.end(), is_made)) continue;
-        const bool is_always_shown =
-            check.what == kCheckOfReuse || check.what == kCheckOfLargeCommands;
-        if (!is_always_shown && !is_missing_in_a_whole_scenario(check, groups)) continue;
-        if (count < runs) check.what += fmt::format(" (in {} of {} runs)", count, runs);
-        missing.push_back(check);
-    }
-    return checks_in_words(missing);
+    return missing_in_words(checked_alike(session), false);
+}
+
+std::vector<std::string> checks_switched_off(const Session& session) {
+    return missing_in_words(checked_alike(session), true);
+}
+
+std::map<std::string, std::vector<std::string>> checks_never_made_by_scenario(
+    const Session& session) {
+    std::map<std::string, std::vector<CheckedAlike>> groups;
+    for (const CheckedAlike& group : checked_alike(session))
+        groups[group.scenario].push_back(group);
+    std::map<std::string, std::vector<std::string>> lines;
+    for (const auto& [scenario, own] : groups) lines[scenario] = missing_in_words(own, false);
+    return lines;
 }
 
 std::string words_of_rule(std::string_view oracle, Verdict verdict) {

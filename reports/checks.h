@@ -1,6 +1,7 @@
 // What was checked in a run, and what was not, in words.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,10 @@ std::vector<std::string> checks_in_words(const std::vector<Check>& checks);
 std::vector<std::string> checks_in_words(const Session& session);
 // Only the checks that no run has made and some scenario always lacks, or that were turned off.
 std::vector<std::string> checks_never_made(const Session& session);
+std::map<std::string, std::vector<std::string>> checks_never_made_by_scenario(
+    const Session& session);
+// Only those that switched themselves off during a run. The functions above include them.
+std::vector<std::string> checks_switched_off(const Session& session);
 
 // "safety: At most one server wins an election in a term." Only a failure has a kind.
 std::string words_of_rule(std::string_view oracle, Verdict verdict);

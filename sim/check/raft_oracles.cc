@@ -1,6 +1,7 @@
 // The oracles of safety see everything first, because they keep the shadow.
 #include "sim/check/raft_oracles.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/record/check_reasons.h"
@@ -89,6 +90,8 @@ void RaftOracles::list_checks(Checks& checks) const {
     } else {
         checks.skipped(kChecksOfConformance, kConformanceIsOff);
     }
+    if (std::ranges::any_of(shadow_.servers(), &ServerShadow::abandoned))
+        checks.skipped(kCheckOfLostLogs, "its log could not be followed any more");
 }
 
 void RaftOracles::add_figures(RunRecord& record) const {

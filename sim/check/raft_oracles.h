@@ -61,6 +61,7 @@ class RaftOracles final : public OracleGroup {
 
  private:
     SafetyOracles safety_;
+    Shadow& shadow_ = safety_.shadow();
     AcknowledgedWrites acknowledged_;
     std::optional<Limits> limits_;
     std::optional<RequiredActions> required_;

@@ -10,22 +10,64 @@
 namespace wavetank {
 namespace {
 
+// Chances are counted in parts of this, so that no verdict depends on floating point.
+constexpr uint64_t kCertain = uint64_t{1} << 30;
+
+// The chance that this number of messages arrive intact and in time.
+uint64_t chance_to_arrive(const LinkQuality& link, uint32_t messages, const Setup& setup) {
+    const Duration patience =
+        std::min(setup.workload.request_timeout, setup.options.election_timeout_min);
+    const Ratio late = largest_latency(link.reorder_delay) * 2 > patience ? link.reorder : Ratio();
+    uint64_t chance = kCertain;
+    for (const Ratio fault : {link.loss, link.corrupt, late}) {
+        const uint64_t spared = (Ratio::always().parts() - fault.parts()) / 4;
+        for (uint32_t i = 0; i < messages; ++i) chance = chance * spared / kCertain;
+    }
+    return chance;
+}
+
+// The chance that an election and one operation lose no message that they need. Each other server
+// of a bare majority must answer four times: for the pre-vote, the vote, the first entry and the
+// command. A client may have to ask twice.
+uint64_t chance_of_attempt(const Setup& setup) {
+    const uint32_t messages = setup.servers / 2 * 8;
+    uint64_t servers = chance_to_arrive(setup.network, messages, setup);
+    for (const LinkSetup& own : setup.links)
+        servers = std::min(servers, chance_to_arrive(own.quality, messages, setup));
+    return servers * chance_to_arrive(setup.client_network, 4, setup) / kCertain;
+}
+
 // In the worst case a client asks every server in turn, gets no answer from any, and pauses before
-// each new request. If messages are lost, this can happen several times; the limit allows for eight
-// rounds.
-Duration time_to_find_leader(const Setup& setup) {
+// each new request.
+Duration round_of_client(const Setup& setup) {
     const WorkloadSetup& clients = setup.workload;
-    const Duration pause = largest_latency(clients.backoff);
-    const Duration round = (clients.request_timeout + pause) * int64_t{setup.servers};
-    // A message that comes after its sender has repeated it is as good as lost.
-    const auto loses = [&](const LinkQuality& link) {
-        return !link.loss.never() || !link.corrupt.never() || link.bytes_per_second > 0 ||
-               (!link.reorder.never() &&
-                largest_latency(link.reorder_delay) > clients.request_timeout);
-    };
-    const bool lossy =
-        loses(setup.network) || loses(setup.client_network) || !setup.message_faults.empty();
-    return round * (lossy ? 8 : 2) + slowest_exchange(setup) * 3;
+    return (clients.request_timeout + largest_latency(clients.backoff)) * int64_t{setup.servers};
+}
+
+// If messages can be lost, a client usually needs some more rounds.
+Duration time_to_find_leader(const Setup& setup) {
+    const bool lossy = chance_of_attempt(setup) < kCertain || !setup.message_faults.empty() ||
+                       setup.network.bytes_per_second > 0 ||
+                       setup.client_network.bytes_per_second > 0;
+    return round_of_client(setup) * (lossy ? 8 : 2) + slowest_exchange(setup) * 3;
+}
+
+// The time for so many attempts that all fail less than once in a billion waits; at least `usual`.
+// Nothing if the scenario gives no reason to expect that an attempt ever succeeds.
+std::optional<Duration> unlucky_wait(const Setup& setup, Duration usual) {
+    constexpr int64_t kAttemptsMax = 10'000;
+    const WorkloadSetup& clients = setup.workload;
+    const Duration patience = std::min(clients.request_timeout, clients.operation_timeout);
+    if (!every_server_can_win(setup) || slowest_command(setup) > patience) return std::nullopt;
+    const uint64_t fails = kCertain - chance_of_attempt(setup);
+    auto attempts = static_cast<int64_t>(setup.message_faults.size());
+    for (uint64_t all_fail = 8 * fails; all_fail > 0; all_fail = all_fail * fails / kCertain) {
+        if (++attempts > kAttemptsMax) return std::nullopt;
+    }
+    const Duration attempt =
+        longest_election_timeout(setup) + slowest_exchange(setup) * 4 + round_of_client(setup);
+    if (attempts > INT64_MAX / 4 / attempt.nanos) return std::nullopt;
+    return std::max(usual, recovery_time(setup) + attempt * attempts);
 }
 
 bool all_may_lead(const Setup& setup) {
@@ -111,7 +153,9 @@ ServiceJudge::Setup service_of(const Setup& setup) {
                          !setup.beyond_limit && !swaps_disks(setup);
     const char* why = limited ? "" : "this scenario allows long waits";
     if (limited && !timeouts_differ_enough(setup)) why = "the election timeouts differ too little";
-    return {.limit = recovery_time(setup) + time_to_find_leader(setup),
+    const Duration limit = recovery_time(setup) + time_to_find_leader(setup);
+    return {.limit = limit,
+            .unlucky_limit = unlucky_wait(setup, limit),
             .clients = streams(setup.workload),
             .each = room_for_all(setup),
             .unlimited_because =

@@ -50,16 +50,6 @@ Fact refused_snapshot(const Node& node) {
                 SessionTable().load(decoder) ? "state machine" : "session table");
 }
 
-std::vector<Backlogs::Log> logs_of(const World& world) {
-    std::vector<Backlogs::Log> logs(world.servers());
-    for (uint32_t i = 0; i < world.servers(); ++i) {
-        if (!world.node(i).running()) continue;
-        const ServerFacts facts = world.node(i).facts();
-        logs[i] = {facts.last, facts.commit};
-    }
-    return logs;
-}
-
 }  // namespace
 
 Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
@@ -199,7 +189,6 @@ void Judge::on_conditions(bool calm, int64_t drift_ppm) {
     if (!can_.simulated) return;
     judge_service();
     service_.on_conditions(calm, world_->now(), drift_ppm);
-    if (calm) backlogs_.shrink(logs_of(*world_));
 }
 
 // Reports a client that has waited for too long, with its last request.
@@ -207,7 +196,8 @@ void Judge::judge_service() {
     if (restored_) return;
     const auto complaint = service_.complaint(world_->now());
     if (!complaint) return;
-    if (backlogs_.shrink(logs_of(*world_))) return service_.wait_anew(world_->now());
+    if (world_->now() < slow_work_.explains_until(service_.limit()))
+        return service_.excuse(world_->now());
     const std::vector<Operation>& all = history_->operations();
     const auto last = std::find_if(all.rbegin(), all.rend(), [&](const Operation& operation) {
         return operation.client == complaint->client;
@@ -290,8 +280,19 @@ void Judge::list_checks(Checks& checks) const {
                             : restored_     ? "a disk was restored from an older copy"
                                             : service_.unchecked_because();
     checks.made_if(why.empty(), "how long clients wait", why);
-    if (!can_.simulated && !setup_.workload.watches.never()) {
-        checks.skipped("whether watches are answered", "only a simulated run can show that");
+    if (why.empty() && !service_.checks_each_client()) {
+        checks.skipped("that every single client is served",
+                       "the servers' limits let clients displace each other");
+    }
+    const WorkloadSetup& workload = setup_.workload;
+    if (!can_.shows_core && !workload.watches.never()) {
+        checks.skipped("whether watches are answered", can_.simulated
+                                                           ? "a library does not show that"
+                                                           : "only a simulated run can show that");
+    }
+    if (workload.keep_alive != client_duties_of(setup_).keep_alive) {
+        checks.skipped("that idle clients keep their sessions alive",
+                       "a step stops the clients, or begins a new cluster");
     }
 }
 

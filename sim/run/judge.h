@@ -11,7 +11,6 @@
 
 #include "core/base/inlining.h"
 #include "sim/check/clients/availability.h"
-#include "sim/check/clients/backlogs.h"
 #include "sim/check/clients/client_duties.h"
 #include "sim/check/clients/client_rules.h"
 #include "sim/check/clients/lineage.h"
@@ -20,6 +19,7 @@
 #include "sim/check/clients/watches.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/oracle_group.h"
+#include "sim/run/slow_work.h"
 #include "sim/setup/setup.h"
 #include "sim/workload/clients.h"
 
@@ -59,6 +59,7 @@ class Judge final : public Observer, public ClientObserver {
     void on_reply(ServerId server, const ClientReply& reply) override;
     void on_event(uint64_t number, Instant at) override {
         if (!changed_.empty()) judge_watches();
+        slow_work_.follow(*world_, at);
         findings_.now(number, at);
         servers_->on_event(number, at);
     }
@@ -107,7 +108,7 @@ class Judge final : public Observer, public ClientObserver {
     Availability& availability_;
     std::unique_ptr<OracleGroup> servers_;
     ServiceJudge service_;
-    Backlogs backlogs_;
+    SlowWork slow_work_{longest_election_timeout(setup_)};
     ClientRules client_rules_;
     ClientDuties client_duties_;
     std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch

@@ -17,7 +17,8 @@ void RecoveryCheck::begin() {
     began_ = world_.now();
     clients_.run(false);
     const Instant mended = std::max(world_.now(), questions_.disks_slow_until());
-    phase_limit_ = mended + setup_.liveness.leader_within;
+    phase_time_ = setup_.liveness.leader_within;
+    phase_limit_ = mended + phase_time_;
     poll();
 }
 
@@ -31,7 +32,19 @@ void RecoveryCheck::poll() {
         (!can_.shows_state || questions_.all_caught_up())) {
         phase_limit_ = std::max(phase_limit_, repeated + setup_.liveness.caught_up_within);
     }
-    if (world_.now() >= phase_limit_) return parts_.on_end(stall());
+    slow_work_.follow(world_, world_.now());
+    if (world_.now() >= phase_limit_) {
+        constexpr int64_t kPatience = 50;  // times the default limit for catching up
+        phase_limit_ = has_default_limit() ? slow_work_.explains_until(phase_time_) : Instant();
+        const bool is_slow = world_.now() < phase_limit_;
+        if (!is_slow ||
+            world_.now() > began_ + default_liveness(setup_).caught_up_within * kPatience) {
+            Stall found = stall();
+            found.is_slow = is_slow;
+            return parts_.on_end(std::move(found));
+        }
+        has_excused_ = true;
+    }
     parts_.agenda.at(world_.now() + kPoll, [this] { poll(); });
 }
 
@@ -66,7 +79,17 @@ bool RecoveryCheck::phase_done() {
 
 void RecoveryCheck::enter(Phase phase, Duration limit) {
     phase_ = phase;
+    phase_time_ = limit;
     phase_limit_ = world_.now() + limit;
+}
+
+// Any other limit was chosen for this scenario, with its links and disks.
+bool RecoveryCheck::has_default_limit() const {
+    const auto limit = phase_ == Phase::Leader ? &LivenessSetup::leader_within
+                       : phase_ == Phase::CatchUp || phase_ == Phase::Rest
+                           ? &LivenessSetup::caught_up_within
+                           : &LivenessSetup::commit_within;
+    return setup_.liveness.*limit == default_liveness(setup_).*limit;
 }
 
 bool RecoveryCheck::begin_next_phase() {

@@ -1,5 +1,6 @@
 // After the faults have ended, the cluster must work again. This checks it in phases, each with a
 // time limit (LivenessSetup), and makes the operations and requests that the phases need.
+// A default limit starts again while the cluster waits for data (slow_work.h).
 #pragma once
 
 #include <functional>
@@ -9,6 +10,7 @@
 #include "sim/fault/faults.h"
 #include "sim/record/run_record.h"
 #include "sim/run/service_probe.h"
+#include "sim/run/slow_work.h"
 #include "sim/setup/setup.h"
 #include "sim/timeline/operator_requests.h"
 #include "sim/timeline/questions.h"
@@ -22,6 +24,7 @@ class RecoveryCheck {
     struct Stall {
         std::string what;
         Subject subject;
+        bool is_slow = false;  // it still waits for data, so it may not be stuck
     };
     // All must outlive this object.
     struct Parts {
@@ -43,6 +46,8 @@ class RecoveryCheck {
     // Requires that all faults have ended.
     void begin();
     bool is_size_refused() const { return service_ && service_->is_size_refused(); }
+    bool has_left_out_reads() const { return service_ && service_->has_left_out_reads(); }
+    bool has_excused_a_wait() const { return has_excused_; }
 
  private:
     enum class Phase : uint8_t {
@@ -59,6 +64,7 @@ class RecoveryCheck {
     // False after the last phase.
     bool begin_next_phase();
     void enter(Phase phase, Duration limit);
+    bool has_default_limit() const;
     void write_if_needed();
     Duration time_for_a_request() const;
     Stall stall() const;
@@ -72,7 +78,10 @@ class RecoveryCheck {
     const Capabilities can_ = world_.node(0).capabilities();
     Phase phase_ = Phase::Leader;
     Instant began_;
+    Duration phase_time_;
     Instant phase_limit_;
+    SlowWork slow_work_{setup_.options.election_timeout_min};
+    bool has_excused_ = false;
     Instant next_write_;        // see write_if_needed
     uint64_t commit_seen_ = 0;  // by its last call
     std::size_t keys_unread_ = 0;

@@ -78,6 +78,8 @@ void ServiceProbe::plan(uint32_t value_bytes) {
     // Nobody knows the size of their answers, so a narrow link may not carry them.
     if (setup_.client_network.bytes_per_second == 0) {
         for (const auto& [kind, call] : clients_.unanswered_reads()) add(kind, call);
+    } else {
+        has_left_out_reads_ = !clients_.unanswered_reads().empty();
     }
     const uint32_t largest =
         std::min(largest_value_with(setup_, value_bytes), carried_value_bytes(setup_));

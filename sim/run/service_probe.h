@@ -32,6 +32,7 @@ class ServiceProbe {
     // Empty, or a clause to append if the size of that request may be the cause.
     std::string advice() const;
     bool is_size_refused() const { return is_size_refused_; }
+    bool has_left_out_reads() const { return has_left_out_reads_; }
 
  private:
     struct Request {
@@ -63,6 +64,7 @@ class ServiceProbe {
     Term serving_term_;
     std::optional<Client::Extra> small_write_;  // is made before the present request is repeated
     bool is_size_refused_ = false;
+    bool has_left_out_reads_ = false;  // that got no answer before
 };
 
 // The size of the largest value that clients or steps write.

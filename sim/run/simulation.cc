@@ -26,6 +26,7 @@
 #include "sim/run/recovery_check.h"
 #include "sim/run/recovery_time.h"
 #include "sim/run/run_limits.h"
+#include "sim/run/slow_work.h"
 #include "sim/run/standstill.h"
 #include "sim/setup/limits.h"
 #include "sim/setup/needs.h"
@@ -334,6 +335,11 @@ void Simulation::Impl::look_at_load() {
     // If no server takes part, the steps or the nemesis of the scenario repeat without a pause.
     const ServerId server = alarm->busiest ? alarm->busiest : world_.server_of_next_event();
     if (!alarm->is_storm || !server) return cut_short(alarm->words);
+    if (data_explains(*alarm, world_, clients_.history())) {
+        return cut_short(alarm->words +
+                         "; the servers may be copying their data in tiny pieces; use larger "
+                         "pieces, or give links and disks a latency");
+    }
     findings_.now(events, world_.now());
     const char* deed = alarm->busiest ? "sends the most messages" : "is woken again and again";
     findings_.report(kProgressRule, alarm->words, {fact(server, "{}", deed)});
@@ -405,18 +411,20 @@ void Simulation::Impl::heal() {
 }
 
 void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
+    if (stall && stall->is_slow)
+        return cut_short("the recovery still waits for slow links or disks: " + stall->what);
     recovery_judged_ = true;
     if (stall) fail_liveness(*std::move(stall));
     phase_ = Phase::Over;
 }
 
 void Simulation::Impl::fail_liveness(RecoveryCheck::Stall stall) {
-    auto& [what, subject] = stall;
+    std::string& what = stall.what;
     const std::string excuse = timing_.excuse("");
     if (!excuse.empty()) return findings_.unknown(kLivenessRule, what + "; " + excuse);
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
-    findings_.report(kLivenessRule, what, questions_.who_waits(), std::move(subject));
+    findings_.report(kLivenessRule, what, questions_.who_waits(), std::move(stall.subject));
 }
 
 FinalState Simulation::Impl::final_state() const {
@@ -520,6 +528,12 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
         checks.skipped("the service to clients during the faults",
                        "no operation was answered until the faults had ended");
+    }
+    if (recovery_.has_excused_a_wait())
+        checks.skipped("how long the recovery takes", kSlownessExplainsIt);
+    if (recovery_.has_left_out_reads()) {
+        checks.skipped("the reads that got no answer during the faults",
+                       "the clients' link may be too slow for their answers");
     }
     if (recovery_.is_size_refused()) {
         checks.skipped(kCheckOfLargeCommands, "the system refuses them");

@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "sim/kernel/node_clock.h"
+#include "sim/record/check_reasons.h"
 
 namespace wavetank {
 namespace {
@@ -17,24 +18,30 @@ constexpr Duration kLongerThanAnyRun{std::numeric_limits<int64_t>::max() / 2};
 }  // namespace
 
 ServiceJudge::ServiceJudge(const Setup& setup)
-    : usual_limit_(setup.limit),
-      limit_(usual_limit_),
-      unlimited_because_(setup.unlimited_because),
-      each_(setup.each),
-      clients_(setup.clients) {}
+    : setup_(setup), limit_(setup.limit), clients_(setup.clients) {}
 
 std::string ServiceJudge::unchecked_because() const {
+    if (has_excused_) return kSlownessExplainsIt;
     if (has_checked_) return "";
-    return unlimited_because_.empty() ? "no client waited while a majority could serve it without "
-                                        "disturbance, before the faults ended"
-                                      : unlimited_because_;
+    if (!setup_.unlimited_because.empty()) return setup_.unlimited_because;
+    return "no client waited while a majority could serve it without disturbance, before the "
+           "faults ended";
 }
 
 void ServiceJudge::on_conditions(bool calm, Instant now, int64_t drift_ppm) {
-    calm_since_ = calm && unlimited_because_.empty() ? std::optional<Instant>(now) : std::nullopt;
-    const Instant end = Instant{} + usual_limit_;
-    limit_ = std::min(NodeClock(Duration{}, drift_ppm).true_time_of(end, Instant{}) - Instant{},
-                      kLongerThanAnyRun);
+    calm_since_ = calm && setup_.unlimited_because.empty() ? std::optional(now) : std::nullopt;
+    const NodeClock slowest(Duration{}, drift_ppm);
+    const auto stretched = [&](Duration limit) {
+        return std::min(slowest.true_time_of(Instant{} + limit, Instant{}) - Instant{},
+                        kLongerThanAnyRun);
+    };
+    limit_ = stretched(setup_.limit);
+    unlucky_limit_ = setup_.unlucky_limit ? stretched(*setup_.unlucky_limit) : kLongerThanAnyRun;
+    wait_anew(now);
+}
+
+void ServiceJudge::excuse(Instant now) {
+    has_excused_ = true;
     wait_anew(now);
 }
 
@@ -72,11 +79,16 @@ std::optional<ServiceJudge::Complaint> ServiceJudge::complaint(Instant now) {
     for (std::size_t i = 0; i < clients_.size(); ++i) {
         const Duration waits = waited(clients_[i], now);
         longest = std::max(longest, waits);
-        if (waits <= limit_ || (!each_ && now - served_at_ <= limit_)) continue;
+        const Duration counted = setup_.each ? waits : std::min(waits, now - served_at_);
+        if (counted <= limit_) continue;
+        if (counted <= unlucky_limit_) {
+            has_excused_ = true;
+            continue;
+        }
         const std::string words = fmt::format(
             "client {} has waited for {} without an answer, although a majority was connected and "
             "working all the time; an election and finding the leader take {} at most",
-            i + 1, to_string(waits), to_string(limit_));
+            i + 1, to_string(waits), to_string(unlucky_limit_));
         return Complaint{ClientId(i + 1), words};
     }
     if (longest <= limit_) no_complaint_until_ = now + (limit_ - longest);

@@ -8,6 +8,9 @@
 // with priority zero may have the longest log, or if a server may lose its vote with its disk. Then
 // nothing is checked, and neither for servers of a library, whose timeouts are not known. If limits
 // are so small that clients displace each other, it is enough that some client is served.
+//
+// If messages are lost by chance, a wait beyond the limit proves nothing at first. It is only
+// reported when it is too long for bad luck, too.
 #pragma once
 
 #include <optional>
@@ -23,6 +26,8 @@ class ServiceJudge {
  public:
     struct Setup {
         Duration limit;  // if no clock is slow
+        // The same with the worst luck that is credible; nothing if any wait is possible.
+        std::optional<Duration> unlucky_limit;
         uint32_t clients = 0;
         bool each = true;  // every client is checked; else only that some client is served
         // Why a correct cluster may keep clients waiting for any time; empty if it may not.
@@ -30,13 +35,15 @@ class ServiceJudge {
     };
     explicit ServiceJudge(const Setup& setup);
 
-    // Empty if some client has waited while it could be served.
+    // Empty if some client has waited while it could be served, and no long wait was excused.
     std::string unchecked_because() const;
     // From `now` on clients can or cannot be served. To be called with every change of conditions.
     // `drift_ppm` is that of the slowest clock, or zero if none is slow.
     void on_conditions(bool calm, Instant now, int64_t drift_ppm = 0);
     // The clients had a reason to wait until `now`.
-    void wait_anew(Instant now);
+    void excuse(Instant now);
+    bool checks_each_client() const { return setup_.each; }
+    Duration limit() const { return limit_; }
     // A client of the workload, by position, starts an operation, or ends it with an answer or
     // without.
     void on_invoke(uint64_t client, Instant now);
@@ -54,13 +61,14 @@ class ServiceJudge {
         Instant since;    // start of the present operation
         Duration before;  // time spent in operations without an answer since the last answer
     };
+    void wait_anew(Instant now);
     Duration waited(const Waiting& client, Instant now) const;
 
-    const Duration usual_limit_;  // if no clock is slow
-    Duration limit_;
-    const std::string unlimited_because_;
-    const bool each_;
+    const Setup setup_;
+    Duration limit_;  // these two: with the present clocks
+    Duration unlucky_limit_;
     bool has_checked_ = false;
+    bool has_excused_ = false;
     std::vector<Waiting> clients_;
     std::optional<Instant> calm_since_;
     Instant served_at_;  // any client

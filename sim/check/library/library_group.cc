@@ -13,6 +13,7 @@ void LibraryGroup::on_library_step(const LibraryStep& now) {
     saw_term_ |= now.current_term != Term();
     saw_vote_ |= now.vote != ServerId();
     saw_log_ |= now.entry != nullptr && now.last_index >= now.first_index;
+    saw_commit_ |= now.commit_index != LogIndex();
     if (now.wins) outside_.on_leads(now.server, now.current_term);
     state_.on_step(now);
 }
@@ -35,7 +36,8 @@ void LibraryGroup::list_checks(Checks& checks) const {
     if (only_applied_ && !saw_vote_)
         return checks.skipped("the servers' own variables", "they are private");
     checks.made_if(saw_vote_, "votes", kNotShown);
-    checks.made_if(saw_log_, "logs and commits", kNotShown);
+    checks.made_if(saw_log_, saw_log_ && !saw_commit_ ? "logs" : "logs and commits", kNotShown);
+    if (saw_log_ && !saw_commit_) checks.skipped("commits", kNotShown);
     checks.skipped("disks, messages and timers", "a library does not show them");
 }
 

@@ -37,6 +37,7 @@ class LibraryGroup final : public OracleGroup {
     bool saw_term_ = false;
     bool saw_vote_ = false;
     bool saw_log_ = false;
+    bool saw_commit_ = false;
 };
 
 }  // namespace wavetank

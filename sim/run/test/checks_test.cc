@@ -57,6 +57,18 @@ TEST(Checks, ACheckWithoutEvidenceWasNotMade) {
               "faults ended");
 }
 
+TEST(Checks, AWeakerCheckOfClientsSaysSo) {
+    wavetank::Setup setup = short_setup();
+    setup.options.pending_reads_max = 1;
+    setup.workload.keep_alive = milliseconds(100);
+    setup.timeline.emplace_back().action = RunClients{true};
+    const std::vector<Check> checks = run_simulation(setup, 1).checks;
+    EXPECT_EQ(why_not(checks, "every single client"),
+              "the servers' limits let clients displace each other");
+    EXPECT_EQ(why_not(checks, "sessions alive"),
+              "a step stops the clients, or begins a new cluster");
+}
+
 TEST(Checks, ConformanceCanBeTurnedOff) {
     wavetank::Setup setup = short_setup();
     setup.conformance = false;

@@ -3,9 +3,10 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/check/clients/backlogs.h"
 #include "sim/fault/test/fault_world.h"
+#include "sim/record/check_reasons.h"
 #include "sim/run/recovery_time.h"
+#include "sim/run/slow_work.h"
 #include "sim/timeline/operator_requests.h"
 
 namespace wavetank {
@@ -77,17 +78,44 @@ TEST(ServiceJudge, NothingIsPromisedIfAnswersTakeLongerThanElectionTimeouts) {
     EXPECT_FALSE(too_late.complaint(kStart + kLong));
 }
 
-TEST(Backlogs, ShrinkOnlyWhileAServerFarBehindFetches) {
-    Backlogs backlogs;
-    const auto shrink = [&](uint64_t last) {
-        const Backlogs::Log logs[] = {{LogIndex(500), LogIndex(500)}, {LogIndex(last), {}}};
-        return backlogs.shrink(logs);
+TEST(ServiceJudge, LossExcusesOnlyTheWaitThatItCanExplain) {
+    for (const bool of_clients : {false, true}) {
+        const auto judge_at = [&](uint64_t percent, Duration wait) {
+            RunSetup setup;
+            setup.links.push_back({ServerId(1), ServerId(2), {}});
+            LinkQuality& link = of_clients ? setup.client_network : setup.links[0].quality;
+            link.loss = Ratio::of(percent, 100);
+            ServiceJudge service{service_of(setup)};
+            service.on_conditions(true, kStart);
+            service.on_invoke(0, kStart);
+            return service.complaint(kStart + wait) ? "fails" : service.unchecked_because();
+        };
+        EXPECT_EQ(judge_at(30, seconds(5)), "");
+        EXPECT_EQ(judge_at(30, kLong), kSlownessExplainsIt);
+        EXPECT_EQ(judge_at(30, kLong * 100), "fails");
+        EXPECT_EQ(judge_at(1, kLong), "fails");
+        EXPECT_EQ(judge_at(100, kLong * 10'000), kSlownessExplainsIt);
+    }
+}
+
+TEST(SlowWork, AnIdleNarrowLinkExplainsNothing) {
+    const auto explains = [](uint64_t bytes_per_second) {
+        FaultWorld w{SmallWorld::Setup{.servers = 3}};
+        EXPECT_TRUE(w.elect());
+        LinkQuality narrow;
+        narrow.bytes_per_second = bytes_per_second;
+        for (uint32_t from = 0; from < 3; ++from)
+            w.world().network().set_standing({from, (from + 1) % 3}, narrow);
+        w.run_for(seconds(1));
+        SlowWork work(milliseconds(500));
+        for (int i = 0; i < 4; ++i) {
+            w.run_for(milliseconds(500));
+            work.follow(w.world(), w.world().now());
+        }
+        return w.world().now() < work.explains_until(seconds(1));
     };
-    EXPECT_FALSE(shrink(10));
-    EXPECT_TRUE(shrink(11));
-    EXPECT_FALSE(shrink(11)) << "it stands still";
-    EXPECT_TRUE(shrink(450));
-    EXPECT_FALSE(shrink(460)) << "that was no backlog any more";
+    EXPECT_FALSE(explains(100'000));
+    EXPECT_TRUE(explains(1'000)) << "even heartbeats fill it";
 }
 
 TEST(LeadersCanWin, IfAMajorityMayLead) {

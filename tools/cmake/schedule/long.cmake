@@ -8,7 +8,7 @@ set(long_tests
     student_system kit_journal threads_race_LostWakeUp "sabotage_(maelstrom|mit_labs).*"
     "maelstrom_(raft|wrong_read|spins|java|ruby)" "mit_labs_(example|example_with_snapshots|snapshots)"
     "operator_files_.*" "between_backups_.*_log" SystemTest.HuntFindsTheBug student_with_a_short_log_is_told_so
-    "ProductionCore.IsAcceptedW.*")
+    "ProductionCore.IsAcceptedW.*" "slow_(entries_held_up|one_instant)")
 # Other projects: those of users, other Rafts and programs, and earlier releases.
 list(APPEND long_tests
     install_prefix subdirectory "SystemTest.NewProjects.*" "kit_project_(rust|go)" go_installed_kit_repeats
