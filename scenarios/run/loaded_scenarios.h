@@ -26,6 +26,8 @@ struct LoadedScenario {
     std::vector<std::pair<std::string, std::string>> coordinates;
     // The limits that these options give.
     std::vector<std::string> given_limits = {};
+    // The other variants that the file's limits are for. Their settings leave only these limits.
+    std::vector<MeasureSetup::Variant> variants_with_limits = {};
 };
 // --filter and --exclude. A pattern fits if it occurs, in any letter case, in the name of a
 // scenario or in its path below the folder that all files share. It may have the wildcards of a

@@ -30,12 +30,18 @@ std::set<std::pair<std::string, bool>> known_by_options(const Session& session) 
     return all;
 }
 
-// Empty if the part has run what `wanted` would run. The compiler does not matter.
+// Empty if the part has run what `wanted` would run. The compiler does not matter. But one compiler
+// in one folder makes two programs of a commit only if something was changed.
 std::string what_differs(const Session& part, const Session& wanted) {
     if (part.build.version != wanted.build.version || part.build.commit != wanted.build.commit) {
         return "another build: " + printable(to_string(part.build));
     }
     if (part.tested != wanted.tested) return "another application, or another library as --system";
+    if (part.program_digest != wanted.program_digest &&
+        part.source_folder == wanted.source_folder &&
+        to_string(part.build) == to_string(wanted.build)) {
+        return "another build of the same commit; use one copy of the program on all machines";
+    }
     if (part.without_conformance != wanted.without_conformance) {
         return part.without_conformance ? "runs with --no-conformance"
                                         : "runs without --no-conformance";
@@ -87,6 +93,7 @@ Result<Session> merge_results(const std::string& folder, const Session& wanted,
     }
     if (failed) return Error{fmt::format("cannot read '{}': {}", folder, failed.message())};
     Session merged;
+    merged.program_digest = wanted.program_digest;
     std::vector<RunEntry> waiting;
     const auto wait = [&](RunEntry run) { waiting.push_back(std::move(run)); };
     for (const std::string& file : files) {
@@ -96,6 +103,7 @@ Result<Session> merge_results(const std::string& folder, const Session& wanted,
             return Error{fmt::format("'{}' has results of {}; make that part again", file, other)};
         }
         merged.sometimes_reached.merge(part.value().sometimes_reached);
+        if (part.value().program_digest != wanted.program_digest) merged.program_digest = 0;
         merged.wall = std::max(merged.wall, part.value().wall);
     }
     TakenRuns taken;

@@ -53,7 +53,8 @@ Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& sel
                  .seeds = file.seeds,
                  .recorded_seed = file.recorded_seed,
                  .known = file.setup.known_failures,
-                 .limit_scope = limit_scope_of(file, selection)});
+                 .limit_scope = limit_scope_of(file, selection),
+                 .variants_with_limits = file.variants_with_limits});
         }
     }
     return out;
@@ -219,7 +220,8 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
                                  .seeds = file.seeds,
                                  .recorded_seed = file.recorded_seed,
                                  .known = known,
-                                 .limit_scope = scope});
+                                 .limit_scope = scope,
+                                 .variants_with_limits = file.variants_with_limits});
     }
     if (out.scenarios.size() == 1) {
         out.head += fmt::format("scenario {} ({})\n", out.scenarios[0].name, out.scenarios[0].file);
@@ -251,6 +253,23 @@ Selected with_limit(Selected scenario, const std::string& limit) {
     scenario.words += words_of(ScenarioChanges{.settings = {setting}});
     scenario.text.reset();
     return scenario;
+}
+
+Result<Selected> with_settings(const Engine& engine, Selected scenario,
+                               const std::vector<std::string>& settings) {
+    LoadedScenario file;
+    file.file = scenario.file;
+    file.text = text_of(engine, scenario, 0);
+    file.setup = scenario.setup.value();
+    Result<std::vector<LoadedScenario>> all = varied(engine, {file}, {.settings = settings});
+    if (!all.ok()) return all.error();
+    LoadedScenario& changed = all.value().front();
+    return Selected{.name = scenario.name,
+                    .file = scenario.file,
+                    .words = scenario.words + changed.options,
+                    .text = std::move(changed.text),
+                    .setup = std::move(changed.setup),
+                    .known = std::move(scenario.known)};
 }
 
 std::vector<uint64_t> default_seeds(const Selected& selected) {
@@ -306,6 +325,8 @@ std::string text_for_other_builds(const Engine& engine, const Selected& selected
 
 void stamp(const Runner& runner, const std::vector<Selected>& scenarios, Session* session) {
     session->tested = runner.digest_of_tested();
+    session->program_digest = hash_bytes(read_file("/proc/self/exe").value_or(""));
+    session->source_folder = hash_bytes(__FILE__);
     for (const Selected& scenario : scenarios) {
         if (!scenario.setup) continue;  // the build alone decides what the swarm draws
         session->scenario_texts[scenario.name] = hash_bytes(text_of(runner.engine(), scenario, 0));

@@ -54,6 +54,7 @@ struct Selected {
     std::optional<uint64_t> recorded_seed = {};
     std::vector<KnownFailure> known = {};  // of its file and of the options
     LimitScope limit_scope = {};
+    std::vector<MeasureSetup::Variant> variants_with_limits = {};  // see LoadedScenario
 };
 struct SelectedScenarios {
     std::vector<Selected> scenarios;  // at least one
@@ -69,6 +70,9 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
 std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios);
 // The same scenario with only this limit.
 Selected with_limit(Selected scenario, const std::string& limit);
+// The same with these settings, each as for --set. Requires that it has a setup.
+Result<Selected> with_settings(const Engine& engine, Selected scenario,
+                               const std::vector<std::string>& settings);
 
 // The seeds to run if the user gives none; empty if the scenario has none.
 std::vector<uint64_t> default_seeds(const Selected& selected);

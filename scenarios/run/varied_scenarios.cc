@@ -116,10 +116,25 @@ std::vector<std::string> given_limits(const Engine& engine, const LoadedScenario
     return limits;
 }
 
+std::vector<MeasureSetup::Variant> variants_with_limits(const LoadedScenario& scenario) {
+    std::vector<std::string> alone = {"measure.variant=", "measure.limit="};
+    std::vector<MeasureSetup::Variant> variants;
+    for (const std::string& limit : scenario.setup.measure.limits) {
+        if (std::ranges::count(scenario.given_limits, limit) > 0) continue;
+        alone.push_back("measure.limit[+]=" + limit);
+        variants = scenario.setup.measure.variants;
+    }
+    std::erase_if(variants, [](const auto& variant) { return variant.settings.empty(); });
+    for (MeasureSetup::Variant& variant : variants)
+        variant.settings.insert(variant.settings.end(), alone.begin(), alone.end());
+    return variants;
+}
+
 // A run checks no limit that is for variants. But the scenario may equal one of them, which then
 // needs no settings. And given limits are for this run, so the variants and their limits must go.
 Result<LoadedScenario> with_own_limits(const Engine& engine, LoadedScenario scenario) {
     const MeasureSetup& measure = scenario.setup.measure;
+    scenario.variants_with_limits = variants_with_limits(scenario);
     if (measure.limits.empty() || !limits_are_for_variants(scenario.setup)) return scenario;
     const auto same = std::ranges::find_if(measure.variants, [&](const auto& variant) {
         const auto other = with_combination(engine, scenario, {variant.settings, {}});

@@ -15,6 +15,10 @@ for manner in refuses names_no_leader; do
     says "$unchecked .in [0-9]+ of 30 runs"
 done
 
+ends 0 "${swarm[@]}" --quiet --junit runs.xml
+says "$unchecked"
+grep -q "$unchecked" runs.xml || fail 'JUnit does not say it'
+
 # Followers refuse every command, and so does a former leader. That excuses no silent leader.
 echo 'story: "s" duration: "1s" client_network { duplicate: "30%" }
       clients { value_bytes: 500 size_may_be_refused: true may_be_unanswered: true }' >free.textproto

@@ -12,6 +12,7 @@
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
+#include "reports/checks.h"
 #include "reports/ci/overview_page.h"
 #include "reports/reproduction.h"
 #include "reports/result.h"
@@ -264,6 +265,59 @@ void RunSession::decide_limit(const Selected& scenario, LimitTally::Judged* limi
     limit->result.command = reproduction_command(all.session_, *failed);
 }
 
+// With --strict-skipped, a limit that is for variants passes only if they have met it.
+void RunSession::run_variants() {
+    if (request_.is_shard || verdict_of(session_) != Verdict::Pass) return;
+    for (const Selected& scenario : scenarios_) {
+        if (!scenario.limit_scope.is_strict) continue;
+        for (const MeasureSetup::Variant& variant : scenario.variants_with_limits)
+            session_.file_results.push_back(result_of_variant(scenario, variant));
+    }
+}
+
+FileResult RunSession::result_of_variant(const Selected& scenario,
+                                         const MeasureSetup::Variant& variant) {
+    FileResult result{.kind = FileResult::Kind::Limit,
+                      .scenario = scenario.name,
+                      .file = scenario.file,
+                      .name = "variant " + variant.name,
+                      .verdict = Verdict::Unknown,
+                      .message = fmt::format("limit: in the variant '{}', ", variant.name)};
+    const Result<Selected> changed = with_settings(*program_.engine, scenario, variant.settings);
+    if (!changed.ok()) {
+        result.message += changed.error().message;
+        return result;
+    }
+    const MeasureSetup& measure = scenario.setup.value().measure;
+    const bool has_own_seeds = measure.names_seeds || request_.budget;
+    const SeedSet seeds = has_own_seeds ? SeedSet(1, measure.seeds) : request_.seeds;
+    std::ostringstream text;
+    const Program program{
+        .name = program_.name, .engine = program_.engine, .out = text, .err = program_.err};
+    RunSession all(program, runner_, {.seeds = seeds, .has_seeds = true},
+                   {.scenarios = {changed.value()}});
+    if (all.run() == kExitPassed) {
+        result.verdict = Verdict::Pass;
+        result.message += "the limits hold for the seeds " + seeds.text();
+        return result;
+    }
+    // A variant may break other rules on purpose.
+    const auto breaks_limit = [](const RunEntry& run) {
+        return run.record.verdict == Verdict::Fail &&
+               main_finding(run.record)->oracle == kLimitRule;
+    };
+    const bool is_broken =
+        verdict_with(Verdict::Pass, all.session_.file_results) == Verdict::Fail ||
+        std::ranges::any_of(all.session_.runs, breaks_limit);
+    if (is_broken) result.verdict = Verdict::Fail;
+    result.message += is_broken ? "a limit does not hold" : "the limits cannot be judged";
+    result.explanation = text.str();
+    result.command =
+        fmt::format("{} run {}{}{} --seeds {}", session_.program, changed.value().words,
+                    session_.system.empty() ? "" : " ", session_.system, seeds.text());
+    return result;
+}
+
 // The worst run fails if the bound is for each value. So it is explained like any other failure.
 void RunSession::explain_limit(const Selected& scenario, LimitTally::Judged* limit) {
     std::ostringstream text;
@@ -399,6 +453,9 @@ void RunSession::print_result() {
     if (!program_.engine->system().empty() && !request_.quiet && has_room) {
         notes_ += system_note(program_.engine->system(), text_columns(program_));
     }
+    if (request_.quiet && !request_.details && verdict_of(session_) == Verdict::Pass) {
+        for (const std::string& line : checks_switched_off(session_)) notes_ += line + "\n";
+    }
     if (!request_.details) {
         const bool is_log = program_.out_width == 0 || request_.quiet;
         if (!is_single() && !request_.quiet) {
@@ -458,6 +515,11 @@ std::optional<Error> RunSession::merge_runs() {
     if (foreign) return foreign;
     session_.sometimes_reached.merge(merged.value().sometimes_reached);
     session_.wall = merged.value().wall;
+    if (merged.value().program_digest != session_.program_digest) {
+        notes_ +=
+            "some parts come from another compiler, build type or source folder, so changes since "
+            "the commit would not be noticed\n";
+    }
     if (run_count(session_) < session_.planned) {
         notes_ += fmt::format("'{}' lacks {}: a part is missing, or was interrupted\n",
                               printable(request_.merged_directory),
@@ -485,6 +547,7 @@ int RunSession::run() {
     prepare_folders();
     if (runner_.signal() == 0 && repeats()) explain_the_rest();
     judge_limits();
+    run_variants();
     // Another shard may have done what this one has not.
     if (request_.strict_notes && request_.is_shard) {
         program_.err << "warning: with --shard, only --merge --strict-notes judges the notes\n";

@@ -51,6 +51,8 @@ class RunSession {
     void print_next_drawn();
     void judge_limits();
     void decide_limit(const Selected& scenario, LimitTally::Judged* limit);
+    void run_variants();
+    FileResult result_of_variant(const Selected& scenario, const MeasureSetup::Variant& variant);
     void explain_limit(const Selected& scenario, LimitTally::Judged* limit);
     void prepare_folders();
     void explain_the_rest();

@@ -220,6 +220,18 @@ limits_of_files() {
     ends 0 run "${strict[@]}"
     says '^PASSED .*failover.max < 5s holds over 4 values'
     ends 0 run "${strict[@]}" --set 'measure.limit[+]=failover.mean < 9s'
+    says "^PASSED .*in the variant 'short'"
+    # But the variants must meet them, too, also if the scenario is one of them.
+    local slow='variant { name: "slow" set: "options.election_timeout_min=1500ms" set: "options.election_timeout_max=2s" }'
+    local other
+    for other in "$variant" 'variant { name: "as it is" }'; do
+        for limit in 'failover.max < 1s' 'failover.mean < 1s'; do
+            echo "$failover measure { limit: '$limit' $other $slow }" >slow.textproto
+            ends 1 run slow.textproto --seeds 1..4 --strict-skipped
+            says "^FAILED .*in the variant 'slow'"
+        done
+    done
+    limit='failover.max < 110ms'
     ends 0 hunt holds.textproto --duration 100ms --strict-skipped
     mkdir halves
     for half in 1 2; do ends 0 run holds.textproto --seeds 1..4 --shard $half/2 --json halves/$half.json; done

@@ -532,6 +532,14 @@ TEST_F(ProgramTest, PartsOfAnotherTextOrBuildAreNotMerged) {
     write("good.textproto", "");
     ASSERT_EQ(wavetank(all + " --merge parts").code, 0);
     std::string part = read("parts/1.json");
+    const std::string program = R"("program_digest": ")";
+    std::string rebuilt = part;
+    write("parts/1.json", rebuilt.replace(part.find(program) + program.size(), 8, "12345678"));
+    EXPECT_THAT(wavetank(all + " --merge parts").err, HasSubstr("build of the same commit"));
+    const std::string compiler = R"("compiler": ")";
+    write("parts/1.json", rebuilt.insert(part.find(compiler) + compiler.size(), "x"));
+    EXPECT_THAT(wavetank(all + " --merge parts").out, HasSubstr("another compiler"));
+
     const std::string commit = R"("commit": ")";
     write("parts/1.json", part.insert(part.find(commit) + commit.size(), "0"));
     EXPECT_THAT(wavetank(all + " --merge parts").err, HasSubstr("another build"));
