@@ -258,8 +258,12 @@ void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor) 
     const pugi::xml_node root = add_root(document);
     const std::vector<Suite> suites = suites_of(session);
     const SessionEvidence evidence = evidence_of(session);
-    for (const Suite& suite : suites)
-        add_suite(root, session, suite, evidence_lines(evidence, suite));
+    auto unchecked = checks_never_made_by_scenario(session);
+    for (const Suite& suite : suites) {
+        std::vector<std::string> lines = evidence_lines(evidence, suite);
+        for (const std::string& line : unchecked[suite.scenario]) lines.push_back(line);
+        add_suite(root, session, suite, lines);
+    }
     add_file_results(root, session, flavor);
     if (session.interrupted) {
         add_own_test(root, session,
