@@ -21,7 +21,8 @@ export CGO_ENABLED=1
 overlay=$(mktemp -d)
 trap 'rm -rf "$overlay"' EXIT
 prepare_build "$overlay" "$folder"
-tags=faketime
+# With netgo, no C code looks up names. A file of an adapter may ask for the tag wavetank.
+tags=faketime,netgo,wavetank
 if grep -q '^func (.*) Entry(' ./*.go; then tags=$tags,entry; fi
 if grep -q '^func (.*) Order(' ./*.go; then tags=$tags,order; fi
 go build -buildmode=c-shared -tags "$tags" -overlay "$overlay/overlay.json" -ldflags=-w \

@@ -320,7 +320,15 @@ var virtualHolders map[*Mutex][3]uintptr
 //go:linkname virtualWanted
 var virtualWanted *Mutex
 
+// Is called if that mutex is asked for once more.
+//
+//go:linkname virtualLocksAgain
+var virtualLocksAgain func()
+
 func (m *Mutex) Lock() {
+	if m == virtualWanted && virtualLocksAgain != nil {
+		virtualLocksAgain()
+	}
 	virtualWanted = m
 	m.virtualLock()
 	if virtualHolders != nil {

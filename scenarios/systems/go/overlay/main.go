@@ -6,6 +6,7 @@
 //   - No thread interrupts goroutines. A goroutine runs until it waits.
 //   - A goroutine knows the server that it belongs to. When this server has crashed, it never goes on.
 //   - What a server prints goes to package wavetank.
+//   - Its system calls go there first, for simulated sockets and files (machine.go).
 //
 // changes.go has the changes for each version of Go, and added.go the new files. ../prepare.sh lists the versions.
 //
@@ -84,6 +85,7 @@ func main() {
 	folder, err := filepath.Abs(os.Args[1])
 	check(err)
 	check(os.MkdirAll(folder, 0o755))
+	additions = append(additions, additionsForMachine...)
 	if len(os.Args) > 2 {
 		additions = append(additions, additionsForProgram...)
 		changes = append(changes, changesForProgram...)

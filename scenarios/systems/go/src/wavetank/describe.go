@@ -59,8 +59,13 @@ func wavetank_describe(self unsafe.Pointer, message C.wt_bytes, text *C.char, si
 			fill(text, size, fmt.Sprint("Describe panics: ", problem))
 		}
 	}()
-	if server, ok := hosts[self].server.(Describer); ok {
-		fill(text, size, server.Describe(copied(message)))
+	bytes := copied(message)
+	if OwnSocketsAndFiles && bytes[0] != ofAdapter {
+		fill(text, size, describeSegments(bytes))
+	} else if server, ok := hosts[self].server.(Describer); ok && OwnSocketsAndFiles {
+		fill(text, size, server.Describe(bytes[1:]))
+	} else if ok {
+		fill(text, size, server.Describe(bytes))
 	}
 }
 

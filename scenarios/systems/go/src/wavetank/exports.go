@@ -37,6 +37,7 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 	if len(alive) == 0 && C.wt_elapsed(host) == 0 {
 		beginRun(host)
 	}
+	h.startMachine()
 	alive = append(alive, h)
 	h.call(func() { h.server = Start(h) })
 	if h.server == nil {
@@ -53,7 +54,14 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 func wavetank_receive(self unsafe.Pointer, from C.uint32_t, message C.wt_bytes) {
 	h := hosts[self]
 	bytes := copied(message)
-	h.call(func() { h.server.Receive(int(from), bytes) })
+	switch {
+	case !OwnSocketsAndFiles:
+		h.call(func() { h.server.Receive(int(from), bytes) })
+	case bytes[0] == ofAdapter:
+		h.call(func() { h.server.Receive(int(from), bytes[1:]) })
+	default:
+		h.call(func() { h.machine.network.receive(int(from), bytes) })
+	}
 }
 
 //export wavetank_wake

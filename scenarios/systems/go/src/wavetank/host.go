@@ -139,6 +139,7 @@ type Host struct {
 	token       uint64
 	alarm       int64 // when Wavetank will call it, in the runtime's time
 	files       map[string]*C.char
+	machine     machine
 }
 
 func (h *Host) name(file string) *C.char {
@@ -175,6 +176,9 @@ func (h *Host) check(result C.int) {
 // Send sends a message. It may be lost, late, repeated or out of order.
 func (h *Host) Send(to int, message []byte) {
 	h.wait()
+	if OwnSocketsAndFiles {
+		message = append([]byte{ofAdapter}, message...)
+	}
 	C.wt_send(h.host, C.uint32_t(to), pointer(message), C.size_t(len(message)))
 }
 

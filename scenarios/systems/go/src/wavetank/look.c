@@ -4,3 +4,11 @@
 void wavetank_look(void* server, wt_state* state) {
     *state = *(const wt_state*)server;
 }
+
+int wavetank_go_has_sockets;
+
+/* The first byte is the kind of the message (tcp.go). */
+int wavetank_is_from_raft(wt_bytes message) {
+    const unsigned char without_reply = 1;
+    return !wavetank_go_has_sockets || *(const unsigned char*)message.data != without_reply;
+}

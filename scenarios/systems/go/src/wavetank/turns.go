@@ -6,6 +6,8 @@ package wavetank
 /*
 #include <wavetank_system.h>
 
+extern int wavetank_go_has_sockets;
+
 static void wake_after(wt_host* h, int64_t nanos) { wt_wake_at(h, wt_now(h) + nanos); }
 */
 import "C"
@@ -158,17 +160,19 @@ func (h *Host) call(what func()) {
 	unlockThread()
 	faketime = epoch + times(int64(C.wt_elapsed(h.host)), 0, ownTimeout, timeout)
 	calls++
-	lastPrinted = lastPrinted[:0]
+	lastPrinted, repeatedLocks = lastPrinted[:0], 0
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
 	current = h
 	h.release()
+	h.machine.network.passDeadlines()
 	if what != nil {
 		h.run(what)
 	}
 	settle()
 	if h.server != nil && !h.stopped {
 		h.watch()
+		h.machine.network.endTurn()
 		if _, watches := h.server.(Watcher); watches && !h.hasWatched {
 			h.state.role = C.WT_NOT_KNOWN_YET
 		} else {
@@ -235,7 +239,7 @@ func run(job func()) {
 func setAlarms() {
 	next := timeSleepUntil()
 	for _, h := range alive {
-		at := next
+		at := least(next, h.machine.network.due)
 		if len(h.waiting) > 0 || at < faketime {
 			at = faketime
 		}
@@ -294,6 +298,10 @@ func (h *Host) show(s State) {
 func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
 	calls, remarks = 0, nil
+	directory = runDirectory{listeners: map[address]int{}}
+	if OwnSocketsAndFiles {
+		C.wavetank_go_has_sockets = 1
+	}
 	if ShowsOnlyApplied {
 		virtualHolders = map[*sync.Mutex][3]uintptr{}
 	}

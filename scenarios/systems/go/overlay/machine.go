@@ -1,0 +1,201 @@
+// Lets package wavetank take the place of Linux for sockets and files (../src/wavetank/machine.go). The hooks are at
+// the system calls, because those are the same in each version of Go.
+package main
+
+import "fmt"
+
+// The arguments of a system call may point into the stack, which moves if the hook needs more of it.
+func hookOfCall(condition string, args string) string {
+	return fmt.Sprintf("if virtualCall != nil && %s { args := [6]uintptr{%s}; "+
+		"if r, e, isDone := virtualTry(trap, &args); isDone { return r, 0, e }; "+
+		"a1, a2, a3 = args[0], args[1], args[2]", condition, args)
+}
+
+const ownServer = "if server == DefaultServer { server = virtualOwnServer() }"
+
+var machine = []change{
+	in("syscall/syscall_linux.go", all,
+		begin("Syscall", hookOfCall("true", "a1, a2, a3")+" }"),
+		begin("Syscall6", hookOfCall("true", "a1, a2, a3, a4, a5, a6")+"; a4, a5, a6 = args[3], args[4], args[5] }"),
+		// Other raw calls are also made where the stack must not grow.
+		begin("RawSyscall", hookOfCall("(trap == SYS_SOCKET || trap >= SYS_GETSOCKNAME && trap <= SYS_SOCKETPAIR)", "a1, a2, a3")+" }")),
+	in("syscall/exec_unix.go", all, begin("forkExec", "virtualAsk(SYS_EXECVE)")),
+	in("syscall/zsyscall_linux_amd64.go", all,
+		begin("Getpid", "if id, isDone := virtualAsk(SYS_GETPID); isDone { return id }"),
+		begin("socketpair", "virtualAsk(SYS_SOCKETPAIR)")),
+	in("syscall/env_unix.go", all, begin("Getenv", `if virtualHides(key) { return "", false }`)),
+	in("internal/poll/fd_poll_runtime.go", all,
+		unlessPolled("Open", "uintptr(fd.Sysfd), 0, 0", "(uintptr, int)", "uintptr(fd.Sysfd), r"),
+		unlessPolled("Reset", "pd.runtimeCtx, mode, 0", "int", "r"),
+		unlessPolled("Wait", "pd.runtimeCtx, mode, 0", "int", "r"),
+		unlessPolled("SetDeadline", "fd.pd.runtimeCtx, mode, d"),
+		unlessPolled("Unblock", "pd.runtimeCtx, 0, 0"),
+		unlessPolled("Close", "pd.runtimeCtx, 0, 0")),
+	in("net/lookup.go", all,
+		begin(`\(r \*Resolver\) lookupIPAddr`, "host = virtualResolve(host)"),
+		begin(`\(r \*Resolver\) LookupHost`, "host = virtualResolve(host)")),
+
+	// Each server would have these to itself if it were a process.
+	in("net/rpc/server.go", all,
+		begin(`\(server \*Server\) register`, ownServer),
+		begin(`\(server \*Server\) ServeCodec`, ownServer),
+		begin(`\(server \*Server\) ServeRequest`, ownServer)),
+	in("net/http/server.go", all,
+		begin(`\(mux \*ServeMux\) (?:Handler|ServeHTTP|Handle|HandleFunc)`, "mux = mux.virtualOwn()"),
+		edit{`\bDefaultServeMux\.(\w+[.(])`, "DefaultServeMux.virtualOwn().$1"}),
+	in("net/http/transport.go", all,
+		begin(`\(t \*Transport\) (?:roundTrip|CloseIdleConnections|CancelRequest)`, "t = t.virtualOwn()")),
+	// The log stays in the trace, and no signal comes.
+	in("log/log.go", all, begin("SetOutput", "if virtualIsSimulated() { return }")),
+	in("os/signal/signal.go", all, begin("Notify", "if virtualIsSimulated() { return }")),
+}
+
+var additionsForMachine = []addition{
+	{"runtime/virtual_stack.go", all, runtimeStack},
+	{"syscall/virtual_hooks.go", all, syscallHooks},
+	{"internal/poll/virtual_poll.go", all, pollHook},
+	{"net/virtual_resolve.go", all, usingSyscall("net", "func virtualResolve(name string) string { return syscall.VirtualResolve(name) }")},
+	{"log/virtual_output.go", all, usingSyscall("log", "var virtualIsSimulated = syscall.VirtualIsSimulated")},
+	{"os/signal/virtual_notify.go", all, usingSyscall("signal", "var virtualIsSimulated = syscall.VirtualIsSimulated")},
+	{"net/rpc/virtual_own.go", all, usingSyscall("rpc", `func virtualOwnServer() *Server {
+	return syscall.VirtualOwnCopy(DefaultServer, func() any { return NewServer() }).(*Server)
+}`)},
+	{"net/http/virtual_own.go", all, usingSyscall("http", `func (mux *ServeMux) virtualOwn() *ServeMux {
+	if mux != &defaultServeMux {
+		return mux
+	}
+	return syscall.VirtualOwnCopy(mux, func() any { return NewServeMux() }).(*ServeMux)
+}
+
+// A transport keeps connections, and many are in a global variable.
+func (t *Transport) virtualOwn() *Transport {
+	return syscall.VirtualOwnCopy(t, func() any { return t.Clone() }).(*Transport)
+}`)},
+}
+
+func usingSyscall(inPackage string, text string) string {
+	return "package " + inPackage + "\n\nimport \"syscall\"\n\n" + text + "\n"
+}
+
+const runtimeStack = `package runtime
+
+import "unsafe"
+
+//go:linkname virtualStack
+//go:nosplit
+func virtualStack() (low, high uintptr) { return getg().stack.lo, getg().stack.hi }
+
+// Where an address is now, if the stack was from low to high.
+//
+//go:linkname virtualMoved
+//go:nosplit
+func virtualMoved(address, low, high uintptr) uintptr {
+	if low <= address && address < high {
+		return getg().stack.hi - (high - address)
+	}
+	return address
+}
+
+//go:linkname virtualPointer
+//go:nosplit
+func virtualPointer(address, low, high uintptr) unsafe.Pointer {
+	return unsafe.Pointer(virtualMoved(address, low, high))
+}
+`
+
+const syscallHooks = `package syscall
+
+import _ "unsafe"
+
+//go:linkname virtualStack runtime.virtualStack
+func virtualStack() (low, high uintptr)
+
+//go:linkname virtualMoved runtime.virtualMoved
+func virtualMoved(address, low, high uintptr) uintptr
+
+// The result is negative for an error.
+//
+//go:linkname virtualCall
+var virtualCall func(number uintptr, args [6]uintptr, low, high uintptr) (result int, isDone bool)
+
+//go:linkname virtualIsSimulated
+var virtualIsSimulated func() bool
+
+//go:linkname virtualOwnCopy
+var virtualOwnCopy func(shared any, create func() any) any
+
+//go:linkname virtualResolve
+var virtualResolve func(name string) string
+
+//go:nosplit
+func virtualTry(number uintptr, args *[6]uintptr) (uintptr, Errno, bool) {
+	low, high := virtualStack()
+	result, isDone := virtualCall(number, *args, low, high)
+	for i := range args {
+		args[i] = virtualMoved(args[i], low, high)
+	}
+	if result < 0 {
+		return ^uintptr(0), Errno(-result), isDone
+	}
+	return uintptr(result), 0, isDone
+}
+
+func virtualAsk(number uintptr) (int, bool) {
+	if virtualCall == nil {
+		return 0, false
+	}
+	return virtualCall(number, [6]uintptr{}, 0, 0)
+}
+
+// These variables describe the real machine.
+func virtualHides(name string) bool {
+	switch name {
+	case "TMPDIR", "PWD", "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "all_proxy":
+		return VirtualIsSimulated()
+	}
+	return false
+}
+
+// Whether this goroutine belongs to a server with simulated sockets and files.
+func VirtualIsSimulated() bool { return virtualIsSimulated != nil && virtualIsSimulated() }
+
+func VirtualOwnCopy(shared any, create func() any) any {
+	if !VirtualIsSimulated() {
+		return shared
+	}
+	return virtualOwnCopy(shared, create)
+}
+
+func VirtualResolve(name string) string {
+	if !VirtualIsSimulated() {
+		return name
+	}
+	return virtualResolve(name)
+}
+`
+
+// A simulated descriptor is its own context for the poller.
+const pollHook = `package poll
+
+import _ "unsafe"
+
+//go:linkname virtualPoll
+var virtualPoll func(request string, descriptor uintptr, mode int, delay int64) (result int, isDone bool)
+
+func virtualAsk(request string, descriptor uintptr, mode int, delay int64) (int, bool) {
+	if virtualPoll == nil {
+		return 0, false
+	}
+	return virtualPoll(request, descriptor, mode, delay)
+}
+`
+
+// Makes a call of the runtime's poller only if the hook does not. `result` is the type and the value for the hook's r.
+func unlessPolled(request string, hookArguments string, result ...string) edit {
+	kind, value, keyword := "", "", ""
+	if len(result) > 0 {
+		kind, value, keyword = result[0], result[1], "return"
+	}
+	return edit{`runtime_poll` + request + `\((uintptr\(fd|pd\.|fd\.).*`, fmt.Sprintf(
+		"func() %s { if r, isDone := virtualAsk(%q, %s); isDone { _ = r; return %s }; %s $0 }()", kind, request, hookArguments, value, keyword)}
+}

@@ -1,0 +1,244 @@
+// The folders and files of a server, on Wavetank's disk.
+//
+// That disk has no folders. So each folder has a number, a file has the name "/FOLDER/name" there, and a folder is
+// the empty file "/PARENT/name/NUMBER". Thus a crash keeps or loses the renaming of a folder as a whole.
+//
+// A sync of that disk covers all files, but fsync covers one. So half of the files, chosen at random, hold back their
+// changes until their own fsync, and a crash loses them. The others write at once, and a crash may tear them.
+package wavetank
+
+// #include <wavetank_system.h>
+import "C"
+
+import (
+	"strconv"
+	"strings"
+	"syscall"
+)
+
+const workingFolder = "/data"
+
+type folders struct {
+	host          *Host
+	root, working *inode
+	inodes        int // the highest number
+	holding       int // files that have held changes back
+}
+
+type inode struct {
+	number    int
+	parent    *inode // nil if it was removed
+	name      string
+	children  map[string]*inode // nil for a file
+	changedAt int64
+
+	data      []byte
+	isOnDisk  bool // `data` is not read yet
+	holdsBack bool
+	held      []change
+}
+
+// A write, or without data the new size.
+type change struct {
+	place int64
+	data  []byte
+}
+
+// The root, the working folder and /tmp have the numbers up to this one. They are not on the disk.
+const fixedFolders = 3
+
+func (n *inode) nameOnDisk() string {
+	name := "/" + strconv.Itoa(n.parent.number) + "/" + n.name
+	if n.children != nil {
+		name += "/" + strconv.Itoa(n.number)
+	}
+	return name
+}
+
+func (n *inode) attach(parent *inode, name string) *inode {
+	n.parent, n.name, parent.children[name], parent.changedAt = parent, name, n, faketime
+	return n
+}
+
+func (f *folders) newInode(isFolder bool) *inode {
+	f.inodes++
+	n := &inode{number: f.inodes, changedAt: faketime, holdsBack: virtualRand64()&1 == 0}
+	if isFolder {
+		n.children = map[string]*inode{}
+	}
+	return n
+}
+
+// Returns in a turn of the server.
+func (h *Host) ownFolders() *folders {
+	h.wait()
+	if h.machine.folders == nil {
+		h.machine.folders = readFolders(h)
+	}
+	return h.machine.folders
+}
+
+func readFolders(h *Host) *folders {
+	f := &folders{host: h}
+	f.root = f.newInode(true)
+	f.root.parent = f.root
+	f.working = f.newInode(true).attach(f.root, workingFolder[1:])
+	temporary := f.newInode(true).attach(f.root, "tmp")
+	var names C.wt_bytes
+	h.check(C.wt_list_files(h.host, &names))
+	entries := map[int][][]string{} // by folder
+	for _, name := range strings.Split(string(copied(names)), "\x00") {
+		if parts := strings.Split(name, "/"); parts[0] == "" && len(parts) > 2 {
+			parent, _ := strconv.Atoi(parts[1])
+			entries[parent] = append(entries[parent], parts[2:])
+			// Also the numbers of folders that a crash has cut off stay in use.
+			if own, _ := strconv.Atoi(strings.Join(parts[3:], "")); own > f.inodes {
+				f.inodes = own
+			}
+			if parent > f.inodes {
+				f.inodes = parent
+			}
+		}
+	}
+	for open := []*inode{f.root, f.working, temporary}; len(open) > 0; open = open[1:] {
+		for _, entry := range entries[open[0].number] {
+			n := f.newInode(len(entry) > 1)
+			if n.isOnDisk = n.children == nil; !n.isOnDisk {
+				n.number, _ = strconv.Atoi(entry[1])
+				open = append(open, n)
+			}
+			if other := open[0].children[entry[0]]; other != nil { // a crash has lost its removal
+				f.remove(other)
+			}
+			n.attach(open[0], entry[0])
+		}
+	}
+	return f
+}
+
+// Returns the folder in which the path ends, and the last name; that is "." for the folder itself.
+func (f *folders) walk(from *inode, path string) (*inode, string, syscall.Errno) {
+	if path == "" {
+		return nil, "", syscall.ENOENT
+	}
+	if path[0] == '/' {
+		from = f.root
+	}
+	last := "."
+	for _, name := range strings.FieldsFunc(path, func(c rune) bool { return c == '/' }) {
+		if from = from.child(last); from == nil {
+			return nil, "", syscall.ENOENT
+		}
+		if last = name; from.children == nil {
+			return nil, "", syscall.ENOTDIR
+		}
+	}
+	if n := from.child(last); n != nil && n.children == nil && strings.HasSuffix(path, "/") {
+		return nil, "", syscall.ENOTDIR
+	}
+	if from.parent == nil {
+		return nil, "", syscall.ENOENT
+	}
+	return from, last, 0
+}
+
+func (n *inode) child(name string) *inode {
+	switch name {
+	case ".":
+		return n
+	case "..":
+		return n.parent
+	}
+	return n.children[name]
+}
+
+func (f *folders) create(parent *inode, name string, isFolder bool) *inode {
+	n := f.newInode(isFolder).attach(parent, name)
+	f.host.Write(n.nameOnDisk(), 0, nil)
+	return n
+}
+
+// An open file keeps its content.
+func (f *folders) detach(n *inode) {
+	if len(n.held) > 0 {
+		f.holding--
+	}
+	delete(n.parent.children, n.name)
+	n.parent, n.held = nil, nil
+}
+
+func (f *folders) remove(n *inode) {
+	f.host.check(C.wt_remove(f.host.host, f.host.name(n.nameOnDisk())))
+	f.detach(n)
+}
+
+func (f *folders) rename(n *inode, parent *inode, name string) {
+	if other := parent.children[name]; other != nil && other.children != nil {
+		f.remove(other)
+	} else if other != nil {
+		f.detach(other)
+	}
+	before := f.host.name(n.nameOnDisk())
+	delete(n.parent.children, n.name)
+	f.host.check(C.wt_rename(f.host.host, before, f.host.name(n.attach(parent, name).nameOnDisk())))
+}
+
+func (f *folders) load(n *inode) {
+	if n.isOnDisk {
+		size := C.wt_file_size(f.host.host, f.host.name(n.nameOnDisk()))
+		if size < 0 {
+			f.host.Stop()
+		}
+		n.data, n.isOnDisk = f.host.Read(n.nameOnDisk(), 0, int(size)), false
+	}
+}
+
+func (f *folders) write(n *inode, place int64, data []byte) {
+	if more := int(place) + len(data) - len(n.data); more > 0 {
+		n.data = append(n.data, make([]byte, more)...)
+	}
+	copy(n.data[place:], data)
+	f.record(n, change{place, append([]byte(nil), data...)})
+}
+
+func (f *folders) resize(n *inode, size int64) {
+	if size > int64(len(n.data)) {
+		f.write(n, size-1, []byte{0})
+	} else if size < int64(len(n.data)) {
+		n.data = n.data[:size]
+		f.record(n, change{place: size})
+	}
+}
+
+func (f *folders) record(n *inode, c change) {
+	n.changedAt, directory.hasWritten = faketime, true
+	if n.parent == nil {
+		return
+	}
+	if n.held = append(n.held, c); len(n.held) == 1 {
+		f.holding++
+	}
+	if !n.holdsBack {
+		f.release(n)
+	}
+}
+
+func (f *folders) release(n *inode) {
+	for _, c := range n.held {
+		if c.data == nil {
+			f.host.Truncate(n.nameOnDisk(), c.place)
+		} else {
+			f.host.Write(n.nameOnDisk(), c.place, c.data)
+		}
+	}
+	if len(n.held) > 0 {
+		n.held = nil
+		f.holding--
+	}
+}
+
+func (f *folders) sync(n *inode) {
+	directory.hasSynced = true
+	f.release(n)
+	f.host.Sync()
+}

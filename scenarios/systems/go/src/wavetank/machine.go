@@ -1,0 +1,269 @@
+// The system calls of a server. Packages net and os are unchanged down to package syscall, which asks this file
+// first. sockets.go and files.go then take the place of Linux.
+package wavetank
+
+// #include <wavetank_system.h>
+import "C"
+
+import (
+	"path"
+	"runtime"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+	"unsafe"
+)
+
+// OwnSocketsAndFiles is for a library that uses packages net and os. Set it in an init function. Then TCP runs on
+// the simulated network, and each server has its own files on its simulated disk. A call that cannot be simulated
+// ends the run as UNKNOWN. See docs/go.md.
+var OwnSocketsAndFiles bool
+
+//go:linkname virtualCall syscall.virtualCall
+var virtualCall func(number uintptr, args [6]uintptr, low, high uintptr) (result int, isDone bool)
+
+//go:linkname virtualIsSimulated syscall.virtualIsSimulated
+var virtualIsSimulated func() bool
+
+//go:linkname virtualOwnCopy syscall.virtualOwnCopy
+var virtualOwnCopy func(shared interface{}, create func() interface{}) interface{}
+
+//go:linkname virtualPointer runtime.virtualPointer
+func virtualPointer(address, low, high uintptr) unsafe.Pointer
+
+//go:linkname virtualLocksAgain sync.virtualLocksAgain
+var virtualLocksAgain func()
+
+func init() {
+	virtualCall, virtualOwnCopy, virtualLocksAgain = onSystemCall, ownCopy, restIfPolling
+	virtualIsSimulated = func() bool { return OwnSocketsAndFiles && Own() != nil }
+}
+
+var repeatedLocks int // in this turn
+
+// Time stands still while a goroutine runs. So a loop that polls under a mutex is made to sleep.
+func restIfPolling() {
+	if h := Own(); OwnSocketsAndFiles && h != nil && h.server != nil {
+		if repeatedLocks++; repeatedLocks > 2000 {
+			repeatedLocks = 0
+			time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))
+		}
+	}
+}
+
+// What a server has instead of an operating system.
+type machine struct {
+	network     network
+	folders     *folders // nil before the first call for a file
+	descriptors map[int]descriptor
+	copies      map[interface{}]interface{}
+}
+
+// What all servers of a run know.
+type runDirectory struct {
+	listeners             map[address]int // who has listened there; `several` if more than one server
+	highest               int             // id of a server that has started
+	ports                 int             // that were given out
+	sockets               int64           // that were connected
+	hasWritten, hasSynced bool            // a file
+}
+
+var directory runDirectory
+
+func (h *Host) startMachine() {
+	h.machine = machine{descriptors: map[int]descriptor{}, copies: map[interface{}]interface{}{}, network: network{
+		host: h, listeners: map[uint16]*socket{}, sockets: map[int64]*socket{}, accepted: map[int64]*socket{}, due: never}}
+	if h.ID > directory.highest {
+		directory.highest = h.ID
+	}
+	if directory.hasWritten && !directory.hasSynced && C.wt_elapsed(h.host) > 0 && h.ID <= h.Servers {
+		Note(Check{"synced files", "no server had called Sync when one crashed. A crash is a loss of power, " +
+			"so it loses or tears what was only written"})
+	}
+}
+
+// An open socket or file.
+type descriptor interface {
+	// Returns the result of the call, or the negative number of its error.
+	carryOut(c *systemCall) int
+}
+
+// No real descriptor has such a number. Numbers are not used twice, so a server that takes another one's is seen.
+const firstDescriptor = 1 << 24
+
+var nextDescriptor = firstDescriptor
+
+func isSimulated(descriptor uintptr) bool {
+	return firstDescriptor <= descriptor && descriptor < uintptr(nextDescriptor)
+}
+
+func (m *machine) open(d descriptor) int {
+	m.descriptors[nextDescriptor] = d
+	nextDescriptor++
+	return nextDescriptor - 1
+}
+
+// Returns in a turn of the server.
+func (h *Host) descriptor(number uintptr) descriptor {
+	if h == nil {
+		notSimulated("uses a server's socket or file in a goroutine that no server has started")
+	}
+	h.wait()
+	d := h.machine.descriptors[int(number)]
+	if d == nil {
+		notSimulated("uses a socket or file that another server has opened, or this one before its restart; " +
+			"all servers share the global variables")
+	}
+	return d
+}
+
+// Takes the place of a global value of Go's own packages, such as http.DefaultServeMux.
+func ownCopy(shared interface{}, create func() interface{}) interface{} {
+	copies := Own().machine.copies
+	if copies[shared] == nil {
+		own := create()
+		copies[shared], copies[own] = own, own
+	}
+	return copies[shared]
+}
+
+type systemCall struct {
+	number    uintptr
+	args      [6]uintptr
+	low, high uintptr // of the goroutine's stack at the call. Arguments may point into it, and it may move
+}
+
+func (c *systemCall) integer(i int) int { return int(c.args[i]) }
+
+func (c *systemCall) pointer(i int) unsafe.Pointer { return virtualPointer(c.args[i], c.low, c.high) }
+
+// Argument i is the address, and the next one the size.
+func (c *systemCall) bytes(i int) []byte { return unsafe.Slice((*byte)(c.pointer(i)), c.args[i+1]) }
+
+func (c *systemCall) text(i int) string {
+	var text []byte
+	for at := (*byte)(c.pointer(i)); at != nil && *at != 0; at = (*byte)(unsafe.Add(unsafe.Pointer(at), 1)) {
+		text = append(text, *at)
+	}
+	return string(text)
+}
+
+func failure(errno syscall.Errno) int { return -int(errno) }
+
+// As a result: Linux gets the call.
+const isReal = -1 << 20
+
+// Package syscall has no names for these.
+const (
+	sysRenameat2     = 316
+	sysCopyFileRange = 326
+	sysStatx         = 332
+	sysOpenat2       = 437
+	sysFaccessat2    = 439
+	sysFchmodat2     = 452
+)
+
+func onSystemCall(number uintptr, args [6]uintptr, low, high uintptr) (int, bool) {
+	c, h := systemCall{number, args, low, high}, Own()
+	if !OwnSocketsAndFiles {
+		if h != nil {
+			noteRealCall(&c)
+		}
+		return 0, false
+	}
+	result := h.carryOut(&c)
+	return result, result != isReal
+}
+
+// h is nil for a goroutine of no server.
+func (h *Host) carryOut(c *systemCall) int {
+	switch c.number {
+	case syscall.SYS_SOCKET:
+		return h.newSocket(c)
+	case syscall.SYS_SENDFILE, syscall.SYS_SPLICE: // Go then copies by itself
+		return failure(syscall.EINVAL)
+	case sysCopyFileRange:
+		return failure(syscall.EXDEV)
+	case syscall.SYS_MMAP:
+		if isSimulated(c.args[4]) {
+			notSimulated("maps a file into memory (mmap)")
+		}
+		return isReal
+	case syscall.SYS_CLOSE:
+		if h == nil && isSimulated(c.args[0]) { // by a finalizer, whose time is not reproducible
+			return 0
+		}
+	}
+	if h != nil {
+		if result, hasPath := h.carryOutForPath(c); hasPath {
+			return result
+		}
+		switch c.number {
+		case syscall.SYS_GETPID:
+			return 1000 + h.ID
+		case syscall.SYS_EXECVE:
+			notSimulated("starts a program")
+		case syscall.SYS_SOCKETPAIR:
+			notSimulated("opens a pair of sockets")
+		}
+	}
+	if !isSimulated(c.args[0]) {
+		return isReal
+	}
+	d := h.descriptor(c.args[0])
+	switch c.number {
+	case syscall.SYS_CLOSE:
+		delete(h.machine.descriptors, c.integer(0))
+	case syscall.SYS_IOCTL:
+		return failure(syscall.ENOTTY)
+	case syscall.SYS_FCNTL:
+		if command := c.integer(1); command != syscall.F_DUPFD && command != syscall.F_DUPFD_CLOEXEC {
+			return 0
+		}
+	}
+	return d.carryOut(c)
+}
+
+func (c *systemCall) isNotSimulated() int {
+	notSimulated("makes Linux's system call " + strconv.Itoa(int(c.number)))
+	return 0
+}
+
+// Ends the run as UNKNOWN.
+func notSimulated(what string) {
+	giveUp(caller() + " " + what + ". The kit for Go cannot simulate that")
+}
+
+// "os.WriteFile in save (raft.go:12), called by Start (raft.go:80),"
+func caller() string {
+	var stack [48]uintptr
+	used := stack[:runtime.Callers(2, stack[:])]
+	name := "a call"
+	frames := runtime.CallersFrames(used)
+	for f, more := frames.Next(); more && !isOfLibrary(f.Function, f.File); f, more = frames.Next() {
+		name = path.Base(f.Function)
+	}
+	if place := Places(used); place != "" {
+		return name + " in " + place + ","
+	}
+	return name
+}
+
+// Without OwnSocketsAndFiles, such a call reaches the machine, and the result says so.
+func noteRealCall(c *systemCall) {
+	what, deed := "the library's own files", ""
+	switch c.number {
+	case syscall.SYS_SOCKET:
+		what, deed = "the library's own sockets", "opens a real socket, which the simulation does not serve"
+	case syscall.SYS_OPENAT:
+		if c.integer(2)&(syscall.O_ACCMODE|syscall.O_CREAT) != 0 && !strings.HasPrefix(c.text(1), "/dev/") {
+			deed = "writes a real file, which no crash can damage"
+		}
+	case syscall.SYS_MKDIRAT, syscall.SYS_UNLINKAT, syscall.SYS_RENAMEAT, sysRenameat2, syscall.SYS_TRUNCATE:
+		deed = "changes a real folder or file, which no crash can damage"
+	}
+	if deed != "" && !hasRemark(what) {
+		Note(Check{what, caller() + " " + deed + "; set wavetank.OwnSocketsAndFiles (docs/go.md)"})
+	}
+}
