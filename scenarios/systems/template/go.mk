@@ -7,3 +7,10 @@ libgoroutines.so: $(wildcard goroutines/*.go goroutines/go.*)
 
 test-goroutines: libgoroutines.so
 	$(WAVETANK) run election.textproto --system ./libgoroutines.so --seeds 1..100
+
+# A whole Raft with its own sockets and files.
+libsockets.so: $(wildcard sockets/*.go sockets/go.*)
+	$(BUILD_GO) sockets $@
+
+test-sockets: libsockets.so
+	$(WAVETANK) run --swarm --system ./libsockets.so --seeds 1..20

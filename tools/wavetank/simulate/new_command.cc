@@ -138,7 +138,9 @@ Result<int> run_new(const Program& program, const Arguments& given) {
     if (is_go) {
         program.out << fmt::format(
             "For a Raft with goroutines, timers or mutexes, begin with {0}/goroutines/main.go\n"
-            "instead. It uses the kit for Go (docs/go.md):\n  make -C {0} test-goroutines\n",
+            "instead. It uses the kit for Go (docs/go.md):\n  make -C {0} test-goroutines\n"
+            "For one that uses packages net and os, begin with {0}/sockets/adapter.go:\n"
+            "  make -C {0} test-sockets\n",
             path_word(given.words[1]));
     }
     return kExitPassed;

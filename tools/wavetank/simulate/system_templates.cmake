@@ -41,5 +41,6 @@ file(GLOB_RECURSE kit CONFIGURE_DEPENDS RELATIVE ${systems} ${systems}/kits/wave
 system_template(c template/raft.c ${kit})
 system_template(cpp template/raft.cpp ${kit} kits/wavetank/kit.hpp)
 system_template(rust template/raft.rs template/Cargo.toml kits/build.rs.in kits/wavetank_system.rs ${kit})
-system_template(go template/raft.go template/goroutines/main.go)
+system_template(go template/raft.go template/goroutines/main.go
+                template/sockets/adapter.go template/sockets/raft.go template/sockets/storage.go)
 configure_file(system_templates.cc.in ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc @ONLY)
