@@ -6,6 +6,7 @@ go_system(hashicorp ${CMAKE_CURRENT_SOURCE_DIR})
 go_system(hashicorp_slow_log ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.variant=slow_log")
 go_system(hashicorp_slow_heartbeats ${CMAKE_CURRENT_SOURCE_DIR}
           -ldflags "-w -X main.variant=slow_heartbeats")
+go_system(hashicorp_tcp ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.variant=tcp")
 
 # Version 1.1.2 has the bug that docs/bugs-found.md describes.
 set(systems ${PROJECT_BINARY_DIR}/systems)
@@ -47,3 +48,5 @@ hashicorp_passes(fast_network 1..3)
 # This was a mistake of the simulator.
 add_test(NAME hashicorp_new_member_starts_again COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/new_member.textproto
          --system ${systems}/hashicorp_slow_heartbeats.so --seeds 1..20 --jobs 1)
+add_test(NAME hashicorp_with_tcp_repeats COMMAND wavetank run ${scenario} --system ${systems}/hashicorp_tcp.so
+         --seeds 1..2 --jobs 1 --check-determinism)

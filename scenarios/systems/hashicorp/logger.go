@@ -14,6 +14,7 @@ import (
 //     slow disk. Other goroutines go on meanwhile. Wavetank is not told when a term falls, so that a
 //     run shows the consequences.
 //   - "slow_heartbeats": heartbeats take the same way as all other requests.
+//   - "tcp": the same, with the library's own TCP transport.
 var variant string
 
 // The delays alone can depose leaders, so they end with the faults of late_messages.textproto.

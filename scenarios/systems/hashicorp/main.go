@@ -4,6 +4,7 @@ package main
 
 import (
 	"strconv"
+	"strings"
 	"time"
 	"wavetank"
 
@@ -18,7 +19,7 @@ type server struct {
 	applied   uint64 // index of the last command
 }
 
-func init() { wavetank.Start = start }
+func init() { wavetank.Start, wavetank.OwnSocketsAndFiles = start, variant == "tcp" }
 
 func main() {}
 
@@ -28,12 +29,17 @@ func check(err error) {
 	}
 }
 
-// A server's address is its id.
+// A server's address is its id, or "10.0.0.ID:7000" with TCP.
 func idOf(address raft.ServerAddress) int {
-	id, _ := strconv.Atoi(string(address))
+	id, _ := strconv.Atoi(strings.TrimSuffix(strings.TrimPrefix(string(address), "10.0.0."), ":7000"))
 	return id
 }
-func addressOf(id int) raft.ServerAddress { return raft.ServerAddress(strconv.Itoa(id)) }
+func addressOf(id int) raft.ServerAddress {
+	if variant == "tcp" {
+		return raft.ServerAddress("10.0.0." + strconv.Itoa(id) + ":7000")
+	}
+	return raft.ServerAddress(strconv.Itoa(id))
+}
 func serverOf(id int) raft.Server {
 	return raft.Server{ID: raft.ServerID(strconv.Itoa(id)), Address: addressOf(id)}
 }
@@ -68,7 +74,11 @@ func start(host *wavetank.Host) wavetank.Server {
 		s.bootstrap()
 	}
 	var err error
-	s.raft, err = raft.NewRaft(config, s, s.store, s.store, s.store, s.transport)
+	var transport raft.Transport = s.transport
+	if variant == "tcp" {
+		transport = newTCP(host)
+	}
+	s.raft, err = raft.NewRaft(config, s, s.store, s.store, s.store, transport)
 	check(err)
 	return s
 }
