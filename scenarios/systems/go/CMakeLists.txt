@@ -55,3 +55,17 @@ set_tests_properties(go_installed_kit_repeats PROPERTIES ENVIRONMENT WAVETANK_GO
 
 add_test(NAME go_types_keep_their_sizes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test/run.sh)
 set_tests_properties(go_types_keep_their_sizes PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
+
+add_test(NAME go_sockets_example
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine_test/example.sh $<TARGET_FILE:wavetank> 8)
+add_test(NAME go_sockets_example_many_seeds
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine_test/example.sh $<TARGET_FILE:wavetank> 1000)
+set_tests_properties(go_sockets_example go_sockets_example_many_seeds PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
+set_tests_properties(go_sockets_example_many_seeds PROPERTIES LABELS slow TIMEOUT 3600)
+
+# Debian: golang-golang-x-net-dev.
+if(EXISTS /usr/share/gocode/src/golang.org/x/net/nettest)
+    go_system(go_machine ${CMAKE_CURRENT_SOURCE_DIR}/machine_test)
+    add_test(NAME go_sockets_and_files COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine_test/run.sh $<TARGET_FILE:wavetank>
+             ${PROJECT_BINARY_DIR}/systems/go_machine.so)
+endif()

@@ -1,0 +1,21 @@
+#!/bin/bash
+# example.sh WAVETANK SEEDS: the example with sockets that `wavetank new system` writes passes so many seeds of the
+# swarm. Without its Sync, it fails within 300.
+set -euo pipefail
+program=$(realpath "$1")
+kit=$(realpath "$(dirname "$0")/..")
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$kit/../../../tools/wavetank/test/expect.sh"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+ends 0 new system --language go mine && says test-sockets
+make -s -C mine libsockets.so BUILD_GO="$kit/build.sh"
+ends 0 run --swarm --system mine/libsockets.so --seeds "1..$2" --jobs 1
+ends 0 run --swarm --system mine/libsockets.so --seeds 1..2 --jobs 1 --check-determinism
+
+sed -i '/s.file.Sync()/d' mine/sockets/storage.go
+"$kit/build.sh" mine/sockets unsynced.so
+ends 1 run --swarm --system ./unsynced.so --seeds 1..300 --jobs 1 --stop-on-failure
+says 'safety: '

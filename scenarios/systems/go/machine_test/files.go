@@ -1,0 +1,201 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"math/rand"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+	"wavetank"
+)
+
+const sequences, callsOfSequence = 20, 400
+
+var realResults [sequences][]string
+
+// Runs before any server, so on the machine's disk.
+func recordRealFiles() {
+	for seed := range realResults {
+		folder := get(os.MkdirTemp("", "real"))
+		realResults[seed] = results(folder, int64(seed))
+		must(os.RemoveAll(folder))
+	}
+}
+
+func testFiles(host *wavetank.Host) {
+	for seed := 0; seed < sequences && host.ID == 1; seed++ {
+		folder := get(os.MkdirTemp("", "simulated"))
+		for i, got := range results(folder, int64(seed)) {
+			expect(got == realResults[seed][i], "call", i, "of sequence", seed, "gives", got, "instead of", realResults[seed][i])
+		}
+		must(os.RemoveAll(folder))
+	}
+}
+
+// The results of random calls, and then all that the folder holds.
+func results(folder string, seed int64) (all []string) {
+	random := rand.New(rand.NewSource(seed))
+	files := make([]*os.File, 4)
+	for i := 0; i < callsOfSequence; i++ {
+		var result string
+		if random.Intn(2) == 0 {
+			result = callForPath(folder, random, &files[random.Intn(len(files))])
+		} else {
+			result = callForFile(files[random.Intn(len(files))], files[random.Intn(len(files))], random)
+		}
+		all = append(all, strings.ReplaceAll(result, folder, ""))
+	}
+	return append(all, contentOf(folder))
+}
+
+func contentOf(folder string) (content string) {
+	must(filepath.Walk(folder, func(path string, info os.FileInfo, err error) error {
+		data, _ := os.ReadFile(path)
+		content += fmt.Sprintf("%s %v %q\n", path[len(folder):], info.IsDir(), data)
+		return err
+	}))
+	return content
+}
+
+func wordsOf(info os.FileInfo, err error) string {
+	if err != nil || info.IsDir() {
+		return fmt.Sprint("no file: ", err)
+	}
+	return fmt.Sprint(info.Name(), info.Size())
+}
+
+func someBytes(random *rand.Rand) []byte {
+	return bytes.Repeat([]byte{byte('a' + random.Intn(26))}, random.Intn(20))
+}
+
+func callForPath(folder string, random *rand.Rand, file **os.File) string {
+	somePath := func() string {
+		names := []string{"a", "b", "c", "a", "b", "c", "a/a", "a/b", "b/a", "a/a/a", "a/../b", "./c"}
+		return folder + "/" + names[random.Intn(len(names))]
+	}
+	path := somePath()
+	switch random.Intn(13) {
+	case 0:
+		return fmt.Sprint("Mkdir ", os.Mkdir(path, 0o755))
+	case 1:
+		return fmt.Sprint("MkdirAll ", os.MkdirAll(path, 0o755))
+	case 2:
+		return fmt.Sprint("Remove ", os.Remove(path))
+	case 3:
+		return fmt.Sprint("RemoveAll ", os.RemoveAll(path))
+	case 4:
+		return fmt.Sprint("Rename ", os.Rename(path, somePath()))
+	case 5:
+		return fmt.Sprint("WriteFile ", os.WriteFile(path, someBytes(random), 0o644))
+	case 6:
+		return fmt.Sprint(os.ReadFile(path))
+	case 7:
+		return wordsOf(os.Stat(path + []string{"", "/"}[random.Intn(2)]))
+	case 8:
+		return fmt.Sprint("Truncate ", os.Truncate(path, random.Int63n(30)-1))
+	case 9:
+		return contentOf(folder)
+	}
+	flags := random.Intn(3)
+	for _, flag := range []int{os.O_CREATE, os.O_CREATE, os.O_EXCL, os.O_APPEND, os.O_TRUNC} {
+		if random.Intn(3) == 0 {
+			flags |= flag
+		}
+	}
+	opened, err := os.OpenFile(path, flags, 0o644)
+	if err == nil {
+		(*file).Close()
+		*file = opened
+	}
+	return fmt.Sprint("OpenFile ", flags, err)
+}
+
+func callForFile(file *os.File, other *os.File, random *rand.Rand) string {
+	data, place, kind := someBytes(random), random.Int63n(40)-1, random.Intn(16)
+	// The offsets of a folder differ between file systems.
+	if info, err := file.Stat(); err == nil && info.IsDir() && kind > 4 {
+		return "a folder"
+	}
+	switch kind {
+	case 0, 1:
+		size, err := file.Read(data)
+		return fmt.Sprint("Read ", data[:size], err)
+	case 2:
+		size, err := file.ReadAt(data, place)
+		return fmt.Sprint("ReadAt ", data[:size], err)
+	case 3:
+		return wordsOf(file.Stat())
+	case 4:
+		return fmt.Sprint("Close ", file.Close())
+	case 5, 6:
+		return fmt.Sprint(file.Seek(place-10, random.Intn(3)))
+	case 7, 8:
+		return fmt.Sprint(file.WriteAt(data, place))
+	case 9:
+		return fmt.Sprint("Truncate ", file.Truncate(place))
+	case 10:
+		size, err := io.Copy(file, io.NewSectionReader(other, 0, 10))
+		return fmt.Sprint("Copy ", size, err)
+	}
+	return fmt.Sprint(file.Write(data))
+}
+
+// What server 2 has done in all its lives.
+type promises struct {
+	synced, written     int
+	lives, losses, torn int
+}
+
+var promised promises
+
+func writeAndSync(name string, data []byte) {
+	file := get(os.Create(name))
+	get(file.Write(data))
+	must(file.Sync())
+	must(file.Close())
+}
+
+// Server 2 crashes again and again. It keeps a number in the two files of a folder, which it then renames.
+func testCrashes(host *wavetank.Host) {
+	for host.ID == 1 && (promised.lives < 25 || promised.losses == 0 || promised.torn == 0) {
+		time.Sleep(time.Second)
+	}
+	if host.ID != 2 {
+		return
+	}
+	promised.lives++
+	number := 0
+	for _, folder := range get(filepath.Glob("done*")) {
+		first, second := get(os.ReadFile(folder+"/first")), get(os.ReadFile(folder+"/second"))
+		expect(string(first) == folder[4:] && bytes.Equal(first, second), folder, "has", first, second)
+		if found := get(strconv.Atoi(folder[4:])); found > number {
+			number = found
+		}
+	}
+	expect(number >= promised.synced, "folder", promised.synced, "is lost")
+	// The syncs of other files do not protect this one.
+	unsynced, _ := os.ReadFile("unsynced")
+	if len(unsynced) < (promised.written-2)*2000 {
+		promised.losses++
+	} else if len(unsynced)%2000 != 0 || bytes.IndexByte(unsynced, 0) >= 0 {
+		promised.torn++
+	}
+	log := get(os.Create("unsynced"))
+	for promised.written = 0; ; time.Sleep(5 * time.Millisecond) {
+		number++
+		must(os.MkdirAll("new", 0o755))
+		writeAndSync("new/first", []byte(strconv.Itoa(number)))
+		writeAndSync("new/second", []byte(strconv.Itoa(number)))
+		must(os.Rename("new", fmt.Sprint("done", number)))
+		must(get(os.Open(".")).Sync())
+		promised.synced = number
+		must(os.RemoveAll("old"))
+		_ = os.Rename(fmt.Sprint("done", number-1), "old") // the first one has none before it
+		get(log.Write(bytes.Repeat([]byte{1}, 2000)))
+		promised.written++
+	}
+}

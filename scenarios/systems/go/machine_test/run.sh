@@ -1,0 +1,41 @@
+#!/bin/bash
+# run.sh WAVETANK LIBRARY [grpc]: runs the cases of the library that is built from this folder. The last word
+# says that it was built with grpc.go.in.
+set -euo pipefail
+program=$(realpath "$1")
+library=$(realpath "$2")
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$here/../../../../tools/wavetank/test/expect.sh"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+# gives CASE CODE SEEDS [STEPS]: the steps come before the one that waits for the case.
+gives() {
+    sed "\$i ${4:-#}" "$here/case.textproto" >case.textproto
+    CASE=$1 ends "$2" run case.textproto --system "$library" --seeds "1..$3" --check-determinism --jobs 1 --out failures
+    tr -s ' \n' ' ' <out >>err
+}
+gives conn 0 1
+gives streams 0 2
+gives reset 0 5 'step { after: "10s" crash { target { servers: 2 } restart_after: "10s" } }'
+gives http 0 3
+gives program_habits 0 1
+gives files 0 1
+gives crashes 0 2 'step { repeat { times: 30 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
+[[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
+[[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"
+
+gives udp 2 1 && says 'net.Dial in .*main.go:[0-9]+.* opens a socket that is not for TCP'
+gives name 2 1 && says 'looks up the name "nobody.invalid"'
+gives program 2 1 && says 'exec...Cmd..Run in .* starts a program'
+gives mmap 2 1 && says 'syscall.Mmap in .* maps a file into memory'
+gives shared 2 1 && says 'os...File..Sync in .* that another server has opened'
+
+gives real_file 0 1 && says "did not check the library's own files, because os.WriteFile in .*main.go:[0-9]+.* writes a real file"
+[[ -f real ]] || fail "without the switch, the file is not real"
+echo 'story: "A stall." servers: 1 clients { count: 0 } duration: "1s"' >stall.textproto
+CASE=real_socket ends 1 run stall.textproto --system "$library" --seed 1 --out failures
+says 'server 1 +a goroutine waits at main.go:[0-9]+' && says 'main.deadlock'
+says 'note +net.Listen in'
