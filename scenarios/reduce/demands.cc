@@ -1,183 +1,50 @@
-// Compares limits, and counts the servers that run when a step waits.
+// Steps are compared by their printed text, so a new field of the language needs nothing here.
 #include "scenarios/reduce/demands.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <sstream>
 #include <string>
+#include <tuple>
 #include <variant>
 
 #include "reports/causes.h"
+#include "scenarios/language/fields/actions.h"
+#include "scenarios/language/fields/timeline.h"
+#include "scenarios/language/print.h"
 #include "scenarios/language/warnings.h"
 #include "sim/fault/targets.h"
 #include "sim/record/oracles.h"
 #include "sim/run/client_limits.h"
-#include "sim/setup/start.h"
 
 namespace wavetank {
 namespace {
 
-// How many servers an action selects at most, if `all` can be selected.
-std::size_t size_of(const Target& target, std::size_t all) {
-    switch (target.kind) {
-        case TargetKind::Servers:
-            return target.servers.size();
-        case TargetKind::Leader:
-            return 1;
-        case TargetKind::Followers:
-            return all - 1;
-        case TargetKind::Random:
-        case TargetKind::RandomFollowers:
-            return target.count;
-        case TargetKind::Minority:
-        case TargetKind::MinorityWithLeader:
-            return (all - 1) / 2;
-        case TargetKind::All:
-        case TargetKind::Down:
-        case TargetKind::Named:
-            return all;
-    }
-    return all;
+std::string text_of_step(const Step& step) {
+    return print_step(step, LinkQuality()).on_one_line();
 }
 
-// The servers that actions have stopped or cut off until another action ends that.
-class Missing {
- public:
-    explicit Missing(std::size_t voters) : voters_(voters) {}
-
-    void add(const Action& action) {
-        if (const auto* crash = std::get_if<Crash>(&action)) {
-            if (!crash->restart_after) down_ += size_of(crash->target, voters_);
-        } else if (const auto* pause = std::get_if<Pause>(&action)) {
-            if (!pause->resume_after) paused_ += size_of(pause->target, voters_);
-        } else if (const auto* partition = std::get_if<Partition>(&action)) {
-            if (!partition->heal_after) cut_off_ += size_of(partition->target, voters_);
-        } else if (const auto* restart = std::get_if<Restart>(&action)) {
-            down_ -= std::min(down_, size_of(restart->target, voters_));
-        } else if (const auto* resume = std::get_if<Resume>(&action)) {
-            paused_ -= std::min(paused_, size_of(resume->target, voters_));
-        } else if (std::holds_alternative<HealNetwork>(action)) {
-            cut_off_ = 0;
-        }
-        for (const Target* target : targets_of(action)) {
-            if (!target->name.empty()) named_[target->name] = count(*target);
-        }
-    }
-    bool leave_majority() const { return 2 * (down_ + paused_ + cut_off_) < voters_; }
-
- private:
-    std::size_t count(const Target& target) {
-        if (target.kind == TargetKind::Down) return down_;
-        if (target.kind == TargetKind::Named) return named_[target.named];
-        return size_of(target, voters_);
-    }
-
-    const std::size_t voters_;
-    std::map<std::string, std::size_t> named_;
-    std::size_t down_ = 0;
-    std::size_t paused_ = 0;
-    std::size_t cut_off_ = 0;
-};
-
-// False if a step may wait for something, or expect it, while no majority works.
-bool majority_works_at_questions(const Setup& setup) {
-    Missing missing(initial_members(setup).voters().size());
+std::set<std::string> checks_of(const Setup& setup) {
+    std::set<std::string> checks;
     for (const Step& step : setup.timeline) {
-        if (!questions_of(step).empty() && !missing.leave_majority()) return false;
-        if (step.action) missing.add(*step.action);
+        if (step.when) checks.insert(text_of_step({.when = step.when, .within = step.within}));
+        if (step.action && question_of(*step.action) != nullptr)
+            checks.insert(text_of_step({.action = step.action}));
     }
-    return true;
+    return checks;
 }
 
-Duration shortest_wait(const Setup& setup) {
-    Duration shortest{INT64_MAX};
-    for (const Step& step : setup.timeline) {
-        if (step.when) shortest = std::min(shortest, step.within);
-    }
-    return shortest;
+bool holds_for_duration(const Step& step) {
+    const auto* always = step.action ? std::get_if<Always>(&*step.action) : nullptr;
+    return always != nullptr && !always->lasts && always->until.empty();
 }
 
-std::vector<Expect> questions_of(const Setup& setup) {
-    std::vector<Expect> questions;
-    for (const Step& step : setup.timeline) {
-        for (const Expect* question : questions_of(step)) questions.push_back(*question);
-    }
-    return questions;
+bool has_broken(const RunRecord& failure, std::string_view rule) {
+    return main_finding(failure)->oracle == rule;
 }
 
-// The numbers of servers change when one is taken out.
-std::optional<ServerQuestion> without_numbers(std::optional<ServerQuestion> question) {
-    if (question) question->target.servers = question->leader.servers = {};
-    return question;
-}
-
-// True if `question` holds whenever `original` does. An exact value must stay as it is.
-bool follows_from(const Expect& question, const Expect& original) {
-    if (question.join != original.join) return false;
-    if (question.join == Expect::Join::Not) return question == original;
-    const auto follows = [&](const Expect& part) {
-        return std::ranges::any_of(original.parts,
-                                   [&](const Expect& from) { return follows_from(part, from); });
-    };
-    if (question.join == Expect::Join::AllOf) return std::ranges::all_of(question.parts, follows);
-    if (question.join == Expect::Join::AnyOf)
-        return std::ranges::equal(question.parts, original.parts, follows_from);
-    if (question.metric != original.metric) return false;
-    if (without_numbers(question.of) != without_numbers(original.of)) return false;
-    const bool only_counts_more = original.since_mark && question.max == UINT64_MAX;
-    if (question.since_mark != original.since_mark && !only_counts_more) return false;
-    if (original.min == original.max)
-        return question.min == original.min && question.max == original.max;
-    return question.min <= original.min && question.max >= original.max;
-}
-
-bool asks_no_more_than(const Setup& setup, const std::vector<Expect>& originals) {
-    for (const Expect& question : questions_of(setup)) {
-        const auto implies = [&](const Expect& original) {
-            return follows_from(question, original);
-        };
-        if (std::none_of(originals.begin(), originals.end(), implies)) return false;
-    }
-    return true;
-}
-
-std::vector<Always> spans_of(const Setup& setup) {
-    std::vector<Always> spans;
-    for (const Step& step : setup.timeline) {
-        const auto* always = step.action ? std::get_if<Always>(&*step.action) : nullptr;
-        if (always != nullptr) spans.push_back(*always);
-    }
-    return spans;
-}
-
-// Then it must also hold before the first election.
-bool must_hold_from_start(const Setup& setup) {
-    for (const Step& step : setup.timeline) {
-        if (step.when) break;
-        if (step.action && std::holds_alternative<Always>(*step.action)) return true;
-    }
-    return false;
-}
-
-// True if nothing must hold for a longer time than in `original`.
-bool holds_no_longer_than(const Setup& setup, const Setup& original) {
-    if (must_hold_from_start(setup) && !must_hold_from_start(original)) return false;
-    const std::vector<Always> originals = spans_of(original);
-    return std::ranges::all_of(spans_of(setup), [&](const Always& always) {
-        return std::ranges::any_of(originals, [&](const Always& before) {
-            if (!follows_from(always.holds, before.holds) || always.until != before.until)
-                return false;
-            if (before.lasts) return always.lasts && *always.lasts <= *before.lasts;
-            return !always.until.empty() || setup.duration <= original.duration;
-        });
-    });
-}
-
-bool gives_as_much_time(const LivenessSetup& limits, const LivenessSetup& original) {
-    return limits.leader_within >= original.leader_within &&
-           limits.commit_within >= original.commit_within &&
-           limits.caught_up_within >= original.caught_up_within;
+bool has_too_many_events(const Setup& setup, const RunRecord& failure) {
+    return failure.events >= setup.events_max;
 }
 
 bool demands_size(const WorkloadSetup& clients) {
@@ -200,27 +67,107 @@ std::set<std::string> kinds_of_warnings(const Setup& setup) {
     return kinds;
 }
 
+// The place of the failed step; for an `always`, of the last step that was done while it watched.
+std::size_t last_step_of(const Setup& setup, const RunRecord& failure) {
+    const std::size_t failed = main_finding(failure)->step - 1;
+    const std::optional<Action>& action = setup.timeline[failed].action;
+    if (!failure.timeline || !action || !std::holds_alternative<Always>(*action)) return failed;
+    uint32_t last_done = 0;
+    for (const StepRecord& step : failure.timeline->steps) {
+        if (step.state == StepState::Done) last_done = step.number;
+    }
+    for (std::size_t i = failed; i < setup.timeline.size(); ++i) {
+        if (setup.timeline[i].written && setup.timeline[i].written->number == last_done) return i;
+    }
+    return failed;
+}
+
+// Takes the steps from the last to the first, and says which of them belong to the premise.
+class Premise {
+ public:
+    bool has(const Step& step, bool is_check) {
+        const bool waits_after_last_action = !has_action_ && (step.when || step.after);
+        const bool waits = step.when || step.after || step.at;
+        const bool stays = (step.action && has(*step.action)) || is_check ||
+                           waits_after_last_action || (waits && lacks_wait_);
+        if (stays) lacks_wait_ = !waits;
+        return stays;
+    }
+
+ private:
+    bool has(const Action& action) {
+        if (question_of(action) != nullptr || std::holds_alternative<Choose>(action)) return false;
+        const FaultRole role = fault_role_of(action);
+        has_end_ |= role == FaultRole::Ends;
+        const bool is_over = role != FaultRole::None && (has_end_ || planned_span_of(action));
+        if (has_fault_ && is_over) return false;
+        has_fault_ |= role == FaultRole::Begins;
+        has_action_ |= !std::holds_alternative<Mark>(action);
+        const auto* invoke = std::get_if<Invoke>(&action);
+        const std::string key = invoke != nullptr ? invoke->key.value_or("") : "";
+        return kinds_.emplace(print_action(action, LinkQuality()).name, key).second;
+    }
+
+    // All of these are about the later steps.
+    std::set<std::pair<std::string, std::string>> kinds_;
+    bool has_action_ = false;
+    bool has_fault_ = false;
+    bool has_end_ = false;     // of a fault
+    bool lacks_wait_ = false;  // the first one that stays takes its time from the step before
+};
+
+std::string settings_of(Setup setup) {
+    setup.nemesis.reset();
+    setup.message_faults.clear();
+    return print_settings(setup);
+}
+
 }  // namespace
 
-std::function<bool(const Setup&)> demands_no_more_than(const Setup& original,
-                                                       const RunRecord& failure) {
-    const Finding* finding = main_finding(failure);
-    const bool failed_liveness = finding != nullptr && finding->oracle == kLivenessRule;
+SetupFilter demands_no_more_than(const Setup& original, const RunRecord& failure) {
+    const bool of_liveness = has_broken(failure, kLivenessRule);
+    const bool of_events = has_too_many_events(original, failure);
     const bool can_win = leaders_can_win(original);
-    const bool majority_works = majority_works_at_questions(original);
-    const std::vector<Expect> questions = questions_of(original);
+    const std::set<std::string> checks = checks_of(original);
     const std::set<std::string> warnings = kinds_of_warnings(original);
     return [=](const Setup& setup) {
         if (!std::ranges::includes(warnings, kinds_of_warnings(setup))) return false;
-        if (!asks_no_more_than(setup, questions)) return false;
-        if (!holds_no_longer_than(setup, original)) return false;
+        if (!std::ranges::includes(checks, checks_of(setup))) return false;
+        if (std::ranges::any_of(setup.timeline, holds_for_duration) &&
+            setup.duration > original.duration)
+            return false;
+        const auto limits = [](const LivenessSetup& of) {
+            return std::tie(of.leader_within, of.commit_within, of.caught_up_within);
+        };
+        if (of_liveness && limits(setup.liveness) != limits(original.liveness)) return false;
+        if (of_events && setup.events_max != original.events_max) return false;
+        // What was switched off stays off.
         if (setup.liveness.owed && !original.liveness.owed) return false;
+        if (setup.conformance && !original.conformance) return false;
         if (setup.workload.clients > 0 && original.workload.clients == 0) return false;
         if (demands_size(setup.workload) && !demands_size(original.workload)) return false;
-        if (failed_liveness && !gives_as_much_time(setup.liveness, original.liveness)) return false;
-        if (shortest_wait(setup) < shortest_wait(original)) return false;
-        if (can_win && !leaders_can_win(setup)) return false;
-        return !majority_works || majority_works_at_questions(setup);
+        return !can_win || leaders_can_win(setup);
+    };
+}
+
+SetupFilter keeps_premise_of(const Setup& original, const RunRecord& failure) {
+    const uint32_t failed = main_finding(failure)->step;
+    const bool of_run = has_broken(failure, kLimitRule) || has_too_many_events(original, failure);
+    const std::size_t end = of_run        ? original.timeline.size()
+                            : failed == 0 ? 0
+                                          : last_step_of(original, failure) + 1;
+    std::vector<std::string> steps;  // from the last to the first
+    Premise premise;
+    for (std::size_t number = end; number > 0; --number) {
+        const Step& step = original.timeline[number - 1];
+        if (premise.has(step, number == failed)) steps.push_back(text_of_step(step));
+    }
+    return [steps, of_run, settings = settings_of(original)](const Setup& setup) {
+        auto missing = steps.rbegin();
+        for (const Step& step : setup.timeline) {
+            if (missing != steps.rend() && text_of_step(step) == *missing) ++missing;
+        }
+        return missing == steps.rend() && (!of_run || settings_of(setup) == settings);
     };
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 #include "core/base/text.h"
 #include "reports/causes.h"
@@ -19,24 +20,6 @@ namespace {
 
 // With more faults of single messages than this, a probability is easier to read.
 constexpr std::size_t kMessageFaultsMax = 3;
-
-// How the runs with the seeds 1..100 end.
-struct Sample {
-    std::vector<uint64_t> failing;
-    uint64_t fewest_answers = 0;  // to clients, in one run
-};
-// Nothing if the time is over.
-std::optional<Sample> sample_of(Trials& trials, const std::string& text) {
-    std::vector<Attempt> attempts;
-    for (uint64_t seed = 1; seed <= 100; ++seed) attempts.push_back({text, {seed}});
-    trials.take_fewest_answers();
-    Sample sample;
-    for (const auto& seed : trials.try_all(attempts)) {
-        if (seed) sample.failing.push_back(*seed);
-    }
-    sample.fewest_answers = trials.take_fewest_answers();
-    return trials.time_is_over() ? std::nullopt : std::optional(sample);
-}
 
 // The first line of the message; a crash has more. A step is told without its label, because a line
 // number means nothing in another file.
@@ -86,6 +69,25 @@ void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup
         !tests_without_clients(*setup)) {
         clients.may_be_unanswered = true;
     }
+}
+
+// How the runs with the seeds 1..100 end.
+struct Sample {
+    uint64_t failed = 0;
+    std::set<uint64_t> same;               // the seeds that fail in the same way
+    uint64_t fewest_answers = UINT64_MAX;  // to clients, in one run
+};
+// Of the file that is written for this text. Nothing if the time is over.
+std::optional<Sample> sample_of(Trials& trials, const std::string& text, const Finding& finding) {
+    Setup setup = trials.engine().parse(text, "shrink").value();
+    Sample sample;
+    allow_for_other_runs(finding, sample.fewest_answers, &setup);
+    trials.run_seeds(setup, 100, [&](const RunOutcome& run) {
+        if (run.record.verdict == Verdict::Fail) ++sample.failed;
+        if (trials.is_same_failure(run.record)) sample.same.insert(run.task.seed);
+        sample.fewest_answers = std::min(sample.fewest_answers, run.record.operations_ok);
+    });
+    return trials.time_is_over() ? std::nullopt : std::optional(sample);
 }
 
 // The comment at the top of the file moves all lines, so messages name the steps by their numbers.
@@ -142,7 +144,7 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
     }
     if (sample) {
         const std::string comment = fmt::format("Fails with {} of the seeds 1..100: {}",
-                                                sample->failing.size(), in_one_line(record));
+                                                sample->failed, in_one_line(record));
         for (const std::string& line : wrapped(comment, kScreenColumns - 2))
             text += "# " + line + "\n";
     }
@@ -254,7 +256,8 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     if (main_finding(failure) == nullptr || failure.verdict != Verdict::Fail)
         return {.original = failure};
     Trials trials(runner, setup, failure, limits);
-    trials.compare_with_own_core(setup, *main_finding(failure));
+    trials.want_only_tests(setup, failure);
+    const Finding& finding = *main_finding(failure);
     const Trial trial = [&](const std::vector<Attempt>& attempts) {
         return trials.try_all(attempts, last_event_to_try(failure));
     };
@@ -279,7 +282,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
         if (const auto steps = with_steps(trials, smallest)) shrink_from(*steps);
     }
     const bool is_cut_short = time_is_over();
-    std::optional<Sample> sample = sample_of(trials, smallest.text);
+    std::optional<Sample> sample = sample_of(trials, smallest.text, finding);
     // Single messages tell the reader most. But the file is also a test, which should fail with
     // many seeds.
     const auto messages = time_is_over() ? std::nullopt : with_message_faults(trials, smallest);
@@ -289,18 +292,18 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
             reduce(*messages, trial, [&] { return time_is_over() || trials.time_left() <= until; });
         const Setup few = trials.engine().parse(found.text, "shrink").value();
         const bool is_short = few.message_faults.size() <= kMessageFaultsMax && !time_is_over();
-        const auto other = is_short ? sample_of(trials, found.text) : std::nullopt;
-        if (other && 2 * other->failing.size() >= sample->failing.size()) {
+        const auto other = is_short ? sample_of(trials, found.text, finding) : std::nullopt;
+        if (other && 2 * other->same.size() >= sample->same.size()) {
             smallest = found;
             sample = other;
         }
     }
-    if (sample && !sample->failing.empty()) smallest.seed = sample->failing.front();
+    if (sample && !sample->same.empty()) smallest.seed = *sample->same.begin();
     Setup small = trials.engine().parse(smallest.text, "shrunk").value();
     const RunRecord again = trials.record_of(with_numbered_steps(small), smallest.seed, true);
     // It has no finding after a signal, or if the time is over.
     const bool is_told = sample && again.verdict == Verdict::Fail && main_finding(again) != nullptr;
-    const std::string_view rule = rule_of(main_finding(failure)->oracle);
+    const std::string_view rule = rule_of(finding.oracle);
     small.story = scenario.name == kSwarmName && !rule.empty() ? std::string(rule) : setup.story;
     small.seeds = {smallest.seed};
     std::string text =

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "scenarios/reduce/demands.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -20,7 +20,7 @@ Trials::Trials(Runner& runner, const Setup& original, const RunRecord& failure, 
     : runner_(runner),
       limits_(std::move(limits)),
       failure_(failure),
-      wanted_(demands_no_more_than(original, failure)),
+      demands_no_more_(demands_no_more_than(original, failure)),
       events_max_(std::max<uint64_t>(100'000, failure.events * 4)) {}
 
 RunRecord Trials::record_of(const Setup& setup, uint64_t seed, bool with_story) {
@@ -30,10 +30,22 @@ RunRecord Trials::record_of(const Setup& setup, uint64_t seed, bool with_story) 
     return record;
 }
 
-void Trials::compare_with_own_core(const Setup& setup, const Finding& failure) {
-    if (setup.system.empty() && failure.step == 0) return;
-    passes_min_ = setup.system.empty() ? 1 : kControlSeeds;
-    if (!own_core_passes(setup)) passes_min_ = 0;
+void Trials::want_only_tests(const Setup& original, const RunRecord& failure) {
+    keeps_premise_ = keeps_premise_of(original, failure);
+    // Otherwise our own core has broken a rule, and shows nothing about a correct program.
+    const bool of_library = !original.system.empty();
+    if (!of_library && kind_of(main_finding(failure)->oracle) != RuleKind::Expectation) return;
+    passes_min_ = kControlSeeds;
+    if (of_library && own_core_passes(original)) return;
+    passes_min_ = 1;
+    if (!own_core_passes(original)) passes_min_ = 0;
+}
+
+void Trials::run_seeds(const Setup& setup, uint64_t last,
+                       const std::function<void(const RunOutcome&)>& done) {
+    std::vector<RunTask> tasks;
+    for (uint64_t seed = 1; seed <= last; ++seed) tasks.push_back({0, seed});
+    make_runs({setup}, tasks, {}, done);
 }
 
 bool Trials::own_core_passes(Setup setup) {
@@ -42,14 +54,14 @@ bool Trials::own_core_passes(Setup setup) {
     std::vector<RunTask> tasks;
     for (uint64_t seed = 1; seed <= kControlSeeds; ++seed) tasks.push_back({0, seed});
     uint64_t passed = 0;
-    uint64_t failed = 0;
+    uint64_t others = 0;
     make_runs(
         {setup}, tasks, {},
         [&](const RunOutcome& result) {
-            ++(result.record.verdict == Verdict::Fail ? failed : passed);
+            ++(result.record.verdict == Verdict::Pass ? passed : others);
         },
         [&](const RunTask&) {
-            return passed < passes_min_ && failed + passes_min_ <= kControlSeeds;
+            return passed < passes_min_ && others + passes_min_ <= kControlSeeds;
         });
     return passed >= passes_min_;
 }
@@ -66,7 +78,8 @@ std::vector<std::optional<uint64_t>> Trials::try_all(const std::vector<Attempt>&
     std::vector<RunTask> tasks;
     for (uint32_t i = 0; i < attempts.size(); ++i) {
         Result<Setup> setup = engine().parse(attempts[i].text, "shrink");
-        if (!setup.ok() || !wanted_(setup.value())) continue;
+        if (!setup.ok() || !demands_no_more_(setup.value()) || !keeps_premise_(setup.value()))
+            continue;
         setups[i] = std::move(setup.value());
         setups[i].events_max = std::min(setups[i].events_max, events_max_);
         for (const uint64_t seed : attempts[i].seeds) tasks.push_back({i, seed});
@@ -121,8 +134,6 @@ void Trials::make_runs(const std::vector<Setup>& setups, const std::vector<RunTa
                          .done =
                              [&](const RunOutcome& result) {
                                  ++runs_;
-                                 fewest_answers_ =
-                                     std::min(fewest_answers_, result.record.operations_ok);
                                  done(result);
                              },
                          .tick = [&] { limits_.show(figures()); },

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "scenarios/reduce/demands.h"
 #include "scenarios/reduce/reduce.h"
 #include "scenarios/reduce/same_failure.h"
 #include "scenarios/run/runner.h"
@@ -33,11 +34,14 @@ class Trials {
     const Engine& engine() const { return runner_.engine(); }
     // The record of the run; a crash is one, too. It has no finding if the time is over.
     RunRecord record_of(const Setup& setup, uint64_t seed, bool with_story = false);
-    // If the servers are those of a library, and our own core passes this scenario, our own core
-    // shows from now on what a correct program can do: an attempt that is tried alone does not
-    // count if our own core fails it. If our own core fails a step only with some seeds, an attempt
-    // must pass with one, too.
-    void compare_with_own_core(const Setup& setup, const Finding& failure);
+    // From now on, an attempt must be a test for the same failure. It keeps the premise
+    // (demands.h), and if it is tried alone, our own core must pass it as it passes `original`:
+    // with all of a few seeds, or with one of them. UNKNOWN is no pass.
+    void want_only_tests(const Setup& original, const RunRecord& failure);
+    // Runs the seeds from 1 to `last` as `wavetank run` does, until the time is over.
+    void run_seeds(const Setup& setup, uint64_t last,
+                   const std::function<void(const RunOutcome&)>& done);
+    bool is_same_failure(const RunRecord& record) const { return failure_.matches(record); }
     // The first failing seed of each attempt, whichever worker is faster; see Trial. Runs end
     // after `last_event`.
     std::vector<std::optional<uint64_t>> try_all(const std::vector<Attempt>& attempts,
@@ -47,8 +51,6 @@ class Trials {
     // did not finish in time.
     std::optional<std::string> text_from_worker(const std::function<std::string()>& work);
 
-    // The fewest answers that clients got in a run since the last call.
-    uint64_t take_fewest_answers() { return std::exchange(fewest_answers_, UINT64_MAX); }
     int signal() const { return runner_.signal(); }  // that ended the runs; or zero
     bool time_is_over() const { return cannot_run_ || signal() != 0 || time_left() <= Duration{}; }
     Duration time_left() const;
@@ -68,12 +70,12 @@ class Trials {
     Runner& runner_;
     const TrialLimits limits_;
     const SameFailure failure_;
-    const std::function<bool(const Setup&)> wanted_;
+    const SetupFilter demands_no_more_;
+    SetupFilter keeps_premise_ = [](const Setup&) { return true; };
     const uint64_t events_max_;
     const Clock::time_point started_ = Clock::now();
-    uint64_t passes_min_ = 0;  // see compare_with_own_core()
+    uint64_t passes_min_ = 0;  // see want_only_tests()
     uint64_t runs_ = 0;
-    uint64_t fewest_answers_ = UINT64_MAX;
     bool cannot_run_ = false;  // no worker could be started
 };
 

@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "scenarios/language/parse.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {
@@ -18,8 +19,9 @@ Setup scenario(const std::string& text) {
 // Whether `smaller` may replace `original`, which has failed this oracle.
 bool allowed(const std::string& original, const std::string& smaller,
              const std::string& oracle = "timeline") {
-    const RunRecord failure{.verdict = Verdict::Fail,
-                            .findings = {{.oracle = oracle, .verdict = Verdict::Fail}}};
+    RunRecord failure{.verdict = Verdict::Fail,
+                      .findings = {{.oracle = oracle, .verdict = Verdict::Fail}}};
+    failure.events = 900;
     return demands_no_more_than(scenario(original), failure)(scenario(smaller));
 }
 
@@ -27,6 +29,7 @@ TEST(Demands, WhatWasNotDemandedStaysSo) {
     EXPECT_FALSE(allowed("liveness { owed: false }", ""));
     EXPECT_TRUE(allowed("", "liveness { owed: false }"));
     EXPECT_FALSE(allowed("clients { count: 0 }", ""));
+    EXPECT_FALSE(allowed("conformance: false", ""));
     EXPECT_TRUE(allowed("clients { count: 7 }", ""));
 }
 
@@ -36,56 +39,81 @@ TEST(Demands, NoNewWarningAppears) {
     EXPECT_FALSE(allowed("servers: 4" + three, "servers: 2" + three));
 }
 
-TEST(Demands, TimeLimitsDoNotBecomeShorter) {
-    EXPECT_FALSE(allowed("liveness { leader_within: \"50s\" }", "", "liveness"));
-    EXPECT_TRUE(allowed("liveness { leader_within: \"1s\" }", "", "liveness"));
-    const std::string wait = "step { when { leader_exists: true } within: ";
-    EXPECT_FALSE(allowed(wait + "\"4.7s\" }", wait + "\"4s\" }"));
-    EXPECT_TRUE(allowed(wait + "\"4.7s\" }", wait + "\"5s\" }"));
+TEST(Demands, TheBrokenLimitStays) {
+    for (const char* limit : {"1s", "50s"}) {
+        const std::string liveness = std::string("liveness { leader_within: '") + limit + "' }";
+        EXPECT_FALSE(allowed(liveness, "", "liveness"));
+        EXPECT_TRUE(allowed(liveness, "", "commit rule"));
+    }
+    EXPECT_FALSE(allowed("events_max: 900", "events_max: 1", "progress"));
+    EXPECT_FALSE(allowed("events_max: 900", "", "progress"));
+    EXPECT_TRUE(allowed("events_max: 9000", "", "commit rule"));
 }
 
-TEST(Demands, ExpectationsDoNotBecomeStricter) {
-    const auto expect = [](const std::string& what) { return "step { expect { " + what + " } }"; };
-    EXPECT_FALSE(allowed(expect("voters: 9"), expect("voters: 1")));
-    EXPECT_FALSE(allowed(expect("metric: TERM max: 8"), expect("metric: TERM max: 1")));
-    EXPECT_TRUE(allowed(expect("operations_ok: 20"), expect("operations_ok: 5")));
-    EXPECT_FALSE(allowed(expect("operations_ok: 18"), expect("operations_ok: 20")));
+TEST(Demands, ACheckStaysAsItIsOrGoes) {
+    const auto step = [](const std::string& fields) { return "step { " + fields + " }"; };
+    const std::string wait = "when { leader_exists: true } within: ";
+    EXPECT_FALSE(allowed(step(wait + "'4.7s'"), step(wait + "'4s'")));
+    EXPECT_TRUE(allowed(step("after: '1s' " + wait + "'4.7s'"), step(wait + "'4.7s'")));
+    EXPECT_TRUE(allowed(step(wait + "'4.7s'"), ""));
+    EXPECT_FALSE(allowed(step("expect { voters: 3 }"), step("expect { voters: 1 }")));
+    const std::string always = "always { holds { metric: TERM max: 8 } ";
+    EXPECT_FALSE(allowed(step(always + "lasts: '1s' }"), step(always + "}")));
+    EXPECT_FALSE(allowed("duration: '1s'" + step(always + "}"), step(always + "}")));
 }
 
-TEST(Demands, QuestionsAboutServersKeepTheirMeaningAndTheirSpan) {
-    const auto always = [](const std::string& target, const std::string& span) {
-        return "step { always { holds { server { target { " + target + " } is: UP } } " + span +
-               " } }";
+using Lines = std::vector<std::string>;
+
+// The lines without which this scenario loses the premise of its failure.
+Lines premise_in(const Lines& lines) {
+    const auto without = [&](std::size_t left_out) {
+        std::string text;
+        for (std::size_t i = 0; i < lines.size(); ++i) text += i == left_out ? "" : lines[i] + "\n";
+        return scenario(text);
     };
-    const std::string second = "lasts: \"1s\"";
-    EXPECT_TRUE(allowed(always("servers: 3", second), always("servers: 2", "lasts: \"1ms\"")));
-    EXPECT_FALSE(allowed(always("servers: 3", second), always("servers: 3", "lasts: \"2s\"")));
-    EXPECT_FALSE(allowed(always("servers: 3", second), always("servers: 3", "")));
-    EXPECT_FALSE(
-        allowed(always("leader: true may_be_nobody: true", ""), always("leader: true", "")));
-    EXPECT_FALSE(allowed("duration: \"1s\"" + always("all: true", ""), always("all: true", "")));
+    const Setup whole = without(SIZE_MAX);
+    const RunRecord failure = run_simulation(whole, 1);
+    CHECK(failure.verdict == Verdict::Fail);
+    const SetupFilter keeps = keeps_premise_of(whole, failure);
+    Lines premise;
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+        if (!keeps(without(i))) premise.push_back(lines[i]);
+    }
+    return premise;
 }
 
-TEST(Demands, AMajorityWorksWhenAStepWaits) {
-    const std::string wait = "step { when { leader_exists: true } } ";
-    const std::string crash = "step { crash { target { leader: true } } } ";
-    const std::string restart = "step { restart { target { all: true } } } ";
-    EXPECT_TRUE(allowed("servers: 5 " + crash + wait, "servers: 3 " + crash + wait));
-    EXPECT_FALSE(allowed("servers: 5 " + crash + wait, "servers: 2 " + crash + wait));
-    EXPECT_TRUE(allowed("servers: 5 " + crash + wait, "servers: 2 " + crash + restart + wait));
-    EXPECT_TRUE(allowed("servers: 5 " + crash + wait, "servers: 2 " + wait + crash));
-    EXPECT_FALSE(allowed(crash + restart + crash + wait, crash + crash + wait));
-    EXPECT_TRUE(allowed("servers: 2 " + crash + wait, "servers: 1 " + crash + wait))
-        << "it was not possible before";
-    const std::string isolate = "step { partition { shape: ISOLATE target { leader: true } } } ";
-    EXPECT_FALSE(allowed("servers: 5 " + isolate + wait, "servers: 2 " + isolate + wait));
+const std::string kServed = "step { when { operations_ok: 5 } }";
+const std::string kPause = "step { at: '1ms' pause { target { servers: 1 } resume_after: '1ms' } }";
+const std::string kCrash = "step { crash { target { followers: true } } }";
+
+TEST(Premise, IsTheLastActionOfEachKindWithItsWaits) {
+    const std::string x = "step { invoke { key: 'x' value: '1' } }";
+    const std::string y = "step { invoke { key: 'y' value: '1' } }";
+    const std::string wait = "step { after: '1s' wait {} }";
+    const std::string check = "step { expect { key { name: 'x' value: '1' } } }";
+    EXPECT_EQ(premise_in({"servers: 5", kPause, kServed, kCrash, x, y, wait, check, kServed}),
+              (Lines{kServed, kCrash, x, y, wait, check}));
 }
 
-TEST(Demands, ABoundDoesNotComeToCoverTheFirstElection) {
-    const std::string bound = "step { always { holds { outage_max: \"1s\" } } }";
-    const std::string wait = "step { when { operations_ok: 1 } } ";
-    EXPECT_TRUE(allowed(wait + wait + bound, wait + bound));
-    EXPECT_FALSE(allowed(wait + bound, bound));
+TEST(Premise, HasNoFaultThatEndedBeforeTheLastOne) {
+    const std::string cut = "step { partition { shape: ISOLATE target { servers: 1 } } }";
+    const std::string heal = "step { after: '1ms' heal_network {} }";
+    const std::string check = "step { when { voters: 2 } within: '1ms' }";
+    EXPECT_EQ(premise_in({cut, heal, kServed, kCrash, check}), (Lines{kServed, kCrash, check}));
+    EXPECT_EQ(premise_in({cut, heal, check}), (Lines{cut, heal, check}));
+    EXPECT_EQ(premise_in({kPause, check}), (Lines{kPause, check}));
+}
+
+TEST(Premise, OfAnAlwaysHasTheStepsThatItHasSeen) {
+    const Lines lines{kServed, "step { always { holds { outage_max: '1s' } } }", kCrash};
+    EXPECT_EQ(premise_in(lines), lines);
+}
+
+TEST(Premise, OfALimitHasAllSettings) {
+    for (const char* limit : {"events_max: 100", "measure { limit: 'throughput.min > 99999' }"}) {
+        const Lines lines{"clients { count: 1 }", "duration: '1s'", limit};
+        EXPECT_EQ(premise_in(lines), lines);
+    }
 }
 
 }  // namespace

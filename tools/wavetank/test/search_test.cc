@@ -48,6 +48,20 @@ TEST_F(SearchTest, ShrinkLeavesWhatTheFailureNeeds) {
     EXPECT_EQ(search("run small.textproto --seed 1").code, 1);
 }
 
+// Another server takes over in about half of the runs, and in some there is another reason.
+TEST_F(SearchTest, ShrinkKeepsThePremiseAndCountsAsRunDoes) {
+    write("a.textproto", R"(story: "Server 1 takes over when server 2 crashes." duration: "0s"
+        step { campaign { target { servers: 2 } } }
+        step { when { operations_ok: 2 } crash { target { servers: 2 } } }
+        step { when { leader_is: 1 } within: "200ms" } liveness { owed: false })");
+    ASSERT_EQ(search("shrink 1 a.textproto --to small.textproto").code, 0);
+    const std::string small = read("small.textproto");
+    EXPECT_THAT(small, HasSubstr("crash { target { servers: [2] } }"));
+    const std::string failed = std::to_string(std::stoi(small.substr(small.find("with ") + 5)));
+    EXPECT_THAT(search("run small.textproto --seeds 1..100 --quiet").out,
+                HasSubstr(" " + failed + " failed"));
+}
+
 // A client does not repeat its request in time.
 TEST_F(SearchTest, ShrinkNamesTheMessagesThatWereLost) {
     write("lossy.textproto", R"(story: "Nothing is lost." servers: 1
