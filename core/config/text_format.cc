@@ -81,15 +81,19 @@ std::string unknown_field(const Frame& frame, const std::string& name) {
 // What is wrong if the field, or another one of its oneof, was given before.
 std::string given_before(const Frame& frame, const FieldDescriptor& field) {
     if (field.is_repeated()) return "";
+    const bool can_join =
+        field.containing_oneof() != nullptr && frame.type->FindFieldByName("all_of") != nullptr;
+    const char* or_both = can_join ? ", or ask for both with all_of [{ ... }, { ... }]" : "";
     for (const TextTree::Field& other : frame.tree->fields) {
         if (other.name == field.name()) {
-            return fmt::format("\"{}\" is given twice in {}, first at line {}; remove one",
-                               other.name, frame.name, other.place.line);
+            return fmt::format("\"{}\" is given twice in {}, first at line {}; remove one{}",
+                               other.name, frame.name, other.place.line, or_both);
         }
         const auto* choice = frame.type->FindFieldByName(other.name)->containing_oneof();
         if (choice == nullptr || choice != field.containing_oneof()) continue;
-        return fmt::format("\"{}\" and \"{}\" (line {}) exclude each other in {}; keep one of them",
-                           field.name(), other.name, other.place.line, frame.name);
+        return fmt::format(
+            "\"{}\" and \"{}\" (line {}) exclude each other in {}; keep one of them{}",
+            field.name(), other.name, other.place.line, frame.name, or_both);
     }
     return "";
 }

@@ -15,13 +15,15 @@
 #include "scenarios/language/fields/server_conditions.h"
 #include "scenarios/language/fields/server_names.h"
 #include "scenarios/language/fields/values.h"
+#include "sim/fault/targets.h"
 #include "sim/setup/limits.h"
 
 namespace wavetank {
 namespace {
 
 constexpr std::size_t kTimelineStepsMax = 100'000;
-constexpr std::size_t kAlwaysStepsMax = 1000;  // each one costs time after every event
+constexpr uint64_t kTimelineBytesMax = 400 << 20;  // with its repeats written out
+constexpr std::size_t kAlwaysStepsMax = 1000;      // each one costs time after every event
 
 // In the file, metrics are written in upper case.
 std::string capitals(std::string_view name) {
@@ -38,6 +40,12 @@ const char* field_of_outage(Metric metric) {
 
 bool bounds_outage(const Expect& question) {
     return is_outage(question.metric) || std::ranges::any_of(question.parts, bounds_outage);
+}
+
+uint64_t parts_in(const Expect& question) {
+    uint64_t parts = question.parts.size();
+    for (const Expect& part : question.parts) parts += parts_in(part);
+    return parts;
 }
 
 // Returns the name of the question: that of the parts, or else `question`.
@@ -79,13 +87,15 @@ std::string what_counts_up() {
 // If the flag's value is invalid, `expect` is not changed.
 void read_flag_question(const Block& block, const char* name, Expect* expect) {
     bool value = false;
-    block.read(name, &value);
+    if (!block.read(name, &value)) return;
     for (const FlagQuestion& known : kFlagQuestions) {
         if (std::string_view(name) != known.name || known.value != value) continue;
         *expect = known.expect();
         return;
     }
-    require_true(block, name);
+    block.error(name, fmt::format("{0} is false; write {0}: true, or not {{ {0}: true }} for the "
+                                  "opposite",
+                                  name));
 }
 
 void read_number_question(const Block& block, const NumberQuestion& known, Expect* expect) {
@@ -293,8 +303,8 @@ class Timeline {
         const bool read = block.given("times") && block.read("times", &times);
         const std::vector<Step> round = this->steps(block, written);
         written->times = times;
-        if (round.empty()) block.missing("repeat has no step; add step { ... }");
-        if (!read) return;
+        if (!block.has("step")) block.missing("repeat has no step; add step { ... }");
+        if (!read || round.empty()) return;
         const uint64_t all = steps->size() + uint64_t{times} * round.size();
         if (all > kTimelineStepsMax) {
             block.error("times",
@@ -302,6 +312,15 @@ class Timeline {
                                     "{} are allowed",
                                     times, all, kTimelineStepsMax));
             return;
+        }
+        // A file with mistakes is not run, and its steps may not be printable.
+        if (!block.notes().mistakes.empty()) times = std::min(times, 1U);
+        for (std::size_t i = 0; times > 1 && i < round.size(); ++i)
+            repeated_bytes_ += (times - 1) * bytes_of(round[i]);
+        if (times > 1 && repeated_bytes_ > kTimelineBytesMax) {
+            return block.error("times", fmt::format("repeating {} times makes a timeline of more "
+                                                    "than {} MiB; use fewer or smaller steps",
+                                                    times, kTimelineBytesMax >> 20));
         }
         for (uint32_t i = 1; i <= times; ++i) {
             for (const Step& step : round) {
@@ -312,7 +331,19 @@ class Timeline {
         }
     }
 
+    // An estimate. A number in a list takes more memory than its text.
+    uint64_t bytes_of(const Step& step) {
+        const auto [known, is_new] =
+            bytes_of_steps_.try_emplace(step.written->number, sizeof(Step));
+        if (!is_new) return known->second;
+        for (const Expect* question : questions_of(step))
+            known->second += parts_in(*question) * sizeof(Expect);
+        return known->second += 3 * print_step(step, setup_.network).on_one_line().size();
+    }
+
     const Setup& setup_;
+    uint64_t repeated_bytes_ = 0;
+    std::map<uint32_t, uint64_t> bytes_of_steps_;  // by WrittenStep::number
     Duration last_at_;
     int last_at_line_ = 0;
     std::set<std::string> marks_;  // their names, and "" for any

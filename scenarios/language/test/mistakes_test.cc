@@ -188,6 +188,9 @@ TEST(Mistakes, GivenTwice) {
     expect_messages({
         {"duration: \"1s\"\nduration: \"2s\"",
          "f:3:1: error: \"duration\" is given twice in the scenario, first at line 2; remove one"},
+        {"step { when { new_leader: true\noperations_ok: 20 } }",
+         "f:3:1: error: \"operations_ok\" and \"new_leader\" (line 2) exclude each other in when; "
+         "keep one of them, or ask for both with all_of [{ ... }, { ... }]"},
         {"step { mark {}\nstop_clients {} }",
          "f:3:1: error: \"stop_clients\" and \"mark\" (line 2) exclude each other in step; keep "
          "one "
@@ -419,7 +422,8 @@ TEST(Mistakes, Conditions) {
          "snapshots_taken, snapshots_installed, lease_reads, sessions_expired, disk_stops, "
          "disks_refused, servers_replaced, outage_max and write_outage_max"},
         {"step { expect { no_leader: false } }",
-         "f:2:17: error: no_leader is false; write no_leader: true or leave it out"},
+         "f:2:17: error: no_leader is false; write no_leader: true, or not { no_leader: true } for "
+         "the opposite"},
         {"step { expect { voters: 0 } }", "f:2:17: error: voters is 0; it must be at least 1"},
         {"step { expect { snapshots_taken: 0 } }",
          "f:2:17: error: snapshots_taken is 0; it must be at least 1"},

@@ -58,6 +58,23 @@ TEST(Sizes, StepsThatAddUp) {
                 names("round 11 invoke more than"));
 }
 
+TEST(Sizes, RepeatsAreRefusedBeforeTheyAreWrittenOut) {
+    const auto repeated = [](const char* times, const std::string& step) {
+        return std::string("step { repeat { times: ") + times + " " + step + " } }";
+    };
+    EXPECT_THAT(error_of(repeated("4294967295", repeated("4294967295", "step { mark {} }"))),
+                AllOf(names("at most 100000"), testing::Not(HasSubstr("has no step"))));
+    std::string parts;
+    for (int i = 0; i < 500; ++i) parts += "all_of { leader_exists: true } ";
+    const std::string text = "'" + std::string(100'000, 'x') + "'";
+    for (const std::string& step : {"when { " + parts + "}", "mark {} label: " + text,
+                                    "when { key { name: 'x' value: " + text + " } }"}) {
+        EXPECT_THAT(error_of(repeated("90000", "step { " + step + " }")), names("400 MiB"));
+        EXPECT_THAT(error_of(repeated("9000", repeated("10", "step { " + step + " }"))),
+                    names("400 MiB"));
+    }
+}
+
 TEST(Sizes, FaultsWithoutAPauseAreNoFailureOfTheServers) {
     const RunRecord record =
         run_simulation(setup_of_text(R"(nemesis { interval { constant: "0s" } crash_leader: 1 }
