@@ -14,6 +14,7 @@
 #include "core/base/text.h"
 #include "core/base/units.h"
 #include "core/config/suggest.h"
+#include "tools/wavetank/base/report_stand_ins.h"
 
 namespace wavetank {
 namespace {
@@ -81,13 +82,16 @@ int usage_error(const Program& program, const std::string& command, const std::s
 
 int run_command(const Subcommand& command, const Program& program,
                 const std::vector<std::string>& words) {
+    // An application's own command may take any text as a value, and has its own files.
+    const bool is_ours = command.table != nullptr;
+    if (is_ours) replace_earlier_reports(command, words);
     Result<Arguments> arguments = read_arguments(command.options, words);
-    // An application's own command may take any text as a value.
-    if (arguments.ok() && command.table != nullptr) {
+    if (arguments.ok() && is_ours) {
         if (auto error = missing_value(command, arguments.value(), words)) arguments = *error;
     }
     const Result<int> code =
         arguments.ok() ? command.run(program, arguments.value()) : arguments.error();
+    if (is_ours) end_stand_ins(command, words, code.ok() ? code.value() : kExitUsage);
     return code.ok() ? code.value() : usage_error(program, command.name, code.error().message);
 }
 

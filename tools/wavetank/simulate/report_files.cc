@@ -5,16 +5,17 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
 
 #include "core/base/text.h"
-#include "reports/ci/overview_page.h"
 #include "reports/stored/failure_folder.h"
 #include "scenarios/language/files.h"
 #include "tools/wavetank/base/option_names.h"
+#include "tools/wavetank/base/report_stand_ins.h"
 
 namespace wavetank {
 namespace {
@@ -72,44 +73,36 @@ std::optional<std::string> try_report(const std::string& path) {
     return problem ? problem : write_file(path, "");
 }
 
-void report_unfinished(const CiReports& reports, const Runner& runner, const std::string& folder) {
-    Session session = session_from_now(runner);
-    session.file_results.push_back(
-        {.kind = FileResult::Kind::Runs,
-         .scenario = "wavetank",
-         .file = "",
-         .name = "unfinished",
-         .verdict = Verdict::Unknown,
-         .message =
-             "the command has not finished" +
-             (folder.empty() ? "" : "; any failures so far are below " + printable(folder))});
-    std::optional<std::string> told_at_the_end;
-    std::error_code none;
-    // A pipe or a terminal cannot take a report back.
-    if (std::filesystem::is_regular_file(
-            std::filesystem::symlink_status(reports.junit_file, none))) {
-        write_report(reports.junit_file, &told_at_the_end,
-                     [&](std::ostream& out) { write_junit(out, session, reports.junit_flavor); });
-    }
-    if (std::filesystem::is_regular_file(
-            std::filesystem::symlink_status(reports.html_file, none))) {
-        write_report(reports.html_file, &told_at_the_end, [&](std::ostream& out) {
-            Overview overview = overview_of(session);
-            overview.headline = session.file_results.front().message;
-            write_overview_page(out, overview, reports.html_file, {});
-        });
-    }
+void report_unfinished(const CiReports& reports, const Runner&, const std::string& folder) {
+    write_unfinished_report(option::kJunit, reports.junit_file, folder);
+    write_unfinished_report(option::kHtml, reports.html_file, folder);
 }
 
 void write_report(const std::string& path, std::optional<std::string>* problem,
                   const std::function<void(std::ostream&)>& content) {
+    namespace fs = std::filesystem;
     if (path.empty()) return;
-    std::ofstream out(path, std::ios::binary);
-    if (out) content(out);
-    out.close();
-    if (out) return;
+    const auto write_to = [&](const std::string& file) {
+        std::ofstream out(file, std::ios::binary);
+        if (out) content(out);
+        out.close();
+        return !out.fail();
+    };
+    // The stand-in stays until the report is whole. Other files are written in place: links,
+    // devices, mount points, and those in a folder that is read-only or full.
+    std::error_code failed;
+    const fs::file_status old = fs::symlink_status(path, failed);
+    if (fs::is_regular_file(old) && fs::hard_link_count(path, failed) == 1) {
+        const std::string draft = fmt::format("{}.{}.part", path, ::getpid());
+        const bool is_whole = write_to(draft);
+        fs::permissions(draft, old.permissions(), failed);
+        if (is_whole && std::rename(draft.c_str(), path.c_str()) == 0) return;
+        fs::remove(draft, failed);
+    }
+    if (write_to(path)) return;
     const std::string words = fmt::format("cannot write '{}': {}", path, std::strerror(errno));
     *problem = *problem ? **problem + "\n" + words : words;
+    if (fs::is_regular_file(old)) fs::resize_file(path, 0, failed);  // for its stand-in
 }
 
 }  // namespace wavetank

@@ -6,6 +6,7 @@
 #include "scenarios/generate/matrix.h"
 #include "scenarios/language/warnings.h"
 #include "tools/wavetank/base/json_output.h"
+#include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/run_request.h"
 #include "tools/wavetank/simulate/run_session.h"
@@ -19,10 +20,13 @@ namespace {
 std::optional<std::string> try_reports(const RunRequest& request) {
     std::optional<std::string> problem;
     if (!request.out_directory.empty()) problem = make_folder(request.out_directory);
-    for (const std::string* path :
-         {&request.reports.junit_file, &request.reports.html_file, &request.json_file,
-          &request.trace_file, &request.digests_file}) {
-        if (!problem) problem = try_report(*path);
+    for (const auto& [option, path] : {std::pair{&option::kJunit, request.reports.junit_file},
+                                       {&option::kHtml, request.reports.html_file},
+                                       {&option::kJson, request.json_file},
+                                       {&option::kTrace, request.trace_file},
+                                       {&option::kDigests, request.digests_file}}) {
+        if (!problem) problem = try_report(path);
+        if (!problem) write_unfinished_report(*option, path, request.out_directory);
     }
     return problem;
 }
@@ -92,7 +96,6 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
         program.err << *problem << "\n";
         return kExitUsage;
     }
-    report_unfinished(request.value().reports, runner, request.value().out_directory);
     const std::string warnings = warnings_of_only(selected.value().scenarios);
     const int code =
         RunSession(program, runner, std::move(request.value()), std::move(selected.value())).run();

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <optional>
 #include <thread>
 
@@ -74,17 +73,6 @@ int print_broken_contract(const Program& program, const Finding& broken) {
     return exit_code(broken.verdict);
 }
 
-// For a verdict without runs: a CI system must not show the passes of an earlier command beside it.
-void empty_earlier_reports(const Program& program, const Arguments& arguments) {
-    for (const std::string& path :
-         {option::kJunit.text(arguments), option::kHtml.text(arguments),
-          option::kJson.text(arguments), option::kDigests.text(arguments)}) {
-        std::error_code absent;
-        if (path == "-" || !std::filesystem::is_regular_file(path, absent)) continue;
-        if (const auto problem = try_report(path)) program.err << *problem << "\n";
-    }
-}
-
 Result<int> with_runner(const Program& program, const Arguments& arguments,
                         const CommandFunction& command, RunnerUse use) {
     if (auto error = refuse_scenario_as_report(option::kHtml.text(arguments))) return *error;
@@ -105,7 +93,6 @@ Result<int> with_runner(const Program& program, const Arguments& arguments,
         use == RunnerUse::Judges ? runner.check_application() : std::nullopt;
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     if (!broken) return command(with_system, arguments, runner);
-    empty_earlier_reports(program, arguments);
     return print_broken_contract(program, *broken);
 }
 

@@ -193,6 +193,57 @@ TEST_F(CiTest, AKilledJobLeavesItsFailures) {
     EXPECT_THAT(read("j.xml"), Not(says_so));
 }
 
+TEST_F(CiTest, NoReportKeepsTheResultOfAnEarlierCommand) {
+    write("good.textproto", "");
+    write("broken.textproto", "mistake");
+    write("slow.textproto", "hang 1\n");
+    const std::string reports = " --junit a --html=b --json c --digests d --trace e";
+    const auto all_say = [&](const std::string& words) {
+        for (const char* report : {"a", "b", "c", "d", "e"})
+            EXPECT_THAT(read(report), HasSubstr(words)) << report;
+    };
+    for (const char* wrong :
+         {"broken.textproto", "good.textproto --sed 1", "good.textproto -j 0"}) {
+        ASSERT_EQ(stub("run good.textproto" + reports).code, 0);
+        ASSERT_EQ(stub(std::string("run ") + wrong + reports).code, 64);
+        all_say("ended with exit code 64");
+    }
+    shell("rm a b c d e; " WAVETANK_STUB " run slow.textproto" + reports +
+          " & while kill -0 $! && ! test -s d; do sleep 0.02; done; kill -9 $!; wait");
+    for (const char* report : {"a", "b", "c", "d"})
+        EXPECT_THAT(read(report), HasSubstr("has not finished")) << report;
+    for (const char* command : {"hunt", "measure", "check-history"}) {
+        ASSERT_EQ(stub("run good.textproto" + reports).code, 0);
+        ASSERT_EQ(stub(std::string(command) + " --junit a --json c --sed").code, 64);
+        EXPECT_THAT(read("a") + read("c"), Not(HasSubstr("good"))) << command;
+    }
+}
+
+TEST_F(CiTest, WrongUsageReplacesOnlyReports) {
+    const std::string history = R"({"process": 0, "type": "invoke", "f": "read"})";
+    write("history.json", history);
+    write("notes", "mine");
+    ASSERT_EQ(stub("check-history --json history.json --junit notes --sed").code, 64);
+    EXPECT_EQ(read("history.json"), history);
+    EXPECT_EQ(read("notes"), "mine");
+}
+
+TEST_F(CiTest, TheRecipesPassASignalOn) {
+    write_program("bin/wavetank",
+                  "trap 'echo ended; exit 143' TERM; : >started; while sleep 0.02; do :; done");
+    write_program("bin/cmake", "mkdir -p build && cp bin/wavetank build/jobs");
+    write_program("bin/make", "");
+    for (const std::string kind : {"scenarios", "an application", "a Raft"}) {
+        write("test.sh", recipe("ci/test.sh for " + kind));
+        const Ended ended = shell(
+            "rm -f started; sh test.sh & while kill -0 $! && ! test -e started; do sleep 0.02; "
+            "done; "
+            "kill $!; wait $!");
+        EXPECT_EQ(ended.code, 143) << kind;
+        EXPECT_EQ(ended.out, "ended\n") << kind;
+    }
+}
+
 TEST_F(CiTest, TheEarlyFoldersStayIfTheFinalOnesCannotBeWritten) {
     write("bad.textproto", "fail 1\n");
     std::filesystem::create_directory(folder_ + "/out");

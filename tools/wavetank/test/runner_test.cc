@@ -58,7 +58,8 @@ TEST_F(RunnerTest, ABrokenContractLeavesNoReportOfEarlierPasses) {
     ASSERT_EQ(stub(command).code, 0);
     for (const char* report : {"a", "b", "c", "d"}) EXPECT_THAT(read(report), HasSubstr("good"));
     ASSERT_EQ(stub(command, "STUB_FORGETFUL=1").code, 1);
-    for (const char* report : {"a", "b", "c", "d"}) EXPECT_EQ(read(report), "") << report;
+    for (const char* report : {"a", "b", "c", "d"})
+        EXPECT_THAT(read(report), HasSubstr("with exit code 1")) << report;
 }
 
 TEST_F(RunnerTest, AHuntRepeatsASampleOfTheRunsOfALibrary) {
