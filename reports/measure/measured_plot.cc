@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <set>
 
 #include "core/base/text.h"
 #include "reports/throughput/gnuplot.h"
@@ -155,6 +156,7 @@ class Plot {
     int blocks_ = 0;
     bool has_curves_ = false;
     bool has_intervals_ = false;
+    std::set<std::string> of_few_values_;  // percentiles that are only the least or largest value
 };
 
 // Value and per cent. Steps of less than 0.2 % are joined, except for the last ones.
@@ -259,6 +261,9 @@ Panel Plot::curve(const FigureChoice& choice, const std::vector<std::string>& na
     for (const MeasuredCell& cell : measured_.cells) {
         const auto found = cell.estimate_of(choice.figure, choice.statistic.value_or(Statistic()));
         if (!found) continue;
+        if (choice.statistic && cell.values.at(choice.figure).count() <
+                                    FigureLimit{.statistic = *choice.statistic}.values_needed())
+            of_few_values_.insert(choice.figure + "." + to_string(*choice.statistic));
         has_intervals_ |= found->interval.has_value();
         const auto [low, high] =
             found->interval.value_or(Estimate::Interval{found->value, found->value});
@@ -339,6 +344,10 @@ std::vector<std::string> Plot::notes() const {
         fmt::format("{}, simulated with {}.", measured_.title, seeds_text(measured_));
     if (has_curves_) text += " Medians, unless a title says otherwise.";
     if (has_intervals_) text += " Error bars, where drawn, are 95 % confidence intervals.";
+    if (!of_few_values_.empty()) {
+        text += fmt::format(" Warning: too few values for {}; run more seeds.",
+                            fmt::join(of_few_values_, ", "));
+    }
     std::vector<std::string> doubtful;
     for (const MeasuredCell& cell : measured_.cells) {
         const bool is_whole =

@@ -89,6 +89,14 @@ bool was_ended_by_oracle(const RunRecord& record) {
     return finding->oracle != kTimelineRule && finding->oracle != kProgressRule;
 }
 
+bool limits_bandwidth(const Setup& setup) {
+    const auto limits = [](const auto& each) { return each.quality.bytes_per_second > 0; };
+    return setup.network.bytes_per_second > 0 || setup.client_network.bytes_per_second > 0 ||
+           setup.disk.bytes_per_second > 0 || std::ranges::any_of(setup.links, limits) ||
+           std::ranges::any_of(setup.disks, limits) ||
+           (setup.processor && setup.processor->bytes_per_second > 0);
+}
+
 }  // namespace
 
 std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedScenario scenario) {
@@ -116,6 +124,12 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedS
         cell.limits = std::exchange(setup.value().measure.limits, {});  // the cell judges them
         for (const std::string& limit : request.limits) add_once(&cell.limits, limit);
         cell.warnings = setup_warnings(setup.value());
+        if (std::ranges::count(measured_.dimensions, "clients.value_bytes") > 0 &&
+            !limits_bandwidth(setup.value())) {
+            cell.warnings.emplace_back(
+                "the size of values costs no time, because links and disks have no "
+                "bytes_per_second");
+        }
         if (const std::string need = engine.need_of(setup.value()); !need.empty()) {
             cell.not_run_because = "the scenario needs " + need;
         }
