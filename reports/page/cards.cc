@@ -36,19 +36,12 @@ std::string lacked_entry(const Recording& past, const Finding& finding, ServerId
     return "";
 }
 
-// The effect of a needed fault, if the recording has no other in its place. Otherwise the step of
-// the scenario, without the fields that follow it in parentheses.
-std::string words_of_needed(const Recording& run, const Finding& finding, const StoryStep& step,
-                            bool is_alone) {
+// The effect of a needed fault, if the recording has no other in its place. Otherwise the action
+// of its step.
+std::string words_of_needed(const Recording& run, const StoryStep& step, bool is_alone) {
     const ServerId server = step.places.front().server;
     const auto mark = run.find(step.fact.event, server);
-    // The story puts a random fault that has no line in the trace at the next fault that has one.
-    const auto began_earlier = [&](const ProvedFaults::Fault& fault) {
-        return fault.words == step.fact.what && fault.label.empty() &&
-               fault.at < run.marks[*mark].at;
-    };
-    const bool is_here = mark && std::ranges::none_of(finding.proved.needed, began_earlier);
-    const std::string line = is_here ? run.marks[*mark].words : "";
+    const std::string line = mark ? run.marks[*mark].words : "";
     if (is_alone && !line.empty() && line.find('\n') == std::string::npos) {
         if (server)
             return fmt::format("Server {}{} {}", server.value(),
@@ -56,21 +49,18 @@ std::string words_of_needed(const Recording& run, const Finding& finding, const 
         const std::string links = run.words_of_links(step.fact.event);
         if (!links.empty()) return "The network " + links;
     }
-    const std::string& words = step.fact.what;
-    const std::size_t end = words.rfind(").");
-    return end == std::string::npos ? words : words.substr(0, words.rfind(" (", end));
+    return step.fact.what;
 }
 
 // The story has a fault as the scenario or the trace writes it. A card says what it does.
-std::vector<StoryStep> reworded_for_cards(const Recording& run, std::vector<StoryStep> story,
-                                          const Finding* finding) {
+std::vector<StoryStep> reworded_for_cards(const Recording& run, std::vector<StoryStep> story) {
     for (StoryStep& step : story) {
         const auto is_needed_here = [&](const StoryStep& each) {
             return each.fact.who == "needed" && each.fact.event == step.fact.event;
         };
-        if (finding != nullptr && is_needed_here(step))
-            step.fact.what = words_of_needed(run, *finding, step,
-                                             std::ranges::count_if(story, is_needed_here) == 1);
+        if (is_needed_here(step))
+            step.fact.what =
+                words_of_needed(run, step, std::ranges::count_if(story, is_needed_here) == 1);
         // The arrow and the panel of the event show the message that caused a change.
         if (!step.without_message.empty()) step.fact.what = step.without_message;
         if (!step.moment || step.moment->fault != FaultKind::Network) continue;
@@ -103,7 +93,7 @@ void replace_later_remarks(Recording past, const std::vector<StoryStep>& story,
 
 std::vector<ShownStep> cards_of(const Recording& recording, const std::vector<StoryStep>& story,
                                 const Finding* finding) {
-    const std::vector<StoryStep> reworded = reworded_for_cards(recording, story, finding);
+    const std::vector<StoryStep> reworded = reworded_for_cards(recording, story);
     std::vector<ShownStep> steps = shown_steps(recording, reworded, finding);
     if (steps.empty()) return steps;
     std::ranges::stable_sort(steps.begin(), steps.end() - (finding != nullptr ? 1 : 0), {},

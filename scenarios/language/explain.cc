@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "scenarios/generate/clock_error.h"
 #include "scenarios/language/fields/actions.h"
@@ -85,14 +86,49 @@ std::string words_of(const Always& always) {
 }
 
 // Inserts a target into the description of an action, and removes its field from the other fields.
-void fill_in(const char* field, const Target& target, PrintedAction* action, std::string* words) {
+void fill_in(const char* field, const Target& target, PrintedAction* action, std::string* words,
+             const char* unless_nobody) {
     const std::string name = fmt::format("{{{}}}", field);
     const std::size_t at = words->find(name);
     if (at == std::string::npos) return;
     words->replace(at, name.size(), words_of(target));
-    const std::string unless_nobody = ", if possible";
     if (target.may_be_nobody && !words->ends_with(unless_nobody)) *words += unless_nobody;
     action->block.remove(field);
+}
+
+std::string with_targets(const Action& action, PrintedAction* printed, const char* unless_nobody) {
+    std::string words = printed->words;
+    std::visit(
+        [&](const auto& fields) {
+            if constexpr (requires { fields.target; }) {
+                fill_in("target", fields.target, printed, &words, unless_nobody);
+            }
+            if constexpr (requires { fields.from; })
+                fill_in("from", fields.from, printed, &words, unless_nobody);
+            if constexpr (requires {
+                              fields.from.kind;
+                              fields.to;
+                          }) {
+                fill_in("to", fields.to, printed, &words, unless_nobody);
+            }
+        },
+        action);
+    return words;
+}
+
+const char* words_of(PartitionShape shape) {
+    switch (shape) {
+        case PartitionShape::Isolate:
+            return "isolate {target}";
+        case PartitionShape::Split:
+            return "cut {target} off from the others";
+        case PartitionShape::Mute:
+            return "cut the links from {target}";
+        case PartitionShape::Deaf:
+            return "cut the links to {target}";
+        default:
+            return "partition the network";
+    }
 }
 
 std::string words_of(const Action& action, const LinkQuality& network) {
@@ -110,21 +146,7 @@ std::string words_of(const Action& action, const LinkQuality& network) {
                            in_quotes(measure->name));
     }
     PrintedAction printed = print_action(action, network);
-    std::string words = printed.words;
-    std::visit(
-        [&](const auto& fields) {
-            if constexpr (requires { fields.target; }) {
-                fill_in("target", fields.target, &printed, &words);
-            }
-            if constexpr (requires { fields.from; }) fill_in("from", fields.from, &printed, &words);
-            if constexpr (requires {
-                              fields.from.kind;
-                              fields.to;
-                          }) {
-                fill_in("to", fields.to, &printed, &words);
-            }
-        },
-        action);
+    std::string words = with_targets(action, &printed, ", if possible");
     if (!printed.block.fields.empty()) words += fmt::format(" ({})", printed.block.on_one_line());
     return words;
 }
@@ -257,8 +279,22 @@ std::string words_of_end(const Setup& setup) {
 
 }  // namespace
 
-std::string explain_step(const Setup& setup, std::size_t number) {
-    return words_of(setup.timeline.at(number), setup.network);
+std::string explain_action(const Setup& setup, std::size_t number) {
+    constexpr std::size_t kLengthMax = 50;
+    const std::optional<Action>& action = setup.timeline.at(number).action;
+    if (!action) return "wait";
+    PrintedAction printed = print_action(*action, setup.network);
+    if (const auto* partition = std::get_if<Partition>(&*action)) {
+        printed = {printed.name, words_of(partition->shape), {}};
+    }
+    const std::string words = with_targets(*action, &printed, "");
+    for (const char* field :
+         {"may_be_nobody", "restart_after", "resume_after", "release_after", "mend_after", "lasts"})
+        printed.block.remove(field);
+    const std::optional<Duration> span = planned_span_of(*action);
+    const std::string plain = words + (span ? " for " + rounded(*span) : "");
+    const std::string whole = fmt::format("{} ({})", plain, printed.block.on_one_line());
+    return printed.block.fields.empty() || whole.size() > kLengthMax ? plain : whole;
 }
 
 std::string explain(const Setup& setup) {

@@ -12,7 +12,7 @@ namespace wavetank {
 
 // Several lines, each with a newline.
 std::string explain(const Setup& setup);
-// This step in one sentence: "At 800ms: crash server 1."
-std::string explain_step(const Setup& setup, std::size_t number);
+// The action of this step in a few words, without its time: "crash server 1 for 800 ms".
+std::string explain_action(const Setup& setup, std::size_t number);
 
 }  // namespace wavetank

@@ -3,11 +3,14 @@
 // only moves the faults in time would seem to be needed.
 #include "scenarios/reduce/what_if.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
 #include <variant>
 
+#include "core/base/text.h"
 #include "reports/causes.h"
 #include "scenarios/language/explain.h"
 #include "scenarios/language/schema.h"
@@ -44,8 +47,9 @@ std::size_t step_of(const Edit& fault) {
     return static_cast<std::size_t>(std::max(fault.path.at(1), 0));
 }
 
-// Without such actions, a run judges nothing.
+// Without such actions, a run judges nothing, or asks for a key that nobody writes.
 bool judges(const Action& action) {
+    if (const auto* invoke = std::get_if<Invoke>(&action)) return invoke->key.has_value();
     return question_of(action) != nullptr || std::holds_alternative<Mark>(action) ||
            std::holds_alternative<Choose>(action);
 }
@@ -105,14 +109,19 @@ std::vector<std::size_t> find_faults(const RunRecord& failure, Trials& trials, D
     const EnoughFaults enough = enough_faults(*scenario, faults, trials, time_is_over);
     needs->faults_are_complete = enough.complete;
     const auto words = [&](std::size_t fault) {
-        return explain_step(setup, step_of(faults[fault]));
+        const Step& step = setup.timeline[step_of(faults[fault])];
+        const bool has_time = step.at && !step.when;
+        return Needs::Fault{explain_action(setup, step_of(faults[fault])),
+                            has_time ? "at " + rounded(*step.at)
+                                     : fmt::format("in step {}", step_of(faults[fault]) + 1),
+                            {}};
     };
     std::vector<std::size_t> places;
     for (const NeededFault& needed : enough.all) {
         places.push_back(step_of(faults[needed.fault]));
-        Needs::Fault& fault = needs->faults.emplace_back();
-        fault.text = words(needed.fault);
-        for (const std::size_t other : needed.instead) fault.instead.push_back(words(other));
+        Needs::Fault& fault = needs->faults.emplace_back(words(needed.fault));
+        for (const std::size_t other : needed.instead)
+            fault.instead.push_back(words(other).text + ", " + words(other).place);
     }
     scenario->text = enough.text;
     return places;
@@ -120,7 +129,7 @@ std::vector<std::size_t> find_faults(const RunRecord& failure, Trials& trials, D
 
 ProvedFaults::Fault proved_fault(const Setup& setup, std::size_t place, bool was_random) {
     const Step& step = setup.timeline.at(place);
-    ProvedFaults::Fault fault{.words = explain_step(setup, place),
+    ProvedFaults::Fault fault{.words = explain_action(setup, place),
                               .label = step.written && !was_random ? step.label : ""};
     for (const Step& each : std::span(setup.timeline).first(place + 1)) {
         fault.at = std::max(fault.at + each.after.value_or(Duration()),
@@ -204,6 +213,7 @@ Needs needs_of(Runner& runner, const Setup& setup, const RunRecord& failure,
         [&] { return trials.time_is_over() || trials.time_left() < limits.budget / 6; });
     const Setup rest = trials.engine().parse(scenario.text, "what if").value();
     needs.no_random_faults = setup.nemesis && !steps && !rest.nemesis;
+    needs.needs_random_faults = rest.nemesis && trials.time_left() >= limits.budget / 6;
     needs.proved.others_are_needless =
         (needs.faults_are_complete || needs.faults_tried == 0) && !rest.nemesis;
     find_settings(scenario, trials, &needs);

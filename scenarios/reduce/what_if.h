@@ -11,11 +11,11 @@
 namespace wavetank {
 
 struct Needs {
-    // Together they are enough for the failure. A fault in words, and those that can take its
-    // place.
+    // Together they are enough for the failure.
     struct Fault {
         std::string text;
-        std::vector<std::string> instead;
+        std::string place;                 // "at 1.4 s", or "in step 3"
+        std::vector<std::string> instead;  // together, these can take its place
     };
     std::vector<Fault> faults;
     ProvedFaults proved;  // the same, for the story
@@ -24,6 +24,7 @@ struct Needs {
 
     // The random faults cannot be made as steps, but the run fails without all of them, too.
     bool no_random_faults = false;
+    bool needs_random_faults = false;  // besides `faults`
 
     // As in a scenario file. Without it, the failure is gone with so many of the seeds, which all
     // fail otherwise. The most important ones first.

@@ -50,6 +50,17 @@ RunRecord amended(Runner& runner, RunRecord record, const std::function<void(Run
     return changed.ok() ? std::move(changed.value()) : std::move(record);
 }
 
+// A record that came from a worker lacks the input, the clients and the commands that its main
+// finding names. The same run finds them again.
+Finding with_whole_subject(const OneRun& run, const RunRecord& record) {
+    Finding finding = *main_finding(record);
+    if (finding.subject.input != 0 || finding.event == 0 || !has_digest(record)) return finding;
+    const RunRecord again = run.engine.run(run.setup, run.seed, {}, {.describe = {}}).record;
+    const Finding* same = main_finding(again);
+    if (same != nullptr && same->event == finding.event) finding.subject = same->subject;
+    return finding;
+}
+
 void locate_death(const OneRun& run, Finding* death) {
     const StoppedRun before =
         run.engine.run(run.setup, run.seed, RunOptions(), {.event = death->event, .describe = {}});
@@ -144,7 +155,13 @@ std::optional<std::string> write_run(Runner& runner, const std::string& path, co
                                      const RunEntry& entry) {
     const auto written = runner.isolated<worker::WrittenFile>([&] {
         worker::WrittenFile file;
-        file.set_problem(write_run_here(path, format, run, session, entry).value_or(""));
+        RunEntry whole = entry;
+        if (const Finding* finding = main_finding(entry.record)) {
+            whole.record
+                .findings[static_cast<std::size_t>(finding - entry.record.findings.data())] =
+                with_whole_subject(run, entry.record);
+        }
+        file.set_problem(write_run_here(path, format, run, session, whole).value_or(""));
         return file;
     });
     if (const auto* end = std::get_if<ProcessEnd>(&written)) {
@@ -166,6 +183,7 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
         story.insert(finding->event);
     const bool shows_steps = finding == nullptr && &format == &formats().front();
     StepRecorder recorder(shows_steps, end > kEventsKept ? end - kEventsKept : 1, std::move(story));
+    if (finding != nullptr) recorder.expect(finding->proved);
     Setup unjudged = run.setup;
     unjudged.oracles = false;
     run.engine.run(unjudged, run.seed, {.trace = &recorder, .observer = &recorder},
@@ -226,7 +244,7 @@ RunRecord with_proved_faults(Runner& runner, const OneRun& run, RunRecord record
     const uint64_t last = last_event_to_show(record);
     record.findings[place].proved = proved;
     record = amended(runner, std::move(record), [&](RunRecord* changed) {
-        Finding told = changed->findings[place];
+        Finding told = with_whole_subject(run, *changed);
         if (told.event > last) told.subject.input = Subject::kLaterInput;
         told.event = std::min(told.event, last);
         std::vector<Fact> story = run.engine.story(run.setup, run.seed, told);

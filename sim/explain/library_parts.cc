@@ -15,6 +15,7 @@ struct Repeats {
     uint64_t alike = 0;
     uint64_t equal = 0;  // to the last one, in a row
     const Said* before = nullptr;
+    std::string form = {};
     bool has_answer() const { return MessageText(last->text).answer.has_value(); }
 };
 
@@ -29,7 +30,7 @@ std::vector<Repeats> repeats_in(const Teller& teller) {
         std::erase_if(form, [](char c) { return c >= '0' && c <= '9'; });
         Repeats& repeats = by_form[{said.from.server, said.to.server, form}];
         const bool is_equal = repeats.last != nullptr && repeats.last->text == said.text;
-        repeats = {&said, repeats.alike + 1, is_equal ? repeats.equal + 1 : 1, repeats.last};
+        repeats = {&said, repeats.alike + 1, is_equal ? repeats.equal + 1 : 1, repeats.last, form};
     }
     std::vector<Repeats> found;
     for (const auto& [form, repeats] : by_form) {
@@ -60,6 +61,16 @@ void tell_repeats(Teller& teller) {
                each.last->to.server == named.front();
     });
     if (first == all.end()) return;
+    // The link with the most messages may be the only healthy one.
+    const auto is_on_link = [&](const Repeats& each) {
+        return std::minmax(each.last->from, each.last->to) ==
+               std::minmax(first->last->from, first->last->to);
+    };
+    const auto unlike = std::ranges::find_if(all, [&](const Repeats& each) {
+        return std::ranges::none_of(
+            all, [&](const Repeats& told) { return is_on_link(told) && told.form == each.form; });
+    });
+    if (unlike != all.end()) tell(teller, *unlike);
     // A cycle may have two calls of one form.
     const Said* other = first->before;
     if (first->equal == 1 && other != nullptr) {

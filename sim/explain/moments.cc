@@ -38,6 +38,20 @@ std::string shortened(const std::string& line) {
 
 }  // namespace
 
+// A random fault is logged up to a nanosecond late (sim/fault/fault_log.h).
+void Moments::on_event(uint64_t number, Instant at) {
+    std::erase_if(untold_, [&](const ProvedFaults::Fault& fault) {
+        if (!fault.label.empty()) return true;
+        if (fault.at + nanoseconds(1) >= at) return false;
+        const std::vector<TraceEvent>& lines = course_.faults_and_steps;
+        if (lines.empty() || lines.back().at + nanoseconds(1) < fault.at)
+            on_event({.number = event_, .at = at_, .kind = TraceKind::Fault, .words = fault.words});
+        return true;
+    });
+    event_ = number;
+    at_ = at;
+}
+
 void Moments::on_start(const Options& options, const Recovered&) {
     old_writes_.insert(options.id);
     committed_[options.id] = LogIndex();
@@ -300,8 +314,23 @@ void Moments::note_entry(LogIndex index, const Entry& entry) {
                                                                : words_of(command->kind);
 }
 
+// The digest of the sessions covers the time, and the replies of the application.
+void Moments::compare_states(ServerId server, const AppliedEntry& application) {
+    if (!application.sessions_digest || course_.other_state) return;
+    const StateParts own{application.machine_digest, *application.sessions_digest,
+                         application.time};
+    const StateParts& first = first_states_.try_emplace(application.index, own).first->second;
+    if (first.whole == own.whole) return;
+    const char* part = first.time != own.time           ? "the time of the log"
+                       : first.sessions != own.sessions ? "the client sessions, or their replies"
+                                                        : "the state of the application";
+    course_.other_state =
+        since(event_, fact(server, "differs after entry {} in {}", application.index, part));
+}
+
 // The commands in the log of a library have no term, but the log has.
 void Moments::on_apply(ServerId server, const AppliedEntry& application) {
+    compare_states(server, application);
     if (!seen_[server].of_library)
         course_.machine_steps[server].push_back({application.index, event_});
     const std::vector<Term>& log = terms_in_log(server);

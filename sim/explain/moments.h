@@ -100,6 +100,7 @@ struct Course {
     // By server, since it started: those that last, and the last ones in which others have run.
     std::map<ServerId, std::vector<Interruption>> interruptions;
     std::map<ServerId, std::vector<MachineStep>> machine_steps;  // since the server started
+    std::optional<Fact> other_state;  // the first one that differs from that of another server
     // For each snapshot that a server has written: who wrote the same bytes first.
     std::map<std::pair<ServerId, LogIndex>, Fact> snapshot_origins;
     std::map<ServerId, std::deque<Fact>> freeing_writes;  // the last ones that made rows unused
@@ -109,10 +110,10 @@ class Moments : public Observer, public TraceSink {
  public:
     const Course& all() const { return course_; }
 
-    void on_event(uint64_t number, Instant at) override {
-        event_ = number;
-        at_ = at;
-    }
+    // Each of these faults gets a line in the trace, if it has none at its time.
+    void expect(const ProvedFaults& proved) { untold_ = proved.needed; }
+
+    void on_event(uint64_t number, Instant at) override;
     void on_start(const Options& options, const Recovered&) override;
     void on_crash(ServerId server) override;
     void on_pause(ServerId server, bool paused) override {
@@ -169,6 +170,7 @@ class Moments : public Observer, public TraceSink {
     void note_new_entries(const Observation& now);
     void note_leader(ServerId server, Term term, const Configuration& members);
     void note_commit(ServerId server, LogIndex commit);
+    void compare_states(ServerId server, const AppliedEntry& application);
     void note_entry(LogIndex index, const Entry& entry);
     void add(Moment moment) {
         moment.event = event_;
@@ -180,6 +182,13 @@ class Moments : public Observer, public TraceSink {
     uint64_t event_ = 0;
     std::optional<uint64_t> step_failed_in_;
     Instant at_;
+    std::vector<ProvedFaults::Fault> untold_;
+    struct StateParts {
+        uint64_t whole = 0;
+        uint64_t sessions = 0;
+        Instant time;
+    };
+    std::map<LogIndex, StateParts> first_states_;
     std::string last_message_;
     std::string next_message_;
     std::set<ServerId> started_;

@@ -60,7 +60,7 @@ void add_step(const Recording& recording, const StoryStep& step, const Finding* 
     if (!out->empty() && out->back().mark == mark) {
         if (out->back().text.ends_with('.')) out->back().text.pop_back();
         const std::string subject = step.fact.who == out->back().title ? "" : step.fact.who + " ";
-        out->back().text += (step.fact.who == "needed" ? ". " : "; " + subject) + step.fact.what;
+        out->back().text += "; " + subject + step.fact.what;
         out->back().marks.merge(marks);
         return;
     }

@@ -293,6 +293,11 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
         tell_leader(teller);
         return teller.steps();
     }
+    if (const std::optional<Fact>& other = course.other_state;
+        other && finding->oracle == kStateMachineSafety) {
+        teller.choose(Teller::Cause, *other, {other->event, other->subject.servers.front()});
+        tell_snapshots(teller);
+    }
     if (of_application && blames_application(finding->oracle)) {
         if (finding->oracle != kReplies) tell_last_commands(teller);
         if (finding->oracle == kEqualsPrefix) tell_snapshot_origins(teller);
@@ -340,6 +345,7 @@ bool runs_application(const Setup& setup) {
 std::vector<Fact> story_of(const Setup& setup, uint64_t seed, const Finding& finding) {
     if (finding.event == 0) return {};
     Moments moments;
+    moments.expect(finding.proved);
     Setup unjudged = setup;
     unjudged.oracles = false;
     Simulation simulation(unjudged, seed, {.trace = &moments, .observer = &moments});

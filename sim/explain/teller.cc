@@ -39,9 +39,10 @@ void Teller::find_deciding() {
         if (has_it) break;
     }
     if (of_server == nullptr) return;
+    // Other servers may have begun inputs while the deciding one waited for the disk.
     for (const Handled& handled : *of_server) {
+        if (subject_.input != 0 && handled.ordinal > subject_.input && !deciding_.empty()) break;
         deciding_.push_back(&handled);
-        if (handled.ordinal == subject_.input) break;
     }
     if (!deciding_.back()->ends_turn) {
         deciding_ = {deciding_.back()};

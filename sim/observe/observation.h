@@ -96,6 +96,7 @@ struct AppliedEntry {
     Instant time = {};                              // of the log, as the state machine sees it
     uint64_t request = 0;            // that brought it, for a library; see on_library_refusal
     Instant due = Instant::never();  // of the machine's next timer, after this entry
+    std::optional<uint64_t> sessions_digest = {};  // only while tracing
 };
 
 // What a server of a library says about itself.

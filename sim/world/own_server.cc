@@ -254,6 +254,7 @@ void OwnServer::applied(const Applied& what) {
     AppliedEntry application{what.index, what.entry, what.executed, what.machine_digest,
                              sessions.size()};
     application.time = sessions.time();
+    if (world_.tracing()) application.sessions_digest = sessions.digest();
     application.due = replica_->machine().due();
     // All servers must come to the same reply, so the first one is enough.
     if (world_.applies_first(what.index) && what.executed) {

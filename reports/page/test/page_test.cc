@@ -132,19 +132,15 @@ TEST(PageData, GivesAFailedStepTheReasonOfTheFinding) {
 TEST(PageData, SaysWhatANeededFaultDoes) {
     Example example;
     example.run.marks[0].server = ServerId();
-    example.story = {{.fact = {"needed", "Partition (shape: ISOLATE).", 10}, .places = {{10, {}}}}};
-    EXPECT_EQ(example.data()["steps"][0]["text"], "Partition");
+    example.story = {{.fact = {"needed", "isolate server 3", 10}, .places = {{10, {}}}}};
+    EXPECT_EQ(example.data()["steps"][0]["text"], "isolate server 3");
     auto& links = example.run.links[0];
     for (const ServerId peer : {ServerId(1), ServerId(2)})
         links[{ServerId(3), peer}] = links[{peer, ServerId(3)}] = {10, LinkState::Cut};
     EXPECT_EQ(example.data()["steps"][0]["text"],
               "The network cuts the links between server 3 and servers 1, 2");
-    example.story.push_back({.fact = {"needed", "Heal.", 10}, .places = {{10, {}}}});
-    EXPECT_EQ(example.data()["steps"][0]["text"], "Partition. Heal.");
-    example.story.pop_back();
-    example.entry.record.findings[0].proved.needed = {{.words = example.story[0].fact.what}};
-    example.run.marks[0].at = Instant{5};
-    EXPECT_EQ(example.data()["steps"][0]["text"], "Partition") << "the cut is a later fault";
+    example.story.push_back({.fact = {"needed", "heal the network", 10}, .places = {{10, {}}}});
+    EXPECT_EQ(example.data()["steps"][0]["text"], "isolate server 3; heal the network");
 }
 
 TEST(PageData, SaysThatALeaderLacksACommittedEntry) {

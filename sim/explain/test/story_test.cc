@@ -426,6 +426,54 @@ TEST(Story, OfATurnTellsTheInputThatTheFindingNames) {
     EXPECT_EQ(steps_of(moments.all(), &finding).front().fact.what, "second");
 }
 
+TEST(Story, TellsAnInputThatWaitedWhileOtherServersHandledTheirs) {
+    Moments moments;
+    moments.on_event(5, Instant());
+    moments.on_input({.number = 5, .server = ServerId(2), .words = "a vote"});
+    moments.on_input({.number = 5, .server = ServerId(3), .words = "elsewhere"});
+    moments.on_event(9, Instant());
+    moments.on_library_load(ServerId(2), LogIndex(1));
+    moments.on_input({.number = 6, .server = ServerId(2), .words = "a request"});
+    Finding finding{.oracle = std::string(kAnswers), .event = 9};
+    finding.subject.input = 2;
+    EXPECT_EQ(steps_of(moments.all(), &finding).front().fact.what, "a vote");
+}
+
+TEST(Story, PutsANeededFaultWithoutALineAtItsOwnTime) {
+    Finding finding{.oracle = std::string(kAnswers), .event = 3};
+    finding.proved.needed = {{.words = "slow a disk down", .at = Instant{100}}};
+    Moments moments;
+    moments.expect(finding.proved);
+    moments.on_event(1, Instant{100});
+    moments.on_event(2, Instant{200});
+    moments.on_event(TraceEvent{.number = 2, .at = Instant{200}, .kind = TraceKind::Fault});
+    EXPECT_EQ(steps_of(moments.all(), &finding).at(0).fact.event, 1U);
+}
+
+TEST(Story, SaysWhichPartOfAStateDiffers) {
+    const auto story = [](uint64_t sessions, Instant time) {
+        Moments moments;
+        moments.on_event(4, Instant());
+        const Entry entry;
+        moments.on_apply(ServerId(1), {.index = LogIndex(7), .entry = entry, .sessions_digest = 1});
+        moments.on_restored(ServerId(2), {.last = {LogIndex(6)}}, 0);
+        moments.on_apply(ServerId(2), {.index = LogIndex(7),
+                                       .entry = entry,
+                                       .machine_digest = 5,
+                                       .time = time,
+                                       .sessions_digest = sessions});
+        const Finding finding{
+            .oracle = std::string(kStateMachineSafety), .event = 5, .subject = {{ServerId(2)}}};
+        std::string text;
+        for (const StoryStep& step : steps_of(moments.all(), &finding))
+            text += step.fact.what + ";";
+        return text;
+    };
+    EXPECT_THAT(story(1, Instant()), ContainsRegex("application;.*loads a snapshot up to entry 6"));
+    EXPECT_THAT(story(2, Instant()), ContainsRegex("in the client sessions"));
+    EXPECT_THAT(story(2, Instant{1}), ContainsRegex("in the time of the log"));
+}
+
 TEST(Story, IsShortAndInOrder) {
     Finding finding{.event = 1000};
     finding.subject.add(LogIndex(5));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "core/base/text.h"
 #include "reports/export/formats.h"
@@ -22,71 +23,65 @@ namespace {
 constexpr Duration kWhatIfTime = seconds(20);
 constexpr std::size_t kNeedsMax = 8;
 
-// Times in a run have nanoseconds, which nobody needs here.
-std::string without_small_digits(const std::string& text) {
-    constexpr int kDecimals = 2;
-    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-    std::string out;
-    int decimals = -1;  // of the present number so far; -1: not after its point
-    for (const char c : text) {
-        if (!is_digit(c)) decimals = c == '.' && !out.empty() && is_digit(out.back()) ? 0 : -1;
-        if (is_digit(c) && decimals >= 0 && ++decimals > kDecimals) continue;
-        out += c;
-    }
-    return out;
+void print_paragraph(const Program& program, const std::string& text) {
+    const char* indent = "";
+    for (const std::string& line : wrapped(text, text_columns(program) - 2))
+        program.out << std::exchange(indent, "  ") << line << "\n";
 }
 
-void print_item(const Program& program, const std::string& text) {
-    const char* indent = "  - ";
-    for (const std::string& line : wrapped(without_small_digits(text), text_columns(program) - 4)) {
-        program.out << indent << line << "\n";
-        indent = "    ";
-    }
-}
-
+// The story above has a line for each fault that is proved to be needed.
 void print_faults(const Program& program, const Needs& needs) {
     const std::size_t all = needs.faults_tried;
     const std::size_t enough = needs.faults.size();
-    if (all == 0) return;
+    const char* of_steps = needs.needs_random_faults ? " of its steps" : "";
     if (enough == 0) {
-        program.out << fmt::format("\nit fails without {}, too\n",
-                                   all == 1 ? "its fault" : fmt::format("its {} faults", all));
+        program.out << fmt::format("it fails without the {}{}, too\n",
+                                   all == 1 ? "fault" : fmt::format("{} faults", all), of_steps);
         return;
     }
-    const std::string count = enough == all ? counted(all, "fault", "faults")
-                                            : fmt::format("{} of {} faults", enough, all);
-    program.out << (needs.faults_are_complete
-                        ? fmt::format("\nit needs {}:\n", count)
-                        : fmt::format("\n{} {} enough for it; the time was over before fewer were "
-                                      "tried:\n",
-                                      count, enough == 1 ? "is" : "are"));
-    for (const Needs::Fault& fault : std::span(needs.faults).first(std::min(enough, kNeedsMax))) {
-        std::string text = fault.text;
-        const std::size_t others = fault.instead.size();
-        if (others > 0) {
-            text += fmt::format(" Or instead of it{}: {}",
-                                others == 1 ? "" : fmt::format(" these {}", others),
-                                fmt::join(fault.instead, " "));
-        }
-        print_item(program, text);
+    const std::string count = (enough == all ? counted(all, "fault", "faults")
+                                             : fmt::format("{} of {} faults", enough, all)) +
+                              of_steps;
+    if (!needs.faults_are_complete) {
+        program.out << fmt::format(
+            "{} {} enough for it; the time was over before fewer were tried:\n", count,
+            enough == 1 ? "is" : "are");
+        for (const auto& fault : std::span(needs.faults).first(std::min(enough, kNeedsMax)))
+            program.out << fmt::format("  - {}, {}\n", fault.text, fault.place);
+        if (enough > kNeedsMax) program.out << fmt::format("  and {} more\n", enough - kNeedsMax);
+        return;
     }
-    if (enough > kNeedsMax) program.out << fmt::format("  and {} more\n", enough - kNeedsMax);
+    std::vector<Needs::Fault> replaceable = needs.faults;
+    std::erase_if(replaceable, [](const Needs::Fault& fault) { return fault.instead.empty(); });
+    std::string text = fmt::format("it needs {}, shown above", count);
+    if (replaceable.size() == 1 && replaceable[0].instead.size() == 1) {
+        text += fmt::format("\nin place of the fault {}, this does too: {}", replaceable[0].place,
+                            replaceable[0].instead[0]);
+    } else if (!replaceable.empty()) {
+        text += fmt::format("; other faults can replace {} of them", replaceable.size());
+    }
+    for (const std::string_view line : lines_of(text)) print_paragraph(program, std::string(line));
 }
 
 void print_needs(const Program& program, const Needs& needs) {
-    print_faults(program, needs);
-    if (needs.no_random_faults) program.out << "\nit fails without random faults, too\n";
-    if (!needs.settings.empty()) program.out << "\nit needs these settings:\n";
+    if (needs.faults_tried > 0) print_faults(program, needs);
+    if (needs.no_random_faults) program.out << "it fails without random faults, too\n";
+    if (needs.needs_random_faults && needs.faults_tried > 0)
+        program.out << "it needs random faults\n";
+    std::vector<std::string> settings;
     for (const Needs::Setting& setting :
          std::span(needs.settings).first(std::min(needs.settings.size(), kNeedsMax))) {
         const std::string seeds =
             fmt::format(" (with {} of {} seeds)", setting.vanished, setting.seeds);
-        print_item(program, setting.text + (setting.vanished < setting.seeds ? seeds : ""));
+        settings.push_back(setting.text + (setting.vanished < setting.seeds ? seeds : ""));
     }
+    if (!settings.empty())
+        print_paragraph(program,
+                        fmt::format("it needs these settings: {}", fmt::join(settings, ", ")));
     if (!needs.without_message) return;
     const Needs::LostMessage& lost = *needs.without_message;
     program.out << fmt::format(
-        "\nif the network loses the last message, from server {} to {}, it {}\n", lost.from.value(),
+        "if the network loses the last message, from server {} to {}, it {}\n", lost.from.value(),
         lost.to.value(),
         !lost.fails_again ? "passes"
         : lost.event == 0 ? "still fails"
@@ -149,10 +144,8 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const RunRecord record = explained_run(runner, run);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     const bool is_page = &format == &formats()[0];
-    Needs needs =
+    const Needs needs =
         is_page ? needs_of(runner, setup, record, shown_trials(program, kWhatIfTime)) : Needs();
-    for (ProvedFaults::Fault& fault : needs.proved.needed)
-        fault.words = without_small_digits(fault.words);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     const Session session = session_of(runner, scenario.value(), setup,
                                        with_proved_faults(runner, run, record, needs.proved));

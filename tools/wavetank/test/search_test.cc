@@ -81,11 +81,9 @@ TEST_F(SearchTest, ExplainNamesWhatTheFailureNeeds) {
           "step { at: \"5s\" expect { metric: TERM max: 1 } }");
     const Ended explained = search("explain 1 second_term.textproto");
     EXPECT_EQ(explained.code, 0) << explained.err;
-    const std::size_t begin = explained.out.find("it needs 1 of 2 faults:");
-    ASSERT_NE(begin, std::string::npos) << explained.out;
-    const std::string needs = explained.out.substr(begin);
-    EXPECT_THAT(needs, HasSubstr("- At 1s: crash the leader"));
-    EXPECT_THAT(needs, Not(HasSubstr("clock")));
+    EXPECT_THAT(explained.out, HasSubstr("it needs 1 of 2 faults, shown above"));
+    EXPECT_THAT(explained.out, testing::ContainsRegex("needed +crash the leader +event"));
+    EXPECT_THAT(explained.out, Not(HasSubstr("the clock")));
     EXPECT_TRUE(std::filesystem::exists(folder_ + "/failure.html"));
     const std::string failure = read("failure.html");
     EXPECT_THAT(search("explain 1 calm.textproto").out, Not(HasSubstr("it needs")));
@@ -104,9 +102,9 @@ TEST_F(SearchTest, ExplainNamesFaultsThatCanReplaceEachOther) {
           "step { at: \"7s\" expect { metric: TERM max: 1 } }");
     const Ended explained = search("explain 1 second_term.textproto");
     EXPECT_EQ(explained.code, 0) << explained.err;
-    EXPECT_THAT(explained.out, HasSubstr("it needs 1 of 4 faults:"));
-    EXPECT_THAT(explained.out, HasSubstr("- At 4s: crash the leader"));
-    EXPECT_THAT(explained.out, HasSubstr("Or instead of it: At 1s: crash the leader"));
+    EXPECT_THAT(explained.out, HasSubstr("it needs 1 of 4 faults, shown above\n"
+                                         "in place of the fault at 4 s, this does too: crash the "
+                                         "leader, at 1 s\n"));
 }
 
 // The signal mostly comes after the first run, which takes about half a second.
@@ -198,7 +196,7 @@ TEST_F(SearchTest, ExplainNamesTheOnlyFault) {
           "liveness { leader_within: \"1ms\" }\n"
           "step { at: \"1.234567s\" crash { target { all: true } } }");
     EXPECT_THAT(search("explain 1 short.textproto").out,
-                HasSubstr("- At 1.23s: crash all servers"));
+                testing::ContainsRegex("needed +crash all servers"));
 }
 
 TEST_F(SearchTest, HuntTellsWhatIsWrong) {
