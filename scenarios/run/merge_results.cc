@@ -99,6 +99,8 @@ Result<Session> merge_results(const std::string& folder, const Session& wanted,
     for (const std::string& file : files) {
         Result<Session> part = read_part(file, true, wait);
         if (!part.ok()) return part;
+        // The stand-in of a command that ended without a result names no build, and has no runs.
+        if (part.value().build.version.empty() && part.value().build.commit.empty()) continue;
         if (const std::string other = what_differs(part.value(), wanted); !other.empty()) {
             return Error{fmt::format("'{}' has results of {}; make that part again", file, other)};
         }
