@@ -137,7 +137,7 @@ std::vector<EvidenceRow> aligned_rows(const std::vector<const CheckEvidence*>& c
     return rows;
 }
 
-std::vector<const CheckEvidence*> all_checks(const Evidence& evidence) {
+std::vector<const CheckEvidence*> all_checks(const TimelineEvidence& evidence) {
     std::vector<const CheckEvidence*> checks;
     checks.reserve(evidence.checks.size());
     for (const CheckEvidence& check : evidence.checks) checks.push_back(&check);
@@ -168,7 +168,7 @@ std::string seen_by(const CheckEvidence& check) {
     return words;
 }
 
-std::vector<std::string> evidence_lines(const Evidence& evidence) {
+std::vector<std::string> evidence_lines(const TimelineEvidence& evidence) {
     std::vector<std::string> lines;
     for (const EvidenceRow& row : aligned_rows(all_checks(evidence))) {
         const CheckEvidence& check = evidence.checks[lines.size()];
@@ -186,7 +186,7 @@ std::vector<std::string> evidence_lines(const SessionEvidence& all, const Suite&
     return found == all.end() ? std::vector<std::string>() : evidence_lines(found->second);
 }
 
-std::vector<std::string> evidence_on_screen(const Evidence& evidence, std::size_t columns) {
+std::vector<std::string> evidence_on_screen(const TimelineEvidence& evidence, std::size_t columns) {
     std::vector<const CheckEvidence*> shown = all_checks(evidence);
     const bool is_cut = shown.size() > kEvidenceLinesOnScreen;
     if (is_cut) {

@@ -14,17 +14,17 @@
 namespace wavetank {
 
 // By scenario and file. Only those with checks are there. Requires complete(session).
-using SessionEvidence = std::map<std::pair<std::string, std::string>, Evidence>;
+using SessionEvidence = std::map<std::pair<std::string, std::string>, TimelineEvidence>;
 SessionEvidence evidence_of(const Session& session);
 
 // "waited 161 to 420 ms, after 1 crash"
 std::string seen_by(const CheckEvidence& check);
 
 // For reports: all checks, each with the seed that came nearest to its bound.
-std::vector<std::string> evidence_lines(const Evidence& evidence);
+std::vector<std::string> evidence_lines(const TimelineEvidence& evidence);
 std::vector<std::string> evidence_lines(const SessionEvidence& all, const Suite& suite);
 // For a screen: at most ten lines. A check gets two lines if one would be wider than `columns`, and
 // there is room.
-std::vector<std::string> evidence_on_screen(const Evidence& evidence, std::size_t columns);
+std::vector<std::string> evidence_on_screen(const TimelineEvidence& evidence, std::size_t columns);
 
 }  // namespace wavetank

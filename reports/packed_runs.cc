@@ -59,7 +59,7 @@ void for_each_amount(CheckEvidence& check, const F& f) {
 }
 
 // Moves these numbers to `bytes`. What is left is the same for most runs.
-std::string without_amounts(Evidence evidence, std::string& bytes) {
+std::string without_amounts(TimelineEvidence evidence, std::string& bytes) {
     for (CheckEvidence& check : evidence.checks) {
         const auto causes = check.causes;
         for_each_amount(check,
@@ -68,7 +68,7 @@ std::string without_amounts(Evidence evidence, std::string& bytes) {
             check.causes[kind].max = causes[kind].max > 0 ? 1 : 0;
     }
     RunRecord rest;
-    rest.evidence = std::make_shared<const Evidence>(std::move(evidence));
+    rest.evidence = std::make_shared<const TimelineEvidence>(std::move(evidence));
     return encode_record(rest);
 }
 
@@ -91,7 +91,8 @@ void PackedRuns::add(RunEntry entry) {
     append_varint(static_cast<uint64_t>(entry.wall.nanos), bytes);
     for (const RunCount& count : kRunCounts)
         append_varint(std::exchange(record.*count.value, 0), bytes);
-    const std::shared_ptr<const Evidence> evidence = std::exchange(record.evidence, nullptr);
+    const std::shared_ptr<const TimelineEvidence> evidence =
+        std::exchange(record.evidence, nullptr);
     const std::string rest = encode_record(record);
     append_varint(rest.size(), bytes);
     bytes += rest;
@@ -141,12 +142,12 @@ RunEntry PackedRuns::operator[](std::size_t position) const {
     in.Skip(static_cast<int>(size));
     const std::string& words = words_[take_varint(in)];
     if (words.empty()) return entry;
-    Evidence evidence = *decode_record(words).value().evidence;
+    TimelineEvidence evidence = *decode_record(words).value().evidence;
     for (CheckEvidence& check : evidence.checks) {
         for_each_amount(check, [&](uint64_t& amount) { amount = take_varint(in); });
         check.nearest_seed = place.seed;
     }
-    entry.record.evidence = std::make_shared<const Evidence>(std::move(evidence));
+    entry.record.evidence = std::make_shared<const TimelineEvidence>(std::move(evidence));
     return entry;
 }
 

@@ -68,7 +68,7 @@ void fill(format::CheckEvidence& out, const CheckEvidence& check) {
 }
 
 void fill(format::ScenarioEvidence& out, const std::pair<std::string, std::string>& name,
-          const Evidence& evidence) {
+          const TimelineEvidence& evidence) {
     out.set_scenario(printable(name.first));
     out.set_file(printable(name.second));
     for (const CheckEvidence& check : evidence.checks) {
@@ -79,9 +79,9 @@ void fill(format::ScenarioEvidence& out, const std::pair<std::string, std::strin
     }
 }
 
-std::shared_ptr<const Evidence> evidence_from(const format::RunRecord& in) {
+std::shared_ptr<const TimelineEvidence> evidence_from(const format::RunRecord& in) {
     if (in.evidence().empty()) return nullptr;
-    auto evidence = std::make_shared<Evidence>();
+    auto evidence = std::make_shared<TimelineEvidence>();
     evidence->checks.reserve(static_cast<std::size_t>(in.evidence().size()));
     for (const format::CheckEvidence& stored : in.evidence()) {
         CheckEvidence& check = evidence->checks.emplace_back(CheckEvidence{

@@ -17,8 +17,8 @@ class ScenarioEvidence;
 void fill(format::CheckEvidence& out, const CheckEvidence& check);
 // `name`: the scenario and its file.
 void fill(format::ScenarioEvidence& out, const std::pair<std::string, std::string>& name,
-          const Evidence& evidence);
+          const TimelineEvidence& evidence);
 // Null if the record has none.
-std::shared_ptr<const Evidence> evidence_from(const format::RunRecord& in);
+std::shared_ptr<const TimelineEvidence> evidence_from(const format::RunRecord& in);
 
 }  // namespace wavetank

@@ -23,13 +23,13 @@ void CheckEvidence::add(const CheckEvidence& other) {
     rounds += other.rounds;
 }
 
-CheckEvidence& Evidence::check(uint64_t number) {
+CheckEvidence& TimelineEvidence::check(uint64_t number) {
     const auto place = std::ranges::lower_bound(checks, number, {}, &CheckEvidence::number);
     const bool is_there = place != checks.end() && place->number == number;
     return is_there ? *place : *checks.insert(place, {.number = number});
 }
 
-void Evidence::add(const Evidence& other) {
+void TimelineEvidence::add(const TimelineEvidence& other) {
     for (const CheckEvidence& each : other.checks) {
         CheckEvidence& own = check(each.number);
         if (own.rounds > 0) {

@@ -115,13 +115,13 @@ inline constexpr ValueRange CheckEvidence::*kEvidenceRanges[] = {
     &CheckEvidence::last,      &CheckEvidence::nearest,    &CheckEvidence::down,
     &CheckEvidence::elections, &CheckEvidence::operations, &CheckEvidence::writes};
 
-struct Evidence {
+struct TimelineEvidence {
     std::vector<CheckEvidence> checks;  // by their numbers
 
     // Adds it if it is missing.
     CheckEvidence& check(uint64_t number);
     // Adds that of another run of the same scenario.
-    void add(const Evidence& other);
+    void add(const TimelineEvidence& other);
 };
 
 // The key of the note on this check in RunRecord::remark_keys.

@@ -127,7 +127,7 @@ struct FailedTimeline {
     std::vector<StepRecord> steps;  // of a long file, only those near the failure
 };
 
-struct Evidence;  // sim/record/evidence.h
+struct TimelineEvidence;  // sim/record/evidence.h
 
 struct RunRecord : RunCounts {
     std::string scenario;
@@ -164,7 +164,7 @@ struct RunRecord : RunCounts {
     std::vector<std::string> remark_keys;  // one for each; unlike its words, the same for all seeds
     std::vector<std::string> idle_random_faults;  // their kinds
     // What the checks of the steps saw. Null if there are none.
-    std::shared_ptr<const Evidence> evidence;
+    std::shared_ptr<const TimelineEvidence> evidence;
 
     MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted

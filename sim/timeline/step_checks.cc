@@ -428,7 +428,7 @@ void StepChecks::finish(bool has_limits, RunRecord* record) {
     notes_.judge_run(parts_.steps, parts_.clients.history(), has_limits, &evidence_);
     if (record->has_account) StepNotes::add_remarks(rounds_, &evidence_, record);
     for (CheckEvidence& check : evidence_.checks) check.nearest_seed = record->seed;
-    record->evidence = std::make_shared<const Evidence>(std::move(evidence_));
+    record->evidence = std::make_shared<const TimelineEvidence>(std::move(evidence_));
 }
 
 }  // namespace wavetank

@@ -96,7 +96,7 @@ class StepChecks {
     World& world_ = parts_.world;
     StepCauses& causes_ = parts_.causes;
     std::vector<PlannedRound> rounds_;  // in the order of their steps
-    Evidence evidence_;
+    TimelineEvidence evidence_;
     std::list<Span> spans_;
     StepNotes notes_{world_, causes_};
 

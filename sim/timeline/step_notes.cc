@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "sim/timeline/conditions.h"
+#include "sim/timeline/check_values.h"
 #include "sim/timeline/step_effects.h"
 #include "sim/timeline/vacuous_conditions.h"
 
@@ -66,7 +66,7 @@ void StepNotes::end_of_cause() {
 }
 
 void StepNotes::judge_run(const std::vector<Step>& steps, const History& history, bool has_limits,
-                          Evidence* evidence) {
+                          TimelineEvidence* evidence) {
     // A time without a fault may be meant, as long as another check covers the faults of the steps.
     const Activity all = causes_.so_far();
     const bool has_missed_faults =
@@ -85,7 +85,7 @@ void StepNotes::judge_run(const std::vector<Step>& steps, const History& history
 }
 
 // A check gets the words of its first round that has a note.
-void StepNotes::add_remarks(std::span<const PlannedRound> rounds, Evidence* evidence,
+void StepNotes::add_remarks(std::span<const PlannedRound> rounds, TimelineEvidence* evidence,
                             RunRecord* record) {
     std::set<uint64_t> tested;
     for (const PlannedRound& round : rounds) {
@@ -104,7 +104,7 @@ void StepNotes::add_remarks(std::span<const PlannedRound> rounds, Evidence* evid
                               std::ranges::count(questions_of(*round.step), round.question) > 0;
         record->remarks.push_back(fmt::format(
             "{}{}: {}", place_in_file(*round.step),
-            is_whole ? "" : ", asking for " + question_words(*round.question), round.note));
+            is_whole ? "" : ", in its part \"" + brief_words(*round.question) + "\"", round.note));
         record->remark_keys.push_back(remark_key_of(check));
     }
 }

@@ -52,8 +52,8 @@ class StepNotes {
 
     // These two are for the end of the run. `has_limits`: limits of figures check all of it.
     void judge_run(const std::vector<Step>& steps, const History& history, bool has_limits,
-                   Evidence* evidence);
-    static void add_remarks(std::span<const PlannedRound> rounds, Evidence* evidence,
+                   TimelineEvidence* evidence);
+    static void add_remarks(std::span<const PlannedRound> rounds, TimelineEvidence* evidence,
                             RunRecord* record);
 
  private:

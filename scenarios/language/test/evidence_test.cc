@@ -15,7 +15,7 @@ const std::string kFailover = kBusy +
                               "mark {}; always { holds { write_outage_max: '1s' } }; crash { @1 }; "
                               "when { new_leader: true } within: '2s' measure { name: 'failover' }";
 
-CheckEvidence check_named(const Evidence& evidence, const std::string& asks) {
+CheckEvidence check_named(const TimelineEvidence& evidence, const std::string& asks) {
     const auto found = std::ranges::find(evidence.checks, asks, &CheckEvidence::asks);
     EXPECT_NE(found, evidence.checks.end()) << asks;
     return found == evidence.checks.end() ? CheckEvidence() : *found;
@@ -74,7 +74,7 @@ TEST(Evidence, ShowsWhatGetsNoNote) {
 TEST(Evidence, MergesInAnyOrderAndForm) {
     std::vector<RunRecord> records;
     for (uint64_t seed = 1; seed <= 5; ++seed) records.push_back(run_shorthand(kFailover, seed));
-    Evidence plain;
+    TimelineEvidence plain;
     for (const RunRecord& record : records) plain.add(*record.evidence);
     const auto wait_of = [](const RunRecord& record) {
         return check_named(*record.evidence, "a new leader within 2s").time.max;
@@ -87,7 +87,7 @@ TEST(Evidence, MergesInAnyOrderAndForm) {
     PackedRuns packed;
     for (const RunRecord& record : records)
         packed.add({.record = decode_record(encode_record(record)).value()});
-    Evidence unpacked;
+    TimelineEvidence unpacked;
     for (std::size_t i = records.size(); i-- > 0;) unpacked.add(*packed[i].record.evidence);
     EXPECT_EQ(evidence_lines(unpacked), evidence_lines(plain));
 }
