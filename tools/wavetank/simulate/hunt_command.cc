@@ -274,7 +274,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     for (const std::string& file : {reports.junit_file, reports.html_file}) {
         if (const auto problem = try_report(file)) return Error{*problem};
     }
-    report_unfinished(reports, runner, request.value().folder);
+    report_unfinished(reports, request.value().folder);
     Session session = session_from_now(runner);
     Result<HuntResults> results = HuntResults::open(request.value().folder);
     if (!results.ok()) {

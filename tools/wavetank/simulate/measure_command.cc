@@ -193,7 +193,7 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
         return kExitUsage;
     }
     if (const auto problem = try_report(output.value().reports.junit_file)) return Error{*problem};
-    report_unfinished(output.value().reports, runner, "");
+    report_unfinished(output.value().reports, "");
     const Session session = session_from_now(runner);
     ProgressLine progress(program.err, program.err_is_terminal, measuring.value().planned(), {});
     Result<Measured> measured =

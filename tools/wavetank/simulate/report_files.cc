@@ -73,7 +73,7 @@ std::optional<std::string> try_report(const std::string& path) {
     return problem ? problem : write_file(path, "");
 }
 
-void report_unfinished(const CiReports& reports, const Runner&, const std::string& folder) {
+void report_unfinished(const CiReports& reports, const std::string& folder) {
     write_unfinished_report(option::kJunit, reports.junit_file, folder);
     write_unfinished_report(option::kHtml, reports.html_file, folder);
 }

@@ -30,7 +30,7 @@ std::optional<Error> refuse_scenario_as_report(const std::string& path);
 std::optional<std::string> try_report(const std::string& path);
 // Fills the reports with the verdict UNKNOWN, which stays if the command is killed. `folder` has
 // the failures, or is empty.
-void report_unfinished(const CiReports& reports, const Runner& runner, const std::string& folder);
+void report_unfinished(const CiReports& reports, const std::string& folder);
 // Sets `problem` if it fails.
 void write_report(const std::string& path, std::optional<std::string>* problem,
                   const std::function<void(std::ostream&)>& content);
