@@ -41,11 +41,13 @@ var cases = map[string]func(host *wavetank.Host){
 var sharedFile *os.File
 
 // What the function main of a server does.
-func testHabits(*wavetank.Host) {
+func testHabits(host *wavetank.Host) {
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt)
 	log.SetOutput(get(os.Create("log")))
 	time.Sleep(time.Second)
 	log.Print("goes to the trace")
+	// Go reads the time zone, and tries out sockets, only in the first run of a process. The digest must not show that.
+	host.Send(1, []byte(fmt.Sprint(time.Now().UnixNano(), get(net.Listen("tcp", ":0")).Addr())))
 	expect(len(get(os.ReadFile("/data/log"))) == 0 && get(filepath.Abs("log")) == "/data/log")
 	var mutex sync.Mutex
 	for until := time.Now().Add(time.Second); time.Now().Before(until); mutex.Unlock() {

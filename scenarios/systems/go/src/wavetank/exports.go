@@ -82,6 +82,7 @@ func wavetank_sync_failed(self unsafe.Pointer, token C.uint64_t) {
 func (h *Host) endSync(token uint64, succeeded bool) {
 	done := h.syncs[token]
 	delete(h.syncs, token)
+	h.machine.endedSync = token
 	h.call(func() { done <- succeeded })
 }
 

@@ -22,7 +22,6 @@ type folders struct {
 	host          *Host
 	root, working *inode
 	inodes        int // the highest number
-	holding       int // files that have held changes back
 }
 
 type inode struct {
@@ -160,9 +159,6 @@ func (f *folders) create(parent *inode, name string, isFolder bool) *inode {
 
 // An open file keeps its content.
 func (f *folders) detach(n *inode) {
-	if len(n.held) > 0 {
-		f.holding--
-	}
 	delete(n.parent.children, n.name)
 	n.parent, n.held = nil, nil
 }
@@ -215,10 +211,7 @@ func (f *folders) record(n *inode, c change) {
 	if n.parent == nil {
 		return
 	}
-	if n.held = append(n.held, c); len(n.held) == 1 {
-		f.holding++
-	}
-	if !n.holdsBack {
+	if n.held = append(n.held, c); !n.holdsBack {
 		f.release(n)
 	}
 }
@@ -231,10 +224,7 @@ func (f *folders) release(n *inode) {
 			f.host.Write(n.nameOnDisk(), c.place, c.data)
 		}
 	}
-	if len(n.held) > 0 {
-		n.held = nil
-		f.holding--
-	}
+	n.held = nil
 }
 
 func (f *folders) sync(n *inode) {

@@ -46,7 +46,8 @@ var repeatedLocks int // in this turn
 func restIfPolling() {
 	if h := Own(); OwnSocketsAndFiles && h != nil && h.server != nil {
 		if repeatedLocks++; repeatedLocks > 2000 {
-			repeatedLocks = 0
+			// The first run of a process locks a few more times, so its loop has looked at the clock less often.
+			repeatedLocks, virtualWall = 0, faketime+((virtualWall-faketime)|0x3fff)+1
 			time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))
 		}
 	}
@@ -58,6 +59,20 @@ type machine struct {
 	folders     *folders // nil before the first call for a file
 	descriptors map[int]descriptor
 	copies      map[interface{}]interface{}
+
+	endedSync      uint64 // the token of the sync that ends in this turn, or 0
+	syncsBeforeNew uint64 // the last token before the turn in which term or vote changed
+}
+
+// Wavetank expects a crash to keep the term and vote that a server shows when it speaks. But a socket also carries
+// greetings, and replies that were made earlier. So a reply counts only if its request has just changed term or vote,
+// or if it has waited for a sync that began after their change.
+func (m *machine) endTurn(hasNewTermOrVote bool, syncsBefore uint64) {
+	if hasNewTermOrVote {
+		m.syncsBeforeNew = syncsBefore
+	}
+	m.network.endTurn(hasNewTermOrVote && !m.network.gotAnswer, m.endedSync > m.syncsBeforeNew)
+	m.endedSync = 0
 }
 
 // What all servers of a run know.
@@ -104,12 +119,10 @@ func (m *machine) open(d descriptor) int {
 	return nextDescriptor - 1
 }
 
-// Returns in a turn of the server.
 func (h *Host) descriptor(number uintptr) descriptor {
 	if h == nil {
 		notSimulated("uses a server's socket or file in a goroutine that no server has started")
 	}
-	h.wait()
 	d := h.machine.descriptors[int(number)]
 	if d == nil {
 		notSimulated("uses a socket or file that another server has opened, or this one before its restart; " +
@@ -212,6 +225,10 @@ func (h *Host) carryOut(c *systemCall) int {
 		return isReal
 	}
 	d := h.descriptor(c.args[0])
+	// Package net tries out some sockets, but only in the first run of a process. That must not change who waits.
+	if s, isSocket := d.(*socket); !isSocket || s.ours != 0 || s.listens || c.number == syscall.SYS_CONNECT {
+		h.wait()
+	}
 	switch c.number {
 	case syscall.SYS_CLOSE:
 		delete(h.machine.descriptors, c.integer(0))

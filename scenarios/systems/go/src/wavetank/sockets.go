@@ -246,6 +246,7 @@ func poll(request string, number uintptr, mode int, delay int64) (int, bool) {
 		return 0, true
 	}
 	s, isSocket := Own().descriptor(number).(*socket)
+	Own().wait()
 	direction := reading
 	if mode == 'w' {
 		direction = writing

@@ -21,7 +21,7 @@ import (
 const (
 	ofAdapter = iota // from Host.Send
 	withoutReply
-	withReply // new data on a connection that the sender has accepted
+	withReply // see machine.endTurn
 )
 
 const (
@@ -87,6 +87,7 @@ type network struct {
 	accepted  map[int64]*socket // by the numbers of their peers
 	timed     []*socket         // those with a deadline
 	due       int64             // when it needs its next turn
+	gotAnswer bool              // in this turn, a connection that this server has opened got data
 }
 
 // The connections to one server.
@@ -109,7 +110,8 @@ type connection struct {
 	isAccepted   bool
 	isHalfOpen   bool // accepted, but the peer has not confirmed that it still wants this connection
 	isTouched    bool
-	isClosed     bool // by its owner
+	askedIn      uint64 // the last turn in which it got data
+	isClosed     bool   // by its owner
 	isBroken     bool
 	problem      syscall.Errno // why; only one call learns it
 	bornAt       int64
@@ -180,7 +182,7 @@ func (s *socket) leave(problem syscall.Errno) {
 
 func (s *socket) abort() {
 	if s.link != nil && s.theirs != 0 {
-		s.sendNew()
+		s.sendNew(false)
 		s.link.add(head{flags: resets, to: s.theirs, from: s.ours}, nil)
 	}
 	s.leave(0)
@@ -286,14 +288,13 @@ func (s *socket) put(flags int64, place, until int64) {
 }
 
 // Sends at least an acknowledgement.
-func (s *socket) sendNew() {
+func (s *socket) sendNew(isPromise bool) {
 	stop := least(s.acked+int64(len(s.outbox)), s.room)
 	for isFirst := true; isFirst || s.sent < stop; isFirst = false {
 		place := s.sent
 		s.sent = least(stop, place+segmentBytes)
 		s.put(0, place, s.sent)
-		// Wavetank does not know of writes that a file holds back, so it could not excuse them.
-		if f := s.network.host.machine.folders; s.isAccepted && s.sent > place && (f == nil || f.holding == 0) {
+		if isPromise && s.sent > place {
 			s.link.message[0] = withReply
 		}
 	}
@@ -353,21 +354,26 @@ func (l *link) probe() {
 	}
 }
 
-func (n *network) endTurn() {
+func (n *network) beginTurn() {
+	n.gotAnswer = false
+	n.passDeadlines()
+	for _, l := range n.links {
+		if l.probeAt <= faketime {
+			l.probe()
+		}
+	}
+}
+
+// The arguments say which replies promise that term and vote are durable: those to a request of this turn, and all.
+func (n *network) endTurn(promptPromise, allPromise bool) {
 	n.due = n.passDeadlines()
 	for _, l := range n.links {
 		if l.resendAt <= faketime {
 			l.resend()
 		}
-		if l.probeAt <= faketime {
-			l.probe()
-			settle() // for those whose connection has ended
-		}
-	}
-	for _, l := range n.links {
 		for _, s := range l.touched {
 			if s.isTouched = false; s.link != nil {
-				s.sendNew()
+				s.sendNew(s.isAccepted && (allPromise || promptPromise && s.askedIn == calls))
 			}
 		}
 		l.touched = l.touched[:0]
@@ -449,7 +455,7 @@ func (s *socket) receive(got segment) {
 	s.wake()
 	if s.isClosed && len(s.outbox) == 0 {
 		if s.isTouched {
-			s.sendNew()
+			s.sendNew(false)
 		}
 		s.leave(0)
 	}
@@ -470,6 +476,7 @@ func (s *socket) takeAcknowledgement(got segment) {
 }
 
 func (s *socket) takeData(got segment) {
+	s.askedIn, s.network.gotAnswer = calls, s.network.gotAnswer || !s.isAccepted
 	if got.flags&ends != 0 {
 		s.end = got.place + int64(len(got.data)) + 1
 	}

@@ -20,6 +20,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"time"
 	"unsafe"
 )
 
@@ -85,6 +86,7 @@ func init() {
 	runtime.MemProfileRate = 0
 	debug.SetGCPercent(-1) // see collect
 	virtualPrint = printed
+	time.Now().Zone() // its first call looks at the clock, which would give the first run other times
 }
 
 // Own returns the host of the calling goroutine, or nil.
@@ -165,19 +167,21 @@ func (h *Host) call(what func()) {
 	virtualSeed(runSeed + calls<<32)
 	current = h
 	h.release()
-	h.machine.network.passDeadlines()
+	h.machine.network.beginTurn()
+	syncsBefore := h.token
 	if what != nil {
 		h.run(what)
 	}
 	settle()
 	if h.server != nil && !h.stopped {
 		h.watch()
-		h.machine.network.endTurn()
+		term, vote := h.state.term, h.state.vote
 		if _, watches := h.server.(Watcher); watches && !h.hasWatched {
 			h.state.role = C.WT_NOT_KNOWN_YET
 		} else {
 			h.show(h.server.Look())
 		}
+		h.machine.endTurn(term != h.state.term || vote != h.state.vote, syncsBefore)
 	}
 	current = nil
 	setAlarms()
