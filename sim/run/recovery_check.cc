@@ -34,16 +34,17 @@ void RecoveryCheck::poll() {
     }
     slow_work_.follow(world_, world_.now());
     if (world_.now() >= phase_limit_) {
-        constexpr int64_t kPatience = 50;  // times the default limit for catching up
         phase_limit_ = has_default_limit() ? slow_work_.explains_until(phase_time_) : Instant();
-        const bool is_slow = world_.now() < phase_limit_;
-        if (!is_slow ||
-            world_.now() > began_ + default_liveness(setup_).caught_up_within * kPatience) {
-            Stall found = stall();
-            found.is_slow = is_slow;
-            return parts_.on_end(std::move(found));
-        }
+        if (world_.now() >= phase_limit_) return parts_.on_end(stall());
         has_excused_ = true;
+    }
+    // The limit of a later phase may be far longer than this, too.
+    constexpr int64_t kPatience = 50;  // times the default limit for catching up
+    if (has_excused_ &&
+        world_.now() > began_ + default_liveness(setup_).caught_up_within * kPatience) {
+        Stall found = stall();
+        found.is_slow = true;
+        return parts_.on_end(std::move(found));
     }
     parts_.agenda.at(world_.now() + kPoll, [this] { poll(); });
 }

@@ -81,6 +81,15 @@ entries_held_up() {
     done
 }
 
+# With its own bound, the last phase of this recovery would take 50 million events.
+gives_up() {
+    echo "story: 'narrow' duration: '5s' events_max: 3000000
+        link { from: 1 to: 3 quality { bytes_per_second: 500 } }
+        link { from: 2 to: 3 quality { bytes_per_second: 500 } }" >narrow.textproto
+    ends 2 run narrow.textproto --quiet
+    says 'still waits for slow links or disks'
+}
+
 one_instant() {
     echo 'story: "s" duration: "0s" servers: 1 disk { write { constant: "0s" } } options { snapshot_piece_bytes: 1 }
         clients { count: 1 keys: 1000 value_bytes: 100000 operations_max: 15 mix { put: 1 } }
