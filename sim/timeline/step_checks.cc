@@ -304,6 +304,7 @@ void StepChecks::fill(const PlannedRound& planned, const Start& start, Round* ro
     const bool is_after_cause = round->form != CheckForm::Always && cause.at < start.at;
     round->activity = causes_.so_far() - start.before;
     if (is_after_cause) round->activity.causes = (causes_.so_far() - cause.before).causes;
+    if (is_after_cause && cause.step != nullptr) round->remark = "counted from a later mark";
     round->age = world_.now() - cause.at;
     for (const ServerId id : present_configuration(world_).all())
         round->down += world_.node(id.value() - 1).running() ? 0U : 1U;

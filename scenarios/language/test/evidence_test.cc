@@ -49,7 +49,19 @@ TEST(Evidence, AlwaysKeepsTheValueNearestToItsBound) {
     EXPECT_EQ(open.margin, 2U);
 }
 
+TEST(Evidence, KeepsOnlyARemarkOfAllRounds) {
+    CheckEvidence all;
+    for (const char* remark : {"a", "a"}) all.add({.rounds = 1, .remark = remark});
+    EXPECT_EQ(all.remark, "a");
+    for (const char* remark : {"", "a"}) all.add({.rounds = 1, .remark = remark});
+    EXPECT_EQ(all.remark, "");
+}
+
 TEST(Evidence, ShowsWhatGetsNoNote) {
+    EXPECT_THAT(
+        last_line_of(kBusy + "crash { @1 }; after: '2s' mark {}; after: '1s' expect { metric: TERM "
+                             "max: 0 since_mark: true }"),
+        HasSubstr("3 s after 1 crash, no election, 1 member down, counted from a later mark"));
     EXPECT_THAT(
         last_line_of(kCalm +
                      "invoke { key: 'x' value: '7' }; when { key { name: 'x' exists: true } }"),

@@ -124,6 +124,11 @@ TEST(Notes, ApplyToEachRoundAndKindOfCheck) {
         {kBusy + "crash { @3 restart_after: '9s' }; after: '1s' when { caught_up: true }; after: "
                  "'9s' wait {}",
          "caught_up ignores"},
+        {"servers: 5" + kBusy +
+             "crash { @3 restart_after: '9s' }; crash { @4 restart_after: '10ms' }; after: '10ms' "
+             "wait {}; when { caught_up: true }; after: '9s' wait {}",
+         "caught_up ignores"},
+        {kCut + "always { holds { write_outage_max: '2s' } lasts: '2s' }", "raise lasts"},
         {kBusy + "mark {}; crash { @1 }; expect { write_outage_max: '150ms' since_mark: true }",
          "at once"},
     };
