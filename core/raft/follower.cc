@@ -49,7 +49,7 @@ void Raft::hear_time(const AppendEntries& request) {
     // The sender does not say its time, or that time was zero. The time of our last entry takes its
     // place, unless the message may be older than this entry.
     if (request.prev_log_index.plus(request.entries.size()) == log_.last_index()) {
-        log_clock_.hear(request.term, log_.last_clock().local);
+        log_clock_.hear_entry(request.term, log_.last_clock().local);
     }
 }
 

@@ -27,7 +27,19 @@ class LogClock {
     // The leader of `term`, which has made our last entry, had this time when it sent a message.
     // The newest message counts, not the quickest, so that drift does not add up during a term.
     void hear(Term term, Instant time) {
+        leader_tells_ = true;
         if (term == heard_.term && time < reported_) return;
+        heard_ = {term, time};
+        reported_ = time;
+    }
+    // A message of that leader has no time, and ends with our last entry, which has this one. The
+    // entry may be much older than the message, so its time never replaces one that was told.
+    void hear_entry(Term term, Instant time) {
+        if (term != heard_.term) {
+            leader_tells_ = false;
+        } else if (time <= reported_ || (leader_tells_ && time <= heard_.now)) {
+            return;
+        }
         heard_ = {term, time};
         reported_ = time;
     }
@@ -51,7 +63,8 @@ class LogClock {
     // Both are kept, because the entries of our own term may be replaced by older ones.
     OfLeader heard_;
     OfLeader own_;
-    Instant reported_;  // the newest time that the leader of `heard_` has reported
+    Instant reported_;           // the newest time that the leader of `heard_` has reported
+    bool leader_tells_ = false;  // it has sent a message with its time
 };
 
 // `clock` as it would read if it were ahead by `ahead`. Its error bound grows by as much, so the

@@ -19,6 +19,29 @@ TEST(LogClock, GoesOnFromTheLastMessageOfTheOldLeader) {
     EXPECT_EQ(clock.now(), second(102));
 }
 
+TEST(LogClock, AnOldEntryDoesNotReplaceATimeThatWasTold) {
+    for (const auto& [entry, expected] : {std::pair(100, 109), {101, 109}, {120, 120}}) {
+        LogClock clock;
+        clock.hear(Term(1), second(100));
+        clock.pass(seconds(9));
+        clock.hear_entry(Term(1), second(entry));
+        clock.lead(Term(2), Term(1), second(10));
+        EXPECT_EQ(clock.now(), second(expected));
+    }
+}
+
+// So the drift of our clock does not add up under a leader that never tells its time.
+TEST(LogClock, WithoutAToldTimeCountsFromTheArrivalOfTheNewestEntry) {
+    LogClock clock;
+    clock.hear_entry(Term(1), second(100));
+    clock.pass(seconds(9));
+    clock.hear_entry(Term(1), second(108));
+    clock.pass(seconds(2));
+    clock.hear_entry(Term(1), second(108));  // a heartbeat
+    clock.lead(Term(2), Term(1), second(108));
+    EXPECT_EQ(clock.now(), second(110));
+}
+
 TEST(LogClock, StandsStillWithTheClockOfItsLeader) {
     LogClock clock;
     clock.hear(Term(1), second(100));

@@ -56,7 +56,9 @@ void LogTimeOracle::hear(const ServerShadow& server, const Observation& now,
     const bool knows_more =
         (heard.term == message.term && heard.moment.time != Instant{}) ||
         message.prev_log_index.plus(message.entries.size()) != now.log->last_index();
-    if (message.time == Instant{} && knows_more) return;
+    // It then counts from its last entry, which may be before the time zero.
+    if (message.time == Instant{} && (knows_more || now.log->last_clock().local < Instant{}))
+        return;
     heard = {message.term, now_with(message.time)};
 }
 
