@@ -44,6 +44,9 @@ struct MovedFinding {
 constexpr MovedFinding kMovedFindings[] = {
     {kReplyTruth, " answers ", kRequests},
     {kReplyTruth, " accepts ", kRequests},
+    {kReplyTruth, " tells client ", kRequests},
+    {kRequestScope, " passes something else ", kRequests},
+    {kSessionRules, " asks to keep the replies ", kClientRules},
     {kReplyTruth, " reports ", kStatus},
     {kStorageGrowth, "", kBounds},
     {kEqualsPrefix, "cannot be loaded", kCrashRule,

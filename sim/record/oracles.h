@@ -65,6 +65,7 @@ constexpr std::string_view kClientRules = "client rules";
 constexpr std::string_view kLostVotes = "lost votes";
 constexpr std::string_view kMembershipSteps = "membership steps";
 constexpr std::string_view kReplyTruth = "reply truth";
+constexpr std::string_view kRequestScope = "request scope";
 constexpr std::string_view kStorageGrowth = "storage growth";
 constexpr std::string_view kBackupTruth = "backup truth";
 constexpr std::string_view kCrashRule = "crash";
@@ -254,6 +255,8 @@ inline constexpr OracleRule kOracleRules[] = {
      "A server writes to its disk what is in its memory, in order."},
     {kReplyTruth, RuleKind::Safety, RuleTopic::Commands,
      "A server's reply is true, and a request is carried out only if its condition holds."},
+    {kRequestScope, RuleKind::Safety, RuleTopic::Members,
+     "A request changes only the members, the leader or the session that it names."},
     {kStorageGrowth, RuleKind::Safety, RuleTopic::Disks,
      "A storage removes what it no longer uses, so it does not grow without a bound."},
     {kBackupTruth, RuleKind::Safety, RuleTopic::Run,

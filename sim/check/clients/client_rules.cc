@@ -30,6 +30,20 @@ std::optional<std::string> ClientRules::on_request(uint64_t client, ServerId to,
     return judge_repetition(client, before);
 }
 
+std::optional<std::string> ClientRules::false_claim(uint64_t client,
+                                                    const ClientRequest& request) const {
+    if (client >= clients_.size() || request.unacknowledged == 0) return std::nullopt;
+    uint64_t oldest = request.kind == RequestKind::Command ? request.sequence : UINT64_MAX;
+    for (const Open& open : open_) {
+        if (open.session == request.session) oldest = std::min(oldest, open.sequence);
+    }
+    if (request.unacknowledged <= oldest) return std::nullopt;
+    return fmt::format(
+        "client {} asks to keep the replies from command {} of session {} on, but it still waits "
+        "for those from command {} on",
+        client + 1, request.unacknowledged, request.session.value(), oldest);
+}
+
 std::optional<std::string> ClientRules::judge_first(uint64_t client, const ClientRequest& request) {
     const bool in_session = request.kind == RequestKind::Command ||
                             request.kind == RequestKind::KeepAlive ||

@@ -32,6 +32,9 @@ class ClientRules {
     // operation (`ok`: with an answer). The result describes a broken rule, if there is one.
     std::optional<std::string> on_request(uint64_t client, ServerId to,
                                           const ClientRequest& request, Instant now);
+    // To be called before on_request. Describes it if the client lets the servers drop a reply for
+    // which it still waits. That breaks safety: its command may then never get an answer.
+    std::optional<std::string> false_claim(uint64_t client, const ClientRequest& request) const;
     void on_reply(uint64_t client, const ClientReply& reply, Instant now);
     std::optional<std::string> on_complete(uint64_t client, bool ok, Instant invoked, Instant now);
 

@@ -31,6 +31,18 @@ bool is_read(RequestKind kind) {
     return kind == RequestKind::Query || kind == RequestKind::ConfirmIndex;
 }
 
+// True if the entry does to a session what this request asks for.
+bool is_entry_for(const Propose& propose, RequestKind kind, CommandName name) {
+    if (propose.commands.size() != 1) return false;
+    const auto command = decode_session_command(propose.commands[0].bytes());
+    if (!command) return true;  // it does nothing to any session
+    if (command->kind == SessionCommandKind::Open) return kind == RequestKind::OpenSession;
+    if (command->session != name.session) return false;
+    if (command->kind == SessionCommandKind::Close) return kind == RequestKind::CloseSession;
+    if (command->kind == SessionCommandKind::KeepAlive) return kind == RequestKind::KeepAlive;
+    return kind == RequestKind::Command && command->sequence == name.sequence;
+}
+
 // The server finds out the size of a large state first, in several steps.
 bool asks_for_snapshot(RequestKind kind) {
     return kind == RequestKind::TakeSnapshot || kind == RequestKind::ReadSnapshot;
@@ -187,7 +199,11 @@ void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& r
                          server.id, CommandName{request.session, request.sequence});
     }
     bool as_asked = true;
-    if (const auto* transfer = std::get_if<Transfer>(&input)) {
+    std::string_view rule = kRequests;  // RequestScope judges what comes of an operator's request
+    if (const auto* propose = std::get_if<Propose>(&input)) {
+        as_asked = is_entry_for(*propose, request.kind, {request.session, request.sequence});
+        rule = kRequestScope;
+    } else if (const auto* transfer = std::get_if<Transfer>(&input)) {
         const auto wanted = decode_transfer_request(request.body.bytes());
         as_asked = wanted && wanted->target == transfer->target;
     } else if (const auto* change = std::get_if<ChangeMembers>(&input)) {
@@ -205,7 +221,7 @@ void RequestOracle::judge_passed_on(const ServerShadow& server, const Request& r
         }
     }
     if (as_asked) return;
-    findings_.report(kRequests, "server {} passes something else to its core than {}", server.id,
+    findings_.report(rule, "server {} passes something else to its core than {}", server.id,
                      name_of(request));
 }
 
@@ -309,12 +325,30 @@ bool RequestOracle::is_undone(const ServerShadow& server, const Request& request
            (next == nullptr || (wanted->target && next->server != wanted->target));
 }
 
+// True if this status tells a client something that is false, or that the server cannot know: that
+// a session exists or does not, or that a request had no effect.
+bool RequestOracle::may_be_false(const Request& request, ReplyStatus status) const {
+    if (status == ReplyStatus::Unknown) return false;
+    const bool is_open = executed_.is_open(request.session);
+    const bool is_done = request.due == ReplyStatus::Ok;
+    if (status == ReplyStatus::Ok) {
+        if (request.kind == RequestKind::KeepAlive) return !is_done || !is_open;
+        return !is_done && (request.kind == RequestKind::OpenSession ||
+                            (request.kind == RequestKind::CloseSession && is_open));
+    }
+    if (status == ReplyStatus::SessionExpired && is_open) return true;
+    const bool changes = request.kind == RequestKind::Command || is_for_operators(request.kind);
+    if (!changes || request.ticket == 0) return false;
+    if (!is_done) return !request.due || request.due == ReplyStatus::Unknown;
+    const Applied* const applied = request.index ? shadow_.find_applied(request.index) : nullptr;
+    return applied == nullptr || applied->executed;
+}
+
 // The rule for a reply that our core must not give.
 std::string_view RequestOracle::rule_against(const ServerShadow& server, const Request& request,
                                              ReplyStatus status) const {
-    if (status == ReplyStatus::Ok) return is_undone(server, request) ? kReplyTruth : kRequests;
-    const bool is_done = is_for_operators(request.kind) && request.due == ReplyStatus::Ok;
-    return is_done && status == ReplyStatus::Refused ? kReplyTruth : kRequests;
+    const bool is_false = status == ReplyStatus::Ok && is_undone(server, request);
+    return is_false || may_be_false(request, status) ? kReplyTruth : kRequests;
 }
 
 void RequestOracle::finish() {
@@ -491,7 +525,7 @@ void RequestOracle::judge_status(const ServerShadow& server, const Request& requ
     }
     const bool opened = request.kind == RequestKind::OpenSession && fitting == ReplyStatus::Ok;
     if (!opened || reply.session == SessionId(request.index.value())) return;
-    findings_.report(kRequests, "server {} tells client {} that its new session is {}; it is {}",
+    findings_.report(kReplyTruth, "server {} tells client {} that its new session is {}; it is {}",
                      server.id, request.client, reply.session, request.index);
 }
 

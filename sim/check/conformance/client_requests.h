@@ -123,6 +123,7 @@ class RequestOracle {
                                ReplyStatus given) const;
     std::string_view rule_against(const ServerShadow& server, const Request& request,
                                   ReplyStatus status) const;
+    bool may_be_false(const Request& request, ReplyStatus status) const;
     bool is_undone(const ServerShadow& server, const Request& request) const;
     void follow_transfers(const ServerShadow& server, Requests& requests, const Output& output);
     void judge_hint(const ServerShadow& server, const ClientReply& reply);

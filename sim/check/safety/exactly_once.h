@@ -36,6 +36,8 @@ class ExactlyOnce {
     LogIndex place_of(SessionId session, uint64_t sequence) const;
     // The digest of the payload there. Requires that the command was executed.
     uint64_t payload_of(SessionId session, uint64_t sequence) const;
+    // True if a client has opened this session, and the newest state has it.
+    bool is_open(SessionId session) const { return rules_.is_open(session); }
     // True if the newest state has the reply to this command of a session.
     bool has_reply(SessionId session, uint64_t sequence) const {
         return rules_.has_reply(session, sequence);

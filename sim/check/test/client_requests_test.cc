@@ -353,6 +353,47 @@ TEST(SessionRules, AnEntryChangesTheLimits) {
     EXPECT_EQ(story.rules.open_sessions(), 2U) << "no limits were set";
 }
 
+TEST(ClientRequests, FalseStatementsBreakSafety) {
+    using enum RequestKind;
+    using enum ReplyStatus;
+    const Payload opens = encode_session_command({.kind = SessionCommandKind::Open});
+    const Entry entry{Term(1), EntryKind::Command, opens};
+    for (const bool is_open : {false, true}) {
+        for (const auto& [kind, status, is_false] : {std::tuple(KeepAlive, SessionExpired, is_open),
+                                                     {Command, SessionExpired, is_open},
+                                                     {CloseSession, Ok, is_open},
+                                                     {KeepAlive, Ok, true},
+                                                     {OpenSession, Ok, true},
+                                                     {Command, Busy, false}}) {
+            Requests story;
+            story.findings.ignore_conformance();
+            if (is_open) story.executed.on_apply({LogIndex(1), entry, false, 0, 1});
+            story.ask(1, kind, 1, 1);
+            story.reply(1, status);
+            EXPECT_EQ(story.findings.unsafe(), is_false) << story.words();
+        }
+    }
+    for (const bool executed : {false, true}) {
+        Requests story;
+        story.findings.ignore_conformance();
+        story.write(1, Command);
+        story.shadow.applied_at(LogIndex(3)).executed = executed;
+        story.reply(1, NotLeader);  // says that it had no effect
+        EXPECT_EQ(story.findings.unsafe(), executed);
+    }
+}
+
+TEST(ClientRequests, ConcernOnlyTheSessionThatTheyName) {
+    for (const uint64_t session : {1U, 2U}) {
+        Requests story;
+        const Payload closes = encode_session_command(
+            {.kind = SessionCommandKind::Close, .session = SessionId(session)});
+        story.ask(1, RequestKind::CloseSession);
+        story.step(Propose{7, std::span(&closes, 1)});
+        EXPECT_EQ(story.findings.unsafe(), session == 2);
+    }
+}
+
 // Another policy may call a transfer to the leader itself done.
 TEST(ClientRequests, OnlyAFalseReplyFailsWithoutConformance) {
     for (const ServerId target : {ServerId(1), ServerId(2)}) {
