@@ -6,7 +6,7 @@
 namespace wavetank {
 
 std::optional<Recovered> MemoryDisk::open() {
-    if (errors_.read) return std::nullopt;
+    if (errors_.read_fails()) return std::nullopt;
     Result<Recovered> found = contents_.recover();
     // A memory storage is never damaged. If its content does not verify, the server has written it
     // so.
@@ -16,19 +16,21 @@ std::optional<Recovered> MemoryDisk::open() {
 
 WriteId MemoryDisk::sync(std::size_t count) {
     WriteId last;
-    if (errors_.write || errors_.sync) return last;
+    if (errors_.write_fails() || errors_.sync_fails()) return last;
     for (std::size_t i = 0; i < count; ++i) last = contents_.sync_one();
     return last;
 }
 
 std::optional<EntryRange> MemoryDisk::read_entries(LogIndex first, uint32_t count) {
-    read_failed_ |= errors_.read;
-    return errors_.read ? std::nullopt : contents_.read_entries(first, count);
+    const bool fails = errors_.read_fails();
+    read_failed_ |= fails;
+    return fails ? std::nullopt : contents_.read_entries(first, count);
 }
 
 std::optional<Payload> MemoryDisk::read_snapshot(LogIndex index, Payload::Part part) {
-    read_failed_ |= errors_.read;
-    return errors_.read ? std::nullopt : contents_.read_snapshot(index, part);
+    const bool fails = errors_.read_fails();
+    read_failed_ |= fails;
+    return fails ? std::nullopt : contents_.read_snapshot(index, part);
 }
 
 void MemoryDisk::crash(const Crash& crash) {
@@ -46,8 +48,8 @@ void MemoryDisk::crash(const Crash& crash) {
 }
 
 std::optional<Error> MemoryDisk::change(const Change& change) {
-    if (change.what.kind == DiskChangeKind::Fail) errors_ = change.what.errors;
-    if (change.what.kind == DiskChangeKind::Mend) errors_ = {};
+    if (change.what.kind == DiskChangeKind::Fail) errors_.set(change.what.errors);
+    if (change.what.kind == DiskChangeKind::Mend) errors_.set({});
     return NodeDisk::change(change);
 }
 

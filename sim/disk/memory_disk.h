@@ -22,7 +22,7 @@ class MemoryDisk final : public NodeDisk {
  private:
     std::optional<Recovered> open() override;
 
-    SimDisk::Errors errors_;
+    FailingCalls errors_;
     bool read_failed_ = false;  // since the last start
 };
 

@@ -7,35 +7,28 @@
 
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "sim/disk/damage_ledger.h"
 #include "sim/disk/sim_file.h"
 
 namespace wavetank {
 namespace {
 
-// Misplaces one block of a write. The rest is stored correctly.
-void misplace(std::string& content, const SimDisk::File::Change& change, uint64_t chance) {
+// Misplaces one block of a write. The rest is stored correctly. Returns what the block overwrites.
+SimDisk::Range misplace(std::string& content, const SimDisk::File::Change& change,
+                        uint64_t chance) {
     constexpr std::size_t kBlock = SimDisk::kMisplacedBytes;
     const std::string_view bytes = change.bytes;
-    if (bytes.empty()) return;
+    if (bytes.empty()) return {};
     const std::size_t at = kBlock * below(mix(chance, 1), (bytes.size() - 1) / kBlock + 1);
     const std::string_view astray = bytes.substr(at, kBlock);
     const std::string_view rest = bytes.substr(at + astray.size());
     SimDisk::File::put(content, change.offset, bytes.substr(0, at));
     if (!rest.empty()) SimDisk::File::put(content, change.offset + at + astray.size(), rest);
-    if (*change.misplaced == SimDisk::Misplaced::Nowhere || content.empty()) return;
+    if (*change.misplaced == SimDisk::Misplaced::Nowhere || content.empty()) return {};
     const uint64_t sectors = content.size() / SimDisk::kSectorBytes + 1;
-    SimDisk::File::put(content, below(chance, sectors) * SimDisk::kSectorBytes, astray);
-}
-
-// Applies the change correctly, or as a disk with a misplaced write does it.
-void carry_out(std::string& content, const SimDisk::File::Change& change, uint64_t chance) {
-    if (change.cut) {
-        content.resize(change.offset);
-    } else if (!change.misplaced) {
-        SimDisk::File::put(content, change.offset, change.bytes);
-    } else {
-        misplace(content, change, chance);
-    }
+    const uint64_t place = below(chance, sectors) * SimDisk::kSectorBytes;
+    SimDisk::File::put(content, place, astray);
+    return {place, astray.size()};
 }
 
 void fill_with_noise(std::span<char> bytes, uint64_t chance) {
@@ -46,6 +39,18 @@ void fill_with_noise(std::span<char> bytes, uint64_t chance) {
 }
 
 }  // namespace
+
+void SimDisk::carry_out(File& file, std::size_t which, uint64_t chance) {
+    const File::Change& change = file.changes[which];
+    if (change.cut) {
+        file.durable.resize(change.offset);
+    } else if (!change.misplaced) {
+        File::put(file.durable, change.offset, change.bytes);
+    } else {
+        const Range overwritten = misplace(file.durable, change, chance);
+        if (ledger_ != nullptr) ledger_->on_damage(file.name, overwritten);
+    }
+}
 
 uint64_t SimDisk::draw(Decision decision) {
     const uint64_t ordinal = draws_++;
@@ -91,7 +96,8 @@ std::vector<std::string> SimDisk::names() const {
 }
 
 SimDisk::Status SimDisk::sync_directory() {
-    if (!alive() || errors_.sync) return listed(Status::Failed, "syncs", "the folder");
+    if (!alive() || counted(errors_.sync_fails()))
+        return listed(Status::Failed, "syncs", "the folder");
     ++syncs_;
     for (const auto& [name, file] : durable_names_) {
         if (hazards_.garbage && !names_.contains(name)) freed_ = file->durable;
@@ -102,7 +108,7 @@ SimDisk::Status SimDisk::sync_directory() {
 
 SimDisk::Status SimDisk::read(const File& file, const Range& range, char* out, std::size_t& got) {
     got = 0;
-    if (!alive_to_read() || errors_.read) return Status::Failed;
+    if (!alive_to_read() || counted(errors_.read_fails())) return Status::Failed;
     if (range.offset >= file.seen.size()) return Status::Ok;
     got = file.seen.copy(out, range.size, range.offset);
     return Status::Ok;
@@ -121,14 +127,16 @@ uint64_t SimDisk::bytes_used() const {
 
 SimDisk::Status SimDisk::write(File& file, uint64_t offset, std::string_view bytes) {
     if (dead()) return Status::Failed;
-    const bool fails = !alive() || errors_.write;
-    if (fails || !has_room(file, offset + bytes.size())) {
+    const bool fails = !alive() || counted(errors_.write_fails());
+    if (ledger_ != nullptr) ledger_->on_write(file.name, {offset, bytes.size()});
+    if (fails || counted(!has_room(file, offset + bytes.size()))) {
         if (hazards_.short_writes) write_short(file, offset, bytes);
         return listed(fails ? Status::Failed : Status::Full, "writes", file.name);
     }
     bytes_written_ += bytes.size();
     File::put(file.seen, offset, bytes);
     file.changes.push_back({offset, std::string(bytes), false, misplace_});
+    if (misplace_ && ledger_ != nullptr) ledger_->on_damage(file.name, {offset, bytes.size()});
     misplace_.reset();
     return listed(Status::Ok, "writes", file.name);
 }
@@ -146,7 +154,7 @@ void SimDisk::write_short(File& file, uint64_t offset, std::string_view bytes) {
 }
 
 SimDisk::Status SimDisk::truncate(File& file, uint64_t size) {
-    if (!alive() || errors_.write) return Status::Failed;
+    if (!alive() || counted(errors_.write_fails())) return Status::Failed;
     if (size > file.seen.size()) return Status::Ok;
     file.seen.resize(size);
     file.changes.push_back({size, {}, true, std::nullopt});
@@ -156,13 +164,13 @@ SimDisk::Status SimDisk::truncate(File& file, uint64_t size) {
 // After a failed sync, the data stays in the cache, but no later sync writes it. So does Linux.
 SimDisk::Status SimDisk::sync(File& file) {
     if (!alive()) return listed(Status::Failed, "syncs", file.name);
-    if (errors_.sync) {
+    if (counted(errors_.sync_fails())) {
         write_some(file);
         return listed(Status::Failed, "syncs", file.name);
     }
     ++syncs_;
-    for (const File::Change& change : file.changes) {
-        carry_out(file.durable, change, change.misplaced ? draw(Decision::Misplace) : 0);
+    for (std::size_t i = 0; i < file.changes.size(); ++i) {
+        carry_out(file, i, file.changes[i].misplaced ? draw(Decision::Misplace) : 0);
     }
     file.changes.clear();
     return listed(Status::Ok, "syncs", file.name);
@@ -203,14 +211,15 @@ SimDisk::Sector SimDisk::sector_to_destroy(const std::map<std::string, FileRef>&
 // Each change is drawn separately, because a disk may write them in any order, and some only
 // partly.
 void SimDisk::write_some(File& file) {
-    for (File::Change& change : file.changes) {
+    for (std::size_t i = 0; i < file.changes.size(); ++i) {
+        const File::Change& change = file.changes[i];
         if (hazards_.garbage && !change.cut) {
             grow_with_garbage(file, change.offset + change.bytes.size());
         }
         const uint64_t fate = below(draw(Decision::Write), 3);
         if (fate == 0) continue;
         if (fate == 1 || change.cut) {
-            carry_out(file.durable, change, draw(Decision::Misplace));
+            carry_out(file, i, draw(Decision::Misplace));
             continue;
         }
         for (std::size_t at = 0; at < change.bytes.size();) {
@@ -271,6 +280,7 @@ void SimDisk::end_process() {
 
 void SimDisk::flip(File& file, uint64_t place, uint8_t bits) {
     const auto flipped = [bits](char byte) { return static_cast<char>(byte ^ bits); };
+    if (ledger_ != nullptr) ledger_->on_damage(file.name, {place, 1});
     file.durable[place] = flipped(file.durable[place]);
     if (place < file.seen.size()) file.seen[place] = flipped(file.seen[place]);
 }

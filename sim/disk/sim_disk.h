@@ -16,7 +16,11 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/disk/failing_calls.h"
+
 namespace wavetank {
+
+class DamageLedger;
 
 // What a disk does in addition. Libraries under test are promised a disk without any of this.
 struct DiskHazards {
@@ -80,21 +84,16 @@ class SimDisk {
     void end_process();
 
     // Calls of these kinds fail until fail() is called with other values.
-    struct Errors {
-        bool read = false;
-        bool write = false;
-        bool sync = false;
-    };
-    void fail(const Errors& errors) { errors_ = errors; }
+    using Errors = DiskErrors;
+    void fail(const Errors& errors) { errors_.set(errors); }
     // The maximum size of all files together. Nothing: no limit.
     void limit(std::optional<uint64_t> bytes_max) { bytes_max_ = bytes_max; }
     bool is_limited() const { return bytes_max_.has_value(); }
     // The size of all files together, as the host sees them.
     uint64_t bytes_used() const;
-    // True while some calls fail because of a simulated fault.
-    bool failing() const {
-        return errors_.read || errors_.write || errors_.sync || bytes_max_.has_value();
-    }
+    // True while calls may fail because of a simulated fault, and the number of those that have.
+    bool failing() const { return errors_.armed() || bytes_max_.has_value(); }
+    uint64_t failures() const { return failures_; }
 
     // The fault for the next write, or for one block of it if it is larger. The write is reported
     // as done, and the host reads it from its cache until the crash. On the disk it is not stored,
@@ -129,6 +128,10 @@ class SimDisk {
     // Each call that changes a file or a name is added to `calls` in words, until this is null.
     void list_calls_in(std::vector<std::string>* calls) { calls_ = calls; }
 
+    // All writes, and all bytes that a fault changes, are entered there. It outlives the disk's
+    // use.
+    void account_in(DamageLedger* ledger) { ledger_ = ledger; }
+
     // The number of syncs and of written bytes since the beginning.
     uint64_t syncs() const { return syncs_; }
     uint64_t bytes_written() const { return bytes_written_; }
@@ -149,8 +152,14 @@ class SimDisk {
     // Counts a call. Returns false if the host has crashed.
     bool alive();
     bool alive_to_read() { return counted_ == Counted::Changes ? !dead() : alive(); }
+    bool counted(bool fails) {
+        failures_ += fails ? 1 : 0;
+        return fails;
+    }
+    // Makes a change durable: correctly, or as a disk with a misplaced write does it.
+    void carry_out(File& file, std::size_t change, uint64_t chance);
     // Changes these bits of a durable byte.
-    static void flip(File& file, uint64_t place, uint8_t bits);
+    void flip(File& file, uint64_t place, uint8_t bits);
     // Makes a random part of the unsynced changes durable, and forgets the rest.
     void write_some(File& file);
     bool has_room(const File& file, uint64_t size_needed) const;
@@ -171,7 +180,9 @@ class SimDisk {
     std::map<std::string, FileRef> durable_names_;
     uint64_t calls_left_ = UINT64_MAX;
     Counted counted_ = Counted::AllCalls;
-    Errors errors_;
+    FailingCalls errors_;
+    uint64_t failures_ = 0;
+    DamageLedger* ledger_ = nullptr;
     std::optional<uint64_t> bytes_max_;
     std::optional<Misplaced> misplace_;
     std::vector<std::string>* calls_ = nullptr;

@@ -60,9 +60,11 @@ SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Paylo
       vfs_(disk_, fmt::format("wavetank_sim_{}", fmt::ptr(&disk_))) {
     CHECK(!initial.partial);
     SimVfs::seed_sqlite(setup.seed);
+    disk_.account_in(&ledger_);
     open_new(initial.configuration);
     write_initial(initial, snapshot);
     saved_.image = disk_.image();
+    saved_.ledger = ledger_;
 }
 
 void SqliteHost::write_initial(const Recovered& initial, const Payload& snapshot) {
@@ -114,18 +116,20 @@ void SqliteHost::report(const StorageDefect& defect) {
 }
 
 void SqliteHost::blame(const char* what, const Error& error) {
-    if (damaged_ || calls_failed_) return;
+    if (ledger_.explains_refusal(setup_.server) || calls_failed()) return;
     report({.what = fmt::format("cannot {} on a disk without faults: {}", what, error.message)});
 }
 
 // Opens an empty disk without faults.
 void SqliteHost::open_new(const Configuration& configuration) {
     commit_failed_ = false;
-    calls_failed_ = disk_.failing();
+    failures_before_opening_ = disk_.failures();
+    ledger_ = {};
     Opened opened = open_at({disk_, vfs_.name()}, configuration);
     if (!opened.ok()) return blame("be created", opened.error());
     const Result<Recovered> found = opened.value()->recover();
     if (!found.ok()) return blame("be created", found.error());
+    ledger_.on_start(setup_.server, found.value());
     storage_ = std::move(opened.value());
 }
 
@@ -133,6 +137,7 @@ void SqliteHost::open_new(const Configuration& configuration) {
 Result<Recovered> SqliteHost::reopen() {
     storage_.reset();
     const TracedCalls traced(setup_.trace, disk_, "opens its storage");
+    failures_before_opening_ = disk_.failures();
     const std::string salts(salts_of_wal(wal_of(files())));
     Opened opened = open_at({disk_, vfs_.name()}, {});
     if (!opened.ok()) return opened.error();
@@ -141,7 +146,7 @@ Result<Recovered> SqliteHost::reopen() {
     storage_ = std::move(opened.value());
     unsealed_ = cached_ = false;
     commit_failed_ = false;
-    calls_failed_ = disk_.failing();
+    ledger_.on_start(setup_.server, found.value());
     before_doubt_.reset();
     if (is_sound()) check_end_of_log(salts);
     return found;
@@ -177,7 +182,7 @@ Result<Recovered> SqliteHost::look() {
 }
 
 DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage& shadow) {
-    if (!found.ok() && damaged_) return DiskState::Refused;
+    if (!found.ok() && ledger_.explains_refusal(setup_.server)) return DiskState::Refused;
     const Recovered written = shadow.recover().value();
     if (!found.ok()) {
         report({.what = "refuses a disk that no fault has damaged: " + found.error().message,
@@ -189,7 +194,9 @@ DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage&
     if (parts.empty()) return DiskState::Sound;
     const std::optional<LogIndex> changed = changed_entry(states);
     const bool lacks_only_doubt = damaged_ && before_doubt_ && same(found.value(), *before_doubt_);
-    if (changed || !(may_be_older_ || lacks_only_doubt)) {
+    const std::string excess =
+        may_be_older_ ? ledger_.unexplained(setup_.server, found.value(), !setup_.log_files) : "";
+    if (changed || !((may_be_older_ && excess.empty()) || lacks_only_doubt)) {
         report({.what = changed ? fmt::format("returns entry {} with other content than it has "
                                               "written",
                                               changed->value())
@@ -198,7 +205,8 @@ DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage&
                                                        : "does not find what it has made durable",
                                               parts),
                 .written = words_of_state(written),
-                .found = words_of_state(found.value()) + differences(found.value(), written)});
+                .found = words_of_state(found.value()) + differences(found.value(), written) +
+                         (excess.empty() ? "" : "; " + excess)});
     }
     return DiskState::Outdated;
 }
@@ -206,7 +214,7 @@ DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage&
 SqliteHost::Found SqliteHost::recover(const MemoryStorage& shadow) {
     Result<Recovered> found = storage_ ? storage_->recover() : reopen();
     if (!found.ok()) storage_.reset();
-    const bool in_doubt = !found.ok() && disk_.failing();
+    const bool in_doubt = !found.ok() && calls_failed();
     return {found, judge(in_doubt ? look() : found, shadow)};
 }
 
@@ -214,12 +222,14 @@ bool SqliteHost::sync(std::size_t count) {
     CHECK(count > 0 && count <= queue_.size());
     const std::span<Write> writes(queue_.data(), count);
     const TracedCalls traced(setup_.trace, disk_, "stores", writes);
+    if (!commit_failed_) ledger_.begin_commit(writes);
     if (const Result<WriteId> done = storage_->commit(writes); !done.ok()) {
         blame("commit", done.error());
         if (!commit_failed_) failed_writes_ = count;
         commit_failed_ = true;
         return false;
     }
+    ledger_.end_commit();
     uint64_t bytes = 0;
     compare_due_ = false;
     for (const Write& written : writes) {
@@ -266,6 +276,9 @@ void SqliteHost::check_log() {
 }
 
 void SqliteHost::compare(const MemoryStorage& shadow) {
+    // The storage has gone on after a failed call. A power cut must still find all its commits.
+    const uint64_t known = std::exchange(failures_at_comparison_, disk_.failures());
+    if (known != disk_.failures() && calls_failed() && !damaged_) judge(look(), shadow);
     const uint64_t bits = mix(setup_.seed, disk_.syncs());
     if (is_sound() && (compare_due_ || below(bits, 16) == 0)) {
         const std::string wrong = read_back_some(*storage_, shadow, bits);
@@ -373,7 +386,10 @@ std::size_t SqliteHost::interrupt(const Crash& crash, MemoryStorage& shadow) {
                              std::span(queue_).first(cut));
     disk_.die_after(*crash.calls_of_next, Counted::Changes);
     if (seal_is_cut) (void)storage_->seal();
-    if (cut > 0) (void)storage_->commit(std::span(queue_).first(cut));
+    if (cut > 0) {
+        ledger_.begin_commit(std::span(queue_).first(cut));
+        (void)storage_->commit(std::span(queue_).first(cut));
+    }
     if (cut > 1 && disk_.dead()) SOMETIMES("a crash interrupts a commit of several writes");
     return cut;
 }
@@ -399,12 +415,13 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
     };
     if (crash.calls_of_start && !damaged_) {
         disk_.die_after(*crash.calls_of_start, Counted::Changes);
+        failures_before_opening_ = disk_.failures();
         const Result<Recovered> found = [&] {
             const TracedCalls traced(setup_.trace, disk_, "opens its storage");
             return find_at({disk_, vfs_.name()});
         }();
         if (disk_.dead()) SOMETIMES("the power fails while a storage is opened");
-        if (found.ok() || !(disk_.dead() || disk_.failing())) settle(found);
+        if (found.ok() || !(disk_.dead() || calls_failed())) settle(found);
         lose_power();
         cached_ = false;
         unsealed_ = true;
@@ -465,13 +482,13 @@ std::optional<Error> SqliteHost::lose_log(LogPart part) {
     const auto newest = left.files.find(newest_log_file(left, vfs_.name() + "_copy"));
     if (newest == left.files.end()) return std::nullopt;
     const auto before = saved_.image.files.find(newest->first);
-    if (part == LogPart::End) {
-        newest->second.resize(newest->second.size() / 2);
-    } else if (part == LogPart::Recent && before != saved_.image.files.end()) {
-        newest->second = before->second;
-    } else {
-        left.files.erase(newest);
-    }
+    const bool has_copy = part == LogPart::Recent && before != saved_.image.files.end();
+    const std::string was = newest->second;
+    std::string& now = newest->second;
+    now = has_copy ? before->second : was.substr(0, part == LogPart::End ? was.size() / 2 : 0);
+    const auto intact = static_cast<uint64_t>(std::ranges::mismatch(was, now).in1 - was.begin());
+    ledger_.on_damage(newest->first, {intact, std::max(was.size(), now.size()) - intact});
+    if (!has_copy && part != LogPart::End) left.files.erase(newest);
     storage_.reset();
     disk_.replace(left);
     cached_ = false;
@@ -481,6 +498,7 @@ std::optional<Error> SqliteHost::lose_log(LogPart part) {
 void SqliteHost::save(const MemoryStorage& shadow) {
     const bool unsealed = storage_ ? seal_due() || commit_failed_ : unsealed_;
     saved_ = {.image = files(),
+              .ledger = ledger_,
               .damaged = damaged_,
               .unsealed = unsealed,
               .may_be_older = may_be_older_ || (damaged_ && unsealed),
@@ -493,11 +511,9 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
     switch (change.kind) {
         case DiskChangeKind::Fail:
             disk_.fail(change.errors);
-            calls_failed_ = true;
             return DiskState::Sound;
         case DiskChangeKind::Fill:
             disk_.limit(disk_.bytes_used());
-            calls_failed_ = true;
             return DiskState::Sound;
         case DiskChangeKind::Mend:
             disk_.fail({});
@@ -535,9 +551,12 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
     before_doubt_ = saved_.before_doubt;
     cached_ = false;
     storage_.reset();
-    disk_.replace(change.kind == DiskChangeKind::Lose    ? SimDisk::Image()
-                  : change.kind == DiskChangeKind::Clone ? other->disk_.image()
-                                                         : saved_.image);
+    const Copy copy = change.kind == DiskChangeKind::Lose ? Copy()
+                      : change.kind == DiskChangeKind::Clone
+                          ? Copy{.image = other->disk_.image(), .ledger = other->ledger_}
+                          : saved_;
+    disk_.replace(copy.image);
+    ledger_ = copy.ledger;
     if (change.kind == DiskChangeKind::Lose) return DiskState::Lost;
     return judge(look(), shadow);
 }

@@ -9,7 +9,8 @@
 // write was misplaced, the storage may refuse to start. It must still not accept an older state if
 // the disk was sealed before the crash, and must never accept a changed entry. The same holds if
 // the newest part of a log in files is missing. A commit that has failed or was interrupted need
-// not stay on a damaged disk until a start has found it.
+// not stay on a damaged disk until a start has found it. Each excuse covers only the commits that
+// the damage has hit (damage_ledger.h), and an error needs a call that has really failed.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +20,7 @@
 #include <vector>
 
 #include "core/storage/store.h"
+#include "sim/disk/damage_ledger.h"
 #include "sim/disk/disk_change.h"
 #include "sim/disk/sim_disk.h"
 #include "sim/disk/sim_vfs.h"
@@ -119,7 +121,10 @@ class SqliteHost {
     Result<Recovered> find_at(const Place& place) const;
     SimDisk::Image files() const { return cached_ ? disk_.cached_image() : disk_.image(); }
     Result<Recovered> look();
-    bool is_sound() const { return !damaged_ && !calls_failed_ && !commit_failed_; }
+    bool calls_failed() const { return disk_.failures() > failures_before_opening_; }
+    bool is_sound() const {
+        return !damaged_ && !disk_.failing() && !calls_failed() && !commit_failed_;
+    }
     void check_log();
     bool keeps_for_good(uint64_t rows);
     void lose_power();
@@ -136,6 +141,7 @@ class SqliteHost {
     DiskState judge(const Result<Recovered>& found, const MemoryStorage& shadow);
 
     const Setup setup_;
+    DamageLedger ledger_;
     SimDisk disk_;
     SimVfs vfs_;
     std::unique_ptr<Store> storage_;
@@ -143,6 +149,7 @@ class SqliteHost {
     // A copy of the files, with the values that the members of the same names have for it.
     struct Copy {
         SimDisk::Image image;
+        DamageLedger ledger;
         bool damaged = false;
         bool unsealed = false;
         bool may_be_older = false;
@@ -158,8 +165,9 @@ class SqliteHost {
     bool unsealed_ = false;
     // The same, but until the next seal. An older copy of the newest log file then looks intact.
     bool end_unknown_ = false;
-    bool may_be_older_ = false;      // the damage may look like an older, intact state
-    bool calls_failed_ = false;      // or may have, since the storage was opened
+    bool may_be_older_ = false;             // the damage may look like an older, intact state
+    uint64_t failures_before_opening_ = 0;  // these two: see SimDisk::failures
+    uint64_t failures_at_comparison_ = 0;
     bool commit_failed_ = false;     // since the storage was opened
     std::size_t failed_writes_ = 0;  // in that commit, until the crash
     // A process has ended, and no other one has started since. So the system's cache may hold what
