@@ -100,7 +100,7 @@ std::function<void()> Nemesis::begin(const NemesisFault& fault) {
 
 void Nemesis::strike() {
     const uint64_t ordinal = strike_ordinal_++;
-    if (rests_ || active_.size() >= setup_.active_max) return;
+    if (rests_ || is_busy()) return;
     const NemesisFault* fault =
         fault_for(world_.chance().draw(ChanceKind::NemesisKind, 0, ordinal));
     if (fault == nullptr) return;
@@ -213,6 +213,20 @@ std::function<void()> Nemesis::begin(NemesisKind kind) {
             begin_lag(any_server());
             return {};
         default:
+            return begin_addition(kind);
+    }
+}
+
+std::function<void()> Nemesis::begin_addition(NemesisKind kind) {
+    switch (kind) {
+        case NemesisKind::FailDiskCall:
+            return begin_failing_call(any_server(), false);
+        case NemesisKind::OldMessages:
+            return begin_old_messages(any_server());
+        case NemesisKind::LeaderReturns:
+            if (const auto leader = current_leader(world_)) begin_return(*leader);
+            return {};
+        default:
             CHECK(false);  // a change of a disk
     }
     return {};
@@ -273,6 +287,10 @@ bool Nemesis::dies_at(uint32_t position, const Write& write) {
     // Only a crash can leave some parts of a write, and few writes have several.
     const bool has_parts = std::popcount(kind) > 2 || (write.hard_state && !write.append.empty());
     const uint64_t fault = below(detail(), has_parts ? 16 : 6);
+    if (fault < 4 && setup_.fail_disk_call > 0) {
+        end_after(down, begin_failing_call(position, true));
+        return false;
+    }
     if (fault < 2) {
         DiskChange fails{.kind = DiskChangeKind::Fail};
         (fault == 0 ? fails.errors.read : fails.errors.write) = true;
@@ -503,9 +521,7 @@ void Nemesis::begin_lag(uint32_t target) {
         lags_.reset();
         if (stopped_) return;
         // With the writes that are still in flight.
-        if ((detail() & 1) != 0) {
-            faults_.ongoing().end(faults_.ongoing().crash(target, CrashMoment::Now));
-        }
+        if ((detail() & 1) != 0) restart_at_once(target);
         mend();
     });
 }

@@ -43,8 +43,12 @@ class Nemesis {
     void end_after(Duration lasts, std::function<void()> end);
     // Starts a fault. The result ends it; it is empty if the fault could not start.
     std::function<void()> begin(NemesisKind kind);
+    std::function<void()> begin_addition(NemesisKind kind);
     std::function<void()> until_ended(const OngoingFaults::Fault& fault);
     std::function<void()> begin_crash(const std::vector<uint32_t>& targets);
+    void restart_at_once(uint32_t target) {
+        faults_.ongoing().end(faults_.ongoing().crash(target, CrashMoment::Now));
+    }
     std::function<void()> begin_crash_loop(uint32_t target);
     std::function<void()> begin_pause(uint32_t target);
     std::function<void()> begin_partition();
@@ -68,9 +72,19 @@ class Nemesis {
     std::function<void()> begin_failing_disk(uint32_t target, const DiskChange& change);
     std::function<void()> begin_changed_bits(uint32_t target, const DiskChange& change);
     std::function<void()> begin_damage(uint32_t target, const DiskChange& change);
+    std::function<void()> begin_recent_damage(uint32_t target, DiskChange change);
     std::function<void()> begin_roll_back(uint32_t target);
     std::function<void()> begin_swap(uint32_t target);
+    std::function<void()> begin_failing_call(uint32_t target, bool in_write);
     DiskChange some_errors();
+    std::function<void()> hold_messages_to(uint32_t target, Ratio share);
+    std::function<void()> begin_old_messages(uint32_t target);
+    class Return;
+    void begin_return(uint32_t leader);
+    // True if no further fault may begin now.
+    bool is_busy() const {
+        return active_.size() >= setup_.active_max || active_.contains(return_);
+    }
     bool may_damage(uint32_t target) const;
     std::function<void()> change_links(
         const std::vector<Network::Direction>& links,
@@ -110,6 +124,7 @@ class Nemesis {
     std::map<uint64_t, uint64_t> states_;  // how often each has occurred, by the hash of its name
     std::optional<uint32_t> aim_;          // the next any_server()
     uint64_t aimed_partition_ = 0;         // the number of the last such fault
+    uint64_t return_ = 0;                  // the same
 };
 
 }  // namespace wavetank

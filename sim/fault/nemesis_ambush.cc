@@ -42,7 +42,7 @@ void Nemesis::on_rare_state(uint32_t position, const char* state) {
 
 void Nemesis::ambush(uint32_t position, const char* state, uint64_t plan) {
     const NemesisFault* fault = fault_for(plan);
-    if (stopped_ || rests_ || fault == nullptr || active_.size() >= setup_.active_max) return;
+    if (stopped_ || rests_ || fault == nullptr || is_busy()) return;
     if (world_.tracing()) {
         world_.trace({TraceKind::Wake, world_.node(position).id(), {}},
                      std::string("ambush: ") + state);
@@ -59,7 +59,7 @@ void Nemesis::ambush(uint32_t position, const char* state, uint64_t plan) {
     agenda_.at(world_.now() + Duration{static_cast<int64_t>(wait)}, [=, this] {
         const bool replaces =
             fault->kind == NemesisKind::Partition && active_.contains(aimed_partition_);
-        if (stopped_ || rests_ || (active_.size() >= setup_.active_max && !replaces)) return;
+        if (stopped_ || rests_ || (is_busy() && !replaces)) return;
         const std::optional<uint32_t> lagged = lags_;
         const std::function<void()> end = begin_aimed(*fault, position, plan);
         if (end || lags_ != lagged) entry_of_ambush().set_done();
@@ -91,7 +91,7 @@ std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t p
     // So short that what is on its way reaches the server's next life.
     if (fault.kind == NemesisKind::Crash && choice_of(plan, 3, 4) != 0) {
         if (!may_stop({position})) return {};
-        faults_.ongoing().end(faults_.ongoing().crash(position, CrashMoment::Now));
+        restart_at_once(position);
         faults_.try_disk(position);
         entry_of(fault.kind).set_done();
         entry_of_ambush().set_done();

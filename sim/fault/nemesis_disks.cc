@@ -29,6 +29,7 @@ std::function<void()> Nemesis::begin_disk_fault(DiskChangeKind kind) {
             change.bits = 1 + static_cast<uint32_t>(below(detail(), 4));
             if (!world_.node(target).capabilities().keeps_damage)
                 return begin_changed_bits(target, change);
+            if ((detail() & 1) != 0) return begin_recent_damage(target, change);
             return begin_damage(target, change);
         case DiskChangeKind::Misplace:
             change.where =
@@ -57,6 +58,17 @@ DiskChange Nemesis::some_errors() {
             .errors = {(kinds & 1) != 0, (kinds & 2) != 0, (kinds & 4) != 0}};
 }
 
+// A plain commit has two calls; a start, a snapshot or a new file of the log has dozens.
+std::function<void()> Nemesis::begin_failing_call(uint32_t target, bool in_write) {
+    constexpr uint64_t kCalls[] = {2, 2, 8, 32};
+    if (world_.node(target).lost_for_good()) return {};
+    DiskChange change = some_errors();
+    change.errors.only_call = 1 + below(detail(), kCalls[below(detail(), std::size(kCalls))]);
+    std::function<void()> end = begin_failing_disk(target, change);
+    if (end && !in_write && below(detail(), 3) == 0) restart_at_once(target);
+    return end;
+}
+
 // The server may stop because of this. Its disk is not damaged.
 std::function<void()> Nemesis::begin_failing_disk(uint32_t target, const DiskChange& change) {
     if (!may_stop({target})) return {};
@@ -65,9 +77,8 @@ std::function<void()> Nemesis::begin_failing_disk(uint32_t target, const DiskCha
         --stopping_[target];
         faults_.ongoing().end(disturbance);
         // The server of a library may go on. Then the operator restarts it, or notices nothing.
-        if (world_.node(target).goes_on_after_error() && (detail() & 1) != 0) {
-            faults_.ongoing().end(faults_.ongoing().crash(target, CrashMoment::Now));
-        }
+        if (world_.node(target).goes_on_after_error() && (detail() & 1) != 0)
+            restart_at_once(target);
         faults_.try_disk(target);
     };
 }
@@ -76,7 +87,7 @@ std::function<void()> Nemesis::begin_failing_disk(uint32_t target, const DiskCha
 // lost: the disk has all data again when the fault has ended.
 std::function<void()> Nemesis::begin_changed_bits(uint32_t target, const DiskChange& change) {
     std::function<void()> end = begin_failing_disk(target, change);
-    if (end) faults_.ongoing().end(faults_.ongoing().crash(target, CrashMoment::Now));
+    if (end) restart_at_once(target);
     return end;
 }
 
@@ -92,6 +103,18 @@ std::function<void()> Nemesis::begin_damage(uint32_t target, const DiskChange& c
         --stopping_[target];
         faults_.try_disk(target);
     };
+}
+
+// Changes one of the last entries, and restarts the server before a seal or a snapshot can follow.
+std::function<void()> Nemesis::begin_recent_damage(uint32_t target, DiskChange change) {
+    const MemoryStorage& disk = world_.node(target).storage();
+    const uint64_t entries = disk.last_index().value() - disk.base().index.value();
+    if (entries == 0) return begin_damage(target, change);
+    const uint64_t back = below(detail(), std::min<uint64_t>(entries, 8));
+    change.place.entry = LogIndex(disk.last_index().value() - back);
+    std::function<void()> end = begin_damage(target, change);
+    if (end) restart_at_once(target);
+    return end;
 }
 
 // Copies the disk at the start of the fault, and restores the copy at the end. The server cannot

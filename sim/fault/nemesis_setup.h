@@ -89,6 +89,12 @@ struct NemesisSetup {
     uint32_t active_max = 3;    // faults at the same time
     // Servers are added as witnesses while there are fewer than this number.
     uint32_t witnesses_max = 0;
+    // Further weights.
+    uint32_t fail_disk_call = 0;  // a single call fails on the disk of one server
+    // The links to one server hold half of their messages (LinkQuality::hold). It often restarts at
+    // the end.
+    uint32_t old_messages = 0;
+    uint32_t leader_returns = 0;  // see nemesis_past.cc
 };
 
 // A kind of fault. A new one needs a weight in NemesisSetup and in the scenario schema, a row here,
@@ -127,6 +133,9 @@ enum class NemesisKind : uint8_t {
     SwapDisk,
     LoseLog,
     LagDisk,
+    FailDiskCall,
+    OldMessages,
+    LeaderReturns,
 };
 constexpr int64_t kLagDurations = 8;
 enum class NemesisClass : uint8_t {
@@ -134,6 +143,7 @@ enum class NemesisClass : uint8_t {
     RestoredDisk,  // rare in the swarm, because afterwards most oracles are off
     DiskDamage,    // only for servers with SQLite
     Request,       // of an operator; followed by another fault more often
+    Addition,      // the swarm adds it to the faults of any profile
 };
 struct NemesisFault {
     NemesisKind kind;
@@ -188,6 +198,11 @@ inline constexpr NemesisFault kNemesisFaults[] = {
     {NemesisKind::LoseLog, "lose_log", &NemesisSetup::lose_log, NemesisClass::DiskDamage,
      DiskChangeKind::LoseLog},
     {NemesisKind::LagDisk, "lag_disk", &NemesisSetup::lag_disk},
+    {NemesisKind::FailDiskCall, "fail_disk_call", &NemesisSetup::fail_disk_call,
+     NemesisClass::Addition},
+    {NemesisKind::OldMessages, "old_messages", &NemesisSetup::old_messages, NemesisClass::Addition},
+    {NemesisKind::LeaderReturns, "leader_returns", &NemesisSetup::leader_returns,
+     NemesisClass::Addition},
 };
 
 // True if any kind of fault is enabled.

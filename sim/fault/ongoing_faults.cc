@@ -149,7 +149,9 @@ bool OngoingFaults::release_disk(uint32_t position) {
 }
 
 OngoingFaults::Fault OngoingFaults::disturb_disk(uint32_t position, const DiskChange& change) {
-    return begin({Kind::DiskDisturbed, position}, change);
+    DiskChange named = change;
+    named.errors.fault = last_number_ + 1;  // `settle` may apply it several times
+    return begin({Kind::DiskDisturbed, position}, named);
 }
 
 bool OngoingFaults::mend_disk(uint32_t position) {

@@ -46,6 +46,8 @@ enum class ChanceKind : uint32_t {
     TurnPlace,
     StepJitter,
     Ambush,
+    LinkHold,
+    HeldFor,
 };
 
 class Chance {

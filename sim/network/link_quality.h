@@ -21,12 +21,15 @@ struct LinkQuality {
     Latency reorder_delay{.kind = LatencyKind::Uniform, .base = {}, .spread = milliseconds(10)};
     uint64_t bytes_per_second = 0;       // 0: unlimited
     uint64_t queue_bytes_max = 1 << 20;  // with a limited bandwidth: further messages are lost
+    // Share of the messages between servers that wait until their receiver has its present role
+    // again, in a later term or after a restart (sim/world/held_messages.h).
+    Ratio hold = {};
     friend bool operator==(const LinkQuality&, const LinkQuality&) = default;
 };
 WAVETANK_FIELDS(LinkQuality, latency, loss, duplicate, reorder, reorder_delay, bytes_per_second,
-                queue_bytes_max, corrupt);
+                queue_bytes_max, corrupt, hold);
 inline LinkQuality without_random_faults(LinkQuality quality) {
-    quality.loss = quality.duplicate = quality.corrupt = quality.reorder = Ratio();
+    quality.loss = quality.duplicate = quality.corrupt = quality.reorder = quality.hold = Ratio();
     return quality;
 }
 

@@ -22,6 +22,7 @@ const LinkProfile* Network::profile_of(const LinkQuality& quality) {
     for (const auto& profile : profiles_) {
         if (profile->quality == quality) return profile.get();
     }
+    any_holds_ |= !quality.hold.never();
     profiles_.push_back(std::make_unique<LinkProfile>(quality));
     return profiles_.back().get();
 }
@@ -95,6 +96,12 @@ std::string Network::why_not_yet(const MessageFault& fault) const {
     }
     if (sent(direction) >= fault.number) return "the link was cut, or has lost the message itself";
     return "the messages in this direction end with number " + std::to_string(sent(direction));
+}
+
+bool Network::draw_hold(Direction direction) {
+    const Ratio hold = present(direction).quality.hold;
+    return direction.from < servers_ && !hold.never() &&
+           hold.happens(chance_.draw(ChanceKind::LinkHold, place_of(direction), hold_draws_++));
 }
 
 inline bool Network::happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number) {

@@ -92,6 +92,7 @@ class Network {
     // Those that a cut has lost, or that a clog has held back.
     uint64_t hindered(Direction direction) const { return link_of(direction).hindered; }
     void on_lost(Direction direction) {
+        link_of(direction).greeted = false;
         if (is_cut(direction)) ++link_of(direction).hindered;
     }
     // What limited bandwidth has done to all messages so far.
@@ -100,6 +101,12 @@ class Network {
         uint64_t overflows = 0;    // messages that did not fit into a queue
     };
     const Congestion& congestion() const { return congestion_; }
+    // A real connection loses a message only when it breaks. On the next one, the sender leaves out
+    // some fields until it hears the other end (core/wire/newer_fields.h).
+    bool greeted(Direction direction) const { return link_of(direction).greeted; }
+    void on_heard(Direction direction) { link_of({direction.to, direction.from}).greeted = true; }
+    // Draws whether a message that arrives now is kept for later (LinkQuality::hold).
+    bool holds_next(Direction direction) { return any_holds_ && draw_hold(direction); }
     // Adds each fault of a message to `faults`, which must outlive the network. A run in which
     // they replace the random faults is the same run. Only the first copy of a message is logged.
     void log_to(std::vector<MessageFault>* faults) { log_ = faults; }
@@ -155,6 +162,7 @@ class Network {
         Duration distance;
         uint32_t cuts = 0;
         bool clogged = false;
+        bool greeted = false;
         std::vector<EventQueue::What> held;
         uint64_t hindered = 0;
     };
@@ -179,6 +187,7 @@ class Network {
     }
     Direction direction_of(const MessageFault& fault) const;
     WAVETANK_FLATTEN Arrivals draw(Link& link, uint32_t place, Instant now, uint64_t bytes);
+    WAVETANK_OUTLINE bool draw_hold(Direction direction);
     bool happens(MessageFate fate, bool by_chance, uint32_t place, uint64_t number);
     bool pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves);
     const LinkProfile* profile_of(const LinkQuality& quality);
@@ -196,6 +205,8 @@ class Network {
     uint64_t cuts_ = 0;       // of all links
     uint64_t clogs_ = 0;      // links
     uint64_t overrides_ = 0;  // links whose present quality is not their standing one
+    bool any_holds_ = false;  // a link has had such a quality
+    uint64_t hold_draws_ = 0;
 };
 
 }  // namespace wavetank

@@ -53,6 +53,7 @@ Needs needs_of_link(const LinkQuality& quality, const std::string& block) {
         {{!quality.loss.never(), block + ".loss", {of, "single messages that are lost"}},
          {!quality.duplicate.never(), block + ".duplicate", {of, "repeated messages"}},
          {!quality.reorder.never(), block + ".reorder", {of, "reordered messages"}},
+         {!quality.hold.never(), block + ".hold", {of, "messages that are held back"}},
          {!quality.corrupt.never(), block + ".corrupt", {of, "changed messages"}},
          {quality.bytes_per_second > 0, block + ".bytes_per_second", {of, "a limited bandwidth"}}});
 }
@@ -316,9 +317,13 @@ Needs needs_of(const NemesisFault& fault) {
         case ClockStrobe:
         case StallDisk:
         case LagDisk:
+        case OldMessages:
+        case LeaderReturns:
             return {{&Can::simulated, "a simulated world"}};
         case SwapDisk:
             return {kSimulatedDisk, kEmptyStart};
+        case FailDiskCall:
+            return needs_of_disk({.kind = DiskChangeKind::Fail});
         case FailDisk:
         case FillDisk:
         case SlowDisk:

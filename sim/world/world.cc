@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
 #include "core/base/visit.h"
+#include "core/wire/newer_fields.h"
 #include "sim/network/message_digest.h"
 #include "sim/network/payloads.h"
 #include "sim/network/round_trip.h"
@@ -165,10 +166,38 @@ inline void World::arrive(Network::Direction direction, const QueuedEvent& event
         lose({event.kind, event.subject});
     } else if (node.paused()) {
         defer(direction.to, event);
+    } else if (network_.holds_next(direction)) {
+        hold(direction, event);
     } else {
         ++counts_.deliveries;
         offer(node, {event.kind, event.subject});
     }
+}
+
+void World::hold(Network::Direction direction, const QueuedEvent& event) {
+    const Message* message = event.kind == EventKind::PeerMessage
+                                 ? &std::get<Recv>(peer_flights_[event.subject].input).message
+                                 : nullptr;
+    const Node& node = *nodes_[direction.to];
+    if (tracing()) {
+        trace({TraceKind::Lost, node.id(), nodes_[direction.from]->id()},
+              fmt::format("{} is held back", message != nullptr ? name_of(*message) : "a message"));
+    }
+    const uint64_t bits = chance_.draw(ChanceKind::HeldFor, direction.to, counts_.events);
+    const EventQueue::What what{event.kind, event.subject, event.token};
+    if (const auto oldest = held_.hold({direction, what, message}, node, bits)) lose(*oldest);
+}
+
+void World::release_held(uint32_t sender, const Message* message) {
+    const Node& node = *nodes_[sender];
+    const std::vector<EventQueue::What> due = held_.release(node, message, network_);
+    if (due.empty()) return;
+    SOMETIMES("a message from the past arrives");
+    if (tracing()) {
+        trace({TraceKind::Fault, node.id(), {}, FaultKind::Network},
+              "gets messages that were held back in an earlier term, or before its restart");
+    }
+    for (const EventQueue::What& what : due) queue_.push(now_, what);
 }
 
 inline void World::at_node(const QueuedEvent& event) {
@@ -203,6 +232,7 @@ void World::deliver(Node& node, const EventQueue::What& input) {
         const Input& message = peer_flights_[input.subject].input;
         const Recv& recv = *std::get_if<Recv>(&message);
         give(node, TraceKind::Deliver, recv.from, [&] { return words_of_arrival(recv); });
+        network_.on_heard({peer_flights_[input.subject].from, node.position()});
         coincidences_.on_arrival(node.position(), recv.message, peer_flights_[input.subject].sent);
         node.on_message({.input = &message});
         peer_flights_.give_back(input.subject);
@@ -295,6 +325,8 @@ void World::send(uint32_t from, Send& send) {
             return observer()->on_malformed(ServerId(from + 1), *different);
         }
     }
+    if (!network_.greeted({from, to})) clear_newer_fields(send.message);
+    if (!held_.empty()) release_held(from, &send.message);
     const auto arrivals =
         network_.transit({from, to}, now_, [&] { return wire_bytes(send.message); });
     if (arrivals.count == 0) {

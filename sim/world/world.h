@@ -26,6 +26,7 @@
 #include "sim/record/trace.h"
 #include "sim/world/coincidences.h"
 #include "sim/world/conditions.h"
+#include "sim/world/held_messages.h"
 #include "sim/world/member_history.h"
 #include "sim/world/node.h"
 
@@ -263,6 +264,9 @@ class World {
     WAVETANK_RARE void defer(uint32_t position, const QueuedEvent& event);
     // A message has come to the end of its link. Its server takes it now or later, or it is lost.
     void arrive(Network::Direction direction, const QueuedEvent& event);
+    // See HeldMessages.
+    WAVETANK_RARE void hold(Network::Direction direction, const QueuedEvent& event);
+    WAVETANK_RARE void release_held(uint32_t sender, const Message* message);
     void at_node(const QueuedEvent& event);
     // The node handles this input now, or in a turn.
     void offer(Node& node, const EventQueue::What& input);
@@ -315,6 +319,7 @@ class World {
     Network network_;
     std::vector<std::unique_ptr<Node>> nodes_;
     std::vector<std::vector<EventQueue::What>> deferred_;  // of paused nodes, by position
+    HeldMessages held_;
     Slab<PeerFlight> peer_flights_;
     Slab<BytesFlight> bytes_flights_;
     Slab<RequestFlight> request_flights_;

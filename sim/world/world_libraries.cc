@@ -22,6 +22,7 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message, std
         trace(std::move(line), fmt::format("sends to {}: {}", to.value(), words));
     }
     if (observer_ != nullptr) observer_->on_library_send(nodes_[from]->id(), to, name);
+    if (!held_.empty()) release_held(from, nullptr);
     // A transport sends a large message in pieces. So its size alone must not make it get lost.
     const uint64_t bytes = std::min<uint64_t>(kMessageHeadBytes + message.size(),
                                               network_.standing(direction).queue_bytes_max);

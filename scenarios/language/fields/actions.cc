@@ -111,6 +111,7 @@ void list_fields(const Fields& f, const ChangeDisk& of) {
         f("read", error(&SimDisk::Errors::read));
         f("write", error(&SimDisk::Errors::write));
         f("sync", error(&SimDisk::Errors::sync));
+        f("only_call", error(&SimDisk::Errors::only_call));
     } else {
         f("write", change(&DiskChange::write));
     }

@@ -324,6 +324,11 @@ void read_setup_fields(const Block& file, Setup* setup) {
     const FieldReader<Setup> f(file, setup);
     list_cluster(f);
     if (file.has("disk")) check_disk(file.child("disk"), setup->disk);
+    if (!setup->client_network.hold.never()) {
+        file.child("client_network")
+            .error("hold",
+                   "hold is for messages between servers; use reorder for those of clients");
+    }
     const std::vector<Block> disks = file.children("server_disk");
     for (std::size_t i = 0; i < disks.size() && mistakes == file.notes().mistakes.size(); ++i) {
         // In a file that is cut off, nobody has reported it as missing.
