@@ -29,6 +29,7 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     draw_clients(draws, &setup);
     draw_past(draws, &setup);
     profile.shape(draws, &setup);
+    draw_additions(draws, target, &setup);
     draw_priorities(draws, &setup);
     draw_late_single_messages(draws, &setup);
     setup.timers = target == SwarmTarget::KeyValue && draws.happens("timers", 12);

@@ -66,6 +66,7 @@ void draw_weights(Draws& draws, bool sqlite, NemesisSetup* nemesis) {
     const std::map<NemesisClass, uint64_t> percents = {
         {NemesisClass::Fault, draws.one_of("nemesis.kinds", kPercents)},
         {NemesisClass::RestoredDisk, 12},
+        {NemesisClass::Addition, 0},
         {NemesisClass::DiskDamage, sqlite ? damage : 0},
         {NemesisClass::Request, draws.one_of("nemesis.kinds_asked_for", kPercents) * 3 / 2},
     };

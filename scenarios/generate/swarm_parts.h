@@ -7,6 +7,7 @@
 #include <string>
 
 #include "scenarios/generate/draws.h"
+#include "scenarios/generate/swarm.h"
 #include "sim/setup/setup.h"
 
 namespace wavetank {
@@ -27,6 +28,9 @@ void draw_members(Draws& draws, std::span<const uint32_t> sizes, Setup* setup);
 void draw_options(Draws& draws, Setup* setup);
 // Requires the options and the duration of the run.
 void draw_clients(Draws& draws, Setup* setup);
+// What the seeds of every profile may have besides its faults: single disk calls that fail,
+// messages from the past, an operator's long work, and a large state. Requires the profile's shape.
+void draw_additions(Draws& draws, SwarmTarget target, Setup* setup);
 // In some seeds, one early message of each server is seconds late. Requires the nemesis.
 void draw_late_single_messages(Draws& draws, Setup* setup);
 // Options that differ on single servers. Requires all other options and the clients.
@@ -73,8 +77,6 @@ void draw_operator(Draws& draws, Setup* setup);
 void draw_large_cluster(Draws& draws, Setup* setup);
 // Servers fall behind, and get their entries from the leader's files.
 void draw_long_log(Draws& draws, Setup* setup);
-// Snapshots follow each other while a backup needs several slices and pieces.
-void draw_large_backups(Draws& draws, Setup* setup);
 void draw_idle_hours(Draws& draws, Setup* setup);
 // For these: a round trip with its write takes a good part of an election timeout.
 void draw_short_timeouts(Draws& draws, Setup* setup);

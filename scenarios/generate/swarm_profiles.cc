@@ -28,8 +28,7 @@ std::span<const SwarmProfile> swarm_profiles() {
          Application},
         {"long log in files", 10, draw_long_log, {3}, LogFiles, Application},
         {"idle hours", 8, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
-        {"backups of a large state", 3, draw_large_backups, {1}, Memory, KeyValue},
-        {"large backlog", 5, draw_large_backlog, {2, 3}, Memory},
+        {"large backlog", 8, draw_large_backlog, {2, 3}, Memory},
     };
     return kProfiles;
 }

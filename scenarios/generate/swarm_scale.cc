@@ -60,36 +60,6 @@ void draw_long_log(Draws& draws, Setup* setup) {
     spread_operations(1500, setup);
 }
 
-// After one large write of each client, keeping the sessions alive makes the entries.
-void draw_large_backups(Draws& draws, Setup* setup) {
-    setup->options = Options();
-    setup->sessions = SessionLimits();
-    setup->client_network = LinkQuality();
-    WorkloadSetup& workload = setup->workload = WorkloadSetup();
-    draw_short_timeouts(draws, setup);
-    setup->disk.write = uniform({}, microseconds(300));
-    setup->options.snapshot_entries = draws.scaled("large_backups.snapshot_entries", {4, 40});
-    setup->options.snapshot_piece_bytes = 1 << 20;
-    workload.clients = 4;
-    workload.keys = 1000;
-    workload.operations_max = 1;
-    workload.mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0};
-    workload.value_bytes = 600'000;
-    workload.keep_alive = milliseconds(2);
-    workload.think = workload.backoff = uniform({}, milliseconds(5));
-    setup->timeline.push_back(
-        {.when = Expect{.metric = Metric::OperationsOk, .min = workload.clients}});
-    for (int i = 0; i < 4; ++i) {
-        setup->timeline.push_back(
-            {.after = milliseconds(1),
-             .action = MakeBackup{.within = milliseconds(30), .may_fail = true}});
-    }
-    setup->timeline.push_back({.action = RunClients{false}});
-    setup->timeline.push_back({.action = MakeBackup{}});
-    for (std::size_t i = 0; i < setup->timeline.size(); ++i)
-        setup->timeline[i].label = "step " + std::to_string(i + 1);
-}
-
 // Idle time costs only its heartbeats. 2^32 microseconds are 72 minutes.
 void draw_idle_hours(Draws& draws, Setup* setup) {
     const Duration timeout = draws.scaled_time("idle.timeout", {seconds(1), {5, 40}});

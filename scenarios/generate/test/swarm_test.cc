@@ -50,16 +50,25 @@ TEST(Swarm, DependsOnTheSeedAlone) {
     EXPECT_NE(draw_swarm(5).options, draw_swarm(6).options);
 }
 
-// The profile waits for the only write of each client, which a small limit of sessions could fail.
-TEST(Swarm, LargeBackupsHaveTheDefaultLimitsOfSessions) {
-    for (uint64_t seed = 0, drawn = 0; drawn < 50; ++seed) {
-        ASSERT_LT(seed, 1'000'000U) << "the profile is not drawn";
-        Draws draws(seed);
-        const std::string name = draw_profile(draws, SwarmTarget::KeyValue).name;
-        if (name != "backups of a large state") continue;
-        ++drawn;
-        EXPECT_TRUE(draw_swarm(seed).server_sessions.empty()) << seed;
+TEST(Swarm, AdditionsMeetManyProfiles) {
+    std::map<std::string, std::set<std::string>> profiles;
+    for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+        const wavetank::Setup setup = draw_swarm(seed);
+        if (!setup.nemesis) continue;
+        const auto count = [&](const char* addition, bool has_it) {
+            std::set<std::string>& met = profiles[addition];
+            if (has_it) met.insert(setup.story.substr(setup.story.find("Profile: ")));
+        };
+        count("fail_disk_call", setup.nemesis->fail_disk_call > 0);
+        count("old_messages", setup.nemesis->old_messages > 0);
+        count("leader_returns", setup.nemesis->leader_returns > 0);
+        count("backups", !setup.timeline.empty());
+        const bool is_large = setup.workload.value_bytes > 500'000;
+        count("large state", is_large);
+        // A client with one write cannot make up for a session that a small limit has ended.
+        EXPECT_TRUE(!is_large || setup.server_sessions.empty()) << seed;
     }
+    for (const auto& [addition, met] : profiles) EXPECT_GE(met.size(), 5U) << addition;
 }
 
 TEST(Swarm, EachSeedHasOneProfileByItsWeight) {

@@ -1,0 +1,106 @@
+// Faults and work that are drawn independently of the profile, so that each of them meets every
+// cluster and every other fault.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "scenarios/generate/swarm_parts.h"
+
+namespace wavetank {
+namespace {
+
+// A weight of so many quarters of the profile's own faults.
+uint32_t draw_weight(Draws& draws, const std::string& name, const NemesisSetup& nemesis) {
+    uint64_t own = 0;
+    for (const NemesisFault& fault : kNemesisFaults) {
+        if (fault.of != NemesisClass::Addition) own += nemesis.*fault.weight;
+    }
+    return static_cast<uint32_t>((own * draws.scaled(name + ".quarters", {1, 4}) + 3) / 4);
+}
+
+// A deposed leader must collect several entries, and its successor must get one soon.
+void draw_returning_leaders(Draws& draws, Setup* setup) {
+    NemesisSetup& nemesis = setup->nemesis.value();
+    const Duration timeout = setup->options.election_timeout_min;
+    nemesis.leader_returns = 2 * draw_weight(draws, "added.leader_returns", nemesis);
+    nemesis.interval = uniform({}, std::min(largest_latency(nemesis.interval), timeout * 4));
+    WorkloadSetup& workload = setup->workload;
+    workload.clients = std::max(workload.clients, 3U);
+    workload.think = uniform({}, timeout * int64_t{workload.lanes});
+    workload.backoff = uniform({}, timeout / 4);
+    const Duration round =
+        slowest_round(*setup) + largest_latency(setup->client_network.latency) * 2;
+    workload.request_timeout = std::min(workload.request_timeout, std::max(timeout, round * 2));
+}
+
+// Measuring the state takes three slices of 1 MiB, and saving it several. After one large write of
+// each client, keeping the sessions alive makes the entries.
+void draw_large_state(Draws& draws, Setup* setup) {
+    Options& options = setup->options;
+    const Options timing = std::exchange(options, Options());
+    options.election_timeout_min = timing.election_timeout_min;
+    options.election_timeout_max = timing.election_timeout_max;
+    options.heartbeat_interval = timing.heartbeat_interval;
+    options.snapshot_entries = draws.scaled("large_state.snapshot_entries", {8, 80});
+    options.snapshot_trailing_entries = 0;
+    options.snapshot_piece_bytes = 1 << 20;
+    setup->sessions = SessionLimits();
+    setup->network.bytes_per_second = 0;
+    setup->links.clear();
+    setup->duration = std::min(setup->duration, options.election_timeout_max * 8);
+    const Duration request_timeout = setup->workload.request_timeout;
+    WorkloadSetup& workload = setup->workload = WorkloadSetup();
+    workload.request_timeout = request_timeout;
+    workload.operation_timeout = std::max(workload.operation_timeout, request_timeout * 2);
+    workload.clients = 5;
+    workload.keys = 1000;
+    workload.operations_max = 1;
+    workload.mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0};
+    workload.value_bytes = 530'000;
+    workload.keep_alive = options.heartbeat_interval;
+    workload.think = workload.backoff = uniform({}, options.heartbeat_interval);
+    workload.may_be_unanswered = true;
+}
+
+// Backups follow each other while the faults last, and any server may be asked for a snapshot.
+void draw_long_work(Draws& draws, Setup* setup) {
+    constexpr int64_t kBackups = 4;
+    const Duration span = microseconds(setup->duration.nanos / 1000 / (2 * kBackups));
+    for (int64_t i = 1; i <= kBackups; ++i) {
+        setup->timeline.push_back({.after = span,
+                                   .action = MakeBackup{.within = span, .may_fail = true},
+                                   .label = "step " + std::to_string(i)});
+    }
+    NemesisSetup& nemesis = setup->nemesis.value();
+    nemesis.snapshot = std::max(nemesis.snapshot, draw_weight(draws, "added.snapshot", nemesis));
+}
+
+}  // namespace
+
+void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
+    // A fault that stays, or hours of rest, are the point of some profiles.
+    if (!setup->nemesis || largest_latency(setup->nemesis->duration) > seconds(600)) return;
+    NemesisSetup& nemesis = *setup->nemesis;
+    const bool is_library = target <= SwarmTarget::Library;
+    const bool has_files = setup->disk.storage != StorageKind::Memory;
+    if (draws.happens("added.fail_disk_call", has_files ? 40 : is_library ? 15 : 3))
+        nemesis.fail_disk_call = draw_weight(draws, "added.fail_disk_call", nemesis);
+    // Damage shows most at the end of a busy log, where it looks like an interrupted write.
+    if (has_files && !is_library && draws.happens("added.rot_disk", 20))
+        nemesis.rot_disk =
+            std::max(nemesis.rot_disk, draw_weight(draws, "added.rot_disk", nemesis));
+    if (setup->servers >= 2 && draws.happens("added.old_messages", 10))
+        nemesis.old_messages = draw_weight(draws, "added.old_messages", nemesis);
+    // Only among five servers can a leader lose entries that a follower has acknowledged.
+    const uint64_t returns = !is_library ? 3 : setup->servers >= 5 ? 20 : 4;
+    const bool is_small = setup->workload.value_bytes < 10'000;
+    if (setup->servers >= 3 && is_small && draws.happens("added.leader_returns", returns))
+        return draw_returning_leaders(draws, setup);
+    if (is_library || !setup->timeline.empty()) return;
+    const bool is_large = target == SwarmTarget::KeyValue && !has_files && setup->servers <= 5 &&
+                          draws.happens("added.large_state", 1);
+    if (is_large) draw_large_state(draws, setup);
+    if (is_large || draws.happens("added.long_work", 10)) draw_long_work(draws, setup);
+}
+
+}  // namespace wavetank
