@@ -43,7 +43,6 @@ void draw_large_state(Draws& draws, Setup* setup) {
     options.heartbeat_interval = timing.heartbeat_interval;
     options.snapshot_entries = draws.scaled("large_state.snapshot_entries", {8, 80});
     options.snapshot_trailing_entries = 0;
-    options.snapshot_piece_bytes = 1 << 20;
     setup->sessions = SessionLimits();
     setup->network.bytes_per_second = 0;
     setup->links.clear();
@@ -62,17 +61,25 @@ void draw_large_state(Draws& draws, Setup* setup) {
     workload.may_be_unanswered = true;
 }
 
-// Backups follow each other while the faults last, and any server may be asked for a snapshot.
+// Backups of many pieces follow each other while the faults last, and other operators ask for
+// snapshots, transfers or new members meanwhile.
 void draw_long_work(Draws& draws, Setup* setup) {
-    constexpr int64_t kBackups = 4;
+    constexpr int64_t kBackups = 8;
     const Duration span = microseconds(setup->duration.nanos / 1000 / (2 * kBackups));
+    const Duration within = std::max(span, setup->options.election_timeout_max * 2);
     for (int64_t i = 1; i <= kBackups; ++i) {
         setup->timeline.push_back({.after = span,
-                                   .action = MakeBackup{.within = span, .may_fail = true},
+                                   .action = MakeBackup{.within = within, .may_fail = true},
                                    .label = "step " + std::to_string(i)});
     }
+    setup->options.snapshot_piece_bytes = std::max(16U, setup->workload.value_bytes / 2);
     NemesisSetup& nemesis = setup->nemesis.value();
-    nemesis.snapshot = std::max(nemesis.snapshot, draw_weight(draws, "added.snapshot", nemesis));
+    for (const NemesisFault& request : kNemesisFaults) {
+        const std::string name = std::string("added.") + request.name;
+        if (request.of != NemesisClass::Request || !draws.happens(name, 60)) continue;
+        nemesis.*request.weight =
+            std::max(nemesis.*request.weight, draw_weight(draws, name, nemesis));
+    }
 }
 
 }  // namespace
@@ -100,7 +107,7 @@ void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
     const bool is_large = target == SwarmTarget::KeyValue && !has_files && setup->servers <= 5 &&
                           draws.happens("added.large_state", 1);
     if (is_large) draw_large_state(draws, setup);
-    if (is_large || draws.happens("added.long_work", 10)) draw_long_work(draws, setup);
+    if (is_large || draws.happens("added.long_work", 8)) draw_long_work(draws, setup);
 }
 
 }  // namespace wavetank
