@@ -46,7 +46,8 @@ void draw_large_state(Draws& draws, Setup* setup) {
     setup->sessions = SessionLimits();
     setup->network.bytes_per_second = 0;
     setup->links.clear();
-    setup->duration = std::min(setup->duration, options.election_timeout_max * 8);
+    setup->duration =
+        std::min(setup->duration, std::max(options.election_timeout_max * 8, seconds(1)));
     const Duration request_timeout = setup->workload.request_timeout;
     WorkloadSetup& workload = setup->workload = WorkloadSetup();
     workload.request_timeout = request_timeout;

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/base/hash.h"
+#include "sim/disk/sqlite_places.h"
 
 namespace wavetank {
 namespace {
@@ -35,6 +36,7 @@ void DamageLedger::on_damage(const std::string& file, SimDisk::Range range) {
             const uint64_t written_end = written.offset + written.size;
             if (in != name || written_end <= range.offset || end <= written.offset) continue;
             commit->hit = true;
+            commit->hit_in_wal |= file == kWalFile;
             // Nothing of earlier commits is left there.
             if (written.offset <= range.offset && end <= written_end) return;
         }
@@ -65,19 +67,26 @@ void DamageLedger::on_start(ServerId server, const Recovered& found) {
     Commit& last = commits_.back();
     last.written.insert(last.written.end(), gone.written.begin(), gone.written.end());
     last.hit |= gone.hit;
+    last.hit_in_wal |= gone.hit_in_wal;
 }
 
-std::string DamageLedger::unexplained(ServerId server, const Recovered& found, bool in_wal) const {
+std::string DamageLedger::unexplained(ServerId server, const Recovered& found) const {
     if (is_foreign(server)) return fmt::format("these are the files of server {}", owner_.value());
     const auto kept = std::find_if(
         commits_.rbegin(), commits_.rend(),
         [outline = outline_of(found)](const Commit& commit) { return commit.after == outline; });
     if (kept == commits_.rend()) return "none of its recent commits has left this state";
     std::size_t intact = 0;
-    bool hidden = false;
-    for (auto lost = kept.base(); lost != commits_.end(); ++lost) {
-        if (!lost->hit && !lost->in_doubt && !hidden) ++intact;
-        hidden = in_wal && lost->hit;
+    bool hides_next = false;
+    for (auto commit = commits_.begin(); commit != commits_.end(); ++commit) {
+        const auto wal = std::ranges::find(commit->written, hash_bytes(kWalFile), &Written::file);
+        const bool is_hidden = hides_next && wal != commit->written.end();
+        if (commit >= kept.base() && !commit->hit && !commit->in_doubt && !is_hidden) ++intact;
+        if (wal == commit->written.end()) continue;
+        // The end of a hidden transaction cannot be seen if its first frame has its salts in
+        // another sector than its first 8 bytes.
+        const bool hides_end = (wal->range.offset + 8) % SimDisk::kSectorBytes == 0;
+        hides_next = commit->hit_in_wal || (is_hidden && hides_end);
     }
     if (intact == 0) return "";
     return fmt::format("its last {} commits are missing, and no fault has touched {} of them",

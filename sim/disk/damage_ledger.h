@@ -1,7 +1,8 @@
 // Which commits of a storage a fault has really hit. Damage to the last commits looks like a write
 // that a crash has interrupted, so a correct storage may start without them. It may not lose any
 // other commit: an intact one proves that all before it were durable. So the ledger knows which
-// bytes each commit has written, and which bytes faults have changed since.
+// bytes each commit has written, and which bytes faults have changed since. In SQLite's write-ahead
+// log, damage to a transaction can also hide the next one (core/storage/wal_audit.h).
 #pragma once
 
 #include <cstdint>
@@ -29,9 +30,8 @@ class DamageLedger {
     // True if the files are damaged, or belong to another server.
     bool explains_refusal(ServerId server) const { return hit_ || is_foreign(server); }
     // Why the damage does not explain that this server's storage has found this state; empty if it
-    // does. `in_wal`: the log is in SQLite, where damage to one transaction can also hide the next
-    // one (core/storage/wal_audit.h).
-    std::string unexplained(ServerId server, const Recovered& found, bool in_wal) const;
+    // does.
+    std::string unexplained(ServerId server, const Recovered& found) const;
 
  private:
     // Enough of a state to recognize it.
@@ -54,6 +54,7 @@ class DamageLedger {
         std::vector<Written> written;
         bool in_doubt = false;
         bool hit = false;
+        bool hit_in_wal = false;
     };
     std::deque<Commit> commits_{1};  // the newest ones; at first, an empty disk
     ServerId owner_;                 // zero: the disk is empty

@@ -128,7 +128,10 @@ uint64_t SimDisk::bytes_used() const {
 SimDisk::Status SimDisk::write(File& file, uint64_t offset, std::string_view bytes) {
     if (dead()) return Status::Failed;
     const bool fails = !alive() || counted(errors_.write_fails());
-    if (ledger_ != nullptr) ledger_->on_write(file.name, {offset, bytes.size()});
+    // A start writes the bytes of earlier commits again. They stay theirs.
+    const bool is_new =
+        offset > file.seen.size() || file.seen.compare(offset, bytes.size(), bytes) != 0;
+    if (ledger_ != nullptr && is_new) ledger_->on_write(file.name, {offset, bytes.size()});
     if (fails || counted(!has_room(file, offset + bytes.size()))) {
         if (hazards_.short_writes) write_short(file, offset, bytes);
         return listed(fails ? Status::Failed : Status::Full, "writes", file.name);

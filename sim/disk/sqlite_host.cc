@@ -195,7 +195,7 @@ DiskState SqliteHost::judge(const Result<Recovered>& found, const MemoryStorage&
     const std::optional<LogIndex> changed = changed_entry(states);
     const bool lacks_only_doubt = damaged_ && before_doubt_ && same(found.value(), *before_doubt_);
     const std::string excess =
-        may_be_older_ ? ledger_.unexplained(setup_.server, found.value(), !setup_.log_files) : "";
+        may_be_older_ ? ledger_.unexplained(setup_.server, found.value()) : "";
     if (changed || !((may_be_older_ && excess.empty()) || lacks_only_doubt)) {
         report({.what = changed ? fmt::format("returns entry {} with other content than it has "
                                               "written",
