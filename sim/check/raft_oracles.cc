@@ -12,6 +12,7 @@ RaftOracles::RaftOracles(Cluster cluster, Findings& findings, const Conformance&
     : safety_(std::move(cluster), findings), acknowledged_(safety_.executed(), findings) {
     if (conformance.limits) limits_.emplace(safety_, findings);
     if (conformance.required_actions) required_.emplace(safety_, findings);
+    if (conformance.replies) scope_.emplace(safety_.shadow(), findings);
     if (required_ || !conformance.replies) return;
     requests_.emplace(safety_.shadow(), findings, safety_.executed());
     status_.emplace(safety_.shadow(), findings, nullptr);
@@ -27,6 +28,7 @@ void RaftOracles::on_step(const Observation& now) {
     saw_step_ = true;
     ServerShadow& server = safety_.shadow().server(now.server);
     limits_ ? limits_->on_step(server, now) : safety_.on_step(now);
+    if (scope_) scope_->on_step(server, now);
     if (required_) required_->on_step(server, now);
     if (requests_) now.dies ? requests_->on_dying(now.server) : requests_->on_step(server, now);
 }
@@ -60,6 +62,7 @@ void RaftOracles::on_durable(ServerId server, WriteId upto) {
 }
 
 void RaftOracles::on_request(ServerId server, const ClientRequest& request) {
+    if (scope_) scope_->on_request(server, request);
     if (required_) required_->on_request(server, request);
     if (requests_) requests_->on_request(server, request);
     if (status_) status_->on_request(server, request);

@@ -9,6 +9,7 @@
 #include "sim/check/clients/acknowledged_writes.h"
 #include "sim/check/conformance/limits.h"
 #include "sim/check/conformance/required_actions.h"
+#include "sim/check/safety/request_scope.h"
 #include "sim/check/safety/safety_oracles.h"
 #include "sim/observe/oracle_group.h"
 
@@ -18,7 +19,9 @@ namespace wavetank {
 struct Conformance {
     bool limits = true;
     bool required_actions = true;
-    bool replies = false;  // without required actions: still check the rule "reply truth"
+    // The oracles see all requests. They check the rules "reply truth" and "request scope", also
+    // without required actions.
+    bool replies = false;
 };
 
 class RaftOracles final : public OracleGroup {
@@ -68,6 +71,7 @@ class RaftOracles final : public OracleGroup {
     std::optional<RequestOracle>
         requests_;  // these two: only without `required_`, which has its own
     std::optional<StatusOracle> status_;
+    std::optional<RequestScope> scope_;
     bool saw_step_ = false;
     bool saw_write_ = false;
     bool saw_reply_ = false;

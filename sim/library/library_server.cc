@@ -136,11 +136,11 @@ std::optional<Recovered> LibraryServer::recover() {
 }
 
 std::optional<Error> LibraryServer::change_disk(const DiskChange& change, HostedServer*) {
-    if (change.kind == DiskChangeKind::Fail) errors_ = change.errors;
-    if (change.kind == DiskChangeKind::Fill) errors_ = {.write = true};
+    if (change.kind == DiskChangeKind::Fail) errors_.set(change.errors);
+    if (change.kind == DiskChangeKind::Fill) errors_.set({.write = true});
     if (change.kind == DiskChangeKind::Rot) changes_bits_ = true;
     if (change.kind == DiskChangeKind::Mend) {
-        errors_ = {};
+        errors_.set({});
         changes_bits_ = false;
     }
     if (change.kind == DiskChangeKind::Lose) {
@@ -490,7 +490,7 @@ bool LibraryServer::fails(bool by_fault, DiskError error) {
 }
 
 int LibraryServer::write(const char* file, uint64_t offset, std::string_view bytes) {
-    if (fails(errors_.write, DiskError::Write)) return WT_FAILED;
+    if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
     SimDisk::File::put(files_[file], offset, bytes);
     unsynced_bytes_ += bytes.size();
     acts_.emplace_back(LibraryDisk::Change{file, offset, std::string(bytes)});
@@ -498,7 +498,7 @@ int LibraryServer::write(const char* file, uint64_t offset, std::string_view byt
 }
 
 int LibraryServer::truncate(const char* file, uint64_t size) {
-    if (fails(errors_.write, DiskError::Write)) return WT_FAILED;
+    if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
     const auto found = files_.find(file);
     if (found == files_.end() || size >= found->second.size()) return 0;
     found->second.resize(size);
@@ -507,7 +507,7 @@ int LibraryServer::truncate(const char* file, uint64_t size) {
 }
 
 std::size_t LibraryServer::read(const char* file, uint64_t offset, void* to, std::size_t size) {
-    if (fails(errors_.read, DiskError::Read)) {
+    if (fails(errors_.read_fails(), DiskError::Read)) {
         return static_cast<std::size_t>(WT_FAILED);
     }
     const auto found = files_.find(file);
@@ -516,7 +516,7 @@ std::size_t LibraryServer::read(const char* file, uint64_t offset, void* to, std
 }
 
 int LibraryServer::rename(const LibraryDisk::Rename& rename) {
-    if (fails(errors_.write, DiskError::Write)) return WT_FAILED;
+    if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
     if (!files_.contains(rename.from)) return WT_NO_FILE;
     if (rename.to == rename.from) return 0;
     auto file = files_.extract(rename.from);
@@ -527,14 +527,14 @@ int LibraryServer::rename(const LibraryDisk::Rename& rename) {
 }
 
 int64_t LibraryServer::file_size(const char* file) {
-    if (fails(errors_.read, DiskError::Read)) return WT_FAILED;
+    if (fails(errors_.read_fails(), DiskError::Read)) return WT_FAILED;
     const auto found = files_.find(file);
     return found == files_.end() ? WT_NO_FILE : std::ssize(found->second);
 }
 
 int LibraryServer::list_files(wt_bytes* names) {
     *names = {"", 0};
-    if (fails(errors_.read, DiskError::Read)) return WT_FAILED;
+    if (fails(errors_.read_fails(), DiskError::Read)) return WT_FAILED;
     names_.clear();
     for (const auto& [name, content] : files_) names_.append(name).push_back('\0');
     *names = bytes_of(names_);
@@ -542,7 +542,7 @@ int LibraryServer::list_files(wt_bytes* names) {
 }
 
 int LibraryServer::sync(std::optional<uint64_t> token) {
-    if (has_ended_) return errors_.sync ? WT_FAILED : 0;
+    if (has_ended_) return errors_.sync_fails() ? WT_FAILED : 0;
     if (token && library_->synced == nullptr) {
         broken("calls sync_later, but does not export wavetank_synced");
     }
@@ -554,7 +554,7 @@ int LibraryServer::sync(std::optional<uint64_t> token) {
         disk_free_ = next_sync_ + takes;
     }
     if (!token) ahead_ = disk_free_ - world_.now();
-    const bool failed = fails(errors_.sync, DiskError::Sync);
+    const bool failed = fails(errors_.sync_fails(), DiskError::Sync);
     acts_.emplace_back(Sync{disk_free_, bytes, token, failed});
     return failed ? WT_FAILED : 0;
 }

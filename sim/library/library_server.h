@@ -178,7 +178,7 @@ class LibraryServer final : public HostedServer {
     const MakeMachine make_machine_;
     const CrashRule on_crash_;
     LibraryDisk disk_;
-    SimDisk::Errors errors_;     // the calls that fail now
+    FailingCalls errors_;        // the calls that fail now
     bool changes_bits_ = false;  // a server that starts now reads some changed bits
     bool lost_ = false;          // the disk, for good
     Host host_;

@@ -19,7 +19,7 @@ uint64_t chance_to_arrive(const LinkQuality& link, uint32_t messages, const Setu
         std::min(setup.workload.request_timeout, setup.options.election_timeout_min);
     const Ratio late = largest_latency(link.reorder_delay) * 2 > patience ? link.reorder : Ratio();
     uint64_t chance = kCertain;
-    for (const Ratio fault : {link.loss, link.corrupt, late}) {
+    for (const Ratio fault : {link.loss, link.hold, link.corrupt, late}) {
         const uint64_t spared = (Ratio::always().parts() - fault.parts()) / 4;
         for (uint32_t i = 0; i < messages; ++i) chance = chance * spared / kCertain;
     }

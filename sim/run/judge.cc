@@ -228,6 +228,8 @@ void Judge::on_complete(const Operation& operation) {
 }
 
 void Judge::on_ask(uint32_t client, ServerId to, const ClientRequest& request) {
+    if (const auto claim = client_rules_.false_claim(client, request))
+        findings_.report(kSessionRules, *claim, {}, subject_of(ClientId(client + 1)));
     if (!restored_)
         report(client_duties_.on_request(client, request, world_->now()), ClientId(client + 1));
     report(client_rules_.on_request(client, to, request, world_->now()), ClientId(client + 1));
