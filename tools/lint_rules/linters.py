@@ -11,7 +11,7 @@ from .runner import HOME, Finding, Runner, find_tool, unchecked
 NODE_TOOLS = HOME / "tools/lint_rules"
 # As scenarios/systems/go/build.sh finds packages, and with all optional parts of its library.
 GO_PATH = "{root}/scenarios/systems/go:/usr/share/gocode"
-GO_TAGS = "-tags=entry,order"
+GO_TAGS = "-tags=entry,order,wavetank"
 
 
 def one_by_one(runner: Runner, sources: list[Source], *command: str) -> Iterator[Finding]:
