@@ -148,6 +148,7 @@ func callForFile(file *os.File, other *os.File, random *rand.Rand) string {
 type promises struct {
 	synced, written     int
 	lives, losses, torn int
+	appended            int // bytes, with O_SYNC
 }
 
 var promised promises
@@ -184,9 +185,12 @@ func testCrashes(host *wavetank.Host) {
 	} else if len(unsynced)%2000 != 0 || bytes.IndexByte(unsynced, 0) >= 0 {
 		promised.torn++
 	}
+	appended := get(os.OpenFile("appended", os.O_CREATE|os.O_WRONLY|os.O_APPEND|os.O_SYNC, 0o644))
+	expect(get(appended.Stat()).Size() >= int64(promised.appended), "a write with O_SYNC is lost")
 	log := get(os.Create("unsynced"))
 	for promised.written = 0; ; time.Sleep(5 * time.Millisecond) {
 		number++
+		promised.appended += get(appended.Write([]byte{1}))
 		must(os.MkdirAll("new", 0o755))
 		writeAndSync("new/first", []byte(strconv.Itoa(number)))
 		writeAndSync("new/second", []byte(strconv.Itoa(number)))

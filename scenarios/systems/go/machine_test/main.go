@@ -23,6 +23,8 @@ var cases = map[string]func(host *wavetank.Host){
 	"udp":     func(*wavetank.Host) { _, _ = net.Dial("udp", "127.0.0.1:9") },
 	"name":    func(*wavetank.Host) { _, _ = net.Dial("tcp", "nobody.invalid:9") },
 	"program": func(*wavetank.Host) { _ = exec.Command("/usr/bin/true").Run() },
+	"times":   func(*wavetank.Host) { _ = syscall.Utimes("out", make([]syscall.Timeval, 2)) },
+	"parent":  func(*wavetank.Host) { _, _ = os.ReadFile("/usr/../missing") },
 	"mmap": func(*wavetank.Host) {
 		_, _ = syscall.Mmap(int(get(os.Create("file")).Fd()), 0, 4096, syscall.PROT_READ, syscall.MAP_SHARED)
 	},

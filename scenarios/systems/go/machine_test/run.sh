@@ -30,6 +30,8 @@ gives crashes 0 2 'step { repeat { times: 30 step { after: "33ms" crash { target
 gives udp 2 1 && says 'net.Dial in .*main.go:[0-9]+.* opens a socket that is not for TCP'
 gives name 2 1 && says 'looks up the name "nobody.invalid"'
 gives program 2 1 && says 'exec...Cmd..Run in .* starts a program'
+gives times 2 1 && says "syscall.Utimes in .* makes Linux's system call"
+gives parent 2 1 && says 'uses /usr/../missing of the real machine'
 gives mmap 2 1 && says 'syscall.Mmap in .* maps a file into memory'
 gives shared 2 1 && says 'os...File..Sync in .* that another server has opened'
 

@@ -81,6 +81,10 @@ func testStreams(host *wavetank.Host) {
 		expect(bytes.Equal(get(io.ReadAll(c)), data), "a stream of", size, "bytes has changed")
 		must(c.Close())
 	}
+	half, _, _, _ := pipe()
+	must(half.(*net.TCPConn).CloseWrite())
+	_, err = half.Write([]byte{1})
+	expectError(err, syscall.EPIPE)
 	first, second, _, _ := pipe()
 	get(first.Write([]byte("not read")))
 	time.Sleep(5 * time.Second)

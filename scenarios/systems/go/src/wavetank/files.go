@@ -42,7 +42,12 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 	case syscall.SYS_LINKAT, syscall.SYS_SYMLINKAT, syscall.SYS_LINK, syscall.SYS_SYMLINK:
 		notSimulated("makes a link")
 	case syscall.SYS_CHDIR, syscall.SYS_MKNODAT, syscall.SYS_STATFS, sysStatx, sysOpenat2, syscall.SYS_OPEN, syscall.SYS_CREAT,
-		syscall.SYS_STAT, syscall.SYS_LSTAT, syscall.SYS_MKDIR, syscall.SYS_RMDIR, syscall.SYS_UNLINK, syscall.SYS_RENAME:
+		syscall.SYS_STAT, syscall.SYS_LSTAT, syscall.SYS_MKDIR, syscall.SYS_RMDIR, syscall.SYS_UNLINK, syscall.SYS_RENAME,
+		syscall.SYS_ACCESS, syscall.SYS_READLINK, syscall.SYS_CHMOD, syscall.SYS_CHOWN, syscall.SYS_LCHOWN, syscall.SYS_MKNOD,
+		syscall.SYS_UTIME, syscall.SYS_UTIMES, syscall.SYS_FUTIMESAT, syscall.SYS_INOTIFY_ADD_WATCH,
+		syscall.SYS_SETXATTR, syscall.SYS_LSETXATTR, syscall.SYS_GETXATTR, syscall.SYS_LGETXATTR,
+		syscall.SYS_LISTXATTR, syscall.SYS_LLISTXATTR, syscall.SYS_REMOVEXATTR, syscall.SYS_LREMOVEXATTR,
+		syscall.SYS_CHROOT, syscall.SYS_PIVOT_ROOT, syscall.SYS_MOUNT, syscall.SYS_UMOUNT2, syscall.SYS_ACCT:
 		c.isNotSimulated()
 	default:
 		return 0, false
@@ -50,7 +55,9 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 	if path := c.text(1); isOfMachine(path) {
 		reads := c.number == syscall.SYS_OPENAT && (c.integer(2)&(syscall.O_ACCMODE|syscall.O_CREAT|syscall.O_TRUNC) == 0 ||
 			path == "/dev/null") || c.number == syscall.SYS_NEWFSTATAT || c.number == syscall.SYS_READLINKAT
-		if !reads || strings.HasSuffix(path, "random") {
+		leaves := strings.Contains(path+"/", "/../") || strings.HasPrefix(path, "/proc/") &&
+			(strings.Contains(path, "/root/") || strings.Contains(path, "/cwd/"))
+		if !reads || leaves || strings.HasSuffix(path, "random") {
 			notSimulated("uses " + path + " of the real machine")
 		}
 		return isReal, true
