@@ -24,6 +24,8 @@ class TransferClaims {
     }
     void on_claim(const Claim& claim) { open_.push_back(claim); }
     void on_win(ServerId server, Term shown) {
+        shows_terms_ |= shown != Term();
+        if (!shown && shows_terms_) return;
         winners_.try_emplace(shown ? shown : term_of(shown).next(), server);
     }
 
@@ -45,6 +47,7 @@ class TransferClaims {
  private:
     std::map<Term, ServerId> winners_;
     std::vector<Claim> open_;
+    bool shows_terms_ = false;
 };
 
 }  // namespace wavetank
