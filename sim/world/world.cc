@@ -183,7 +183,7 @@ void World::hold(Network::Direction direction, const QueuedEvent& event) {
         trace({TraceKind::Lost, node.id(), nodes_[direction.from]->id()},
               fmt::format("{} is held back", message != nullptr ? name_of(*message) : "a message"));
     }
-    const uint64_t bits = chance_.draw(ChanceKind::HeldFor, direction.to, counts_.events);
+    const uint64_t bits = chance_.draw(ChanceKind::HeldFor, direction.to, counts_.deliveries);
     const EventQueue::What what{event.kind, event.subject, event.token};
     if (const auto oldest = held_.hold({direction, what, message}, node, bits)) lose(*oldest);
 }
