@@ -261,8 +261,10 @@ Panel Plot::curve(const FigureChoice& choice, const std::vector<std::string>& na
     for (const MeasuredCell& cell : measured_.cells) {
         const auto found = cell.estimate_of(choice.figure, choice.statistic.value_or(Statistic()));
         if (!found) continue;
-        if (choice.statistic && cell.values.at(choice.figure).count() <
-                                    FigureLimit{.statistic = *choice.statistic}.values_needed())
+        FigureLimit limit;
+        limit.facts = measured_.facts_of(choice.figure);
+        limit.statistic = choice.statistic.value_or(Statistic());
+        if (choice.statistic && cell.values.at(choice.figure).count() < limit.values_needed())
             of_few_values_.insert(choice.figure + "." + to_string(*choice.statistic));
         has_intervals_ |= found->interval.has_value();
         const auto [low, high] =
