@@ -188,7 +188,7 @@ TEST(Mistakes, GivenTwice) {
     expect_messages({
         {"duration: \"1s\"\nduration: \"2s\"",
          "f:3:1: error: \"duration\" is given twice in the scenario, first at line 2; remove one"},
-        {"step { when { new_leader: true\noperations_ok: 20 } }",
+        {"step { mark {} } step { when { new_leader: true\noperations_ok: 20 } }",
          "f:3:1: error: \"operations_ok\" and \"new_leader\" (line 2) exclude each other in when; "
          "keep one of them, or ask for both with all_of [{ ... }, { ... }]"},
         {"step { mark {}\nstop_clients {} }",

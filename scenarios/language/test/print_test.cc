@@ -116,6 +116,7 @@ network {
     bytes_per_second: 8
     queue_bytes_max: 9
     corrupt: "0.5%"
+    hold: "2%"
 }
 client_network { latency { normal { mean: "5ms" deviation: "1ms" cap: "9ms" } } }
 link { from: 1 to: 2 quality { loss: "0%" } }
@@ -217,6 +218,7 @@ step { wipe_disk { target { servers: [5] } members_too: true create: true } }
 step { stall_disk { target { leader: true } release_after: "1s" } }
 step { release_disk { target { all: true } } }
 step { fail_disk { target { all: true } read: true write: true sync: true mend_after: "1s" } }
+step { fail_disk { target { all: true } sync: true only_call: 2 } }
 step { fill_disk { target { all: true } mend_after: "1s" } }
 step { slow_disk { target { all: true } write { constant: "5ms" } mend_after: "1s" } }
 step { slow_disk { target { all: true } bytes_per_second: 6 } }
@@ -320,6 +322,9 @@ nemesis {
     swap_disk: 23
     lose_log: 24
     lag_disk: 25
+    fail_disk_call: 25
+    old_messages: 26
+    leader_returns: 27
     crash_at_writes: 5
     ambush: "25%"
     follow_up: "40%"

@@ -419,7 +419,7 @@ TEST_F(CiTest, AHuntForgetsAStepThatWasCorrected) {
 
 TEST_F(CiTest, ARunGoesOnAfterABrokenSafetyRuleUnlessItIsToEnd) {
     const std::string known =
-        "run --swarm --seed 20 --quiet --known-failure 'durable quorum' "
+        "run --swarm --seed 13 --quiet --known-failure 'durable quorum' "
         "--system " WAVETANK_STUDENT_WITH_BUG;
     EXPECT_THAT(real(known).out, HasSubstr("after a known failure: state machine safety: "));
     EXPECT_THAT(real(known + " --end-at-known").out,

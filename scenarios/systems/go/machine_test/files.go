@@ -162,8 +162,9 @@ func writeAndSync(name string, data []byte) {
 
 // Server 2 crashes again and again. It keeps a number in the two files of a folder, which it then renames.
 func testCrashes(host *wavetank.Host) {
-	for host.ID == 1 && (promised.lives < 25 || promised.losses == 0 || promised.torn == 0) {
-		time.Sleep(time.Second)
+	if host.ID == 1 {
+		time.Sleep(3200 * time.Millisecond)
+		expect(promised.lives >= 75 && promised.losses > 0 && promised.torn > 0, "too little was lost or torn:", promised)
 	}
 	if host.ID != 2 {
 		return
@@ -187,6 +188,7 @@ func testCrashes(host *wavetank.Host) {
 	}
 	appended := get(os.OpenFile("appended", os.O_CREATE|os.O_WRONLY|os.O_APPEND|os.O_SYNC, 0o644))
 	expect(get(appended.Stat()).Size() >= int64(promised.appended), "a write with O_SYNC is lost")
+	_ = os.Remove("unsynced") // the first life has none
 	log := get(os.Create("unsynced"))
 	for promised.written = 0; ; time.Sleep(5 * time.Millisecond) {
 		number++

@@ -23,7 +23,7 @@ gives reset 0 5 'step { after: "10s" crash { target { servers: 2 } restart_after
 gives http 0 3
 gives program_habits 0 1
 gives files 0 1
-gives crashes 0 2 'step { repeat { times: 30 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
+gives crashes 0 2 'step { repeat { times: 90 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
 [[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
 [[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"
 
