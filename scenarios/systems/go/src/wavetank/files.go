@@ -56,7 +56,7 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 		reads := c.number == syscall.SYS_OPENAT && (c.integer(2)&(syscall.O_ACCMODE|syscall.O_CREAT|syscall.O_TRUNC) == 0 ||
 			path == "/dev/null") || c.number == syscall.SYS_NEWFSTATAT || c.number == syscall.SYS_READLINKAT
 		leaves := strings.Contains(path+"/", "/../") || strings.HasPrefix(path, "/proc/") &&
-			(strings.Contains(path, "/root/") || strings.Contains(path, "/cwd/"))
+			(strings.Contains(path, "root/") || strings.Contains(path, "cwd/"))
 		if !reads || leaves || strings.HasSuffix(path, "random") {
 			notSimulated("uses " + path + " of the real machine")
 		}
