@@ -191,7 +191,7 @@ std::vector<std::string> evidence_on_screen(const TimelineEvidence& evidence, st
     const bool is_cut = shown.size() > kEvidenceLinesOnScreen;
     if (is_cut) {
         // Waits without a bound only prepare the other checks, so they are left out first.
-        std::ranges::stable_partition(shown, [](const CheckEvidence* check) {
+        std::stable_partition(shown.begin(), shown.end(), [](const CheckEvidence* check) {
             return check->form != CheckForm::When || check->margin;
         });
         shown.resize(kEvidenceLinesOnScreen - 1);
