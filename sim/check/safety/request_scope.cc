@@ -47,9 +47,9 @@ void RequestScope::on_request(ServerId server, const ClientRequest& request) {
     if (asked_one.memory.role != Role::Leader) return;
     if (request.kind == RequestKind::Transfer) {
         if (const auto wanted = decode_transfer_request(request.body.bytes()))
-            asked.arrived.emplace().target = wanted->target;
+            asked.arrived.emplace(Open()).target = wanted->target;
     } else if (const auto wanted = decode_members_request(request.body.bytes())) {
-        asked.arrived.emplace().members = Configuration(wanted->members);
+        asked.arrived.emplace(Open()).members = Configuration(wanted->members);
     }
     asked.any = true;
 }
