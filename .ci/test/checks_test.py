@@ -85,14 +85,14 @@ class Steps(WithFakeTools):
         self.assertIn("lint --new --changed --jobs 1", calls)
         self.assertEqual(calls[calls.index("test release") + 1], "test --only-long release")
         self.assertIn("mutants --quick", calls)
-        self.assertTrue(any(call.startswith("test clang-asan ") for call in calls))
         self.assertTrue(self.output.endswith("NOT RUN  a: why\n" + SUMMARY), self.output)
 
     def test_full_does_all_that_run_does_and_more(self):
         run, full = self.ci(0, ".ci/run"), self.ci(0, ".ci/full")
         self.assertEqual(full[:len(run)], run)
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain go", "rolling-upgrade",
-                     "real-runs library", "bare_debian build/release", "determinism --quick"):
+                     "real-runs library", "bare_debian build/release", "determinism --quick",
+                     "test clang-asan "):
             self.assertIn(more, "\n".join(full[len(run):]))
         self.assertNotRegex("\n".join(full), "toolchain (newest|compile-all|go=)|tuned")
 
@@ -149,7 +149,7 @@ class Steps(WithFakeTools):
         with (self.root / "tools/lib.sh").open("a") as lib:
             lib.write('build() { flock lock sh -c "echo >builder; sleep 200"; }\n')
         self.write("tools/test", "#!/bin/sh\nuntil [ -s builder ]; do sleep 0.01; done; exit 1\n")
-        self.ci(1, ".ci/run")
+        self.ci(1, ".ci/full")
         self.start(0, "flock", "--timeout", "60", "lock", "true")
 
     def test_full_goes_on_where_it_has_stopped(self):
