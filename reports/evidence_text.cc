@@ -69,7 +69,7 @@ std::string servers_words(ValueRange range) {
 std::string result_words(const CheckEvidence& check) {
     const std::string time = span_words(check.time, CheckUnit::Nanos);
     const bool is_number = check.unit == CheckUnit::Count || check.unit == CheckUnit::Nanos;
-    const std::string last = span_words(check.last, check.unit);
+    std::string last = span_words(check.last, check.unit);
     switch (check.form) {
         case CheckForm::When:
             if (check.unit == CheckUnit::Servers)
