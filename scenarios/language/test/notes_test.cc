@@ -237,6 +237,16 @@ TEST(Notes, AgreeWithControlRuns) {
     EXPECT_GE(std::min(idle, tested), 30);
 }
 
+TEST(Notes, AControlRunFailsBecauseItsServersArePaused) {
+    for (const char* condition : {"new_leader: true", "metric: TERM min: 2"}) {
+        const RunRecord control =
+            run_shorthand(fmt::format("{}crash {{ @1 }}; mark {{}}; pause {{ @* }}; label: 'claim' "
+                                      "when {{ {} }} within: '2s'",
+                                      kBusy, condition));
+        EXPECT_THAT(outcome_of(control), HasSubstr("servers 2 and 3 are paused"));
+    }
+}
+
 TEST(SinceMark, CountsNoEarlierWork) {
     const std::string restarted =
         kCalm + "invoke { count: 5 }; after: '1s' crash { @* }; mark {}; restart { @* }; ";
