@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Sends the same random commands to Debian's beanstalkd and to `job_queue beanstalk`.
 
-The replies must be equal, except for the differences that docs/job-queue.md lists. No delay, pause
+The replies must be equal, except for the differences that ../README.md lists. No delay, pause
 or time to run ends during the test. The variables SEED and STEPS choose another run.
 Exit code 77: beanstalkd is not installed.
 """
