@@ -28,9 +28,9 @@ tell_seed() { echo "SEED     $first_seed; to repeat this search: WAVETANK_CI_SEE
 step_packages() {
     install_packages
     install_packages_of scenarios/systems/packages bench/compare/packages tools/packages_for_hosts
-    tools/need javac default-jdk-headless
-    tools/need rustc rustc
-    tools/need cargo cargo
+    tools/dependencies/need javac default-jdk-headless
+    tools/dependencies/need rustc rustc
+    tools/dependencies/need cargo cargo
 }
 
 step_lint() {
@@ -89,7 +89,7 @@ step_slow() {
     build release
     ctest --test-dir build/release -j "$(jobs_number)" -L slow -E '^mutants$' --no-tests=error \
         --output-on-failure --output-junit "$results"
-    tools/tests_not_run "$results"
+    tools/cmake/tests_not_run "$results"
 }
 
 # The kit for goroutines with the versions of Go that Debian 12 lacks.
@@ -134,7 +134,7 @@ step_asan-ubsan() {
     # The tests of GoogleTest, whose names begin with a capital.
     ctest --test-dir build/clang-asan -j "$(jobs_number)" -R '^[A-Z]' --no-tests=error \
         --output-on-failure --output-junit "$results"
-    tools/tests_not_run "$results"
+    tools/cmake/tests_not_run "$results"
 }
 step_determinism() {
     if is_long; then tools/determinism; else tools/determinism --quick; fi

@@ -34,7 +34,7 @@ name_packages() {
         return
     fi
     while read -r package; do
-        fedora=$(awk -v name="$package" '$1 == name {print $2}' tools/packages_fedora)
+        fedora=$(awk -v name="$package" '$1 == name {print $2}' tools/dependencies/packages_fedora)
         [[ $fedora == - ]] || rpm -q --whatprovides "${fedora:-$package}" >/dev/null ||
             missing+=("${fedora:-$package}")
     done < <(grep -hv -e '^#' -e '^$' "$@")

@@ -45,11 +45,12 @@ class WithFakeTools(InFolder):
             install_packages_of() { :; }
             build() { :; }
             """)
-        for name in ("need lint test budget mutants readme page fuzz determinism toolchain "
-                     "real-runs ../bench/real-bugs ../build/clang-asan/wavetank "
+        for name in ("dependencies/need lint test budget mutants readme page fuzz determinism "
+                     "toolchain real-runs ../bench/real-bugs ../build/clang-asan/wavetank "
                      "tuned cmake/test/bare_debian slurm/long_hunt ../bin/diff "
                      "../build/release/wavetank ../build/tuned/wavetank "
-                     "tests_not_run releases/rolling-upgrade ../bin/cmake ../bin/ctest").split():
+                     "cmake/tests_not_run releases/rolling-upgrade "
+                     "../bin/cmake ../bin/ctest").split():
             self.write(f"tools/{name}", '#!/bin/sh\necho "${0##*/} $*" >>calls\n'
                        '[ "$WAVETANK_WERROR" = 1 ] && [ "${0##*/}" != "$FAILING" ] || exit 1\n'
                        f'[ "$*" != release ] || printf %s "{SUMMARY}NOT RUN  a: why\nnext\n"\n')
@@ -187,11 +188,11 @@ class NothingIsSilent(InFolder):
         self.assertIn("shellcheck is not installed", self.start(2, *tidy, PATH=path))
 
     def test_need_installs_only_what_does_not_work(self):
-        self.write("tools/need", (HOME / "tools/need").read_text())
+        self.write("tools/dependencies/need", (HOME / "tools/dependencies/need").read_text())
         self.write("tools/lib.sh", 'die() { echo "$*"; exit 1; }\n'
                    'install_packages_of() { xargs echo installs <"$1"; }\n')
-        self.assertEqual(self.start(0, "tools/need", "git", "git"), "")
-        self.assertRegex(self.start(1, "tools/need", "bin/absent", "package"),
+        self.assertEqual(self.start(0, "tools/dependencies/need", "git", "git"), "")
+        self.assertRegex(self.start(1, "tools/dependencies/need", "bin/absent", "package"),
                          "(?s)installs package\n.*bin/absent is needed")
 
     def test_the_page_test_fails_if_the_browser_ends(self):
@@ -208,7 +209,7 @@ class NothingIsSilent(InFolder):
             set_tests_properties(gtest PROPERTIES SKIP_REGULAR_EXPRESSION SKIPPED)
             """)
         self.start(0, "ctest", "--output-junit", "results.xml")
-        output = self.start(0, HOME / "tools/tests_not_run", "--optional", "results.xml")
+        output = self.start(0, HOME / "tools/cmake/tests_not_run", "--optional", "results.xml")
         for line in ("script: needs root", "gtest: no histories", "maelstrom_ruby: needs ruby"):
             self.assertIn(f"NOT RUN  {line}\n", output)
         self.assertNotIn("etcd_", output)
@@ -257,9 +258,9 @@ class ChoiceOfTests(InFolder):
 
     def setUp(self):
         super().setUp()
-        for name in ("test", "tests_not_run", "packages", "packages_for_tests"):
+        for name in ("test", "cmake/tests_not_run", "packages", "packages_for_tests"):
             self.write(f"tools/{name}", (HOME / "tools" / name).read_text())
-        self.write("tools/npm_install", "#!/bin/sh\necho npm\n")
+        self.write("tools/dependencies/npm_install", "#!/bin/sh\necho npm\n")
         self.write("tools/lib.sh", (HOME / "tools/lib.sh").read_text()
                    + 'install_packages_of() { cat "$@"; }\nbuild() { echo "build $*"; }\n')
         self.write("build/release/CTestTestfile.cmake", """

@@ -84,7 +84,7 @@ def go_vet(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
 
 
 def npm_install(runner: Runner, folder: str) -> None:
-    ended = runner.run(HOME / "tools/npm_install", folder)
+    ended = runner.run(HOME / "tools/dependencies/npm_install", folder)
     if ended.code != 0:
         raise CannotRun(f"the npm packages of {folder} are not installed:\n{ended.err}")
 

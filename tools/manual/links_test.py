@@ -8,7 +8,7 @@ import sys
 import tempfile
 import unittest
 
-TOOLS = pathlib.Path(__file__).resolve().parent
+TOOLS = pathlib.Path(__file__).resolve().parents[1]
 README = "# Title\n\n| pages |\n|---|\n| [a](docs/a.md) |\n"
 
 
@@ -19,9 +19,8 @@ def check(files, *options):
         for name, text in {"README.md": README, "docs/a.md": "# A\n", **files}.items():
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(text)
-        (root / "tools").mkdir()
-        for name in ["readme", "manual_links.py"]:
-            shutil.copy(TOOLS / name, root / "tools")
+        shutil.copytree(TOOLS / "manual", root / "tools/manual")
+        shutil.copy(TOOLS / "readme", root / "tools")
         shutil.copytree(TOOLS / "releases/promises", root / "tools/releases/promises")
         (root / "tools/releases/1.0.0").mkdir()
         (root / "tools/releases/1.0.0/release.json").write_text('{"commit": "0", "date": "1"}')

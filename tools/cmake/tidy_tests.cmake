@@ -9,7 +9,7 @@ add_test(NAME reference COMMAND ${CMAKE_SOURCE_DIR}/tools/reference)
 set_tests_properties(reference PROPERTIES TIMEOUT 60)
 # The links of all Markdown files lead somewhere, and README.md lists every page of docs/.
 add_test(NAME manual_links COMMAND ${CMAKE_SOURCE_DIR}/tools/readme --links)
-add_test(NAME manual_links_self_test COMMAND ${CMAKE_SOURCE_DIR}/tools/manual_links_test.py)
+add_test(NAME manual_links_self_test COMMAND ${CMAKE_SOURCE_DIR}/tools/manual/links_test.py)
 set_tests_properties(manual_links manual_links_self_test PROPERTIES TIMEOUT 60)
 # The linters, and the scripts of CI.
 foreach(group Choice Cpp Python Go TypeScript)

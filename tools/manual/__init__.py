@@ -1,0 +1,1 @@
+"""What tools/readme and tools/reference know about the manual."""
