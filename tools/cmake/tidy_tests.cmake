@@ -7,10 +7,12 @@ set_tests_properties(tidy_rules tidy_format tidy_scripts tidy_self_test PROPERTI
 # docs/scenario-reference.md says what the comments of the .proto files say.
 add_test(NAME reference COMMAND ${CMAKE_SOURCE_DIR}/tools/reference)
 set_tests_properties(reference PROPERTIES TIMEOUT 60)
-# The links of all Markdown files lead somewhere, and README.md lists every page of docs/.
+# The links of all Markdown files lead somewhere, also when installed; docs/README.md lists every page.
 add_test(NAME manual_links COMMAND ${CMAKE_SOURCE_DIR}/tools/readme --links)
 add_test(NAME manual_links_self_test COMMAND ${CMAKE_SOURCE_DIR}/tools/manual/links_test.py)
-set_tests_properties(manual_links manual_links_self_test PROPERTIES TIMEOUT 60)
+add_test(NAME manual_links_installed COMMAND ${CMAKE_SOURCE_DIR}/tools/manual/installed_test.py)
+set_tests_properties(manual_links manual_links_self_test manual_links_installed
+    PROPERTIES TIMEOUT 60 SKIP_RETURN_CODE 77)
 # The linters, and the scripts of CI.
 foreach(group Choice Cpp Python Go TypeScript)
     add_test(NAME lint.${group} COMMAND python3 ${PROJECT_SOURCE_DIR}/tools/lint_rules/test/lint_test.py ${group})

@@ -1,24 +1,29 @@
-"""Finds broken links in the Markdown files, and pages of the manual that the README's table lacks.
+"""Finds broken links in the Markdown files, and pages of the manual that its index lacks.
 
-It reads the Markdown that this project writes: inline links and pictures, link definitions, and
-headings with `#`. Anchors are made as on GitHub. Links to other sites are not followed.
+It reads the Markdown that this project writes: inline links and pictures, link definitions,
+headings with `#`, and `<a id="...">`. Anchors are made as on GitHub. Links to other sites are not
+followed.
 """
 
 import collections
+import functools
 import os
 import pathlib
 import re
 import urllib.parse
 from collections.abc import Iterator
 
-NOT_SOURCES = {"build", "out", "hunt", "node_modules"}
+INDEX = "docs/README.md"
+NOT_SOURCES = {"build", "out", "hunt"}  # at the top of the repository
 LINK = re.compile(r"\]\(\s*<?([^)\s>]+)|^ {0,3}\[[^\]]+\]:\s+<?([^\s>]+)")
+FORWARDING_WORDS_MAX = 100
 
 
 def documents(root: pathlib.Path) -> Iterator[pathlib.Path]:
     for folder, folders, files in os.walk(root):
+        skipped = {"node_modules", *(NOT_SOURCES if folder == str(root) else ())}
         folders[:] = sorted(name for name in folders
-                            if name not in NOT_SOURCES and not name.startswith("."))
+                            if name not in skipped and not name.startswith("."))
         yield from (pathlib.Path(folder, name) for name in sorted(files) if name.endswith(".md"))
 
 
@@ -32,12 +37,14 @@ def prose(document: pathlib.Path) -> Iterator[tuple[int, str]]:
             yield number, line
 
 
+@functools.cache
 def anchors(document: pathlib.Path) -> set[str]:
     found = set()
     seen: collections.Counter[str] = collections.Counter()
     for _, line in prose(document):
+        found.update(re.findall(r'<a id="([^"]+)">', line))
         if heading := re.match(r"#{1,6} +(.*)", line):
-            title = re.sub(r"\]\([^)]*\)", "", heading[1]).strip()
+            title = re.sub(r"\]\([^)]*\)|</?a\b[^>]*>", "", heading[1]).strip()
             anchor = re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-")
             found.add(f"{anchor}-{seen[anchor]}" if seen[anchor] else anchor)
             seen[anchor] += 1
@@ -51,7 +58,17 @@ def links(document: pathlib.Path, line: str) -> Iterator[tuple[str, pathlib.Path
         url = urllib.parse.urlsplit(written)
         if not url.scheme and not url.netloc:
             target = document.parent / urllib.parse.unquote(url.path) if url.path else document
-            yield written, target.resolve(), urllib.parse.unquote(url.fragment)
+            # Like a browser, this removes `..` without a look at symbolic links.
+            target = pathlib.Path(os.path.normpath(target))
+            yield written, target, urllib.parse.unquote(url.fragment)
+
+
+def only_forwards(page: pathlib.Path) -> bool:
+    """True for a short page without code, of which each paragraph links to another file."""
+    text = page.read_text(encoding="utf-8")
+    paragraphs = re.split(r"\n\s*\n", re.sub(r"^#.*", "", text, flags=re.MULTILINE).strip())
+    return "```" not in text and len(text.split()) <= FORWARDING_WORDS_MAX and all(
+        any(target != page for _, target, _ in links(page, paragraph)) for paragraph in paragraphs)
 
 
 def broken_links(root: pathlib.Path) -> Iterator[str]:
@@ -66,12 +83,12 @@ def broken_links(root: pathlib.Path) -> Iterator[str]:
 
 
 def unlisted_pages(root: pathlib.Path) -> Iterator[str]:
-    readme = root / "README.md"
-    listed = {target for _, line in prose(readme) if line.startswith("|")
-              for _, target, _ in links(readme, line)}
+    index = root / INDEX if (root / INDEX).exists() else root / "README.md"
+    listed = {target for _, line in prose(index) if line.startswith("|")
+              for _, target, _ in links(index, line)}
     for page in documents(root / "docs"):
-        if page.resolve() not in listed:
-            yield f"README.md: the table of pages lacks {page.relative_to(root)}"
+        if page != index and page not in listed and not only_forwards(page):
+            yield f"{INDEX}: the table of pages lacks {page.relative_to(root)}"
 
 
 def mistakes(root: pathlib.Path) -> list[str]:

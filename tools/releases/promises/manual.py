@@ -40,11 +40,13 @@ def broken_commands(release: Release, run: Callable[[str, Path], str],
     with tempfile.TemporaryDirectory() as work:
         top = Path(work)
         changed = unpack(release, ROOT, top)
+        pages = sorted(top.rglob("*.md"))
         (top / "build").symlink_to(ROOT / "build")
-        for page in [top / "README.md", *sorted(top.glob("docs/*.md"))]:
+        for page in pages:
             name, commands = str(page.relative_to(top)), commands_in(page)
             words = {word for _, command, _ in commands for word in command.split()}
-            if ([each[1:] for each in commands] == [each[1:] for each in commands_in(ROOT / name)]
+            if not commands or (
+                    [each[1:] for each in commands] == [each[1:] for each in commands_in(ROOT / name)]
                     and not words & changed):
                 continue
             print(f"{name} of {release.name}: {len(commands)} commands")
