@@ -72,8 +72,9 @@ class Rounds:
         typical = statistics.median(spreads)
         if self.strict and typical > SPREAD_MAX:
             raise Refused(f"repeats typically differ {typical:.2f} times, more than {SPREAD_MAX}")
-        return (f"Repeats typically differed {typical:.2f} times, at most {max(spreads):.1f}. "
-                f"{self.repeated} of {len(self.steal)} rounds were repeated. "
+        return (f"In the median cell, the best repeat was {typical:.2f} times as fast as the "
+                f"worst, and in the noisiest cell {max(spreads):.1f} times. "
+                f"Disturbed rounds that were measured again: {self.repeated} of {len(self.steal)}. "
                 f"Steal time was at most {max(self.steal, default=0)} %.")
 
     def headline(self, repeats: Sequence[float]) -> str:
@@ -94,3 +95,9 @@ def figure(*repeats: float) -> str:
     while median < 1 <= round(median, places):
         places += 1
     return f"{round(median, places):,.{max(places, 0)}f}"
+
+
+def change(fraction: float) -> str:
+    """In whole per cent, with its sign. Zero has none."""
+    percent = round(100 * fraction)
+    return f"{percent:+}%" if percent else "0%"

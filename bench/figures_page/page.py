@@ -4,6 +4,7 @@ import pathlib
 import re
 
 from .noise import PERCENT_MAX
+from .older import RELEASE
 
 TITLES = {
     "cluster": "Throughput of real servers",
@@ -11,31 +12,50 @@ TITLES = {
     "costs": "Memory, and the cost of recording",
     "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
-    "gains": "Beside release 0.2.0",
-    "bugs": "Known bugs caught",
+    "gains": f"Beside release {RELEASE}",
+    "bugs": '<a id="known-bugs-caught"></a>Planted bugs caught',
 }
 
 SIGNATURE = "<!-- Written by bench/figures. Changes by hand are lost. -->"
 HEAD = f"""{SIGNATURE}
 # Figures
 
-`bench/figures` measures everything on this page and writes it. `bench/figures PART` does so for one
-section. [Measuring throughput](throughput.md) explains the terms, and how to measure your cluster.
+This page has our own measurements of Wavetank: the speed of real servers and of the simulator, and
+the number of planted bugs that its checks catch. `bench/figures` measures all of it and writes the
+page, and `bench/figures PART` does so for one section. To measure your own cluster, see
+[Measuring throughput](throughput.md).
 
-Figures are medians. A round is repeated if steal time or other load exceeds {PERCENT_MAX} %, never
-because of its result. Compare figures only within a section: the machine's speed drifts, and
-clients and warm-ups differ.
-*Memory* is the peak of the largest server, and *CPU* the time of all servers for one message.
+Each speed, latency and memory size is the median of several repeats. A measurement of speed counts
+as disturbed if other programs use over {PERCENT_MAX} % of the processors, or if the host takes that
+much time from the virtual machine (*steal time*). Such a round is measured again. No round is
+dropped because of its result. Compare figures only within one section, because the machine's speed
+drifts, and the sections use different clients and warm-ups.
+
+The tables of real servers use these terms:
+
+- A *message* is one write of a client. *In flight* is the number of messages that wait for their
+  answers at the same time. A size, such as 4 B, is that of the written value.
+- A *cell* is one combination of cluster size and load.
+- *p50* and *p99* are percentiles of the time from a request to its answer. *Slowest* is its maximum.
+- *Memory* is the peak resident memory of the server that needed most.
+- *CPU* is the processor time that all servers together spend on one message.
 """
+# A paragraph that begins so stands once, below the head, if it is the same in all sections.
+SHARED = ("Hardware: ", "Build: ")
 
 HEADLINE = re.compile(r"(?<=<!-- headline: begin -->\n).*?(?=<!-- headline: end -->)", re.DOTALL)
 # The README quotes the first paragraph of these parts if it begins so, and adds the remark.
-QUOTED = [("bugs", r"\d+ of", " The swarm was tuned with these bugs at hand."),
+QUOTED = [("bugs", r"\d+ of", " The bugs are model-written patches of Wavetank's own code, "
+           "and the checks were developed with them at hand."),
           ("cluster", "With", ""), ("compare", "Wavetank commits", "")]
 
 
 class NotThePage(Exception):
     """The file has other content, which writing the page would destroy."""
+
+
+def shared_in(text: str) -> list[str]:
+    return [paragraph for paragraph in text.strip().split("\n\n") if paragraph.startswith(SHARED)]
 
 
 def read(file: pathlib.Path) -> dict[str, str]:
@@ -44,15 +64,21 @@ def read(file: pathlib.Path) -> dict[str, str]:
     if text and not text.startswith(SIGNATURE):
         raise NotThePage(f"'{file}' was not written by this command; remove it, or use --page")
     pieces = re.split(r"^<!-- part: (\w+) -->\n## .*\n", text, flags=re.MULTILINE)
-    return {name: body.strip() for name, body in zip(pieces[1::2], pieces[2::2])}
+    shared = shared_in(pieces[0])
+    return {name: "\n\n".join([body.strip(), *shared])
+            for name, body in zip(pieces[1::2], pieces[2::2])}
 
 
 def replace(file: pathlib.Path, name: str, text: str) -> None:
     """Writes the page with this text for one part. The other sections stay as they are."""
     sections = {**read(file), name: text.strip()}
+    shared = [paragraph for paragraph in shared_in(text)
+              if all(paragraph in shared_in(body) for body in sections.values())]
+    for paragraph in shared:
+        sections = {part: body.replace("\n\n" + paragraph, "") for part, body in sections.items()}
     pieces = [f"<!-- part: {part} -->\n## {title}\n\n{sections[part]}\n"
               for part, title in TITLES.items() if part in sections]
-    write(file, "\n".join([HEAD, *pieces]))
+    write(file, "\n".join([HEAD, *(paragraph + "\n" for paragraph in shared), *pieces]))
 
 
 def with_headline(readme: pathlib.Path, file: pathlib.Path) -> str:

@@ -68,8 +68,8 @@ def measure(command: Command, file: pathlib.Path) -> pathlib.Path:
 
 
 def origin(name: str, run: Run, versions: str = "") -> str:
-    """The command, commit and hardware of a section."""
-    built = call([PROGRAMS / "wavetank", "--version"]).strip()
+    """The last three paragraphs of a section: its command and commit, hardware, and build."""
+    version, *built, commit = call([PROGRAMS / "wavetank", "--version"]).strip().split(", ")
     changed = (ROOT / ".git").exists() and call(
         ["git", "status", "--porcelain", "--untracked-files=no", "--", ".",
          f":!{PAGE.relative_to(ROOT)}", f":!{README.name}"])
@@ -77,9 +77,10 @@ def origin(name: str, run: Run, versions: str = "") -> str:
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE")
     today = datetime.datetime.now(datetime.timezone.utc).date()
     return (f"Measured by `bench/figures {'--quick ' if run.quick else ''}{name}` on {today}: "
-            f"{built}{' with uncommitted changes' if changed else ''}{versions}. "
+            f"{version}, {commit}{' and uncommitted changes' if changed else ''}{versions}.\n\n"
             f"Hardware: {model[1] if model else platform.machine()}, {os.cpu_count()} cores, "
-            f"{memory / 1e9:.1f} GB, {platform.system()} {platform.release()}.")
+            f"{memory / 1e9:.1f} GB, {platform.system()} {platform.release()}.\n\n"
+            f"Build: {', '.join(built)}.")
 
 
 def libraft_version() -> str:
@@ -123,7 +124,8 @@ def compare(run: Run) -> Section:
 
 
 def costs(run: Run) -> Section:
-    memory = subprocess.run([str(ROOT / "bench/memory"), *(["--states", "1"] if run.quick else [])],
+    options = ["--states", "1", "--repeats", "1"] if run.quick else []
+    memory = subprocess.run([str(ROOT / "bench/memory"), *options],
                             stdout=subprocess.PIPE, text=True, check=False)
     recording = call([ROOT / "bench/recording", "--repeats",
                       *(["1"] if run.quick else ["5", "--strict"])])
@@ -172,10 +174,14 @@ def beside_release(run: Run) -> Section:
 
 
 def bugs(run: Run) -> Section:
-    command: Command = [ROOT / "tools/mutants", *([QUICK_BUG] if run.quick else []),
-                        "--ranges", "1", "--markdown", "--json"]
-    hunt = results.read_hunt(measure(command, run.folder / "bugs.json"))
-    return sections.known_bugs(hunt, origin("bugs", run))
+    def hunt(name: str, *options: str) -> results.Hunt:
+        command: Command = [ROOT / "tools/mutants", *([QUICK_BUG] if run.quick else []), *options,
+                            "--ranges", "1", "--json"]
+        return results.read_hunt(measure(command, run.folder / f"{name}.json"))
+
+    return sections.planted_bugs(
+        hunt("bugs", "--markdown"), hunt("no-conformance", "--no-conformance", "--runs", "3000"),
+        origin("bugs", run))
 
 
 class Part(NamedTuple):

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
 from .gains import Gain
-from .noise import Refused, Rounds, figure
+from .noise import Refused, Rounds, change, figure
 from .older import RELEASE
 from .results import Bug, Cell, Hunt, Repeats, Speed, Throughput, problem_of
 
@@ -29,8 +29,9 @@ def section(blocks: Iterable[str], complete: bool) -> Section:
     def fill(block: str) -> str:
         return textwrap.fill(block, 120, break_long_words=False, break_on_hyphens=False)
 
-    return Section("\n\n".join(block if block.startswith(("|", "- ")) else fill(block)
-                               for block in blocks if block), complete)
+    pieces = [piece for block in blocks for piece in block.split("\n\n") if piece]
+    return Section("\n\n".join(piece if piece.startswith(("|", "- ")) else fill(piece)
+                               for piece in pieces), complete)
 
 
 def table(header: Sequence[str], rows: Iterable[Sequence[str]], text_columns: int = 0) -> str:
@@ -89,13 +90,14 @@ def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, orig
     counts = {cell.table: len(systems[OURS]) for cell, systems in results.cells.items()}
     usual = statistics.mode(counts.values())
     unusual = "".join(f' ({n} in "{title}")' for title, n in counts.items() if n != usual)
-    method = (f"Method: {'; '.join(dict.fromkeys(results.methods))}. Each cell has {usual} repeats"
-              f"{unusual} with new servers{'; failed ones are left out' if problems else ''}. "
+    method = (f"Method: {'; '.join(dict.fromkeys(results.methods))}. "
+              f"Each cell has {usual} repeats{unusual}, each with new servers"
+              f"{'; failed ones are left out' if problems else ''}. "
               + rounds.check(each.values("per_second") for each in every))
     if any(each.values("cut_short") for each in every):
         method += " † The time limit ended a repeat before all messages were sent."
     return section([*blocks, "\n".join(problems), method,
-                    f"{origin} Disk: {results.conditions['disk']}."], not problems)
+                    f"Disk: {results.conditions['disk']}.", origin], not problems)
 
 
 def by_servers(results: Throughput, cells: Sequence[Cell]) -> str:
@@ -122,10 +124,13 @@ def cluster_headline(results: Throughput, rounds: Rounds) -> str:
 
 def cluster(results: Throughput, rounds: Rounds, origin: str) -> Section:
     blocks = [cluster_headline(results, rounds),
-              "`wavetank bench cluster` puts keys over TCP with the full client. A message "
-              "counts when a majority has synced it to disk and the client has the answer. All "
-              "servers and the clients share one machine and one disk, which slows down large "
-              "clusters."]
+              "`wavetank bench cluster` writes keys over TCP, with Wavetank's own client library. "
+              "A message counts when a majority has synced it to disk and the client has the "
+              "answer. All servers and the clients share one machine and one disk, which slows "
+              "down large clusters.",
+              "For the throughput that a cluster can keep up, read the table of sustained load. "
+              "The other tables time a fixed number of messages. Such a burst may last only "
+              "milliseconds, so its figures vary more."]
     for cells in tables_of(results):
         blocks += ([caption(cells, "messages/s"), by_servers(results, cells)] if cells[0].messages
                    else [caption(cells), by_system(results, cells)])
@@ -166,16 +171,21 @@ def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
     others = [name for name in next(iter(results.cells.values())) if name != OURS]
     blocks = [
         " ".join(score(results, other, rounds) for other in others),
-        "The systems take turns at each cell, with the same load and disk. Wavetank and libraft do "
-        "the same work: the same keys and sessions, snapshots at the same sizes, and a bare socket "
-        "as the client. Only Wavetank has a request and a reply for each message, and a checksum "
-        "of each command from end to end. etcd speaks gRPC, and keeps every revision in a "
-        "database. A ratio is the median of Wavetank's throughput divided by the other's in each "
-        "round, so it may differ from the ratio of the medians. Bold means Wavetank is slower.",
-        "libraft 0.15 computes its checksums one byte at a time. That is the likely cause of "
-        "Wavetank's lead with large messages. With one message in flight, a write is mostly system "
-        "calls: a sync puts Wavetank's thread to sleep twice, while libraft leaves it to the "
-        "kernel's asynchronous writes. That costs most when many servers share few processors."]
+        "This section compares real servers of three systems. They take turns at each cell, with "
+        "the same load and the same disk. A *ratio* is Wavetank's throughput divided by that of "
+        "the other system, and is bold where Wavetank is slower. It is computed for each round, "
+        "and the table has the median. So it may differ from the ratio of the two throughputs "
+        "in the table.",
+        "Wavetank and libraft do nearly the same work. Both run the same state machine, take "
+        "snapshots at the same log sizes, and have a bare socket as their client. In addition, "
+        "Wavetank has a request and a reply for each message, and verifies a checksum of each "
+        "command from the client to the state machine. etcd does more: it speaks gRPC, and keeps "
+        "every revision of a key in a database.",
+        "Wavetank leads with large messages, probably because libraft 0.15 computes its checksums "
+        "one byte at a time. It trails with one message in flight, where a write consists mostly "
+        "of system calls. Each sync puts Wavetank's thread to sleep twice, while libraft uses the "
+        "kernel's asynchronous writes. The difference is largest when many servers share few "
+        "processors."]
     for cells in tables_of(results):
         blocks += [caption(cells), by_system(results, cells)]
     blocks.append("\n".join(f"- {other}: {results.conditions[other]}." for other in others))
@@ -187,12 +197,15 @@ def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Sect
     if not memory_passed and "is missed" not in memory:
         raise Refused("bench/memory has failed")
     return section([
-        "`bench/memory` writes values of 1 MB to three servers, one of which is down for a while. "
-        "The table has the size of the state, and a server's memory beyond that, in MB.",
+        "`bench/memory` measures how much memory a server needs besides its state. It writes "
+        "values of 1 MB to three servers. One of them is stopped for a while and must catch up, "
+        "and at the end all restart. The first column is the size of the state. The others have "
+        "the resident memory of the largest server minus that size. All sizes are in MB.",
         memory.strip(),
-        "`bench/recording` runs three servers with and without `--record`, in turns. Each column "
-        "\"recorded\" is the median change of the figure to its left. The recordings are on the "
-        "same disk as the data.",
+        "`bench/recording` measures what it costs to [record](recordings.md) a cluster. It runs "
+        "three servers with and without `--record`, in turns. Each column \"recorded\" says how "
+        "the figure to its left changes with `--record`. The last column is the size of the "
+        "recordings, which are on the same disk as the data.",
         recording.strip(), origin], complete=memory_passed)
 
 
@@ -208,10 +221,14 @@ def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
             rows.append([f"`{options}`", f"{size:,}", str(in_flight)])
             for field, unit in ("messages_per_second", 1), ("p50_ns", 1e6):
                 error = predicted[field] / statistics.median(each[field] for each in real) - 1
-                rows[-1] += [figure(*(each[field] / unit for each in real)), f"{error:+.0%}"]
+                rows[-1] += [figure(*(each[field] / unit for each in real)), change(error)]
     return section([
-        "Each row is a measurement of real servers, and the error of the "
-        "[prediction](throughput.md#prediction) for it. The calibration uses none of these cells.",
+        "The simulator can [predict](throughput.md#prediction) the speed of real servers, after "
+        "a calibration on their machine. This table shows how well it does. Each row has the "
+        "throughput and the median latency of real servers, measured by `wavetank bench cluster` "
+        "with the options in the first column. Beside each is the error of the prediction: +20% "
+        "means that the predicted value was 20% above the real one. The calibration uses none of "
+        "these cells.",
         table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
               text_columns=1),
         rounds.check(rates), origin], complete=True)
@@ -237,12 +254,15 @@ def simulator(speeds: Sequence[Speed], rounds: Rounds, origin: str) -> Section:
         rows.append([speed.case, figure(*speed.messages), ratios[0],
                      figure(*speed.simulated_seconds), ratios[1]])
     return section([
-        "Both simulators run five servers in virtual time, without faults. The figures are per "
-        "second of processor time on one core. A round is the best of three runs. Ratios are to "
-        "the fixture's case with the most messages, idle or under load; they are bold where "
-        "Wavetank is slower.",
+        "This section compares the simulator with the *fixture* of libraft, which is that "
+        "library's own simulated cluster. Both run five servers in virtual time, without faults. "
+        "The table says how many messages each delivers, and how many seconds it simulates, in "
+        "one second of processor time. Wavetank runs with and without its *oracles*, the "
+        "[checks](checks.md) of a run. Each repeat is the best of three runs.",
+        "A *ratio* is Wavetank's figure divided by the fixture's, and is bold where Wavetank is "
+        "slower. Under load, it refers to the faster of the fixture's cases.",
         table(["case", "delivered messages", "ratio", "simulated seconds", "ratio"], rows, 1),
-        "The work is not equal. The fixture has no clients and checks two invariants, but it "
+        "The two do different work. The fixture has no clients and checks two invariants, but it "
         "copies the leader's log at each step. Under load it gets one command at a time, while "
         "Wavetank has eight clients and shorter latencies. So a simulated second under load holds "
         "many more messages in Wavetank.",
@@ -256,48 +276,69 @@ def gains(measured: Sequence[Gain], rounds: Rounds, origin: str) -> Section:
              ratio_text(gain.ratios(1)), ratio_text(gain.ratios(2)) if gain.rounds[2:] else ""]
             for gain in measured]
     return section([
-        "The builds take turns. A ratio is the median of "
-        "the ratios within each round. It is above 1 where this version is better, and bold where "
-        "it is worse. The last column is the build of `tools/tuned`, which is in the package.",
+        f"This section compares the present version with release {RELEASE}. The builds take turns. "
+        "A *ratio* is computed for each round, and the table has the median. It is above 1 where "
+        "this version is better, and bold where it is worse. The last column is for the build of "
+        "`tools/tuned`, which uses profile-guided optimization.",
         table(["metric", RELEASE, "this version", "ratio", "ratio, tuned"], rows, 1),
         f"All builds run the scenario files that the swarm of {RELEASE} prints for its first "
-        "seeds. This version makes more checks in each run. The cases with `servers:5` are those "
-        "of `wavetank_bench`. The real servers of all builds get the same load of 200 B messages.",
+        "seeds. The cases with `servers:5` are those of `wavetank_bench`. "
+        "The real servers of all builds get the same load of 200 B messages.",
         rounds.check(values for gain in measured for values in gain.rounds), origin], True)
 
 
-# --- Known bugs ---
+# --- Planted bugs ---
 
 def caught_within(bugs: Sequence[Bug], runs: int) -> int:
     return sum(bug.runs is not None and bug.runs <= runs for bug in bugs)
 
 
-def known_bugs(hunt: Hunt, origin: str) -> Section:
-    limits = [10 ** power for power in range(9) if 10 ** power < hunt.runs_max] + [hunt.runs_max]
-    groups = {"all": hunt.bugs,
-              "[hard](known-bugs.md#names)": [bug for bug in hunt.bugs if bug.hard]}
-    missed = [bug.id for bug in hunt.bugs if bug.runs is None]
+def missed_in(hunt: Hunt) -> str:
+    return ", ".join(bug.id for bug in hunt.bugs if bug.runs is None)
+
+
+def bugs_by_runs(hunts: dict[str, Hunt]) -> str:
+    """Two rows for each hunt. A cell beyond the runs that a hunt has tried stays empty."""
+    ends = {hunt.runs_max for hunt in hunts.values()}
+    limits = sorted({10 ** power for power in range(9) if 10 ** power < max(ends)} | ends)
+    rows = [[rules, name, str(len(bugs)),
+             *(str(caught_within(bugs, n)) if n <= hunt.runs_max else "" for n in limits)]
+            for rules, hunt in hunts.items()
+            for name, bugs in [("all", hunt.bugs), ("hard", [b for b in hunt.bugs if b.hard])]]
+    return table(["rules", "bugs", "number", "caught within 1 run",
+                  *(f"{limit:,}" for limit in limits[1:])], rows, 2)
+
+
+def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
+    """`general` is the hunt with --no-conformance, which is allowed to miss bugs."""
     times = [bug.cpu_s for bug in hunt.bugs if bug.cpu_s is not None]
-    result = f"{len(hunt.bugs) - len(missed)} of {len(hunt.bugs)} known bugs are caught."
-    if missed:
-        result += f" **Not caught: {', '.join(missed)}.**"
-    if times:
-        result += (f" The median bug takes {statistics.median(times):.2g} s of processor time, "
-                   f"and the slowest {max(times):.1f} s.")
-    result += (" The program without a bug passes the same runs." if hunt.control_passes else
-               " **The program without a bug fails some of these runs, so they prove nothing.**")
+    controls_pass = hunt.control_passes and general.control_passes
+    result = (f"{caught_within(hunt.bugs, hunt.runs_max)} of {len(hunt.bugs)} planted bugs are "
+              "caught with all rules. Without the rules that apply only to Wavetank's own Raft "
+              f"(`--no-conformance`), {caught_within(general.bugs, general.runs_max)} are caught "
+              f"within {general.runs_max:,} runs.")
+    if missed_in(hunt):
+        result += f" **Not caught with all rules: {missed_in(hunt)}.**"
+    if not controls_pass:
+        result += " **The program without a bug fails some of these runs, so they prove nothing.**"
     return section([
         result,
-        table(["bugs", "number", *(f"caught within {limit:,} run{'s' if limit > 1 else ''}"
-                                   for limit in limits[:1]),
-               *(f"{limit:,}" for limit in limits[1:])],
-              [[name, str(len(bugs)), *(str(caught_within(bugs, limit)) for limit in limits)]
-               for name, bugs in groups.items()], 1),
-        "Each bug is a model-written patch that puts a mistake into Wavetank's own code. Most "
-        "imitate a defect of a real Raft implementation. `tools/mutants` tries seeds in order "
-        f"until a run fails. It hunts {sum(bug.by_swarm for bug in hunt.bugs)} of them with "
-        "generated scenarios (`wavetank run --swarm`), and any others with the scenario files that "
-        "their patches name. The generator and the checks were developed with these bugs at hand, "
-        "so expect a lower rate for unknown bugs. "
-        "[The list of bugs](../scenarios/bugs/README.md) has a row for each.",
-        origin], hunt.control_passes and not missed)
+        "A [planted bug](known-bugs.md) is a model-written patch that puts one mistake into "
+        "Wavetank's own code. Most imitate a defect of a real Raft implementation. The random "
+        "scenarios and the checks were developed with these bugs at hand, so expect a lower rate "
+        "for unknown bugs. [The list of bugs](../scenarios/bugs/README.md) has a row for each.",
+        "For each bug, `tools/mutants` tries seeds in order until a run fails. It hunts "
+        f"{sum(bug.by_swarm for bug in hunt.bugs)} of the bugs with random scenarios "
+        "(`wavetank run --swarm`), and any others with the scenario files that their patches name."
+        + (f" With all rules, the median bug takes {statistics.median(times):.2g} s of processor "
+           f"time, and the slowest {max(times):.1f} s." if times else "")
+        + (" As a control, the program without a bug passes the same runs." * controls_pass),
+        "The table counts the bugs that are caught within 1, 10, 100 or more runs. "
+        "A [hard bug](known-bugs.md#names) does harm only after three or more faults in the right "
+        "order. "
+        "[Conformance rules](checks.md#kinds-of-rules) check how Wavetank's own Raft works "
+        "inside, and are not applied to another Raft. So the rows with `--no-conformance` are "
+        "the better guide if you test your own.",
+        bugs_by_runs({"all": hunt, "`--no-conformance`": general}),
+        missed_in(general) and f"Not caught with `--no-conformance`: {missed_in(general)}.",
+        origin], controls_pass and not missed_in(hunt))

@@ -18,7 +18,7 @@ BENCH = pathlib.Path(__file__).resolve().parent.parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(BENCH))
 
-from figures_page import gains, noise, page, parts, results, sections  # noqa: E402
+from figures_page import gains, noise, older, page, parts, results, sections  # noqa: E402
 
 SAMPLE = {"table_title": "Count", "system": "wavetank", "servers": 3, "messages": 100,
           "payload_bytes": 4, "concurrency": 1, "repeat": 1, "acknowledged": 100, "failed": 0,
@@ -65,8 +65,8 @@ class Throughput(WithFolder):
         self.assertIn("| 100 messages | 2,000 | 100 |\n| 2,000 messages | 12,300 | 700 † |",
                       section.text)
         words = " ".join(section.text.split())
-        for fact in ["differed 4.00 times", "† The time limit",
-                     "some method", "Origin. Disk: a disk"]:
+        for fact in ["4.00 times as fast", "† The time limit",
+                     "some method", "Disk: a disk. Origin."]:
             self.assertIn(fact, words)
 
     def test_lost_cells_are_bold_and_counted(self):
@@ -144,32 +144,60 @@ class OtherSections(WithFolder):
         noisy = results.read_speeds(*[file.read_text()] * 2, file.read_text().replace("00,", "0,"))
         self.assertRaises(noise.Refused, sections.simulator, noisy, STRICT, "")
 
-    def bugs(self, runs, control_passes=True):
-        file = self.folder / "bugs.json"
+    def hunt(self, runs, control_passes=True, runs_max=200):
         mutants = [{"id": f"B{i}", "hard": i == 1, "by_swarm": True, "runs": each,
                     "cpu_s": each and each / 100} for i, each in enumerate(runs)]
-        file.write_text(json.dumps(
-            {"runs_max": 200, "control_passes": control_passes, "mutants": mutants}))
-        return sections.known_bugs(results.read_hunt(file), "")
+        return {"runs_max": runs_max, "control_passes": control_passes, "mutants": mutants}
 
-    def test_bugs_are_counted_by_the_runs_that_they_need(self):
-        section = self.bugs([1, 10, 11, 150])
-        self.assertTrue(section.complete)
-        self.assertIn("4 of 4 known bugs", section.text)
-        self.assertIn("| all | 4 | 1 | 2 | 3 | 4 |\n"
-                      "| [hard](known-bugs.md#names) | 1 | 0 | 1 | 1 | 1 |",
-                      section.text)
+    def bugs(self, with_all_rules, without_conformance):
+        def mutants(command, file):
+            general = "--no-conformance" in command
+            file.write_text(json.dumps(without_conformance if general else with_all_rules))
+            return file
+
+        with mock.patch.multiple(parts, measure=mutants, origin=lambda *_: ""):
+            text, complete = parts.bugs(parts.Run(self.folder, False, STRICT))
+        return " ".join(text.split()), complete
+
+    def test_bugs_are_counted_by_rules_and_by_the_runs_that_they_need(self):
+        text, complete = self.bugs(self.hunt([1, 10, 11, 150]),
+                                   self.hunt([2, None, 30, None], runs_max=30))
+        self.assertTrue(complete)
+        for fact in ["4 of 4 planted bugs", "2 are caught within 30 runs",
+                     "run | 10 | 30 | 100 | 200 |", "| all | all | 4 | 1 | 2 | 3 | 3 | 4 |",
+                     "| all | hard | 1 | 0 | 1 | 1 | 1 | 1 |", "`--no-conformance`: B1, B3.",
+                     "| `--no-conformance` | all | 4 | 0 | 1 | 2 | | |"]:
+            self.assertIn(fact, text)
 
     def test_a_missed_bug_or_a_failed_control_is_a_failure(self):
-        missed = self.bugs([1, None])
-        self.assertFalse(missed.complete)
-        self.assertIn("1 of 2 known bugs are caught. **Not caught: B1.**", missed.text)
-        failed = self.bugs([1], control_passes=False)
-        self.assertFalse(failed.complete)
-        self.assertIn("prove nothing", " ".join(failed.text.split()))
+        text, complete = self.bugs(self.hunt([1, None]), self.hunt([1, None]))
+        self.assertFalse(complete)
+        self.assertRegex(text, r"^1 of 2 .*\*\*Not caught with all rules: B1")
+        for passes in (False, True), (True, False):
+            text, complete = self.bugs(*(self.hunt([1], each) for each in passes))
+            self.assertFalse(complete)
+            self.assertIn("prove nothing", text)
+            self.assertNotIn("passes the same runs", text)
+
+    def test_memory_has_medians_and_ranges_and_each_repeat_must_meet_the_goal(self):
+        main = runpy.run_path(str(BENCH / "memory"))["main"]
+        for highest, code in (255, 0), (256, 1):
+            repeats = iter([(highest, 9, 98), (100, 7, 35), (110, 8, 36)])
+            main.__globals__["measure"] = lambda *_: next(repeats)
+            with (mock.patch("sys.argv", ["", "--states", "20"]),
+                  contextlib.redirect_stdout(io.StringIO()) as output):
+                self.assertEqual(main(), code)
+            self.assertIn(f"| 20 | 110 (100 to {highest}) | 8 (7 to 9) | 36 (35 to 98) |",
+                          output.getvalue())
 
 
 class Gains(WithFolder):
+    def test_the_release_is_the_last_one(self):
+        pins = sorted(BENCH.parent.glob("tools/releases/*/release.json"),
+                      key=lambda file: json.loads(file.read_text())["date"])
+        # The newest pin may be that of this tree.
+        self.assertIn(older.RELEASE, [file.parent.name for file in pins[-2:]])
+
     def test_a_ratio_compares_the_turns_of_each_round(self):
         runs = [gains.Gain("runs", [[100, 200, 400], [50, 400, 200], [200, 400, 800]])]
         self.assertIn("| 200 | 200 | **0.50** | 2.00 |", sections.gains(runs, LENIENT, "").text)
@@ -194,6 +222,10 @@ class Noise(WithFolder):
                               "1.5": [1.45, 1.49, 3.5], "0.96": [0.85, 0.96, 1.1],
                               "0.997": [0.8, 0.997, 1.2], "9.2": [8, 9.2, 900]}.items():
             self.assertEqual(noise.figure(*repeats), text)
+
+    def test_a_change_of_zero_has_no_sign(self):
+        self.assertEqual([noise.change(each) for each in (-0.004, 0.004, -0.006, 0.25)],
+                         ["0%", "0%", "-1%", "+25%"])
 
     def test_steal_time_is_seen_without_samples(self):
         self.ticks.side_effect = [(0,) * 4, (100, 100, 78, 22), (0,) * 4, (100, 100, 80, 20)]
@@ -274,7 +306,7 @@ class Command(WithFolder):
         self.assertEqual(self.figures("cluster", tries=[
             {"steal_percent": 11, "acknowledged": 900}, {"others_percent": 11, "acknowledged": 900},
             {"steal_percent": 10}, {"acknowledged": 80}, {}]), 0)
-        for fact in ["1 of 3 rounds were repeated", "differed 1.25 times", "at most 10 %"]:
+        for fact in ["measured again: 1 of 3", "1.25 times as fast", "at most 10 %"]:
             self.assertIn(fact, " ".join(self.page.read_text().split()))
 
     def test_a_refused_section_changes_nothing_and_the_others_go_on(self):
@@ -322,6 +354,17 @@ class Page(WithFolder):
         self.assertEqual(file.read_text(), before.replace("first servers", "second servers"))
         self.assertEqual(page.read(file)["bugs"], "old bugs\n\n| a |")
         self.assertEqual(list(page.read(file)), ["cluster", "bugs"])
+
+    def test_hardware_and_build_stand_once_while_they_are_equal(self):
+        file = self.folder / "figures.md"
+        for part, hardware, counts in [("bugs", "A", [1, 0]), ("costs", "A", [1, 0]),
+                                       ("cluster", "B", [2, 1]), ("bugs", "B", [1, 2]),
+                                       ("costs", "B", [0, 1])]:
+            page.replace(file, part, f"Text.\n\nHardware: {hardware}.\n\nBuild: g++.")
+            text = file.read_text()
+            self.assertEqual([text.count(f"Hardware: {each}.") for each in "AB"], counts)
+            self.assertEqual(text.count("Build: g++."), 1)
+            self.assertIn(f"Hardware: {hardware}.", page.read(file)[part])
 
     def test_wrong_usage_is_refused_before_anything_is_built(self):
         file = self.folder / "notes.md"
