@@ -1,8 +1,9 @@
 // What a CI job needs: the lines of its log, the page of all runs, the folders that are kept, known
-// failures, and the scripts of docs/ci.md.
+// failures, and the recipes in tools/examples/ci.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <set>
 
 #include "tools/wavetank/test/program_folder.h"
@@ -42,17 +43,19 @@ class CiTest : public ProgramFolder {
         }
         return names;
     }
-    // The block of the manual that begins with this comment, with fewer seeds.
-    static std::string recipe(const std::string& comment) {
-        const std::string page = read_file(WAVETANK_SOURCE_DIR "/docs/ci.md").value();
-        const std::size_t begin = page.find("# " + comment + "\n");
-        std::string script = page.substr(begin, page.find("```", begin) - begin);
+    static std::string recipe(const std::string& name) {
+        return read_file(WAVETANK_SOURCE_DIR "/tools/examples/ci/" + name).value();
+    }
+    static std::string recipe_with_two_seeds(const std::string& name) {
+        std::string script = recipe(name);
         for (std::size_t at = 0; (at = script.find("1..10", at)) != std::string::npos;) {
             script.replace(at, script.find(' ', at) - at, "1..2");
         }
         return script;
     }
 };
+
+constexpr std::array kTestScripts = {"test_scenarios.sh", "test_application.sh", "test_raft.sh"};
 
 // Two expectations that fail at different times.
 constexpr const char* kTwoWrongSteps = R"(story: "x" duration: "1s"
@@ -233,14 +236,14 @@ TEST_F(CiTest, TheRecipesPassASignalOn) {
                   "trap 'echo ended; exit 143' TERM; : >started; while sleep 0.02; do :; done");
     write_program("bin/cmake", "mkdir -p build && cp bin/wavetank build/jobs");
     write_program("bin/make", "");
-    for (const std::string kind : {"scenarios", "an application", "a Raft"}) {
-        write("test.sh", recipe("ci/test.sh for " + kind));
+    for (const char* name : kTestScripts) {
+        write("test.sh", recipe(name));
         const Ended ended = shell(
             "rm -f started; sh test.sh & while kill -0 $! && ! test -e started; do sleep 0.02; "
             "done; "
             "kill $!; wait $!");
-        EXPECT_EQ(ended.code, 143) << kind;
-        EXPECT_EQ(ended.out, "ended\n") << kind;
+        EXPECT_EQ(ended.code, 143) << name;
+        EXPECT_EQ(ended.out, "ended\n") << name;
     }
 }
 
@@ -417,9 +420,20 @@ TEST_F(CiTest, AHuntForgetsAStepThatWasCorrected) {
     EXPECT_EQ(real(hunt).code, 0);
 }
 
+// The library votes without comparing logs. With any seed, "behind" lacks committed entries and
+// wins the election, because the clock of the only other running server is frozen.
 TEST_F(CiTest, ARunGoesOnAfterABrokenSafetyRuleUnlessItIsToEnd) {
+    write("a.textproto", R"(story: "x" duration: "0s"
+        step { when { operations_ok: 20 } crash { target { random_followers: 1 name: "behind" } } }
+        step { after: "500ms" crash { target { followers: true name: "voter" } } }
+        step { crash { target { leader: true } } }
+        step { restart { target { named: "behind" } } }
+        step { when { server { target { named: "behind" } is: CANDIDATE } }
+               change_clock { target { named: "voter" } freeze_for: "1s" } }
+        step { restart { target { named: "voter" } } }
+        step { after: "2s" wait {} })");
     const std::string known =
-        "run --swarm --seed 13 --quiet --known-failure 'durable quorum' "
+        "run a.textproto --quiet --known-failure 'durable quorum' "
         "--system " WAVETANK_STUDENT_WITH_BUG;
     EXPECT_THAT(real(known).out, HasSubstr("after a known failure: state machine safety: "));
     EXPECT_THAT(real(known + " --end-at-known").out,
@@ -495,7 +509,7 @@ TEST_F(CiTest, ANewRepositoryGetsToARedBuild) {
         shell("test -f " WAVETANK_SOURCE_DIR "/$(sed -n 's/^# proto-file: //p' scenarios/*)").code,
         0)
         << "the path is relative";
-    write("test.sh", recipe("ci/test.sh for scenarios"));
+    write("test.sh", recipe_with_two_seeds("test_scenarios.sh"));
     EXPECT_EQ(shell("sh test.sh").code, 0);
     EXPECT_EQ(shell("NIGHT=true TIME=10ms sh test.sh").code, 0);
     const Ended red = shell(
@@ -507,12 +521,16 @@ TEST_F(CiTest, ANewRepositoryGetsToARedBuild) {
 }
 
 TEST_F(CiTest, TheRecipesUploadAFewFailuresAlsoAtTheTimeLimit) {
-    const std::string page = read_file(WAVETANK_SOURCE_DIR "/docs/ci.md").value();
-    EXPECT_THAT(page, AllOf(HasSubstr("|| cancelled()"), HasSubstr("RUNNER_SCRIPT_TIMEOUT")));
-    EXPECT_THAT(page, Not(HasSubstr("@v4"))) << "these actions need Node 20";
-    for (const std::string_view line : lines_of(page)) {
-        if (line.find("--out out/failures") == std::string_view::npos) continue;
-        EXPECT_THAT(std::string(line), HasSubstr(" --keep "));
+    EXPECT_THAT(recipe("github.yml"), HasSubstr("|| cancelled()"));
+    EXPECT_THAT(recipe("github.yml"), Not(HasSubstr("@v4"))) << "these actions need Node 20";
+    EXPECT_THAT(recipe("gitlab.yml"), HasSubstr("RUNNER_SCRIPT_TIMEOUT"));
+    for (const char* name : kTestScripts) {
+        const std::string script = recipe(name);
+        EXPECT_THAT(script, HasSubstr("--out out/failures")) << name;
+        for (const std::string_view line : lines_of(script)) {
+            if (line.find("--out out/failures") == std::string_view::npos) continue;
+            EXPECT_THAT(std::string(line), HasSubstr(" --keep ")) << name;
+        }
     }
 }
 
@@ -522,8 +540,8 @@ TEST_F(CiTest, TheRecipesForAnApplicationAndARaftKeepAnEarlyFailure) {
     write_program("bin/cmake", "mkdir -p build && cp bin/wavetank build/jobs");
     write_program("bin/make", "cp " WAVETANK_STUDENT " \"$1\"");
     ASSERT_EQ(shell("wavetank new scenario scenarios/").code, 0);
-    for (const char* name : {"ci/test.sh for an application", "ci/test.sh for a Raft"}) {
-        write("test.sh", recipe(name));
+    for (const char* name : {"test_application.sh", "test_raft.sh"}) {
+        write("test.sh", recipe_with_two_seeds(name));
         EXPECT_EQ(shell("sh test.sh && NIGHT=true TIME=10ms sh test.sh").code, 0) << name;
         write("scenarios/two.textproto", kTwoWrongSteps);
         const Ended red = shell("sh test.sh");
@@ -616,7 +634,7 @@ TEST_F(CiTest, TheRecipeBuildsThePackageOnce) {
     write_program(
         "bin/git",
         "test \"$1\" != clone || { mkdir \"$3/tools\"; cp \"$2/tools/packages\" \"$3/tools\"; }");
-    write("install.sh", recipe("ci/install.sh"));
+    write("install.sh", recipe("install.sh"));
     const std::string install = " TMPDIR=$PWD sh install.sh";
     EXPECT_NE(shell("WAVETANK_VERSION=a" + install).code, 0);
     ASSERT_EQ(shell("WAVETANK_VERSION=a WAVETANK_SOURCE=" WAVETANK_SOURCE_DIR + install).code, 0);
