@@ -1,8 +1,8 @@
 // Below the lanes: the clients whose commands stand where the logs differ, what each was told, and
 // what one server has lost of it.
-import { heightOf, Scene } from './draw';
 import { Run } from './model';
 import { Context, font } from './pen';
+import { heightOf, Scene } from './scene';
 import { Hue, hue } from './theme';
 
 const kRow = 19, kRowsMax = 4;

@@ -1,9 +1,10 @@
 // The canvas with the space-time diagram, and what the pointer does there.
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { Axis, Range } from './axis';
-import { heightOf, kTop, laneY, paint, paintCursor, Scene } from './draw';
+import { paint, paintCursor } from './draw';
 import { arrange, isNarrow } from './layout';
 import { Run, upTo } from './model';
+import { heightOf, kTop, laneY, Scene } from './scene';
 import type { Selection } from './selected';
 import { readTheme, Theme } from './theme';
 

@@ -1,26 +1,11 @@
 // The space-time diagram: a lane for each server, time to the right.
-import { Axis } from './axis';
 import { nameClients, paintClients } from './clients';
 import { Kind, kRoles, Role, Run, timeTexts, upTo } from './model';
 import { paintNetwork } from './network';
 import { Context, font, halo, line } from './pen';
+import { heightOf, kLine, kTop, laneY, Scene } from './scene';
 import { paintStory } from './story';
-import { hue, Theme } from './theme';
-
-export interface Scene {
-  run: Run; axis: Axis; theme: Theme; width: number; gutter: number; lane: number; clients: number;
-  cursor: number; hover: number;
-}
-
-export const kTop = 18;  // above the first lane: when it was
-const kLine = 28;  // from the top of a lane to its line
-
-export function laneY(scene: Scene, server: number): number {
-  return kTop + scene.run.servers.indexOf(server) * scene.lane + kLine;
-}
-export function heightOf(scene: Scene): number {
-  return kTop + scene.run.servers.length * scene.lane + Math.max(0, 60 - scene.lane) + scene.clients;  // logs stand below the last line
-}
+import { hue } from './theme';
 
 // On a fresh canvas. (clearRect is white paint when Chromium prints.)
 export function paint(context: Context, scene: Scene): void {

@@ -1,7 +1,7 @@
 // The links that are cut or clogged: a band above the lanes of both their ends.
-import { laneY, Scene } from './draw';
 import type { Run } from './model';
 import { Context, font, line } from './pen';
+import { laneY, Scene } from './scene';
 import { pins } from './story';
 
 const kStates = ['open', 'cut', 'clogged'];

@@ -1,7 +1,7 @@
 // What the diagram shows of the story: its events, its messages, and the logs that it changes.
-import { kTop, laneY, Scene } from './draw';
 import { Kind, Role, Run, State, termAt, upTo } from './model';
 import { arrow, box, Context, cross, font, line, spread } from './pen';
+import { kTop, laneY, Scene } from './scene';
 import { entryHue, hue, Theme } from './theme';
 
 const kBox = 15;
