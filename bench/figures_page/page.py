@@ -36,7 +36,8 @@ The tables of real servers use these terms:
 - A *message* is one write of a client. *In flight* is the number of messages that wait for their
   answers at the same time. A size, such as 4 B, is that of the written value.
 - A *cell* is one combination of cluster size and load.
-- *p50* and *p99* are percentiles of the time from a request to its answer. *Slowest* is its maximum.
+- *p50* and *p99* are percentiles of the time from a request to its answer.
+  *Slowest* is the maximum of that time.
 - *Memory* is the peak resident memory of the server that needed most.
 - *CPU* is the processor time that all servers together spend on one message.
 """
