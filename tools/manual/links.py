@@ -83,7 +83,7 @@ def broken_links(root: pathlib.Path) -> Iterator[str]:
 
 
 def unlisted_pages(root: pathlib.Path) -> Iterator[str]:
-    index = root / INDEX if (root / INDEX).exists() else root / "README.md"
+    index = root / INDEX
     listed = {target for _, line in prose(index) if line.startswith("|")
               for _, target, _ in links(index, line)}
     for page in documents(root / "docs"):
