@@ -45,9 +45,8 @@ def broken_commands(release: Release, run: Callable[[str, Path], str],
         for page in pages:
             name, commands = str(page.relative_to(top)), commands_in(page)
             words = {word for _, command, _ in commands for word in command.split()}
-            if not commands or (
-                    [each[1:] for each in commands] == [each[1:] for each in commands_in(ROOT / name)]
-                    and not words & changed):
+            today = [each[1:] for each in commands_in(ROOT / name)]
+            if not commands or ([each[1:] for each in commands] == today and not words & changed):
                 continue
             print(f"{name} of {release.name}: {len(commands)} commands")
             for line, command, said in commands:
