@@ -63,7 +63,7 @@ void Nemesis::start() {
     }
     if (!setup_.ambush.never()) {
         entry_of_ambush();
-        world_.coincidences().tell(std::bind_front(&Nemesis::on_rare_state, this));
+        world_.pair_coverage().set_listener(std::bind_front(&Nemesis::on_rare_state, this));
     }
     plan_next();
 }

@@ -28,7 +28,7 @@ void Nemesis::on_rare_state(uint32_t position, const char* state) {
         return world_.chance().draw(ChanceKind::Ambush, what, name);
     };
     // The other states mostly follow from a change of the leader.
-    const bool wins = std::string_view(state) == Coincidences::kWins;
+    const bool wins = std::string_view(state) == PairCoverage::kWins;
     if (!wins && !setup_.ambush.happens(draw(0))) return;
     const uint64_t times = states_[name]++;
     if (!wins && below(detail(), kCommon + times * times / kCommon) >= kCommon) return;

@@ -64,7 +64,7 @@ struct NemesisSetup {
     // At first one of this number of writes of each kind, later fewer. 0: none. This is not a
     // weight; these faults happen in addition to the others.
     uint32_t crash_at_writes = 0;
-    // The share of the rare states (sim/world/coincidences.h) for which further faults wait.
+    // The share of the rare states (sim/world/pair_coverage.h) for which further faults wait.
     Ratio ambush;
     // After this share of the membership changes, transfers and snapshots, another fault follows
     // within 50 ms, because many bugs need a fault during such an operation. Often the server that

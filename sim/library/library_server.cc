@@ -206,7 +206,7 @@ void LibraryServer::forget() {
 
 void LibraryServer::enter(const std::function<void()>& what) {
     const InsideServer inside(&host_);
-    was_left_ = !stop_exit_.call(what, [this] {
+    was_left_ = !fork_at_stop_.call(what, [this] {
         if (running()) destroy();
     });
 }
@@ -298,8 +298,8 @@ void LibraryServer::carry_out() {
         ahead_ = {};
         look();
         if (has_sent_ && std::exchange(term_of_last_send_, seen_.term) != seen_.term) {
-            world_.coincidences().on_state(node_.position(), "a library speaks in a new term",
-                                           world_.now());
+            world_.pair_coverage().on_state(node_.position(), "a library speaks in a new term",
+                                            world_.now());
         }
         has_sent_ = false;
         if (waiting_.empty()) return;
@@ -568,7 +568,7 @@ void LibraryServer::stop() {
     acts_.emplace_back(Stop{});
     draws_at_stop_ = draws_;
     now();  // a later call must find nothing to change
-    if (!library_->has_threads()) stop_exit_.on_stop();
+    if (!library_->has_threads()) fork_at_stop_.on_stop();
 }
 
 wt_bytes LibraryServer::apply(LogIndex index, std::string_view bytes) {

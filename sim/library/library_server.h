@@ -23,9 +23,9 @@
 #include "core/raft/entry.h"
 #include "core/raft/options.h"
 #include "core/server/replicated_state.h"
+#include "sim/library/fork_at_stop.h"
 #include "sim/library/library_disk.h"
 #include "sim/library/library_libc.h"
-#include "sim/library/stop_exit.h"
 #include "sim/library/store_requests.h"
 #include "sim/library/system_library.h"
 #include "sim/library/transfer_claims.h"
@@ -219,7 +219,7 @@ class LibraryServer final : public HostedServer {
     uint64_t requests_ = 0;
     uint64_t draws_ = 0;
     uint64_t draws_at_stop_ = 0;
-    StopExit stop_exit_;
+    ForkAtStop fork_at_stop_;
     bool was_left_ = false;  // in the middle of a call, so its memory is in no known state
     uint64_t term_of_last_send_ = 0;
     std::deque<std::string> last_sent_;  // a few

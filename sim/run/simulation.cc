@@ -673,7 +673,7 @@ RunRecord Simulation::Impl::finish() {
     for (const SometimesMark* mark : sometimes_marks()) {
         if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);
     }
-    if (can_.shows_core) record.pairs = world_.coincidences().pairs();
+    if (can_.shows_core) record.pairs = world_.pair_coverage().pairs();
     std::sort(record.sometimes_reached.begin(), record.sometimes_reached.end());
     return record;
 }

@@ -41,9 +41,9 @@ bool prepares_request(const Expect& question) {
 }
 
 template <class Predicate>
-std::size_t after_last(const std::vector<Step>& steps, const Predicate& is_such) {
+std::size_t after_last(const std::vector<Step>& steps, const Predicate& matches) {
     return static_cast<std::size_t>(steps.rend() -
-                                    std::find_if(steps.rbegin(), steps.rend(), is_such));
+                                    std::find_if(steps.rbegin(), steps.rend(), matches));
 }
 
 }  // namespace
@@ -324,8 +324,8 @@ void StepChecks::fill_cause(const PlannedRound& planned, const Start& start, Rou
     const StepCauses::Cause& fault = causes_.last_fault();
     const Clients::Counts& work = parts_.clients.counts();
     // An `expect` may sum up: a count over several faults, or the time of a fault after its repair.
-    const bool sums_up = round->form == CheckForm::Expect && fault.step != nullptr;
-    const StepCauses::Cause& cause = sums_up && stays_true(question) ? fault : causes_.last();
+    const bool spans_faults = round->form == CheckForm::Expect && fault.step != nullptr;
+    const StepCauses::Cause& cause = spans_faults && stays_true(question) ? fault : causes_.last();
     round->cause = cause.step;
     round->was_late = planned.was_late;
     round->is_calm =
@@ -345,7 +345,7 @@ void StepChecks::fill_cause(const PlannedRound& planned, const Start& start, Rou
         round->was_false = true;
     const bool is_repair =
         cause.step != nullptr && fault_role_of(cause.step->action.value()) == FaultRole::Ends;
-    Instant since = sums_up && is_repair ? fault.at : cause.at;
+    Instant since = spans_faults && is_repair ? fault.at : cause.at;
     if (round->form == CheckForm::Always) since = start.at;
     if (uses_mark(question)) since = std::max(since, start.at);
     round->covered = world_.now() - since;

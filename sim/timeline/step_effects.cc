@@ -29,7 +29,7 @@ std::string note_on(const Step& step, const std::string& why) {
 }
 
 // True if a request of this kind, when it is carried out, changes what the question is about.
-bool is_against(const Expect& question, CauseKind request) {
+bool is_affected_by(const Expect& question, CauseKind request) {
     using enum Metric;
     const bool changes_members = request == CauseKind::MembershipChange;
     if (question.join == Expect::Join::Not) return true;
@@ -63,9 +63,10 @@ bool is_request_denied(const std::vector<Step>& steps, std::size_t position,
     if (request != CauseKind::Invoke &&
         (request < CauseKind::MembershipChange || request > CauseKind::Campaign))
         return false;
-    const auto denies = [&](const Expect* question) {
-        return is_against(*question, request) && ((question->since_mark && question->max == 0) ||
-                                                  is_true(*question, cluster, servers));
+    const auto expects_rejection = [&](const Expect* question) {
+        return is_affected_by(*question, request) &&
+               ((question->since_mark && question->max == 0) ||
+                is_true(*question, cluster, servers));
     };
     const std::size_t end = std::min(position + kStepsNear, steps.size());
     for (std::size_t i = position - std::min(position, kStepsNear); i < end; ++i) {
@@ -73,7 +74,7 @@ bool is_request_denied(const std::vector<Step>& steps, std::size_t position,
         const bool covers_it =
             action && (std::holds_alternative<Always>(*action) ||
                        (std::holds_alternative<Expect>(*action) && i > position));
-        if (covers_it && std::ranges::any_of(required_by(*question_of(*action)), denies))
+        if (covers_it && std::ranges::any_of(required_by(*question_of(*action)), expects_rejection))
             return true;
     }
     return false;

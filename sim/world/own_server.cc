@@ -80,7 +80,7 @@ bool OwnServer::start(const Recovered& recovered) {
     if (recovered.hard_state.unproven) {
         static constexpr const char* kUnproven = "a server starts in a cluster that may not be new";
         SOMETIMES(kUnproven);
-        world_.coincidences().on_state(node_.position(), kUnproven, world_.now());
+        world_.pair_coverage().on_state(node_.position(), kUnproven, world_.now());
     }
     PayloadBudget budget(setup.options.log_memory_bytes);  // as the store of a real server
     for (Entry& entry : setup.recovered.entries) budget.charge(entry);
@@ -150,7 +150,7 @@ void OwnServer::write(Write& write) {
     if (world_.dies_at(node_.position(), write)) node_.crash_after_event();
     const WriteProbes::Parts& parts = probes_.on_write(write);
     const auto changes = [this](ServerChange change) {
-        world_.coincidences().on_change(node_.position(), change, world_.now());
+        world_.pair_coverage().on_change(node_.position(), change, world_.now());
     };
     if (parts.truncation) changes(ServerChange::Truncation);
     if (parts.configuration) changes(ServerChange::Members);

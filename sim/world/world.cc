@@ -55,8 +55,8 @@ World::World(const WorldSetup& setup, uint64_t seed, Observer* observer, TraceSi
     CHECK(setup.nodes.size() == setup.servers);
     for (const Node::Setup& node : setup.nodes) {
         nodes_.push_back(std::make_unique<Node>(*this, node));
-        coincidences_.add_server(node.options.election_timeout_max,
-                                 node.disk.storage != StorageKind::Memory);
+        pair_coverage_.add_server(node.options.election_timeout_max,
+                                  node.disk.storage != StorageKind::Memory);
     }
     for (uint32_t client = 0; client < setup.clients; ++client) {
         for (uint32_t server = 0; server < setup.servers; ++server) {
@@ -121,7 +121,7 @@ void World::note_marks(uint64_t first) {
     for (uint64_t back = end - first; back > 0; --back) {
         const SometimesMark* mark =
             recent_marks.marks[(recent_marks.count - back) % RecentMarks::kKept];
-        coincidences_.on_state(given_to_->position(), mark->name, now_);
+        pair_coverage_.on_state(given_to_->position(), mark->name, now_);
     }
 }
 
@@ -233,7 +233,7 @@ void World::deliver(Node& node, const EventQueue::What& input) {
         const Recv& recv = *std::get_if<Recv>(&message);
         give(node, TraceKind::Deliver, recv.from, [&] { return words_of_arrival(recv); });
         network_.on_heard({peer_flights_[input.subject].from, node.position()});
-        coincidences_.on_arrival(node.position(), recv.message, peer_flights_[input.subject].sent);
+        pair_coverage_.on_arrival(node.position(), recv.message, peer_flights_[input.subject].sent);
         node.on_message({.input = &message});
         peer_flights_.give_back(input.subject);
     } else if (input.kind == EventKind::DiskDone) {
@@ -408,7 +408,7 @@ void World::count_news(const News& news, ServerId server) {
     for (const Event& event : news.events) {
         if (std::holds_alternative<BecameLeader>(event)) {
             ++counts_.elections_won;
-            coincidences_.on_win(server.value() - 1, now_);
+            pair_coverage_.on_win(server.value() - 1, now_);
         }
         if (std::holds_alternative<SnapshotInstalled>(event)) ++counts_.snapshots_installed;
         if (std::holds_alternative<ConfigurationChanged>(event)) ++condition_version_;
@@ -491,7 +491,7 @@ void World::pause(uint32_t position) {
 
 void World::on_crash(uint32_t position) {
     ++counts_.crashes;
-    coincidences_.on_change(position, ServerChange::Restart, now_);
+    pair_coverage_.on_change(position, ServerChange::Restart, now_);
     ++condition_version_;
     for (const EventQueue::What& what : deferred_[position]) lose(what);
     deferred_[position].clear();

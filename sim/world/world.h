@@ -24,11 +24,11 @@
 #include "sim/record/account.h"
 #include "sim/record/metrics.h"
 #include "sim/record/trace.h"
-#include "sim/world/coincidences.h"
 #include "sim/world/conditions.h"
 #include "sim/world/held_messages.h"
 #include "sim/world/member_history.h"
 #include "sim/world/node.h"
+#include "sim/world/pair_coverage.h"
 
 namespace wavetank {
 
@@ -82,7 +82,7 @@ class World {
     Instant now() const { return now_; }
     const RunCounts& counts() const { return counts_; }
     Account& account() { return account_; }
-    Coincidences& coincidences() { return coincidences_; }
+    PairCoverage& pair_coverage() { return pair_coverage_; }
     uint64_t digest() const { return digest_.value(); }
     void push(Instant at, EventQueue::What what) { queue_.push(at, what); }
     const Chance& chance() const { return chance_; }
@@ -330,7 +330,7 @@ class World {
     LastRequests last_requests_;
     Reached reached_;
     Account account_;
-    Coincidences coincidences_;
+    PairCoverage pair_coverage_;
     const Node* given_to_ = nullptr;  // the input of the present event
 };
 

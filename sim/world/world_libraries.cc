@@ -61,7 +61,7 @@ void World::deliver_bytes(Node& node, uint32_t number) {
 
 void World::count_election(ServerId server, Term term) {
     ++counts_.elections_won;
-    coincidences_.on_win(server.value() - 1, now_);
+    pair_coverage_.on_win(server.value() - 1, now_);
     if (!tracing()) return;
     const std::string words = fmt::format("leads term {}", term.value());
     TraceLine line{TraceKind::Wake, server, {}};
@@ -91,7 +91,7 @@ void World::on_library_step(const LibraryStep& step) {
 void World::on_library_load(ServerId server, LogIndex index, bool starts) {
     if (!starts) {
         ++counts_.snapshots_installed;
-        coincidences_.on_state(server.value() - 1, "a library installs a snapshot", now_);
+        pair_coverage_.on_state(server.value() - 1, "a library installs a snapshot", now_);
     }
     if (tracing()) {
         trace({TraceKind::Wake, server, {}},

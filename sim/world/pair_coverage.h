@@ -15,17 +15,17 @@
 
 namespace wavetank {
 
-class Coincidences {
+class PairCoverage {
  public:
     static constexpr const char* kWins = "a server wins an election";
 
-    Coincidences();
+    PairCoverage();
     void add_server(Duration election_timeout, bool real_storage) {
         servers_.push_back({.window = election_timeout, .real_storage = real_storage});
     }
     // The listener is called within an event, so it may only plan what it does.
     using Listener = std::function<void(uint32_t position, const char* state)>;
-    void tell(Listener listener) { listener_ = std::move(listener); }
+    void set_listener(Listener listener) { listener_ = std::move(listener); }
 
     // `state` must outlive this object.
     void on_state(uint32_t position, const char* state, Instant now);

@@ -1,6 +1,6 @@
-// The copy is limited by its CPU time, so that a busy machine changes nothing; and by real time, in
-// case that it sleeps.
-#include "sim/library/stop_exit.h"
+// The child is limited by its CPU time, so that a busy machine changes nothing; and by real time,
+// in case that it sleeps.
+#include "sim/library/fork_at_stop.h"
 
 #include <fcntl.h>
 #include <sys/prctl.h>
@@ -18,10 +18,10 @@
 namespace wavetank {
 namespace {
 
-constexpr int kCopyCameBack = 117;  // an exit status that a library is unlikely to have
-constexpr unsigned kSecondsOfCopy = 10;
+constexpr int kChildReturned = 117;  // an exit status that a library is unlikely to have
+constexpr unsigned kSecondsOfChild = 10;
 
-void limit_copy() {
+void limit_child() {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::prctl(PR_SET_DUMPABLE, 0);
     const int nowhere = ::open("/dev/null", O_WRONLY);
@@ -31,34 +31,35 @@ void limit_copy() {
     for (const int signal : {SIGALRM, SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL})
         std::signal(signal, SIG_DFL);
     std::set_new_handler(nullptr);
-    ::alarm(kSecondsOfCopy);
+    ::alarm(kSecondsOfChild);
 }
 
 }  // namespace
 
-bool StopExit::call(const std::function<void()>& what, const std::function<void()>& destroy) {
+bool ForkAtStop::call(const std::function<void()>& what, const std::function<void()>& destroy) {
     if (setjmp(exit_) != 0) return false;
     in_call_ = true;
     what();
     in_call_ = false;
-    if (!is_copy_) return true;
+    if (!is_child_) return true;
     destroy();
-    ::_exit(kCopyCameBack);
+    ::_exit(kChildReturned);
 }
 
-// A runtime with threads of its own can be neither copied nor left. The kit for Go does not return.
-void StopExit::on_stop() {
+// A runtime with threads of its own can be neither forked nor left by longjmp. The kit for Go does
+// not return.
+void ForkAtStop::on_stop() {
     if (!in_call_ || has_other_threads()) return;
-    if (!a_copy_has_hung_) {
+    if (!a_child_has_hung_) {
         std::fflush(nullptr);
-        const pid_t copy = ::fork();
-        is_copy_ = copy == 0;
-        if (is_copy_) return limit_copy();
+        const pid_t child = ::fork();
+        is_child_ = child == 0;
+        if (is_child_) return limit_child();
         int status = 0;
-        while (copy > 0 && ::waitpid(copy, &status, 0) < 0 && errno == EINTR) {
+        while (child > 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
         }
-        if (WIFEXITED(status) && WEXITSTATUS(status) == kCopyCameBack) return;
-        a_copy_has_hung_ =
+        if (WIFEXITED(status) && WEXITSTATUS(status) == kChildReturned) return;
+        a_child_has_hung_ =
             WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGALRM);
     }
     in_call_ = false;

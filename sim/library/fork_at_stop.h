@@ -1,7 +1,8 @@
 // Nothing that a server does after wt_stop may fail a run. But its code goes on with data that no
 // real server would see, and may crash or hang. To jump out of that code is not always safe either:
-// it may hold a lock that the other servers need. So a copy of the process tries the rest of the
-// call first, and only if that does not come back, the call is left by a jump.
+// it may hold a lock that the other servers need. So the process forks, and the child tries the
+// rest of the call first. Only if the child crashes or hangs does the parent leave the call by
+// longjmp.
 #pragma once
 
 #include <csetjmp>
@@ -9,10 +10,10 @@
 
 namespace wavetank {
 
-class StopExit {
+class ForkAtStop {
  public:
-    // Makes a call into the library. Returns false if it was left by a jump. The copy of the
-    // process also tries `destroy`.
+    // Makes a call into the library. Returns false if it was left by longjmp. The child
+    // also tries `destroy`.
     bool call(const std::function<void()>& what, const std::function<void()>& destroy);
     // For wt_stop. Returns if that does no harm.
     void on_stop();
@@ -20,8 +21,8 @@ class StopExit {
  private:
     std::jmp_buf exit_ = {};
     bool in_call_ = false;
-    bool is_copy_ = false;
-    bool a_copy_has_hung_ = false;  // to wait for that at each stop would take too long
+    bool is_child_ = false;
+    bool a_child_has_hung_ = false;  // to wait for that at each stop would take too long
 };
 
 }  // namespace wavetank
