@@ -13,9 +13,6 @@ include(CheckLinkerFlag)
 set(standard_headers algorithm array chrono deque filesystem functional list map memory mutex optional set span
     sstream string thread unordered_map variant vector fmt/format.h fmt/ranges.h)
 list(TRANSFORM standard_headers REPLACE ".+" "<\\0>")
-if(WAVETANK_WERROR_FLAG AND PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    list(PREPEND standard_headers ${CMAKE_CURRENT_LIST_DIR}/no_dropped_errors.h)
-endif()
 set(test_headers <gmock/gmock.h> <gtest/gtest.h>)
 set(asio_header ${PROJECT_SOURCE_DIR}/core/tcp/sockets/asio.h)
 

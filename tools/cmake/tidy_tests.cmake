@@ -22,10 +22,3 @@ foreach(group Steps FailedSteps NothingIsSilent Manual Fuzzers ChoiceOfTests)
     add_test(NAME ci.${group} COMMAND python3 ${PROJECT_SOURCE_DIR}/.ci/test/checks_test.py ${group})
     set_tests_properties(ci.${group} PROPERTIES TIMEOUT 300)
 endforeach()
-# A dropped error does not compile in a checked build.
-if(WAVETANK_WERROR_FLAG AND WAVETANK_PRECOMPILE AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    file(CONFIGURE OUTPUT dropped_error.cc CONTENT "std::optional<int> f();\nvoid g() { f(); }\n")
-    add_test(NAME dropped_error COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only dropped_error.cc
-        -include ${PROJECT_BINARY_DIR}/CMakeFiles/wavetank_precompiled_normal.dir/cmake_pch.hxx)
-    set_tests_properties(dropped_error PROPERTIES PASS_REGULAR_EXPRESSION "unused-result")
-endif()

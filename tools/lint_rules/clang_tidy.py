@@ -15,6 +15,9 @@ from .runner import HOME, Finding, Runner, find_tool, unchecked
 FINDING = r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning): "
 # What the compiler's option -H prints for each header.
 INCLUDED = re.compile(r"^\.+ (.*)\n", re.MULTILINE)
+# The only warning of the compiler that is wanted; the builds check the others.
+DROPPED_ERRORS = ("-Wno-everything", "-Wunused-result", "-include",
+                  str(HOME / "tools/lint_rules/dropped_errors.h"))
 
 
 class Checked(NamedTuple):
@@ -86,8 +89,8 @@ class ClangTidy:
     def _run(self, source: Source, file: pathlib.Path, command: Command) -> Checked:
         runner = self._runner
         ended = runner.run(self._tool, f"--config-file={HOME / '.clang-tidy'}",
-                           "--header-filter=.*", "--quiet", file, "--", *command.flags, "-w", "-H",
-                           folder=command.directory)
+                           "--header-filter=.*", "--quiet", file, "--", *command.flags, "-H",
+                           *DROPPED_ERRORS, folder=command.directory)
         found = runner.split(ended.out, FINDING, command.directory)
         findings = [finding for finding in found if finding.path in self._chosen
                     or (runner.root / finding.path).resolve() == file.resolve()]

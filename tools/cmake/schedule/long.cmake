@@ -18,7 +18,7 @@ list(APPEND long_tests
 # Tests of the project's own scripts and benchmarks.
 list(APPEND long_tests
     "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test swarm_reach figures_page
-    dropped_error ".*bench_smoke" bench_with_servers)
+    ".*bench_smoke" bench_with_servers)
 
 # The targets that only long tests need, besides those in bench/.
 set(targets_of_long_tests

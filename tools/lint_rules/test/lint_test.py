@@ -155,6 +155,7 @@ class Cpp(Repository):
             cmake_minimum_required(VERSION 3.25)
             project(planted C CXX)
             set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+            set(CMAKE_CXX_STANDARD 20)
             add_library(planted {sources})
             set_target_properties(planted PROPERTIES UNITY_BUILD ON)
             target_include_directories(planted PRIVATE .)
@@ -196,6 +197,14 @@ class Cpp(Repository):
                     "build/release/library/include/wavetank/published.h": ""})
         self.configure("a.cc")
         self.lint(0, "--new")
+
+    def test_a_dropped_error_is_a_finding(self):
+        self.release({"core/base/result.h": "#pragma once\nnamespace wavetank { struct Error {}; }\n"})
+        declared = "std::optional<wavetank::Error> f();\n"
+        self.write({"dropped.cc": declared + "void g() { f(); }\n",
+                    "meant.cc": declared + "void h() { (void)f(); }\n"})
+        self.configure("dropped.cc meant.cc")
+        self.expect({"dropped.cc": "unused-result"})
 
     def test_a_file_that_cannot_be_checked_is_a_finding(self):
         self.release({"old.h": "#error broken\n"})
