@@ -42,8 +42,8 @@ class Election {
         // data already; otherwise an error if it has none.
         bool create = false;
         // For a member that has lost its data. It could vote twice, so it must first be removed,
-        // and has no vote until it is added again (docs/election.md). No effect if the directory
-        // has data.
+        // and has no vote until it is added again (tools/applications/election/README.md). No
+        // effect if the directory has data.
         bool join = false;
 
         std::string listen = {};  // "ADDRESS[:PORT]", if it is not the one in `members`
