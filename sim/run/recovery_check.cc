@@ -46,7 +46,10 @@ void RecoveryCheck::poll() {
         found.is_slow = true;
         return parts_.on_end(std::move(found));
     }
-    parts_.agenda.at(world_.now() + kPoll, [this] { poll(); });
+    // With long timeouts, most events would be polls.
+    const Duration pause =
+        std::min(setup_.options.election_timeout_min / 40, phase_limit_ - world_.now());
+    parts_.agenda.at(world_.now() + std::max(kPoll, pause), [this] { poll(); });
 }
 
 bool RecoveryCheck::phase_done() {
