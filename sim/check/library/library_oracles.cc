@@ -50,8 +50,9 @@ void LibraryOracles::on_apply(ServerId server, const AppliedEntry& application) 
     findings_.report(
         kStateMachineSafety,
         {since(known.event, fact(known.server, "applies an entry at index {}", index)), second},
-        "servers {} and {} have different {} at index {}", known.server, server,
-        other_entry ? "entries" : "states", index);
+        "servers {} and {} have different {} at index {}{}", known.server, server,
+        other_entry ? "entries" : "states", index,
+        known.server == server ? ": it is one server, which has applied that index twice" : "");
 }
 
 void LibraryOracles::on_refusal(ServerId server, uint64_t request) {
