@@ -258,7 +258,7 @@ inline constexpr OracleRule kOracleRules[] = {
     {kRequestScope, RuleKind::Safety, RuleTopic::Members,
      "A request changes only the members, the leader or the session that it names."},
     {kStorageGrowth, RuleKind::Safety, RuleTopic::Disks,
-     "A storage removes what it no longer uses, so it does not grow without a bound."},
+     "A storage removes what it no longer uses, and no request makes it outgrow a full disk."},
     {kBackupTruth, RuleKind::Safety, RuleTopic::Run,
      "Backups and disaster recoveries keep the whole state, and start one cluster with later "
      "terms."},

@@ -12,7 +12,7 @@ struct StorageDefect {
     enum class Kind : uint8_t {
         Data,      // it loses or changes data, or fails without a fault of the disk
         Space,     // it uses more space than our policy allows
-        Growth,    // it keeps what is no longer needed, without a bound
+        Growth,    // it keeps what is no longer needed without a bound, or outgrows a full disk
         Snapshot,  // it holds a snapshot that the server cannot load
     };
     Kind kind = Kind::Data;

@@ -113,7 +113,7 @@ void OwnServer::request(const ClientRequest& request) {
 void OwnServer::judge_room(const Input& input) {
     if (!must_not_snapshot_ || !std::holds_alternative<BeginSnapshot>(input)) return;
     tell_observer(world_, node_.id())(
-        {.kind = StorageDefect::Kind::Space,
+        {.kind = StorageDefect::Kind::Growth,
          .what = "is full, but the server begins a snapshot that an operator has only asked for"});
 }
 

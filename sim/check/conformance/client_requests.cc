@@ -326,12 +326,13 @@ bool RequestOracle::is_undone(const ServerShadow& server, const Request& request
 }
 
 // True if this status tells a client something that is false, or that the server cannot know: that
-// a session exists or does not, or that a request had no effect.
+// a session exists or does not, that a request had no effect, or that an old time is the present.
 bool RequestOracle::may_be_false(const Request& request, ReplyStatus status) const {
     if (status == ReplyStatus::Unknown) return false;
     const bool is_open = executed_.is_open(request.session);
     const bool is_done = request.due == ReplyStatus::Ok;
     if (status == ReplyStatus::Ok) {
+        if (request.confirmed) return true;
         if (request.kind == RequestKind::KeepAlive) return !is_done || !is_open;
         return !is_done && (request.kind == RequestKind::OpenSession ||
                             (request.kind == RequestKind::CloseSession && is_open));

@@ -12,9 +12,10 @@ namespace {
 
 // Server 1 of three, which leads term 1.
 struct Requests {
-    Requests()
-        : shadow({{ServerId(1), ServerId(2), ServerId(3)},
-                  Configuration::of_voters({ServerId(1), ServerId(2), ServerId(3)})}),
+    explicit Requests(bool queries_see_time = false)
+        : shadow({.servers = {ServerId(1), ServerId(2), ServerId(3)},
+                  .initial = Configuration::of_voters({ServerId(1), ServerId(2), ServerId(3)}),
+                  .queries_see_time = queries_see_time}),
           oracle(shadow, findings, executed) {
         server.memory.role = Role::Leader;
         server.memory.term = Term(1);
@@ -35,6 +36,7 @@ struct Requests {
         now.input = &input;
         now.role = server.memory.role;
         now.output = &output;
+        now.clock.local = shadow.now;
         oracle.on_step(shadow.server(now.server), now);
     }
     void read(uint64_t ticket) {
@@ -79,6 +81,22 @@ struct Requests {
     RequestOracle oracle;
     ServerShadow& server = shadow.server(ServerId(1));
 };
+
+TEST(ClientRequests, AQueryThatSeesAnOldTimeIsAFalseReply) {  // planted bug K04
+    for (const bool waits_for_an_entry : {true, false}) {
+        Requests idle(true);
+        idle.server.memory.applied = LogIndex(1);
+        idle.step(Wake{});
+        idle.shadow.now = idle.shadow.now + idle.server.options.election_timeout_min;
+        idle.step(Wake{});
+        idle.ask(1, RequestKind::Query);
+        idle.read(7);
+        if (waits_for_an_entry) idle.server.memory.applied = LogIndex(2);
+        idle.reply(1, ReplyStatus::Ok);
+        EXPECT_EQ(idle.findings.empty() ? "" : idle.findings.kept().front().oracle,
+                  waits_for_an_entry ? "" : "reply truth");
+    }
+}
 
 TEST(ClientRequests, AreAnsweredWhenTheIndexIsApplied) {
     Requests good;
