@@ -1,4 +1,4 @@
-# Mutants: programs with one known bug each, built from scenarios/bugs/<id>.patch (see
+# Mutants: programs with one planted bug each, built from scenarios/bugs/<id>.patch (see
 # tools/mutants).
 #
 # Building a mutant takes a compilation for each patched file (usually one) and a link. The new
