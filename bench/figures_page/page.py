@@ -21,21 +21,20 @@ HEAD = f"""{SIGNATURE}
 # Figures
 
 This page has our own measurements of Wavetank: the speed of real servers and of the simulator, and
-the number of planted bugs that its checks catch. `bench/figures` measures all of it and writes the
-page, and `bench/figures PART` does so for one section. To measure your own cluster, see
-[Measuring throughput](throughput.md).
+the number of deliberately planted bugs that its checks catch. The script `bench/figures` takes all
+these measurements and writes this page. `bench/figures PART` does so for one section. To measure
+your own cluster, see [Measuring throughput](throughput.md).
 
-Each speed, latency and memory size is the median of several repeats. A measurement of speed counts
-as disturbed if other programs use over {PERCENT_MAX} % of the processors, or if the host takes that
-much time from the virtual machine (*steal time*). Such a round is measured again. No round is
-dropped because of its result. Compare figures only within one section, because the machine's speed
-drifts, and the sections use different clients and warm-ups.
+Each speed, latency and memory size on this page is the median of several measurements. A speed is
+measured again if other programs have used over {PERCENT_MAX} % of the processors meanwhile, or if
+the host has taken that much time from the virtual machine (*steal time*). No measurement is dropped
+because of its result. Compare figures only within one section, because the machine's speed drifts,
+and the sections use different clients and warm-ups.
 
 The tables of real servers use these terms:
 
 - A *message* is one write of a client. *In flight* is the number of messages that wait for their
   answers at the same time. A size, such as 4 B, is that of the written value.
-- A *cell* is one combination of cluster size and load.
 - *p50* and *p99* are percentiles of the time from a request to its answer.
   *Slowest* is the maximum of that time.
 - *Memory* is the peak resident memory of the server that needed most.

@@ -75,7 +75,7 @@ def caption(cells: Sequence[Cell], unit: str = "") -> str:
 
 
 def problems_of(results: Throughput, only: str = "") -> list[str]:
-    return [f"- {system} failed in {len(problems)} of {len(repeats)} rounds with "
+    return [f"- {system} failed in {len(problems)} of {len(repeats)} measurements with "
             f"{described(cell, Cell._fields)}: "
             + " ".join("; ".join(dict.fromkeys(problems)).split())
             for cell, systems in results.cells.items() for system, repeats in systems.items()
@@ -90,14 +90,14 @@ def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, orig
     counts = {cell.table: len(systems[OURS]) for cell, systems in results.cells.items()}
     usual = statistics.mode(counts.values())
     unusual = "".join(f' ({n} in "{title}")' for title, n in counts.items() if n != usual)
-    method = (f"Method: {'; '.join(dict.fromkeys(results.methods))}. "
-              f"Each cell has {usual} repeats{unusual}, each with new servers"
-              f"{'; failed ones are left out' if problems else ''}. "
-              + rounds.check(each.values("per_second") for each in every))
+    method = (f"How long the servers ran: {'; '.join(dict.fromkeys(results.methods))}. "
+              f"Each combination of cluster size and load was measured {usual} times{unusual}, "
+              f"each time with new servers{'; failed ones are left out' if problems else ''}.")
+    noise = rounds.check(each.values("per_second") for each in every)
     if any(each.values("cut_short") for each in every):
-        method += " † The time limit ended a repeat before all messages were sent."
-    return section([*blocks, "\n".join(problems), method,
-                    f"Disk: {results.conditions['disk']}.", origin], not problems)
+        method += " † The time limit ended a measurement before all messages were sent."
+    return section([*blocks, "\n".join(problems), method, noise,
+                    f"Speed of the disk: {results.conditions['disk']}.", origin], not problems)
 
 
 def by_servers(results: Throughput, cells: Sequence[Cell]) -> str:
@@ -124,13 +124,14 @@ def cluster_headline(results: Throughput, rounds: Rounds) -> str:
 
 def cluster(results: Throughput, rounds: Rounds, origin: str) -> Section:
     blocks = [cluster_headline(results, rounds),
-              "`wavetank bench cluster` writes keys over TCP, with Wavetank's own client library. "
-              "A message counts when a majority has synced it to disk and the client has the "
+              "This section measures real servers with `wavetank bench cluster`, which writes "
+              "keys over TCP with Wavetank's own client library. Each write is called a "
+              "*message*. It counts when a majority has synced it to disk and the client has the "
               "answer. All servers and the clients share one machine and one disk, which slows "
               "down large clusters.",
-              "For the throughput that a cluster can keep up, read the table of sustained load. "
-              "The other tables time a fixed number of messages. Such a burst may last only "
-              "milliseconds, so its figures vary more."]
+              "The table \"Sustained load\" shows the throughput that a cluster can keep up. The "
+              "other tables of this section show how fast a cluster handles a fixed number of "
+              "writes. Such a burst may last only milliseconds, so its figures vary more."]
     for cells in tables_of(results):
         blocks += ([caption(cells, "messages/s"), by_servers(results, cells)] if cells[0].messages
                    else [caption(cells), by_system(results, cells)])
@@ -148,7 +149,7 @@ def score(results: Throughput, other: str, rounds: Rounds) -> str:
     cells = sorted(filter(None, (ratios_of(systems, other) for systems in results.cells.values())),
                    key=statistics.median)
     if not cells:
-        return f"No cell could be compared with {other}."
+        return f"No case could be compared with {other}."
     lost = sum(statistics.median(ratios) < 1 for ratios in cells)
     return (f"Wavetank commits {rounds.headline(cells[0])} to {rounds.headline(cells[-1])} times "
             f"as many writes per second as {other}"
@@ -171,24 +172,25 @@ def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
     others = [name for name in next(iter(results.cells.values())) if name != OURS]
     blocks = [
         " ".join(score(results, other, rounds) for other in others),
-        "This section compares real servers of three systems. They take turns at each cell, with "
-        "the same load and the same disk. A *ratio* is Wavetank's throughput divided by that of "
-        "the other system, and is bold where Wavetank is slower. It is computed for each round, "
-        "and the table has the median. So it may differ from the ratio of the two throughputs "
-        "in the table.",
-        "Wavetank and libraft do nearly the same work. Both run the same state machine, take "
-        "snapshots at the same log sizes, and have a bare socket as their client. In addition, "
-        "Wavetank has a request and a reply for each message, and verifies a checksum of each "
-        "command from the client to the state machine. etcd does more: it speaks gRPC, and keeps "
-        "every revision of a key in a database.",
-        "Wavetank leads with large messages, probably because libraft 0.15 computes its checksums "
-        "one byte at a time. It trails with one message in flight, where a write consists mostly "
-        "of system calls. Each sync puts Wavetank's thread to sleep twice, while libraft uses the "
-        "kernel's asynchronous writes. The difference is largest when many servers share few "
-        "processors."]
+        "This section compares real servers of Wavetank, libraft and etcd. For each cluster size "
+        "and load, the three systems run one after another on the same disk, and this is done "
+        "several times. Each time, Wavetank's throughput is divided by that of the other system. "
+        "The column *ratio* has the median of these quotients, so it may differ from the quotient "
+        "of the two throughputs in the table. A ratio is bold where Wavetank is slower.",
+        "In this comparison, Wavetank and libraft do nearly the same work. Both run the same "
+        "state machine, take snapshots at the same log sizes, and have a bare socket as their "
+        "client. In addition, Wavetank handles a request and a reply for each write, and verifies "
+        "a checksum of each command on its way from the client to the state machine. etcd does "
+        "more than both: it speaks gRPC, and keeps every revision of a key in a database.",
+        "Wavetank is faster than libraft with large values, probably because libraft 0.15 "
+        "computes its checksums one byte at a time. Wavetank is slower than libraft if the client "
+        "sends only one write at a time, because such a write consists mostly of system calls. "
+        "Each sync puts Wavetank's thread to sleep twice, while libraft uses the kernel's "
+        "asynchronous writes. This difference is largest when many servers share few processors."]
     for cells in tables_of(results):
         blocks += [caption(cells), by_system(results, cells)]
-    blocks.append("\n".join(f"- {other}: {results.conditions[other]}." for other in others))
+    blocks += ["The systems that Wavetank is compared with were set up like this:",
+               "\n".join(f"- {other}: {results.conditions[other]}." for other in others)]
     return with_method(blocks, results, rounds, origin)
 
 
@@ -197,15 +199,17 @@ def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Sect
     if not memory_passed and "is missed" not in memory:
         raise Refused("bench/memory has failed")
     return section([
-        "`bench/memory` measures how much memory a server needs besides its state. It writes "
-        "values of 1 MB to three servers. One of them is stopped for a while and must catch up, "
-        "and at the end all restart. The first column is the size of the state. The others have "
-        "the resident memory of the largest server minus that size. All sizes are in MB.",
+        "`bench/memory` measures how much memory a server needs besides the data of its state "
+        "machine, its *state*. It writes values of 1 MB to three servers. It stops one server for "
+        "a while, which must then catch up, and at the end it restarts all three. In the table "
+        "below, the first column is the size of the state. The other columns show the resident "
+        "memory of the server that needs most, minus the size of the state. All sizes are in MB.",
         memory.strip(),
-        "`bench/recording` measures what it costs to [record](recordings.md) a cluster. It runs "
-        "three servers with and without `--record`, in turns. Each column \"recorded\" says how "
-        "the figure to its left changes with `--record`. The last column is the size of the "
-        "recordings, which are on the same disk as the data.",
+        "`bench/recording` measures what it costs to [record](recordings.md) the inputs of real "
+        "servers. It runs three servers alternately with and without `--record`. In the table "
+        "below, the throughput and the processor time are those without `--record`. Each column "
+        "\"recorded\" says how the figure to its left changes with `--record`. The last column is "
+        "the size of the recordings, which are on the same disk as the data.",
         recording.strip(), origin], complete=memory_passed)
 
 
@@ -223,12 +227,12 @@ def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
                 error = predicted[field] / statistics.median(each[field] for each in real) - 1
                 rows[-1] += [figure(*(each[field] / unit for each in real)), change(error)]
     return section([
-        "The simulator can [predict](throughput.md#prediction) the speed of real servers, after "
-        "a calibration on their machine. This table shows how well it does. Each row has the "
-        "throughput and the median latency of real servers, measured by `wavetank bench cluster` "
-        "with the options in the first column. Beside each is the error of the prediction: +20% "
-        "means that the predicted value was 20% above the real one. The calibration uses none of "
-        "these cells.",
+        "The simulator can [predict](throughput.md#prediction) the speed of real servers, after a "
+        "calibration on their machine. The table below compares its predictions with real "
+        "measurements. Each row has the throughput and the median latency of real servers, "
+        "measured by `wavetank bench cluster` with the options in the first column. Beside each "
+        "of these figures is the error of the prediction: +20% means that the predicted value was "
+        "20% above the real one. The calibration uses none of the cases in the table.",
         table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
               text_columns=1),
         rounds.check(rates), origin], complete=True)
@@ -254,18 +258,22 @@ def simulator(speeds: Sequence[Speed], rounds: Rounds, origin: str) -> Section:
         rows.append([speed.case, figure(*speed.messages), ratios[0],
                      figure(*speed.simulated_seconds), ratios[1]])
     return section([
-        "This section compares the simulator with the *fixture* of libraft, which is that "
+        "This section compares Wavetank's simulator with the *fixture* of libraft, which is that "
         "library's own simulated cluster. Both run five servers in virtual time, without faults. "
-        "The table says how many messages each delivers, and how many seconds it simulates, in "
-        "one second of processor time. Wavetank runs with and without its *oracles*, the "
-        "[checks](checks.md) of a run. Each repeat is the best of three runs.",
-        "A *ratio* is Wavetank's figure divided by the fixture's, and is bold where Wavetank is "
-        "slower. Under load, it refers to the faster of the fixture's cases.",
+        "The table says how many network messages each delivers, and how many seconds it "
+        "simulates, in one second of processor time. Wavetank runs with and without its "
+        "*oracles*, the [checks](checks.md) of a run. Each measurement takes the best of three "
+        "runs.",
+        "A *ratio* in the table below is the speed of Wavetank's simulator divided by the speed "
+        "of libraft's simulator, the fixture. It is bold where Wavetank is slower. The fixture "
+        "has two rows under load, and Wavetank's rows under load are compared with the faster "
+        "one.",
         table(["case", "delivered messages", "ratio", "simulated seconds", "ratio"], rows, 1),
-        "The two do different work. The fixture has no clients and checks two invariants, but it "
-        "copies the leader's log at each step. Under load it gets one command at a time, while "
-        "Wavetank has eight clients and shorter latencies. So a simulated second under load holds "
-        "many more messages in Wavetank.",
+        "Wavetank's simulator and libraft's simulator (the fixture) do different work, so their "
+        "speeds are only roughly comparable. The fixture has no clients and checks only two "
+        "invariants, but it copies the leader's log at each step. Under load, the fixture gets "
+        "one command at a time, while Wavetank has eight clients and shorter latencies. So a "
+        "simulated second under load holds many more messages in Wavetank than in the fixture.",
         rounds.check(speed.messages for speed in speeds), origin], True)
 
 
@@ -276,10 +284,11 @@ def gains(measured: Sequence[Gain], rounds: Rounds, origin: str) -> Section:
              ratio_text(gain.ratios(1)), ratio_text(gain.ratios(2)) if gain.rounds[2:] else ""]
             for gain in measured]
     return section([
-        f"This section compares the present version with release {RELEASE}. The builds take turns. "
-        "A *ratio* is computed for each round, and the table has the median. It is above 1 where "
-        "this version is better, and bold where it is worse. The last column is for the build of "
-        "`tools/tuned`, which uses profile-guided optimization.",
+        f"This section compares the present version with release {RELEASE}. The builds run one "
+        "after another, and this is done several times. Each time gives a *ratio* between the "
+        "builds, and the table has the median. A ratio is above 1 where this version is better, "
+        "and bold where it is worse. The last column is for the build of `tools/tuned`, which "
+        "uses profile-guided optimization.",
         table(["metric", RELEASE, "this version", "ratio", "ratio, tuned"], rows, 1),
         f"All builds run the scenario files that the swarm of {RELEASE} prints for its first "
         "seeds. The cases with `servers:5` are those of `wavetank_bench`. "
@@ -333,7 +342,7 @@ def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
         + (f" With all rules, the median bug takes {statistics.median(times):.2g} s of processor "
            f"time, and the slowest {max(times):.1f} s." if times else "")
         + (" As a control, the program without a bug passes the same runs." * controls_pass),
-        "The table counts the bugs that are caught within 1, 10, 100 or more runs. "
+        "The table counts the planted bugs that are caught within 1, 10, 100 or more runs. "
         "A [hard bug](known-bugs.md#names) does harm only after three or more faults in the right "
         "order. "
         "[Conformance rules](checks.md#kinds-of-rules) check how Wavetank's own Raft works "

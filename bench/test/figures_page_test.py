@@ -66,7 +66,7 @@ class Throughput(WithFolder):
                       section.text)
         words = " ".join(section.text.split())
         for fact in ["4.00 times as fast", "† The time limit",
-                     "some method", "Disk: a disk. Origin."]:
+                     "some method", "disk: a disk. Origin."]:
             self.assertIn(fact, words)
 
     def test_lost_cells_are_bold_and_counted(self):
@@ -99,7 +99,7 @@ class Throughput(WithFolder):
                {}, {"system": "libraft", "acknowledged": 2, "failed": 98}]
         section = sections.compare(self.read(*good * 3, *bad), STRICT, "")
         self.assertFalse(section.complete)
-        for fact in ["libraft failed in 2 of 5 rounds", "no leader; 98 messages failed",
+        for fact in ["libraft failed in 2 of 5 measurements", "no leader; 98 messages failed",
                      "| libraft | 1,000 | 1.00 |", "failed ones are left out"]:
             self.assertIn(fact, " ".join(section.text.split()))
         self.assertNotIn("†", section.text)
@@ -127,7 +127,7 @@ class Throughput(WithFolder):
         measured.conditions["etcd"] = ""
         words = " ".join(sections.compare(measured, STRICT, "").text.split())
         for fact in ["**Three servers** (100 messages", "**Long** (3 servers",
-                     '3 repeats (5 in "Long")', "etcd, which does more work for each. "]:
+                     '3 times (5 in "Long")', "etcd, which does more work for each. "]:
             self.assertIn(fact, words)
 
 
@@ -306,14 +306,14 @@ class Command(WithFolder):
         self.assertEqual(self.figures("cluster", tries=[
             {"steal_percent": 11, "acknowledged": 900}, {"others_percent": 11, "acknowledged": 900},
             {"steal_percent": 10}, {"acknowledged": 80}, {}]), 0)
-        for fact in ["measured again: 1 of 3", "1.25 times as fast", "at most 10 %"]:
+        for fact in ["to 1 of the 3 rounds", "1.25 times as fast", "at most 10 %"]:
             self.assertIn(fact, " ".join(self.page.read_text().split()))
 
     def test_a_refused_section_changes_nothing_and_the_others_go_on(self):
         self.figures("cluster", "bugs")
         before = self.page.read_text(), self.readme.read_text()
         for tries, reason in [([{"steal_percent": 11}], "all 8 tries: steal time 11 %"),
-                              ([{}, {}, {"problem": "crash"}], "failed\n.*1 of 3 rounds"),
+                              ([{}, {}, {"problem": "crash"}], "failed\n.*1 of 3 measurements"),
                               ([{"failed": 1}], "failed\n.*1 messages failed"),
                               ([{"acknowledged": 0}], "failed\n.*no message"),
                               ([{}, {"acknowledged": 160}], "differ 1.60 times")]:
