@@ -34,20 +34,20 @@ void draw_returning_leaders(Draws& draws, Setup* setup) {
 }
 
 // Measuring the state takes three slices of 1 MiB, and saving it several. After one large write of
-// each client, keeping the sessions alive makes the entries.
+// each client, keeping the sessions alive makes the entries. Such a seed costs ten times as much as
+// others, so it is short and dense: with long turns, much happens between two slices.
 void draw_large_state(Draws& draws, Setup* setup) {
     Options& options = setup->options;
     const Options timing = std::exchange(options, Options());
     options.election_timeout_min = timing.election_timeout_min;
     options.election_timeout_max = timing.election_timeout_max;
     options.heartbeat_interval = timing.heartbeat_interval;
-    options.snapshot_entries = draws.scaled("large_state.snapshot_entries", {8, 80});
+    options.snapshot_entries = draws.scaled("large_state.snapshot_entries", {3, 9});
     options.snapshot_trailing_entries = 0;
     setup->sessions = SessionLimits();
     setup->network.bytes_per_second = 0;
     setup->links.clear();
-    setup->duration =
-        std::min(setup->duration, std::max(options.election_timeout_max * 8, seconds(1)));
+    setup->duration = std::min(setup->duration, options.election_timeout_max * 6);
     const Duration request_timeout = setup->workload.request_timeout;
     WorkloadSetup& workload = setup->workload = WorkloadSetup();
     workload.request_timeout = request_timeout;
@@ -60,15 +60,18 @@ void draw_large_state(Draws& draws, Setup* setup) {
     workload.keep_alive = options.heartbeat_interval;
     workload.think = workload.backoff = uniform({}, options.heartbeat_interval);
     workload.may_be_unanswered = true;
+    setup->processor = processor_with_turns(*setup, 1);
+    NemesisSetup& nemesis = setup->nemesis.value();
+    nemesis.snapshot = 4 * draw_weight(draws, "large_state.snapshot", nemesis);
+    nemesis.interval = uniform({}, options.heartbeat_interval);
 }
 
 // Backups of many pieces follow each other while the faults last, and other operators ask for
 // snapshots, transfers or new members meanwhile.
-void draw_long_work(Draws& draws, Setup* setup) {
-    constexpr int64_t kBackups = 8;
-    const Duration span = microseconds(setup->duration.nanos / 1000 / (2 * kBackups));
+void draw_long_work(Draws& draws, int64_t backups, Setup* setup) {
+    const Duration span = microseconds(setup->duration.nanos / 1000 / (2 * backups));
     const Duration within = std::max(span, setup->options.election_timeout_max * 2);
-    for (int64_t i = 1; i <= kBackups; ++i) {
+    for (int64_t i = 1; i <= backups; ++i) {
         setup->timeline.push_back({.after = span,
                                    .action = MakeBackup{.within = within, .may_fail = true},
                                    .label = "step " + std::to_string(i)});
@@ -105,10 +108,11 @@ void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
     if (setup->servers >= 3 && is_small && draws.happens("added.leader_returns", returns))
         return draw_returning_leaders(draws, setup);
     if (is_library || !setup->timeline.empty()) return;
-    const bool is_large = target == SwarmTarget::KeyValue && !has_files && setup->servers <= 5 &&
+    const bool is_large = target == SwarmTarget::KeyValue && !has_files && setup->servers <= 3 &&
                           draws.happens("added.large_state", 1);
     if (is_large) draw_large_state(draws, setup);
-    if (is_large || draws.happens("added.long_work", 8)) draw_long_work(draws, setup);
+    if (is_large || draws.happens("added.long_work", 8))
+        draw_long_work(draws, is_large ? 2 : 8, setup);
 }
 
 }  // namespace wavetank

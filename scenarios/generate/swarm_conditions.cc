@@ -16,7 +16,7 @@ constexpr LatencyKind kLatencyKinds[] = {
 constexpr uint64_t kPercentWithSqlite = 5;
 // Files cost time for each server, so small clusters get them more often.
 constexpr uint32_t kSmallCluster = 4;
-constexpr uint64_t kPercentOfSmallWithLogFiles = 9;
+constexpr uint64_t kPercentOfSmallWithLogFiles = 12;
 constexpr uint64_t kPercentWithTurns = 60;
 constexpr CrashRule kCrashRules[] = {CrashRule::LoseAll, CrashRule::InOrder, CrashRule::Torn};
 
@@ -216,14 +216,18 @@ Duration slowest_round(const Setup& setup) {
     return link * 2 + disk * 2;
 }
 
-void draw_processor(Draws& draws, Setup* setup) {
-    if (!draws.happens("processor", kPercentWithTurns)) return;
+ProcessorQuality processor_with_turns(const Setup& setup, int64_t shorter) {
     // An exchange takes up to eight turns. The long ones have the most inputs.
     const Duration longest =
-        std::min(setup->options.election_timeout_min, setup->workload.request_timeout) / 14;
-    const auto shorter = static_cast<int64_t>(draws.scaled("processor.turn", {1, 16}));
+        std::min(setup.options.election_timeout_min, setup.workload.request_timeout) / 14;
     const Duration turn = microseconds(longest.nanos / shorter / 1000);
-    setup->processor = {.turn = uniform({}, turn), .input = microseconds(turn.nanos / 500'000)};
+    return {.turn = uniform({}, turn), .input = microseconds(turn.nanos / 500'000)};
+}
+
+void draw_processor(Draws& draws, Setup* setup) {
+    if (setup->processor || !draws.happens("processor", kPercentWithTurns)) return;
+    const auto shorter = static_cast<int64_t>(draws.scaled("processor.turn", {1, 16}));
+    setup->processor = processor_with_turns(*setup, shorter);
     if (draws.happens("processor.bytes", 20)) setup->processor->bytes_per_second = 1'000'000'000;
 }
 
