@@ -29,6 +29,10 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     draw_clients(draws, &setup);
     draw_past(draws, &setup);
     profile.shape(draws, &setup);
+    if (profile.timeouts_max > 0 && target == SwarmTarget::KeyValue && draws.dense()) {
+        setup.duration =
+            std::min(setup.duration, setup.options.election_timeout_max * profile.timeouts_max);
+    }
     draw_additions(draws, target, &setup);
     draw_priorities(draws, &setup);
     draw_late_single_messages(draws, &setup);

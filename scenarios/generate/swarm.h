@@ -7,8 +7,8 @@
 // drawn network conditions, and leases depend only on clocks that keep their error bounds.
 //
 // What counts is the number of bugs found per CPU minute, so a seed is short. That decided these
-// draws, by measurements with programs that have a known bug (scenarios/bugs):
-// - The faults last for 2 to 4 s. Seeds with 8 to 10 s took twice the time, and failed as often.
+// draws, by measurements with programs that have a planted bug (scenarios/bugs):
+// - The faults last for 1 to 4 s. Seeds with 8 to 10 s took twice the time, and failed as often.
 // - There are few operations if each takes long: with files instead of simulated disks, or with a
 //   snapshot after almost every entry. A quarter of the seeds is like this. They took 40 % of the
 //   time.

@@ -43,6 +43,8 @@ void draw_past(Draws& draws, Setup* setup);
 void draw_priorities(Draws& draws, Setup* setup);
 // Clocks, and whether there are leases. Requires everything else that affects clocks.
 void draw_clocks(Draws& draws, Setup* setup);
+// Its turns are `shorter` times shorter than the timeouts of servers and clients allow.
+ProcessorQuality processor_with_turns(const Setup& setup, int64_t shorter);
 // Last, because a turn must be short beside the timeouts of servers and clients.
 void draw_processor(Draws& draws, Setup* setup);
 
@@ -70,8 +72,6 @@ void draw_leaders_of_minorities(Draws& draws, Setup* setup);
 // More entries wait for a stalled disk than one write takes.
 void draw_large_backlog(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);
-// Disks that are slower than elections.
-void draw_slow_elections(Draws& draws, Setup* setup);
 // Backups, restores, recoveries, and mistakes with them.
 void draw_operator(Draws& draws, Setup* setup);
 void draw_large_cluster(Draws& draws, Setup* setup);

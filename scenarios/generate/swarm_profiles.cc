@@ -4,31 +4,31 @@
 
 namespace wavetank {
 
-// The weights of each table add up to 1,000.
+// The weights of each table add up to 1,000. They follow the planted bugs that a profile catches
+// for its CPU time. A few small profiles reach code that no other one does (test swarm_coverage).
 std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 236, draw_nemesis},
-        {"lasting fault", 20, draw_lasting_fault, {3, 3, 5}, Memory},
-        {"one operation", 185, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
-        {"lagging disk", 140, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
-        {"interrupted snapshots", 120, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
-        {"changes behind a disk", 45, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
-        {"slow elections", 45, draw_slow_elections, {}, Memory},
-        {"operator", 50, draw_operator, {}, {}, Application},
-        {"crashes in commits", 65, draw_lagging_disk, {3}, LogFiles},
-        {"lossy compaction", 33, draw_lossy_compaction, {4, 4, 5}, Memory},
-        {"damaged disks", 20, draw_nemesis, {3}, LogFiles},
+        {"mixed faults", 223, 8, draw_nemesis},
+        {"lasting fault", 12, 0, draw_lasting_fault, {3, 3, 5}, Memory},
+        {"one operation", 220, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
+        {"lagging disk", 165, 16, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
+        {"interrupted snapshots", 115, 0, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
+        {"changes behind a disk", 65, 16, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
+        {"operator", 55, 0, draw_operator, {}, {}, Application},
+        {"crashes in commits", 68, 0, draw_lagging_disk, {3}, LogFiles},
+        {"lossy compaction", 36, 0, draw_lossy_compaction, {4, 4, 5}, Memory},
         {"large cluster",
          15,
+         0,
          draw_large_cluster,
          {6, 7, 8, 9, 10, 11, 12, 13, 14, 15},
          Memory,
          Application},
-        {"long log in files", 10, draw_long_log, {3}, LogFiles, Application},
-        {"idle hours", 8, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
-        {"large backlog", 8, draw_large_backlog, {2, 3}, Memory},
+        {"long log in files", 10, 0, draw_long_log, {3}, LogFiles, Application},
+        {"idle hours", 8, 0, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
+        {"large backlog", 8, 0, draw_large_backlog, {2, 3}, Memory},
     };
     return kProfiles;
 }
@@ -36,12 +36,10 @@ std::span<const SwarmProfile> swarm_profiles() {
 std::span<const SwarmProfile> aiming_profiles() {
     using enum StorageKind;
     static const SwarmProfile kProfiles[] = {
-        {"ambush", 140, draw_ambush, {3, 3, 3, 5}, Memory},
-        {"ambush in snapshots", 150, draw_ambush_in_snapshots, {3}, Memory},
-        {"created again", 80, draw_created_again, {3}, LogFiles, SwarmTarget::Application},
-        {"ambush in files", 150, draw_ambush, {3}, LogFiles},
-        {"leaders of minorities", 400, draw_leaders_of_minorities, {3, 5, 5, 5}, Memory},
-        {"leaders of minorities in files", 80, draw_leaders_of_minorities, {3}, LogFiles},
+        {"ambush", 290, 12, draw_ambush, {3, 3, 3, 3, 3, 3, 3, 5}},
+        {"ambush in snapshots", 150, 0, draw_ambush_in_snapshots, {3}, Memory},
+        {"created again", 80, 0, draw_created_again, {3}, LogFiles, SwarmTarget::Application},
+        {"leaders of minorities", 480, 0, draw_leaders_of_minorities, {3, 3, 3, 5, 5, 5, 5, 5}},
     };
     return kProfiles;
 }

@@ -13,6 +13,9 @@ namespace wavetank {
 struct SwarmProfile {
     const char* name;
     uint64_t weight;
+    // A dense seed ends its faults after this many election timeouts; 0: no limit. The oracles see
+    // most bugs of Wavetank's own Raft early. Other Rafts and applications get the whole time.
+    int64_t timeouts_max;
     // Draws the faults, and changes the conditions and clients to fit them.
     void (*shape)(Draws&, Setup*);
     std::vector<uint32_t> members = {};       // equally likely; empty: the usual sizes

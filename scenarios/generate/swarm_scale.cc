@@ -56,8 +56,8 @@ void draw_long_log(Draws& draws, Setup* setup) {
     nemesis.duration = uniform(milliseconds(200), milliseconds(700));
     nemesis.active_max = 1;
     setup->nemesis = nemesis;
-    setup->duration = milliseconds(2500);
-    spread_operations(1500, setup);
+    setup->duration = milliseconds(1800);
+    spread_operations(1000, setup);
 }
 
 // Idle time costs only its heartbeats. 2^32 microseconds are 72 minutes.

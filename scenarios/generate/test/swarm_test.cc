@@ -71,6 +71,16 @@ TEST(Swarm, AdditionsMeetManyProfiles) {
     for (const auto& [addition, met] : profiles) EXPECT_GE(met.size(), 5U) << addition;
 }
 
+TEST(Swarm, OnlyWavetanksOwnRaftGetsShorterFaults) {
+    uint64_t shorter = 0;
+    for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+        const Duration whole = draw_swarm(seed, SwarmTarget::Application).duration;
+        if (draw_swarm(seed).duration < whole) ++shorter;
+    }
+    EXPECT_GT(shorter, kSeeds / 4);
+    EXPECT_LT(shorter, kSeeds * 2 / 3);
+}
+
 TEST(Swarm, EachSeedHasOneProfileByItsWeight) {
     std::map<std::string, uint64_t> seeds;
     std::map<Duration, uint64_t> timeouts;
