@@ -95,6 +95,8 @@ void enter_idle_settings(const Setup& setup, World& world,
               "nemesis: no leadership transfer was completed");
         enter(nemesis->snapshot > 0 && can.simulated && counts.snapshots_taken == 0,
               "nemesis: no snapshot was taken");
+        enter(nemesis->old_messages > 0 && !world.held_messages().has_released(),
+              "nemesis: no message that old_messages held back has arrived");
     }
     if (!setup.system.can().simulated) return;
     const std::vector<bool> in_use = links_in_use(setup, world.network());

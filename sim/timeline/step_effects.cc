@@ -93,7 +93,8 @@ struct StepEffects::SignOf {
     Sign operator()(const StallDisk&) const { return Sign::StalledWrites; }
     Sign operator()(const ChangeLinks& links) const {
         if (fault_role_of(links) != FaultRole::Begins) return Sign::None;
-        return links.change == LinkChange::Quality ? Sign::Sent : Sign::Hindered;
+        if (links.change != LinkChange::Quality) return Sign::Hindered;
+        return links.quality.hold.never() ? Sign::Sent : Sign::Released;
     }
     Sign operator()(const ChangeDisk& disk) const {
         if (fault_role_of(disk) != FaultRole::Begins || facts_of(disk.change.kind).needs_stop)
@@ -115,6 +116,9 @@ const char* StepEffects::words_without(Sign sign) {
         case Sign::Hindered:
         case Sign::Sent:
             return "no message used these links in that time";
+        case Sign::Released:
+            return "no held message arrived; its receiver must have the same role again, in a "
+                   "later term or after a restart";
         case Sign::StalledWrites:
         case Sign::Writes:
             return "nothing was written to these disks in that time";
@@ -146,6 +150,8 @@ uint64_t StepEffects::count(Sign sign, const OngoingFaults::Place& place,
             return world_.network().hindered({place.from, place.to});
         case Sign::Sent:
             return world_.network().sent({place.from, place.to});
+        case Sign::Released:
+            return world_.held_messages().released({place.from, place.to});
         case Sign::StalledWrites:
             return world_.node(place.from).drive().stalled_writes();
         case Sign::Writes:
@@ -206,6 +212,8 @@ void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& se
         for (const uint32_t position : servers) add({.from = position});
     } else if (sign > Sign::Leadership) {
         add({});
+    } else if (sign == Sign::Released) {
+        for (const OngoingFaults::Fault& fault : faults) add(fault.place);
     } else if (faults.empty() && sign != Sign::Hindered && sign != Sign::Sent) {
         for (const uint32_t position : servers) add({.from = position});
     } else {

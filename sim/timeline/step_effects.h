@@ -52,6 +52,7 @@ class StepEffects {
         Uptime,
         Hindered,
         Sent,
+        Released,  // may come long after the fault has ended
         StalledWrites,
         Writes,
         DiskErrors,

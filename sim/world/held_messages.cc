@@ -77,12 +77,18 @@ std::vector<EventQueue::What> HeldMessages::release(const Node& sender, const Me
                           !network.is_cut(held->direction);
         if (fits && held->passes-- == 0) {
             due.push_back(held->event);
+            ++released_[{held->direction.from, held->direction.to}];
             held = held_.erase(held);
         } else {
             ++held;
         }
     }
     return due;
+}
+
+uint64_t HeldMessages::released(Network::Direction link) const {
+    const auto found = released_.find({link.from, link.to});
+    return found == released_.end() ? 0 : found->second;
 }
 
 }  // namespace wavetank

@@ -7,7 +7,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "core/raft/messages.h"
@@ -33,6 +35,9 @@ class HeldMessages {
     // `sender` sends this message; null: of a library. Returns those that it gets now.
     std::vector<EventQueue::What> release(const Node& sender, const Message* message,
                                           const Network& network);
+    // How many held messages this link has delivered, and whether any link has.
+    uint64_t released(Network::Direction link) const;
+    bool has_released() const { return !released_.empty(); }
 
  private:
     // Messages that answer each other have the same one.
@@ -51,6 +56,7 @@ class HeldMessages {
         uint64_t passes;  // it lets so many chances go by
     };
     std::vector<Held> held_;
+    std::map<std::pair<uint32_t, uint32_t>, uint64_t> released_;  // by sender and receiver
 };
 
 }  // namespace wavetank

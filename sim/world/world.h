@@ -146,6 +146,7 @@ class World {
     // --- Network; endpoints are the servers' positions, then the clients' ---
     Network& network() { return network_; }
     const Network& network() const { return network_; }
+    const HeldMessages& held_messages() const { return held_; }
     uint32_t endpoint_of_client(uint32_t client) const { return servers() + client; }
     void release(Network::Direction direction);
     // The messages between servers that were sent and are not handled yet.

@@ -153,6 +153,29 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
     }
 }
 
+TEST(AllFaults, HeldMessagesActOnlyIfTheyArrive) {
+    const std::string hold = R"(
+        step { when { operations_ok: 20 } choose { target { random_followers: 1 name: "a" } } }
+        step { set_quality { from { all: true } to { named: "a" } quality { hold: "100%" }
+                             lasts: "50ms" } }
+        step { after: "100ms" wait {} }
+    )";
+    const std::string restart = R"(
+        step { crash { target { named: "a" } restart_after: "10ms" } }
+        step { after: "1s" wait {} }
+    )";
+    EXPECT_THAT(result_of_seeds(setup_of_text(hold), 3), HasSubstr("no held message arrived"));
+    EXPECT_EQ(result_of_seeds(setup_of_text(hold + restart), 3), "pass");
+    // The run ends before the fault does, so no server restarts or begins a term.
+    const std::string random = R"(
+        nemesis { interval { constant: "300ms" } duration { constant: "10s" } old_messages: 1 }
+        options { election_timeout_min: "1s" election_timeout_max: "2s" }
+        clients { count: 1 }
+        step { at: "400ms" wait {} }
+    )";
+    EXPECT_THAT(result_of_seeds(setup_of_text(random), 1), HasSubstr("old_messages held back"));
+}
+
 TEST(AllFaults, OneThatTheRecoveryEndsEarlyIsNamed) {
     const std::string crash = kBusy + "crash { @3 restart_after: '1s' }; ";
     EXPECT_THAT(run_shorthand(crash + "after: '900ms' wait {}").remarks,
