@@ -112,6 +112,7 @@ class OngoingFaults {
     bool end_all(const Place& place);
     // Applies the faults that are left at this place to the world, oldest first.
     void settle(const Place& place, const std::vector<Ongoing>& left);
+    void settle_disk(uint32_t position, const std::vector<Ongoing>& left);
 
     World& world_;
     std::map<Place, std::vector<Ongoing>> ongoing_;  // no list is empty

@@ -153,6 +153,19 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
     }
 }
 
+TEST(AllFaults, ALaterDiskErrorDoesNotSuspendOneThatLasts) {
+    for (const std::string later : {"write: true only_call: 1000", "read: true only_call: 1"}) {
+        EXPECT_EQ(outcome_of_text(R"(
+            step { at: "1s" fail_disk { target { servers: 1 } sync: true } }
+            step { when { disk_stops: 1 } fail_disk { target { servers: 1 } )" +
+                                  later + R"( } }
+            step { restart { target { servers: 1 } } }
+            step { after: "1s" restart { target { down: true } } }
+            step { after: "1s" expect { server { target { servers: 1 } is: DOWN } } })"),
+                  "pass");
+    }
+}
+
 TEST(AllFaults, HeldMessagesActOnlyIfTheyArrive) {
     const std::string hold = R"(
         step { when { operations_ok: 20 } choose { target { random_followers: 1 name: "a" } } }
