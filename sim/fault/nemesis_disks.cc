@@ -61,11 +61,14 @@ DiskChange Nemesis::some_errors() {
 // A plain commit has two calls; a start, a snapshot or a new file of the log has dozens.
 std::function<void()> Nemesis::begin_failing_call(uint32_t target, bool in_write) {
     constexpr uint64_t kCalls[] = {2, 2, 8, 32};
+    constexpr uint64_t kCallsOfStart[] = {2, 8, 32, 64};
     if (world_.node(target).lost_for_good()) return {};
     DiskChange change = some_errors();
-    change.errors.only_call = 1 + below(detail(), kCalls[below(detail(), std::size(kCalls))]);
+    const bool in_start = !in_write && below(detail(), 3) == 0;
+    const uint64_t calls = (in_start ? kCallsOfStart : kCalls)[below(detail(), std::size(kCalls))];
+    change.errors.only_call = 1 + below(detail(), calls);
     std::function<void()> end = begin_failing_disk(target, change);
-    if (end && !in_write && below(detail(), 3) == 0) restart_at_once(target);
+    if (end && in_start) restart_at_once(target);
     return end;
 }
 
