@@ -22,7 +22,9 @@ void OutcomeOracle::before_step(const ServerShadow& server, const Observation& n
                            propose->commands.size(), EntryId()};
     } else if (const auto* change = std::get_if<ChangeMembers>(now.input)) {
         if (asked.changes.size() == kChangesMax) asked.changes.erase(asked.changes.begin());
-        asked.changes.push_back({change->ticket, Configuration(change->members)});
+        asked.changes.push_back({change->ticket, Configuration(change->members),
+                                 server.memory.steps, server.memory.term,
+                                 server.memory.log.last_index()});
     }
 }
 
@@ -149,8 +151,23 @@ void OutcomeOracle::changed(const ServerShadow& server, Asked& asked, const Chan
                          server.id, done.ticket);
         return;
     }
-    const Configuration wanted = std::move(found->members);
+    const Change change = std::move(*found);
+    const Configuration& wanted = change.members;
     asked.changes.erase(found);
+    const bool denies_effect = done.status == ChangeStatus::NotLeader ||
+                               done.status == ChangeStatus::Busy ||
+                               done.status == ChangeStatus::Invalid;
+    if (denies_effect && change.step != server.memory.steps) {
+        const ConfigurationId newest = shadow_.tree[server.memory.log.last()].configuration;
+        const LogIndex index = shadow_.tree.index_of(newest);
+        if (index > change.last && shadow_.tree[shadow_.tree[newest].entry].term == change.term) {
+            findings_.report(kOutcomeTruth,
+                             "server {} reports that membership change {} had no effect, but it "
+                             "has appended {} at index {}",
+                             server.id, done.ticket, shadow_.tree[newest].configuration.to_string(),
+                             index);
+        }
+    }
     if (done.status != ChangeStatus::Done) return;
     const EntryId committed = server.memory.log.find(server.memory.commit);
     const Configuration& in_force = shadow_.configuration_at(server, committed);

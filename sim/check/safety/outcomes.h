@@ -4,7 +4,8 @@
 //   - A proposal is accepted only by a leader that has appended it. It is reported once.
 //   - It is `committed` only if it is chosen at the given index, and `lost` only if something else
 //     is chosen there. It is `unknown` only if the server cannot know.
-//   - A membership change is `done` only if exactly the requested members are committed.
+//   - A membership change is `done` only if exactly the requested members are committed. Its leader
+//     does not say that nothing was done after it has appended a configuration.
 //   - A leadership transfer is `done` only when the server no longer leads.
 //
 // Evidence: the proposals, the log, and the chosen entries.
@@ -50,6 +51,9 @@ class OutcomeOracle {
     struct Change {
         uint64_t ticket = 0;
         Configuration members;
+        uint64_t step = 0;  // these three: of the server, when it was asked
+        Term term;
+        LogIndex last;
     };
     struct Asked {
         Fifo<Proposal> proposals;

@@ -145,6 +145,23 @@ TEST(OutcomeTruth, AChangeIsDoneWhenItsMembersAreCommitted) {
     second.expect("outcome truth", "a result for membership change 7, which is not open");
 }
 
+TEST(OutcomeTruth, AChangeHasAnEffectOnceItsEntryIsAppended) {
+    const Configuration learner(Configuration::Members{
+        .voters = Story::ids({1, 2, 3}), .outgoing = {}, .learners = Story::ids({4})});
+    Output output;
+    output.changes.push_back({7, ChangeStatus::Busy});
+    Outcomes refused;
+    refused.step(1, {}, ChangeMembers{7, learner.members()});
+    refused.answer(1, output);
+    refused.expect_clean();
+
+    Outcomes begun;
+    begun.step(1, {}, ChangeMembers{7, learner.members()});
+    begun.append(1, Story::entry(1, learner));
+    begun.answer(1, output);
+    begun.expect("outcome truth", "change 7 had no effect, but it has appended {1,2,3} learners");
+}
+
 TEST(OutcomeTruth, ATransferIsDoneWhenTheLeaderLeadsNoMore) {
     Outcomes story;
     Output output;

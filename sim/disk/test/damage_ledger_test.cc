@@ -50,6 +50,14 @@ TEST_F(Ledger, OnlyDamagedCommitsAtTheEndMayBeLost) {
     EXPECT_EQ(fewest(), 2U);
 }
 
+TEST_F(Ledger, DamageDoesNotHitACommitWhoseBytesWereOverwritten) {
+    begin(6, "other");
+    ledger_.on_write("log", {500, 100});
+    ledger_.end_commit();
+    ledger_.on_damage("log", {550, 1});
+    EXPECT_EQ(fewest(), 5U);
+}
+
 TEST_F(Ledger, InSqliteDamageHidesOneFurtherTransaction) {
     for (uint64_t n = 6; n <= 8; ++n) {
         begin(n, kWalFile);
