@@ -10,6 +10,11 @@
 
 namespace wavetank {
 
+void shorten(int64_t timeouts, Setup* setup) {
+    const Duration enough = setup->options.election_timeout_max * timeouts;
+    setup->duration = std::min(setup->duration, std::max(enough, milliseconds(750)));
+}
+
 Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     const bool varies = seed >= variation_of(0, 1);
     Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
@@ -30,8 +35,7 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     draw_past(draws, &setup);
     profile.shape(draws, &setup);
     if (profile.timeouts_max > 0 && target == SwarmTarget::KeyValue && draws.dense()) {
-        setup.duration =
-            std::min(setup.duration, setup.options.election_timeout_max * profile.timeouts_max);
+        shorten(profile.timeouts_max, &setup);
     }
     draw_additions(draws, target, &setup);
     draw_priorities(draws, &setup);

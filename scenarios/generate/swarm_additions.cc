@@ -18,6 +18,24 @@ uint32_t draw_weight(Draws& draws, const std::string& name, const NemesisSetup& 
     return static_cast<uint32_t>((own * draws.scaled(name + ".quarters", {1, 4}) + 3) / 4);
 }
 
+void add_sometimes(Draws& draws, const NemesisFault& fault, uint64_t percent,
+                   NemesisSetup* nemesis) {
+    const std::string name = std::string("added.") + fault.name;
+    if (!draws.happens(name, percent)) return;
+    nemesis->*fault.weight = std::max(nemesis->*fault.weight, draw_weight(draws, name, *nemesis));
+}
+
+// Changed bits show most at the end of a busy log, where they look like an interrupted write.
+void draw_damage(Draws& draws, Setup* setup) {
+    for (const NemesisFault& fault : kNemesisFaults) {
+        if (fault.of != NemesisClass::DiskDamage) continue;
+        if (fault.kind == NemesisKind::LoseLog && setup->disk.storage != StorageKind::LogFiles)
+            continue;
+        const uint64_t percent = fault.kind == NemesisKind::RotDisk ? 20 : 4;
+        add_sometimes(draws, fault, percent, &setup->nemesis.value());
+    }
+}
+
 // A deposed leader must collect several entries, and its successor must get one soon.
 void draw_returning_leaders(Draws& draws, Setup* setup) {
     NemesisSetup& nemesis = setup->nemesis.value();
@@ -47,7 +65,7 @@ void draw_large_state(Draws& draws, Setup* setup) {
     setup->sessions = SessionLimits();
     setup->network.bytes_per_second = 0;
     setup->links.clear();
-    setup->duration = std::min(setup->duration, options.election_timeout_max * 6);
+    shorten(6, setup);
     const Duration request_timeout = setup->workload.request_timeout;
     WorkloadSetup& workload = setup->workload = WorkloadSetup();
     workload.request_timeout = request_timeout;
@@ -77,12 +95,9 @@ void draw_long_work(Draws& draws, int64_t backups, Setup* setup) {
                                    .label = "step " + std::to_string(i)});
     }
     setup->options.snapshot_piece_bytes = std::max(16U, setup->workload.value_bytes / 2);
-    NemesisSetup& nemesis = setup->nemesis.value();
     for (const NemesisFault& request : kNemesisFaults) {
-        const std::string name = std::string("added.") + request.name;
-        if (request.of != NemesisClass::Request || !draws.happens(name, 60)) continue;
-        nemesis.*request.weight =
-            std::max(nemesis.*request.weight, draw_weight(draws, name, nemesis));
+        if (request.of == NemesisClass::Request)
+            add_sometimes(draws, request, 60, &setup->nemesis.value());
     }
 }
 
@@ -96,10 +111,7 @@ void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
     const bool has_files = setup->disk.storage != StorageKind::Memory;
     if (draws.happens("added.fail_disk_call", has_files ? 40 : is_library ? 15 : 3))
         nemesis.fail_disk_call = draw_weight(draws, "added.fail_disk_call", nemesis);
-    // Damage shows most at the end of a busy log, where it looks like an interrupted write.
-    if (has_files && !is_library && draws.happens("added.rot_disk", 20))
-        nemesis.rot_disk =
-            std::max(nemesis.rot_disk, draw_weight(draws, "added.rot_disk", nemesis));
+    if (has_files && !is_library) draw_damage(draws, setup);
     if (setup->servers >= 2 && draws.happens("added.old_messages", 10))
         nemesis.old_messages = draw_weight(draws, "added.old_messages", nemesis);
     // Only among five servers can a leader lose entries that a follower has acknowledged.

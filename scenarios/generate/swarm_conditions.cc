@@ -45,7 +45,7 @@ void draw_link_faults(Draws& draws, const std::string& name, LinkQuality* qualit
 // A low bandwidth, but enough for the load, and with a short queue, because data in the queue
 // delays heartbeats.
 void draw_bandwidth(Draws& draws, LinkQuality* quality) {
-    if (!draws.happens("network.narrow", 15)) return;
+    if (!draws.happens("network.narrow", 17)) return;
     quality->bytes_per_second = draws.scaled("network.bytes_per_second", {400'000, 10'000'000});
     quality->queue_bytes_max = 64 << 10;
 }

@@ -135,8 +135,8 @@ void draw_changes_behind_disk(Draws& draws, Setup* setup) {
     NemesisSetup nemesis;
     nemesis.lag_disk = 8;
     nemesis.stall_disk = 3;
-    nemesis.partition = 3;
     nemesis.isolate_leader = draws.happens("behind.isolate_leader", 45) ? 3 : 0;
+    nemesis.partition = nemesis.isolate_leader == 0 ? 3 : 0;
     nemesis.transfer = static_cast<uint32_t>(draws.scaled("behind.transfer", {1, 16}));
     nemesis.change_members = static_cast<uint32_t>(draws.scaled("behind.change_members", {2, 24}));
     nemesis.snapshot = draws.happens("behind.snapshot", 40) ? 4 : 0;

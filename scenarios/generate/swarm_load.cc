@@ -68,7 +68,7 @@ void draw_weights(Draws& draws, bool sqlite, NemesisSetup* nemesis) {
         {NemesisClass::RestoredDisk, 12},
         {NemesisClass::Addition, 0},
         {NemesisClass::DiskDamage, sqlite ? damage : 0},
-        {NemesisClass::Request, draws.one_of("nemesis.kinds_asked_for", kPercents) * 3 / 2},
+        {NemesisClass::Request, draws.one_of("nemesis.kinds_asked_for", kPercents) * 5 / 4},
     };
     for (const NemesisFault& fault : kNemesisFaults) {
         const std::string name = std::string("nemesis.") + fault.name;

@@ -22,6 +22,9 @@ void draw_conditions(Draws& draws, std::optional<StorageKind> storage, Setup* se
 // conditions, if no message is lost.
 Duration slowest_round(const Setup& setup);
 
+// Ends the faults after this many election timeouts, but not within the first 750 ms.
+void shorten(int64_t timeouts, Setup* setup);
+
 // Servers, and one of these numbers of members; if there are none, a usual one.
 void draw_members(Draws& draws, std::span<const uint32_t> sizes, Setup* setup);
 // All options except leases, and the session limits. Requires the network conditions.

@@ -10,13 +10,13 @@ std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 223, 8, draw_nemesis},
+        {"mixed faults", 290, 8, draw_nemesis},
         {"lasting fault", 12, 0, draw_lasting_fault, {3, 3, 5}, Memory},
-        {"one operation", 220, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
-        {"lagging disk", 165, 16, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
+        {"one operation", 190, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
+        {"lagging disk", 145, 20, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
         {"interrupted snapshots", 115, 0, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
-        {"changes behind a disk", 65, 16, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
-        {"operator", 55, 0, draw_operator, {}, {}, Application},
+        {"changes behind a disk", 50, 20, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
+        {"operator", 53, 0, draw_operator, {}, {}, Application},
         {"crashes in commits", 68, 0, draw_lagging_disk, {3}, LogFiles},
         {"lossy compaction", 36, 0, draw_lossy_compaction, {4, 4, 5}, Memory},
         {"large cluster",

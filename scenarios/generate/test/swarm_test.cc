@@ -63,12 +63,15 @@ TEST(Swarm, AdditionsMeetManyProfiles) {
         count("old_messages", setup.nemesis->old_messages > 0);
         count("leader_returns", setup.nemesis->leader_returns > 0);
         count("backups", !setup.timeline.empty());
+        count("backups and transfers", !setup.timeline.empty() && setup.nemesis->transfer > 0);
         const bool is_large = setup.workload.value_bytes > 500'000;
         count("large state", is_large);
         // A client with one write cannot make up for a session that a small limit has ended.
         EXPECT_TRUE(!is_large || setup.server_sessions.empty()) << seed;
     }
     for (const auto& [addition, met] : profiles) EXPECT_GE(met.size(), 5U) << addition;
+    // This profile has no requests of its own.
+    EXPECT_TRUE(profiles["backups and transfers"].contains("Profile: interrupted snapshots."));
 }
 
 TEST(Swarm, OnlyWavetanksOwnRaftGetsShorterFaults) {
