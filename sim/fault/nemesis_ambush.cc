@@ -47,8 +47,11 @@ void Nemesis::ambush(uint32_t position, const char* state, uint64_t plan) {
         world_.trace({TraceKind::Wake, world_.node(position).id(), {}},
                      std::string("ambush: ") + state);
     }
-    if (active_.size() + 1 < setup_.active_max)
-        end_after(duration_.sample(detail()), hold(position, plan));
+    if (active_.size() + 1 < setup_.active_max) {
+        // Both draw, and compilers evaluate arguments in different orders.
+        const std::function<void()> release = hold(position, plan);
+        end_after(duration_.sample(detail()), release);
+    }
     // Its write may still be under way, and its answer wait for that. A leader may commit
     // meanwhile.
     const bool waits = fault->kind == NemesisKind::Partition ? below(detail(), 4) == 0

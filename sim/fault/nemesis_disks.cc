@@ -58,15 +58,17 @@ DiskChange Nemesis::some_errors() {
             .errors = {(kinds & 1) != 0, (kinds & 2) != 0, (kinds & 4) != 0}};
 }
 
-// A plain commit has two calls; a start, a snapshot or a new file of the log has dozens.
+// A plain commit has two calls; a snapshot or a new file of the log has dozens, and a start of our
+// storage even more.
 std::function<void()> Nemesis::begin_failing_call(uint32_t target, bool in_write) {
     constexpr uint64_t kCalls[] = {2, 2, 8, 32};
-    constexpr uint64_t kCallsOfStart[] = {2, 8, 32, 64};
     if (world_.node(target).lost_for_good()) return {};
     DiskChange change = some_errors();
-    const bool in_start = !in_write && below(detail(), 3) == 0;
-    const uint64_t calls = (in_start ? kCallsOfStart : kCalls)[below(detail(), std::size(kCalls))];
-    change.errors.only_call = 1 + below(detail(), calls);
+    uint64_t calls = kCalls[below(detail(), std::size(kCalls))];
+    const uint64_t bits = detail();
+    const bool in_start = !in_write && may_stop({target}) && below(detail(), 3) == 0;
+    if (in_start && world_.node(target).capabilities().shows_core) calls *= 2;
+    change.errors.only_call = 1 + below(bits, calls);
     std::function<void()> end = begin_failing_disk(target, change);
     if (end && in_start) restart_at_once(target);
     return end;
