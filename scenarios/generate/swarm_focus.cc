@@ -220,7 +220,7 @@ void draw_leaders_of_minorities(Draws& draws, Setup* setup) {
     nemesis.interval = uniform({}, seconds(2));
     nemesis.duration = uniform(milliseconds(200), milliseconds(800));
     // Then the entries that are replaced are also configurations, and servers restart meanwhile.
-    if (draws.happens("minorities.changes", 30) || setup->disk.storage != StorageKind::Memory) {
+    if (draws.happens("minorities.changes", 25) || setup->disk.storage != StorageKind::Memory) {
         nemesis.change_members = 25;
         nemesis.crash = nemesis.transfer = 5;
         nemesis.voters_min = 3;

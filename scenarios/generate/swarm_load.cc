@@ -259,4 +259,18 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
     setup->nemesis = nemesis;
 }
 
+// Leaders fail while several disks are slower than an election timeout, so a candidate may begin
+// its next campaign before its last vote for itself is durable.
+void draw_slow_elections(Draws&, Setup* setup) {
+    NemesisSetup nemesis;
+    const Duration timeout = setup->options.election_timeout_max;
+    nemesis.interval = exponential(timeout / 2);
+    nemesis.duration = uniform(timeout * 2, timeout * 6);
+    nemesis.slow_write = uniform(timeout, timeout * 4);
+    nemesis.active_max = 6;
+    nemesis.slow_disk = 8;
+    nemesis.crash_leader = nemesis.isolate_leader = 2;
+    setup->nemesis = nemesis;
+}
+
 }  // namespace wavetank

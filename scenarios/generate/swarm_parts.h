@@ -75,6 +75,8 @@ void draw_leaders_of_minorities(Draws& draws, Setup* setup);
 // More entries wait for a stalled disk than one write takes.
 void draw_large_backlog(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);
+// Disks that are slower than elections.
+void draw_slow_elections(Draws& draws, Setup* setup);
 // Backups, restores, recoveries, and mistakes with them.
 void draw_operator(Draws& draws, Setup* setup);
 void draw_large_cluster(Draws& draws, Setup* setup);

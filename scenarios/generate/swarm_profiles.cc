@@ -4,31 +4,35 @@
 
 namespace wavetank {
 
-// The weights of each table add up to 1,000. They follow the planted bugs that a profile catches
-// for its CPU time. A few small profiles reach code that no other one does (test swarm_coverage).
+// Each column of weights adds up to 1,000. The first follows the planted bugs that a profile
+// catches for its CPU time; a few small profiles reach code that no other one does (test
+// swarm_coverage). Other Rafts have fewer checks, so those measurements do not hold for them.
 std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 290, 8, draw_nemesis},
-        {"lasting fault", 12, 0, draw_lasting_fault, {3, 3, 5}, Memory},
-        {"one operation", 190, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
-        {"lagging disk", 145, 20, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
-        {"interrupted snapshots", 115, 0, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
-        {"changes behind a disk", 50, 20, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
-        {"operator", 53, 0, draw_operator, {}, {}, Application},
-        {"crashes in commits", 68, 0, draw_lagging_disk, {3}, LogFiles},
-        {"lossy compaction", 36, 0, draw_lossy_compaction, {4, 4, 5}, Memory},
+        {"mixed faults", 290, 236, 8, draw_nemesis},
+        {"lasting fault", 12, 20, 0, draw_lasting_fault, {3, 3, 5}, Memory},
+        {"one operation", 190, 185, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
+        {"lagging disk", 145, 140, 20, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
+        {"interrupted snapshots", 115, 120, 0, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
+        {"changes behind a disk", 50, 45, 20, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
+        {"slow elections", 0, 45, 0, draw_slow_elections, {}, Memory},
+        {"operator", 53, 50, 0, draw_operator, {}, {}, Application},
+        {"crashes in commits", 68, 65, 0, draw_lagging_disk, {3}, LogFiles},
+        {"lossy compaction", 36, 33, 0, draw_lossy_compaction, {4, 4, 5}, Memory},
+        {"damaged disks", 0, 20, 0, draw_nemesis, {3}, LogFiles},
         {"large cluster",
+         15,
          15,
          0,
          draw_large_cluster,
          {6, 7, 8, 9, 10, 11, 12, 13, 14, 15},
          Memory,
          Application},
-        {"long log in files", 10, 0, draw_long_log, {3}, LogFiles, Application},
-        {"idle hours", 8, 0, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
-        {"large backlog", 8, 0, draw_large_backlog, {2, 3}, Memory},
+        {"long log in files", 10, 10, 0, draw_long_log, {3}, LogFiles, Application},
+        {"idle hours", 8, 8, 0, draw_idle_hours, {1, 2, 3, 3, 3}, Memory, KeyValue},
+        {"large backlog", 8, 8, 0, draw_large_backlog, {2, 3}, Memory},
     };
     return kProfiles;
 }
@@ -36,10 +40,12 @@ std::span<const SwarmProfile> swarm_profiles() {
 std::span<const SwarmProfile> aiming_profiles() {
     using enum StorageKind;
     static const SwarmProfile kProfiles[] = {
-        {"ambush", 290, 12, draw_ambush, {3, 3, 3, 3, 3, 3, 3, 5}},
-        {"ambush in snapshots", 150, 0, draw_ambush_in_snapshots, {3}, Memory},
-        {"created again", 80, 0, draw_created_again, {3}, LogFiles, SwarmTarget::Application},
-        {"leaders of minorities", 480, 0, draw_leaders_of_minorities, {3, 3, 3, 5, 5, 5, 5, 5}},
+        {"ambush", 320, 140, 12, draw_ambush, {3, 3, 3, 5}, Memory},
+        {"ambush in snapshots", 150, 150, 0, draw_ambush_in_snapshots, {3}, Memory},
+        {"created again", 80, 80, 0, draw_created_again, {3}, LogFiles, SwarmTarget::Application},
+        {"ambush in files", 30, 150, 0, draw_ambush, {3}, LogFiles},
+        {"leaders of minorities", 390, 400, 0, draw_leaders_of_minorities, {3, 5, 5, 5}, Memory},
+        {"leaders of minorities in files", 30, 80, 0, draw_leaders_of_minorities, {3}, LogFiles},
     };
     return kProfiles;
 }
@@ -47,7 +53,9 @@ std::span<const SwarmProfile> aiming_profiles() {
 static const SwarmProfile& by_weight(std::span<const SwarmProfile> profiles, uint64_t place,
                                      SwarmTarget target) {
     const SwarmProfile* profile = profiles.data();
-    for (; place >= profile->weight; ++profile) place -= profile->weight;
+    const auto weight =
+        target <= SwarmTarget::Library ? &SwarmProfile::library_weight : &SwarmProfile::weight;
+    for (; place >= profile->*weight; ++profile) place -= profile->*weight;
     return profile->needs <= target ? *profile : profiles.front();
 }
 

@@ -13,6 +13,7 @@ namespace wavetank {
 struct SwarmProfile {
     const char* name;
     uint64_t weight;
+    uint64_t library_weight;  // for other Rafts
     // A dense seed ends its faults after this many election timeouts; 0: no limit. The oracles see
     // most bugs of Wavetank's own Raft early. Other Rafts and applications get the whole time.
     int64_t timeouts_max;

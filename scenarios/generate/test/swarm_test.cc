@@ -105,6 +105,11 @@ TEST(Swarm, EachSeedHasOneProfileByItsWeight) {
         sum += profile.weight;
     }
     EXPECT_EQ(sum, 2000U);
+    for (const auto table : {swarm_profiles(), aiming_profiles()}) {
+        uint64_t of_libraries = 0;
+        for (const SwarmProfile& profile : table) of_libraries += profile.library_weight;
+        EXPECT_EQ(of_libraries, 1000U);
+    }
 }
 
 TEST(Swarm, HasHoursAndFifteenVotersButNotForLibraries) {
