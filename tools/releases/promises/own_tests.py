@@ -26,7 +26,7 @@ NOT_PUBLIC = re.compile(
     r"release_|tidy|reference$|manual_links|lint\.|ci\.|mutants|swarm_(reach|coverage)|install_|"
     r"subdirectory|build_setup|.*_smoke$|bench_with_servers|figures_page|headline_figures|"
     r"libraft_snapshots|timers_with_clock|first_verdict|readme_over_http|sim_vfs|storage_sweep|"
-    r"sabotage_")
+    r"sabotage_|dropped_error")
 UNDER_TEST = "(?:scenarios/)?systems"  # in a build folder
 MAY_FAIL = "tests_that_may_fail.txt"
 # CMake 4.4 puts a name in quotes, and older ones in brackets.
