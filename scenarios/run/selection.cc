@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
+#include "core/base/bytes_hash.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "reports/reproduction.h"
@@ -323,9 +325,19 @@ std::string text_for_other_builds(const Engine& engine, const Selected& selected
     return engine.print(setup);
 }
 
+// In pieces: to read all of its 100 MB into one string takes as long as fifty runs.
+static uint64_t digest_of_program() {
+    std::ifstream program("/proc/self/exe", std::ios::binary);
+    std::string piece(64 << 10, '\0');
+    BytesHash hash;
+    while (program.read(piece.data(), std::ssize(piece)).gcount() > 0)
+        hash.add(std::string_view(piece).substr(0, static_cast<std::size_t>(program.gcount())));
+    return hash.value();
+}
+
 void stamp(const Runner& runner, const std::vector<Selected>& scenarios, Session* session) {
     session->tested = runner.digest_of_tested();
-    session->program_digest = hash_bytes(read_file("/proc/self/exe").value_or(""));
+    session->program_digest = digest_of_program();
     session->source_folder = hash_bytes(__FILE__);
     for (const Selected& scenario : scenarios) {
         if (!scenario.setup) continue;  // the build alone decides what the swarm draws
