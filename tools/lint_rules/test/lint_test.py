@@ -199,7 +199,8 @@ class Cpp(Repository):
         self.lint(0, "--new")
 
     def test_a_dropped_error_is_a_finding(self):
-        self.release({"core/base/result.h": "#pragma once\nnamespace wavetank { struct Error {}; }\n"})
+        header = "#pragma once\nnamespace wavetank { struct Error {}; }\n"
+        self.release({"core/base/result.h": header})
         declared = "std::optional<wavetank::Error> f();\n"
         self.write({"dropped.cc": declared + "void g() { f(); }\n",
                     "meant.cc": declared + "void h() { (void)f(); }\n"})
