@@ -75,7 +75,7 @@ std::vector<Suite> suites_of(const Session& session) {
         suite.wall = saturated(Instant() + suite.wall, entry.wall) - Instant();
         suite.events += record.events;
         if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
-        suite.remarks.add(record);
+        suite.notes.add(record);
         suite.missed_targets += record.missed_targets.steps;
         if (record.longest_outage <= suite.longest_outage) return;
         suite.longest_outage = record.longest_outage;

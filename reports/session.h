@@ -18,8 +18,8 @@
 #include "reports/file_result.h"
 #include "reports/known_failures.h"
 #include "reports/packed_runs.h"
-#include "reports/remarks.h"
 #include "reports/run_entry.h"
+#include "reports/scenario_notes.h"
 #include "sim/record/run_record.h"
 
 namespace wavetank {
@@ -100,7 +100,7 @@ struct Suite {
     Duration longest_outage = {};
     uint64_t seed_of_outage = 0;
     uint64_t known = 0;  // runs that passed with a known failure
-    Remarks remarks = {};
+    ScenarioNotes notes = {};
 };
 // In the order of the runs. Requires complete().
 std::vector<Suite> suites_of(const Session& session);

@@ -134,7 +134,7 @@ pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suit
     add_properties(suite, session, runs);
     suite.append_child("runs");
     pugi::xml_node notes = suite.append_child("system-out");
-    std::vector<std::string> lines = runs.remarks.lines();
+    std::vector<std::string> lines = runs.notes.lines();
     lines.insert(lines.end(), evidence.begin(), evidence.end());
     if (!lines.empty())
         notes.text().set(printable(fmt::format("{}\n", fmt::join(lines, "\n"))).c_str());
@@ -212,7 +212,7 @@ void add_hunted(pugi::xml_node root, const Session& session, const Overview& hun
                                       .runs = std::max<uint64_t>(1, row.failed.size()),
                                       .counts = {.failed = row.failed.size()},
                                       .known = skipped,
-                                      .remarks = row.remarks});
+                                      .notes = row.notes});
     const auto add_test = [&](const std::string& name) {
         pugi::xml_node test = suite.insert_child_before("testcase", suite.child("runs"));
         set(test, "name", name);

@@ -69,7 +69,7 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
         if (left == 0) {
             const Suite& suite = suites[rows.size()];
             rows.push_back({suite.scenario, suite.file, suite.counts, suite.known});
-            rows.back().remarks = suite.remarks;
+            rows.back().notes = suite.notes;
             rows.back().evidence = evidence_lines(evidence, suite);
             left = suite.runs;
             of_block = is_calm(suite) ? suite.runs : (suite.runs + blocks - 1) / blocks;
@@ -162,9 +162,9 @@ std::string result_lines(const std::vector<FileResult>& results, bool brief) {
            "step only waits\n";
 }
 
-std::string note_lines(const Remarks& remarks, const std::string& label) {
+std::string note_lines(const ScenarioNotes& notes, const std::string& label) {
     std::string out;
-    for (const std::string& remark : remarks.lines())
+    for (const std::string& remark : notes.lines())
         out += fmt::format("NOTE {}, {}\n", label, first_line_of(remark));
     return out;
 }
@@ -172,7 +172,7 @@ std::string note_lines(const Remarks& remarks, const std::string& label) {
 std::string remark_lines(const Session& session, std::size_t lines_max) {
     std::string out;
     for (const Suite& suite : suites_of(session))
-        out += note_lines(suite.remarks, label_of(suite.file, suite.scenario));
+        out += note_lines(suite.notes, label_of(suite.file, suite.scenario));
     const std::vector<std::string_view> lines = lines_of(out);
     if (lines.size() <= lines_max) return out;
     return fmt::format("{}\nand {} (--quiet prints all)\n",

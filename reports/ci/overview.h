@@ -37,7 +37,7 @@ std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines
 // not pass, each with its command.
 std::string result_lines(const std::vector<FileResult>& results, bool brief = false);
 // A line "NOTE file, line 7: ..." for each remark of the runs.
-std::string note_lines(const Remarks& remarks, const std::string& label);
+std::string note_lines(const ScenarioNotes& notes, const std::string& label);
 std::string remark_lines(const Session& session, std::size_t lines_max = SIZE_MAX);
 
 struct Overview {
@@ -70,7 +70,7 @@ struct Overview {
         uint64_t known = 0;
         std::vector<Block> blocks = {};  // none for a hunt, whose seeds are random
         std::vector<FailedSeeds> failed = {};
-        Remarks remarks = {};
+        ScenarioNotes notes = {};
         std::vector<std::string> evidence = {};  // a line for each check
     };
 

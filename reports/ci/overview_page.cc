@@ -204,7 +204,7 @@ class OverviewPage {
                                                  .c_str();
             if (!block.page.empty()) link(mark, block.page);
         }
-        for (const std::string& remark : row.remarks.lines())
+        for (const std::string& remark : row.notes.lines())
             add(cell, "p", "Note: " + remark, "minor");
         if (!row.evidence.empty()) {
             pugi::xml_node whole = add(add(lines, "tr"), "td");

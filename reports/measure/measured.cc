@@ -48,7 +48,7 @@ std::string problem_words(const MeasuredCell& cell, const MeasuredCell::Problem&
 
 std::vector<std::string> remarks_on_scenario(const MeasuredCell& cell) {
     std::vector<std::string> remarks = cell.warnings;
-    for (std::string& remark : cell.remarks.lines()) remarks.push_back(std::move(remark));
+    for (std::string& remark : cell.notes.lines()) remarks.push_back(std::move(remark));
     remarks.insert(remarks.end(), cell.gaps.begin(), cell.gaps.end());
     if (cell.with_known_failure > 0)
         remarks.push_back(counted(cell.with_known_failure, "run", "runs") + " had a known failure");
@@ -103,7 +103,7 @@ std::vector<FileResult> results_of(const Measured& measured) {
         results.push_back(std::move(runs));
         for (const JudgedLimit& limit : judged_limits(cell))
             results.push_back(result_of(limit, name, cell.file));
-        if (measured.strict_notes) cell.remarks.make_unknown(name, cell.file, &results);
+        if (measured.strict_notes) cell.notes.make_unknown(name, cell.file, &results);
     }
     return results;
 }

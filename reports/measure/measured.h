@@ -32,7 +32,7 @@ struct MeasuredCell {
     uint64_t made_again = 0;    // those of them whose figures are of a second run, without oracles
     FigureValues values;
     uint64_t with_known_failure = 0;
-    Remarks remarks;
+    ScenarioNotes notes;
     std::set<std::string> gaps;  // see RunRecord::figures_gap
 
     // Of the runs that did not pass, a failed one if there is any, with the lowest seed.

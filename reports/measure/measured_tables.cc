@@ -302,7 +302,7 @@ std::string measured_verdict(const Measured& measured, bool colour) {
         measured.known.lines() +
         fmt::format("{}  runs: {}", verdict_word(verdict_of(measured), colour), to_string(runs));
     if (limits.passed + limits.failed + limits.unknown > 0) out += "; limits: " + to_string(limits);
-    const auto has_note = [](const MeasuredCell& cell) { return !cell.remarks.lines().empty(); };
+    const auto has_note = [](const MeasuredCell& cell) { return !cell.notes.lines().empty(); };
     if (measured.strict_notes && std::ranges::any_of(measured.cells, has_note))
         out += "; --strict-notes allows no note";
     if (worst == nullptr || !worst->problem) return out + "\n";

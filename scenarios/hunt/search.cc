@@ -183,7 +183,7 @@ void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     if (!scenario.known.empty()) known_failures_.count({.file = scenario.file, .record = record});
     Overview::ScenarioRow& row = rows_[outcome.task.file];
     add(row.counts, record.verdict);
-    row.remarks.add(record);
+    row.notes.add(record);
     if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++row.known;
     if (novelty_.add(record) && options_.guided) variations_.add(outcome.task.seed);
     add(counts_, record.verdict);

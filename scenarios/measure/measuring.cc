@@ -229,7 +229,7 @@ void Measuring::take(RunOutcome outcome) {
     accept_known_death(cell.known, &record);
     if (!cell.known.empty()) measured_.known.count({.file = cell.file, .record = record});
     if (first_known(record) != nullptr) ++cell.with_known_failure;
-    cell.remarks.add(record);
+    cell.notes.add(record);
     add(cell.verdicts, record.verdict);
     add(verdicts_, record.verdict);
     if (outcome.figures.empty() && was_ended_by_oracle(record)) {

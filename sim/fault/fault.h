@@ -379,7 +379,7 @@ struct Step {
     // Null if it is not from a file. Without effect on a run, like the next members.
     std::shared_ptr<WrittenStep> written = {};
     std::vector<uint32_t> rounds = {};  // of the repeats around it, from 1; the innermost first
-    bool may_be_idle = false;           // it gets no note (sim/record/account.h)
+    bool may_be_idle = false;           // it gets no note (sim/record/pending_notes.h)
     bool states_within = false;         // the file has a `within`, perhaps with the default value
 };
 

@@ -120,15 +120,16 @@ void Nemesis::end_after(Duration lasts, std::function<void()> end) {
     });
 }
 
-Account::Entry& Nemesis::entry_of(NemesisKind kind) {
-    return world_.account().enter({Account::Kind::RandomFault, static_cast<uint64_t>(kind)}, [&] {
-        return std::ranges::find(kNemesisFaults, kind, &NemesisFault::kind)->name;
-    });
+PendingNotes::Entry& Nemesis::entry_of(NemesisKind kind) {
+    return world_.pending_notes().enter(
+        {PendingNotes::Kind::RandomFault, static_cast<uint64_t>(kind)},
+        [&] { return std::ranges::find(kNemesisFaults, kind, &NemesisFault::kind)->name; });
 }
 
-Account::Entry& Nemesis::entry_of_writes() {
-    return world_.account().enter({Account::Kind::RandomFault, std::size(kNemesisFaults)},
-                                  [] { return "crash_at_writes"; });
+PendingNotes::Entry& Nemesis::entry_of_writes() {
+    return world_.pending_notes().enter(
+        {PendingNotes::Kind::RandomFault, std::size(kNemesisFaults)},
+        [] { return "crash_at_writes"; });
 }
 
 void Nemesis::rest() {

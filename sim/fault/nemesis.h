@@ -27,13 +27,13 @@ class Nemesis {
     void resume() { rests_ = false; }
 
  private:
-    Account::Entry& entry_of(NemesisKind kind);
-    Account::Entry& entry_of_writes();
+    PendingNotes::Entry& entry_of(NemesisKind kind);
+    PendingNotes::Entry& entry_of_writes();
     void plan_next();
     void strike();
     const NemesisFault* fault_for(uint64_t bits) const;  // null if no kind has a weight
     std::function<void()> begin(const NemesisFault& fault);
-    Account::Entry& entry_of_ambush();
+    PendingNotes::Entry& entry_of_ambush();
     void on_rare_state(uint32_t position, const char* state);
     // `plan`: random bits, which are mostly the same for one state.
     void ambush(uint32_t position, const char* state, uint64_t plan);

@@ -16,9 +16,9 @@ uint64_t choice_of(uint64_t plan, uint64_t question, uint64_t choices) {
 
 }  // namespace
 
-Account::Entry& Nemesis::entry_of_ambush() {
-    return world_.account().enter({Account::Kind::RandomFault, std::size(kNemesisFaults) + 1},
-                                  [] { return "ambush"; });
+PendingNotes::Entry& Nemesis::entry_of_ambush() {
+    return world_.pending_notes().enter(
+        {PendingNotes::Kind::RandomFault, std::size(kNemesisFaults) + 1}, [] { return "ambush"; });
 }
 
 void Nemesis::on_rare_state(uint32_t position, const char* state) {

@@ -158,7 +158,8 @@ struct RunRecord : RunCounts {
     // Those with a limit that only many runs together can judge.
     FigureValues figures;
     std::string figures_gap;  // see Meter::gap
-    // What was asked for and not done (account.h). A run that has ended early does not know that.
+    // What was asked for and not done (pending_notes.h). A run that has ended early does not know
+    // that.
     bool has_account = false;
     std::vector<std::string> remarks;
     std::vector<std::string> remark_keys;  // one for each; unlike its words, the same for all seeds

@@ -77,8 +77,8 @@ void enter_idle_settings(const Setup& setup, World& world,
     if (!setup.is_from_file) return;
     uint64_t number = 0;
     const auto enter = [&](bool is_idle, const std::string& note) {
-        Account::Entry& entry =
-            world.account().enter({Account::Kind::Settings, number++}, [&] { return note; });
+        PendingNotes::Entry& entry = world.pending_notes().enter(
+            {PendingNotes::Kind::Settings, number++}, [&] { return note; });
         if (!is_idle) entry.set_done();
     };
     enter(!left_out.empty(),

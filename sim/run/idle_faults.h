@@ -22,7 +22,7 @@ struct IdleFaults {
 
 // To be called when the faults end, before the network is repaired.
 IdleFaults idle_faults_of(const Setup& setup, const World& world, bool nemesis_has_struck);
-// The same moment. Enters the settings that had no effect into the account. `left_out`: the kinds
+// The same moment. Enters a note for each setting that had no effect. `left_out`: the kinds
 // of random faults that the system does not support.
 void enter_idle_settings(const Setup& setup, World& world,
                          const std::vector<std::string>& left_out);

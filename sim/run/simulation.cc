@@ -117,7 +117,7 @@ class Simulation::Impl {
     bool decide_by_log();
     void judge_evidence();
     void judge_figures(RunRecord* record);
-    void close_account(RunRecord* record);
+    void record_notes(RunRecord* record);
     bool is_stuck() const {
         return findings_.has_known(kLivenessRule) || findings_.has_known(kProgressRule);
     }
@@ -381,7 +381,7 @@ void Simulation::Impl::end_of_duration() {
 void Simulation::Impl::heal() {
     timeline_.end_of_faults();
     const bool can_serve = questions_.clients_can_be_served();
-    if (!can_serve) clients_.close_account();
+    if (!can_serve) clients_.stop_counting_answers();
     effects_.end_of_faults(can_serve && faults_.ongoing().begun_after(0).empty());
     meter_.stop(can_serve ? nullptr : effects_.cut_short());
     faults_are_over_ = true;
@@ -621,15 +621,15 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
 
 // In a run that has ended early, a fault may not have had the time for its effect. Nobody has asked
 // for what the swarm draws.
-void Simulation::Impl::close_account(RunRecord* record) {
+void Simulation::Impl::record_notes(RunRecord* record) {
     const bool is_whole = faults_are_over_ && phase_ == Phase::Over && !timeline_.is_cut_short();
     record->has_account = is_whole && setup_.is_from_file;
     timeline_.end_of_run(!setup_.measure.limits.empty(), record);
     if (!record->has_account) return;
     effects_.stop();
-    for (const auto& [key, entry] : world_.account().entries()) {
+    for (const auto& [key, entry] : world_.pending_notes().entries()) {
         if (entry.is_done()) continue;
-        if (key.first == Account::Kind::RandomFault) {
+        if (key.first == PendingNotes::Kind::RandomFault) {
             record->idle_random_faults.push_back(entry.note());
             continue;
         }
@@ -666,7 +666,7 @@ RunRecord Simulation::Impl::finish() {
     record.highest_term = of_scenario.term;
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
-    close_account(&record);
+    record_notes(&record);
     record.missed_targets = timeline_.missed_targets();
     if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
     record.missed_targets.steps += idle_faults_.allowed.steps;

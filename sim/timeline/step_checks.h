@@ -74,7 +74,7 @@ class StepChecks {
     void on_conditions();
     // The last cause gets no more time.
     void end_of_cause() { notes_.end_of_cause(); }
-    // Adds the evidence, and if `record` has an account, the notes. `has_limits`: limits of figures
+    // Adds the evidence, and if `record->has_account`, the notes. `has_limits`: limits of figures
     // check the whole run.
     void finish(bool has_limits, RunRecord* record);
 

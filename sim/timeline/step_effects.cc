@@ -186,8 +186,8 @@ void StepEffects::before_action(const Step& step, bool is_denied) {
     // The messages and snapshots of real servers are not counted here.
     const bool is_unseen = sign == Sign::Hindered || sign == Sign::Sent || sign == Sign::Snapshots;
     if (is_unseen && !world_.node(0).capabilities().simulated) return;
-    entry_ = &world_.account().enter({Account::Kind::Effect, step.written->number},
-                                     [&] { return note_on(step, words_without(sign)); });
+    entry_ = &world_.pending_notes().enter({PendingNotes::Kind::Effect, step.written->number},
+                                           [&] { return note_on(step, words_without(sign)); });
     if (is_denied) entry_->set_done();
 }
 
@@ -254,7 +254,8 @@ void StepEffects::give_up(Sign first) {
         if (watched.sign < first) return false;
         for (const std::size_t request : watched.requests) {
             if (const std::optional<Reason> why = requests_.refusal_of(request))
-                watched.entry->close(Account::Outcome::Refused, note_on(*watched.step, why->words));
+                watched.entry->close(PendingNotes::Outcome::Refused,
+                                     note_on(*watched.step, why->words));
         }
         return true;
     });
@@ -273,7 +274,7 @@ void StepEffects::end_of_faults(bool can_serve) {
         // Earlier rounds of a repeat have had their time.
         const auto is_later = [](uint32_t round) { return round > 1; };
         if (step.may_be_idle || std::ranges::any_of(step.rounds, is_later)) continue;
-        world_.account().enter({Account::Kind::Span, number}, [&] {
+        world_.pending_notes().enter({PendingNotes::Kind::Span, number}, [&] {
             return fmt::format(
                 "{}: the recovery ended this fault before its {} were over; set a longer duration",
                 place_in_file(step), to_string(planned_span_of(step.action.value()).value()));

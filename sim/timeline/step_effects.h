@@ -1,5 +1,5 @@
-// Enters the actions of a file's steps into the account, and closes each as done when it has had an
-// effect. A cut link on which nothing is sent has none, and neither has a refused request. Each
+// Enters a pending note for each action of a file's steps, and closes each as done when it has had
+// an effect. A cut link on which nothing is sent has none, and neither has a refused request. Each
 // kind has a count that grows with its effect. This only reads, so a run is the same without it.
 #pragma once
 
@@ -32,7 +32,7 @@ class StepEffects {
     // `is_denied`: the file expects that it has no effect.
     void before_action(const Step& step, bool is_denied);
     // That of the present action; null if it has none.
-    Account::Entry* entry() const { return entry_; }
+    PendingNotes::Entry* entry() const { return entry_; }
     void after_action(const Step& step, const std::vector<uint32_t>& servers);
     // To be called after each event in which a fault may have ended, or awaits_election().
     void look();
@@ -71,7 +71,7 @@ class StepEffects {
     struct Watched {
         const Step* step = nullptr;
         Sign sign = Sign::Uptime;
-        Account::Entry* entry = nullptr;
+        PendingNotes::Entry* entry = nullptr;
         std::vector<std::size_t> requests = {};  // positions in the RequestLog
         std::map<OngoingFaults::Place, Probe> probes = {};
     };
@@ -93,7 +93,7 @@ class StepEffects {
     uint64_t last_fault_ = 0;  // these three: before the action
     std::size_t requests_before_ = 0;
     RunCounts counts_;
-    Account::Entry* entry_ = nullptr;
+    PendingNotes::Entry* entry_ = nullptr;
     Instant campaigns_end_;
     std::map<uint32_t, Watched> open_;  // these two: by WrittenStep::number
     std::map<uint32_t, Timed> timed_;

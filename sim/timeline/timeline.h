@@ -68,7 +68,7 @@ class Timeline {
     FailedTimeline with_broken_limit(const std::string& story, const std::string& fact) const;
     // To be called after each event in which a fault may have begun or ended.
     void on_conditions();
-    // Adds the evidence of the checks to `record`, and their notes if it has an account.
+    // Adds the evidence of the checks to `record`, and their notes if `record->has_account`.
     void end_of_run(bool has_limits, RunRecord* record);
     const MissedTargets& missed_targets() const { return missed_targets_; }
 

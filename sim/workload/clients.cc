@@ -33,9 +33,9 @@ ClientSession::Options session_options(const World& world, const WorkloadSetup& 
     return options;
 }
 
-Account::Entry& entry_of_watches(World& world) {
-    return world.account().enter({Account::Kind::Watches, 0},
-                                 [] { return "clients: no watch was told of a change"; });
+PendingNotes::Entry& entry_of_watches(World& world) {
+    return world.pending_notes().enter({PendingNotes::Kind::Watches, 0},
+                                       [] { return "clients: no watch was told of a change"; });
 }
 
 }  // namespace
@@ -277,7 +277,7 @@ std::optional<std::string> Client::talk(const Call& call) {
     }
 }
 
-bool Client::carry_out(const Call& call, bool counted, Instant due, Account::Entry* entry) {
+bool Client::carry_out(const Call& call, bool counted, Instant due, PendingNotes::Entry* entry) {
     const Instant began = now();
     owner_.outages_.on_begin(began);
     if (!call.read_only()) owner_.write_outages_.on_begin(began);
@@ -419,9 +419,9 @@ void Clients::stop_outages(bool stopped) {
         each->set_stopped(stopped, world_.now(), world_.counts().events);
 }
 
-Account::Entry* Clients::enter(std::size_t kind) {
+PendingNotes::Entry* Clients::enter(std::size_t kind) {
     if (setup_.may_be_unanswered) return nullptr;
-    return &world_.account().enter({Account::Kind::Operations, kind}, [&] {
+    return &world_.pending_notes().enter({PendingNotes::Kind::Operations, kind}, [&] {
         return fmt::format(
             "clients: no {} was answered before the recovery; if that is intended, add "
             "may_be_unanswered: true",
@@ -434,8 +434,8 @@ std::size_t Clients::mark() {
     return marks_.size() - 1;
 }
 
-void Clients::count_answer(Instant began, uint64_t sent_in, Account::Entry* entry) {
-    if (entry != nullptr && keeps_account_) entry->set_done();
+void Clients::count_answer(Instant began, uint64_t sent_in, PendingNotes::Entry* entry) {
+    if (entry != nullptr && answers_count_) entry->set_done();
     counts_.newest_answered = std::max(counts_.newest_answered.value_or(began), began);
     for (std::size_t i = marks_.size() - 1; i > 0 && marks_[i].event >= sent_in; --i)
         ++marks_[i].earlier;

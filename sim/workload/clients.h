@@ -66,7 +66,7 @@ class Client final : public ClientTransport {
         Call command;
         ServerId first;  // the first server to ask; zero for any
         bool stick = false;
-        Account::Entry* entry = nullptr;  // is done when the operation is answered
+        PendingNotes::Entry* entry = nullptr;  // is done when the operation is answered
         // Only for the probe. It waits so long for the first server; zero: as for any other.
         Duration patience = {};
         bool keeps_alive = false;  // instead of `command`
@@ -108,7 +108,7 @@ class Client final : public ClientTransport {
     // `counted` is true if the operation already counts as open.
     void carry_out(const Extra& operation, bool counted);
     // Returns true if it was answered.
-    bool carry_out(const Call& call, bool counted, Instant due, Account::Entry* entry);
+    bool carry_out(const Call& call, bool counted, Instant due, PendingNotes::Entry* entry);
     bool probe_keep_alive();
     // When its next drawn operation is due.
     Instant next_due();
@@ -211,8 +211,8 @@ class Clients final : public ClientPort {
     Client& prober() { return *clients_.back(); }
     // For each kind, the last read of the workload that got no answer.
     const std::map<std::size_t, Call>& unanswered_reads() const { return unanswered_reads_; }
-    // Later answers do not count in the account.
-    void close_account() { keeps_account_ = false; }
+    // Later answers close no pending note.
+    void stop_counting_answers() { answers_count_ = false; }
     // answers_since() of the result is the number of operations that servers answer from now on.
     std::size_t mark();
     uint64_t answers_since(std::size_t mark) const { return counts_.ok - marks_[mark].earlier; }
@@ -249,8 +249,8 @@ class Clients final : public ClientPort {
     // Returns false if the watcher of the client at this position still waits.
     bool watch(std::size_t position, const Call& call);
     // Null if the scenario allows that no operation is answered.
-    Account::Entry* enter(std::size_t kind);
-    void count_answer(Instant began, uint64_t sent_in, Account::Entry* entry);
+    PendingNotes::Entry* enter(std::size_t kind);
+    void count_answer(Instant began, uint64_t sent_in, PendingNotes::Entry* entry);
     // With a rate: the time of the next operation, and leaving out those before `time`.
     Instant next_by_rate() const;
     void skip_until(Instant time);
@@ -274,7 +274,7 @@ class Clients final : public ClientPort {
     };
     std::vector<Marked> marks_ = {{}};
     std::map<std::size_t, Call> unanswered_reads_;
-    bool keeps_account_ = true;
+    bool answers_count_ = true;
     bool running_ = true;
     bool probe_answered_ = false;
     std::set<std::string> unread_;  // the queries of read_back

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "reports/remarks.h"
+#include "reports/scenario_notes.h"
 #include "scenarios/language/parse.h"
 #include "sim/run/simulation.h"
 
@@ -35,14 +35,14 @@ inline std::string outcome_of_text(const std::string& text) {
 
 // The same for the seeds from 1 on. If all pass, but have notes: a line "NOTE ..." for each.
 inline std::string result_of_seeds(const Setup& setup, uint64_t seeds) {
-    Remarks remarks;
+    ScenarioNotes of_all;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
         const RunRecord record = run_simulation(setup, seed);
         if (record.verdict != Verdict::Pass) return outcome_of(record);
-        remarks.add(record);
+        of_all.add(record);
     }
     std::string notes;
-    for (const std::string& line : remarks.lines()) notes += "NOTE " + line + "\n";
+    for (const std::string& line : of_all.lines()) notes += "NOTE " + line + "\n";
     return notes.empty() ? "pass" : notes;
 }
 

@@ -253,7 +253,7 @@ int report_hunt(const Program& program, const HuntRequest& request, Hunt& hunt,
     std::string lines =
         overview.notes + failure_lines(failures) + result_lines(session.file_results);
     for (const Overview::ScenarioRow& row : overview.scenarios)
-        lines += note_lines(row.remarks, label_of(row.file, row.scenario));
+        lines += note_lines(row.notes, label_of(row.file, row.scenario));
     if (!lines.empty()) program.out << "\n" << lines;
     if (problem) program.err << *problem << "\n";
     return problem && overview.verdict == Verdict::Pass ? kExitNotWritten
@@ -304,7 +304,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     if (searches) std::ranges::move(hunt.judge_limits(), std::back_inserter(session.file_results));
     if (option::kStrictNotes.in(arguments)) {
         for (const Overview::ScenarioRow& row : hunt.rows())
-            row.remarks.make_unknown(row.scenario, row.file, &session.file_results);
+            row.notes.make_unknown(row.scenario, row.file, &session.file_results);
     }
     const int code =
         report_hunt(program, request.value(), hunt, results.value(), std::move(session));

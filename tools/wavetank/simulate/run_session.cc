@@ -553,7 +553,7 @@ int RunSession::run() {
         program_.err << "warning: with --shard, only --merge --strict-notes judges the notes\n";
     } else if (request_.strict_notes) {
         for (const Suite& suite : suites_of(session_))
-            suite.remarks.make_unknown(suite.scenario, suite.file, &session_.file_results);
+            suite.notes.make_unknown(suite.scenario, suite.file, &session_.file_results);
     }
     session_.stopped_by_signal = runner_.signal() != 0;
     const std::optional<std::string> problem = write_reports();

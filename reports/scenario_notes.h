@@ -1,5 +1,5 @@
 // The notes on a scenario: what its file asks for, and none of its runs has done
-// (sim/record/account.h). What only some seeds miss is chance. So more seeds never add a note.
+// (sim/record/pending_notes.h). What only some seeds miss is chance, so more seeds add no note.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace wavetank {
 
-class Remarks {
+class ScenarioNotes {
  public:
     void add(const RunRecord& record);
     // "line 7: ...", in the order of the file.

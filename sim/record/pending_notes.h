@@ -1,9 +1,9 @@
-// The account of all that a scenario asks for: operations of clients, actions and conditions of
-// steps, and random faults. Each is entered when it is asked for, and counts as not done until
+// A note for each thing that a scenario asks for: operations of clients, actions and conditions of
+// steps, and random faults. The note is entered when the thing is asked for, and is pending until
 // somebody closes it as done. So a case that nobody has thought of gives a note, not a silent PASS.
 //
 // All rounds of a step, and all operations of a kind, share one entry. Nothing in a run depends on
-// the account. reports/remarks.h joins the accounts of all seeds.
+// the notes. reports/scenario_notes.h joins those of all seeds.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace wavetank {
 
-class Account {
+class PendingNotes {
  public:
     enum class Kind : uint8_t { Operations, Watches, Effect, Span, Claim, RandomFault, Settings };
     // With a number that is the same for all seeds.
@@ -38,14 +38,14 @@ class Account {
         const std::string& note() const { return note_; }
 
      private:
-        friend class Account;
+        friend class PendingNotes;
         Outcome outcome_ = Outcome::Open;
         uint64_t times_done_ = 0;
         std::string note_;
     };
 
     // `note` returns the words for the case that the entry stays open. It is called only the first
-    // time. The result is valid as long as the account.
+    // time. The result is valid as long as this object.
     template <class Words>
     Entry& enter(Key key, const Words& note) {
         const auto [place, is_new] = entries_.try_emplace(key);

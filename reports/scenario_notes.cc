@@ -1,5 +1,5 @@
 // Numbers in the texts are sorted by their values, so line 9 comes before line 10.
-#include "reports/remarks.h"
+#include "reports/scenario_notes.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,7 +20,7 @@ std::string rounds_words(const std::vector<uint32_t>& rounds) {
 
 }  // namespace
 
-void Remarks::add(const RunRecord& record) {
+void ScenarioNotes::add(const RunRecord& record) {
     if (!record.has_account || record.remark_keys.size() != record.remarks.size()) return;
     const bool is_first = !std::exchange(has_run_, true);
     std::map<std::string, std::string> notes;
@@ -50,7 +50,7 @@ void Remarks::add(const RunRecord& record) {
     }
 }
 
-std::vector<std::string> Remarks::lines() const {
+std::vector<std::string> ScenarioNotes::lines() const {
     std::vector<std::string> lines;
     lines.reserve(notes_.size());
     for (const auto& [key, note] : notes_) {
@@ -67,8 +67,8 @@ std::vector<std::string> Remarks::lines() const {
     return lines;
 }
 
-void Remarks::make_unknown(const std::string& scenario, const std::string& file,
-                           std::vector<FileResult>* results) const {
+void ScenarioNotes::make_unknown(const std::string& scenario, const std::string& file,
+                                 std::vector<FileResult>* results) const {
     int number = 0;
     for (const std::string& line : lines())
         results->push_back({FileResult::Kind::Note, scenario, file,
