@@ -349,5 +349,8 @@ def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
         "inside, and are not applied to another Raft. So the rows with `--no-conformance` are "
         "the better guide if you test your own.",
         bugs_by_runs({"all": hunt, "`--no-conformance`": general}),
-        missed_in(general) and f"Not caught with `--no-conformance`: {missed_in(general)}.",
+        missed_in(general) and (
+            "The following planted bugs, which [the list of bugs](../scenarios/bugs/README.md) "
+            "describes, are missed if the rules for Wavetank's own Raft are switched off with "
+            f"`--no-conformance`: {missed_in(general)}."),
         origin], controls_pass and not missed_in(hunt))
