@@ -29,8 +29,9 @@ bool has_record(const std::string& folder) {
     return std::filesystem::exists(folder + "/" + kRecordFile, none);
 }
 
-EarlierFolders put_aside_earlier(const Session& session,
-                                 const std::function<bool(const RunRecord&)>& is_own) {
+EarlierFolders put_aside_earlier(
+    const Session& session, const std::function<bool(const RunRecord&)>& is_own,
+    const std::function<std::string(const RunRecord&)>& scenario_text) {
     std::map<std::string, const RunRecord*> failed;
     for (const RunEntry& entry : session.runs) {
         const RunRecord& record = entry.record;
@@ -52,8 +53,12 @@ EarlierFolders put_aside_earlier(const Session& session,
         const auto now = failed.find(folder);
         const RunRecord* record = now == failed.end() ? nullptr : now->second;
         if (record != nullptr && cause_key(*record) == cause_key(stored)) {
-            if (record->digest == stored.digest) out.unchanged.insert(folder);
-            if (record->digest == stored.digest || has_folder(session, *record)) {
+            const bool is_same_run = record->digest == stored.digest;
+            if (is_same_run) out.unchanged.insert(folder);
+            // The folder may have the only copy of another scenario with this name.
+            if (is_same_run ||
+                (has_folder(session, *record) &&
+                 read_file(folder + "/" + kScenarioFile) == scenario_text(*record))) {
                 failed.erase(now);
                 continue;
             }
@@ -64,7 +69,7 @@ EarlierFolders put_aside_earlier(const Session& session,
             ++others;
         }
     }
-    // What is still in the place of a new folder has another cause, or is of another system.
+    // What is still in the place of a new folder has another cause, scenario or system.
     for (const auto& [folder, record] : failed) {
         if (has_folder(session, *record) && has_record(folder)) move(folder);
     }

@@ -28,8 +28,10 @@ struct EarlierFolders {
 };
 // Moves the folders that show no failure of this session. Other commands may use the same `--out`,
 // so this is only done if `is_own` says that the session has taken the place of that run.
+// `scenario_text` returns what the folder of one of the session's runs will hold as its scenario.
 EarlierFolders put_aside_earlier(const Session& session,
-                                 const std::function<bool(const RunRecord&)>& is_own);
+                                 const std::function<bool(const RunRecord&)>& is_own,
+                                 const std::function<std::string(const RunRecord&)>& scenario_text);
 
 // Removes the page and the event digests, which an earlier run of the same seed may have left.
 void remove_files_of_run(const std::string& folder);

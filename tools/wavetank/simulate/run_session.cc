@@ -349,13 +349,17 @@ void RunSession::prepare_folders() {
         }
     }
     const bool is_whole = !request_.is_shard && !request_.only_one;
-    const EarlierFolders earlier = put_aside_earlier(session_, [&](const RunRecord& stored) {
+    const auto is_own = [&](const RunRecord& stored) {
         const auto number = numbers_.find(stored.scenario);
         // A folder that is itself run must stay where it is.
         return request_.keep && number != numbers_.end() &&
                !scenarios_[number->second].recorded_seed &&
                (is_whole || plan_.contains({number->second, stored.seed}));
-    });
+    };
+    const EarlierFolders earlier =
+        put_aside_earlier(session_, is_own, [&](const RunRecord& record) {
+            return text_of(*program_.engine, scenario_of(record), record.seed);
+        });
     notes_ += earlier.notes;
     if (!file_problem_) file_problem_ = earlier.problem;
     const bool merges = !request_.merged_directory.empty();

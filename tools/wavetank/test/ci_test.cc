@@ -396,6 +396,18 @@ TEST_F(CiTest, AFolderOfAnotherCauseIsNotReplaced) {
     EXPECT_EQ(names_in("out/bad-seed-1").size(), 5U);
 }
 
+TEST_F(CiTest, AFolderOfAnotherScenarioWithTheSameNameIsNotReplaced) {
+    const std::string failing = " step { after: '1s' expect { voters: 2 } }\n";
+    const std::string first = "story: 'a' network { loss: '1%' }" + failing;
+    const std::string second = "story: 'b'" + failing;
+    write("bad.textproto", first);
+    EXPECT_EQ(real("run bad.textproto --out out").code, 1);
+    write("bad.textproto", second);
+    EXPECT_THAT(real("run bad.textproto --out out").out, HasSubstr("1 older folder was moved"));
+    EXPECT_EQ(read("out/earlier/bad-seed-1/scenario.textproto"), first);
+    EXPECT_EQ(read("out/bad-seed-1/scenario.textproto"), second);
+}
+
 TEST_F(CiTest, AReportNeverReplacesAScenario) {
     write("a.textproto", "fail 1\n");
     write("b.textproto", "");
