@@ -123,7 +123,10 @@ std::optional<Reason> RequestLog::why_not(const Request& request, bool depends) 
     }
     if (answer != nullptr && answer->status == ReplyStatus::Ok) return std::nullopt;
     const Reason why = answer == nullptr ? request.obstacle : reason_of(*answer, request.obstacle);
-    return Reason{fmt::format("{} was not made: {}", which, why.words),
+    // The next leader may finish what a deposed one has begun.
+    const bool is_open = answer != nullptr && answer->status == ReplyStatus::Unknown;
+    const char* outcome = is_open ? "may not have been made" : "was not made";
+    return Reason{fmt::format("{} {}: {}", which, outcome, why.words),
                   fmt::format("{}: {}", what, why.kind)};
 }
 

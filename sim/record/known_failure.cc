@@ -17,6 +17,7 @@ struct Rewording {
 constexpr Rewording kRewordings[] = {
     // The words of 0.4.0
     {"snapshot decode error: it hands out", "nil snapshot: it hands out"},
+    {"may not have been made: its leader", "was not made: its leader"},
     // The words of 0.2.0
     {"the cluster answered no client operation within ",
      "the leader answered no client operation within "},

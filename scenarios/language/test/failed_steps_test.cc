@@ -81,6 +81,11 @@ TEST(FailedSteps, TellTheReasonThatApplies) {
             step { when { voters: 4 } change_members { remove { leader: true } } })" +
              four,
          "change of line 6 was not made: the change of line 5 was not finished"},
+        {R"(servers: 5 step { change_members { remove { servers: 5 } } }
+            step { after: "500us" partition { shape: ISOLATE target { leader: true } } }
+            step { after: "1s" wait {} })" +
+             four,
+         "change of line 5 may not have been made: its leader was deposed"},
         {"step { transfer {} } step { change_members { remove { servers: 3 } } }" + four,
          "the transfer of line 5 was not finished"},
         {"step { pause { target { leader: true } } } step { transfer {} }" + four,
