@@ -215,7 +215,10 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     if (could && (heard.term != leader.term || heard.at == peer.heard_leader)) return;
     // Nor does it while the peer still receives older messages from the queue of a slow link.
     const auto* reply = step.received<AppendEntriesReply>();
-    if (could && reply != nullptr && reply->success && answer.match < peer.prev) return;
+    const bool answers_older =
+        reply != nullptr &&
+        (reply->success ? answer.match < peer.prev : reply->rejected_index != peer.prev);
+    if (could && answers_older) return;
     peer.heard_leader = heard.at;
     peer.counted_at = step.server.memory.local_time;
     peer.answers = could ? peer.answers + 1 : 0;

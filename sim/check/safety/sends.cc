@@ -216,8 +216,12 @@ void SendJudge::operator()(const AppendEntries& message) {
             from_.id, message.term, message.leader_commit, to_, from_.memory.commit);
     }
     from_.memory.round_sent.raise(message.term, message.round);
-    const ServerShadow* receiver = shadow_.find_server(to_);
-    if (receiver != nullptr) from_.sent[receiver->position].raise(message.term, end);
+    ServerShadow* receiver = shadow_.find_server(to_);
+    if (receiver == nullptr) return;
+    from_.sent[receiver->position].raise(message.term, end);
+    // The leader tries another index, although its older messages may still fill a slow link.
+    MemoryShadow::Refusals& refusals = receiver->memory.refusals;
+    if (refusals.term == message.term && refusals.index != prev) refusals = {};
 }
 
 void SendJudge::operator()(const AppendEntriesReply& message) {

@@ -73,9 +73,10 @@ reported() {
 }
 
 # Heartbeats arrive, but entries do not fit into the queue of the link, or wait there for minutes.
+# In the last two scenarios, the follower rejects old heartbeats from that queue meanwhile.
 entries_held_up() {
     local number
-    for number in 175 261; do
+    for number in 175 261 491 709; do
         draw $number >held.textproto
         "$program" run held.textproto --seed 1 >out 2>err || (($? == 2)) || fail "scenario $number fails"
     done
