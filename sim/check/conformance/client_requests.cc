@@ -133,6 +133,11 @@ void RequestOracle::judge_overdue(const ServerShadow& server, Requests& requests
 }
 
 void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
+    // Also at a dying server, which may still forward the request to the leader.
+    if (request.unacknowledged != 0) {
+        uint64_t& acknowledged = acknowledged_[request.session];
+        acknowledged = std::max(acknowledged, request.unacknowledged);
+    }
     Requests& requests = at(id);
     if (requests.dying) return;
     judge_handled(shadow_.server(id), requests);
@@ -153,9 +158,6 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
                                .begins_snapshot = false,
                                .due = {},
                                .index = {}};
-    if (request.unacknowledged == 0) return;
-    uint64_t& acknowledged = acknowledged_[request.session];
-    acknowledged = std::max(acknowledged, request.unacknowledged);
 }
 
 void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,

@@ -117,6 +117,23 @@ TEST(ClientRequests, AreAnsweredWhenTheIndexIsApplied) {
     EXPECT_NE(silent.words().find("although it has applied entry 1"), std::string::npos);
 }
 
+TEST(ClientRequests, NeedNoAnswerIfAnyServerHasHeardThatTheClientGaveUp) {
+    for (const bool gives_up : {true, false}) {
+        Requests story;
+        story.oracle.on_dying(ServerId(2));
+        story.oracle.on_request(ServerId(2), {.client = ClientId(1),
+                                              .request = 2,
+                                              .kind = RequestKind::Command,
+                                              .session = SessionId(1),
+                                              .sequence = 2,
+                                              .unacknowledged = gives_up ? 2U : 1U,
+                                              .body = {}});
+        story.write(1, RequestKind::Command);
+        story.step(Wake{});
+        EXPECT_EQ(story.words().find("does not answer") == std::string::npos, gives_up);
+    }
+}
+
 TEST(ClientRequests, AreAnsweredOnce) {
     Requests twice;
     twice.server.memory.applied = LogIndex(1);
