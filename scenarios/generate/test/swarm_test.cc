@@ -155,6 +155,14 @@ TEST(Swarm, ARunWithoutFaultsHasTimeForAnAnswerOrNeedsNone) {
     EXPECT_GT(unanswered, 0U);
 }
 
+// In this seed, a follower needs 90 s for a snapshot of 300 request ids in pieces of 16 bytes.
+TEST(Swarm, GivesTimeForASnapshotFullOfRequestIds) {
+    const wavetank::Setup setup = draw_swarm(768'840'354);
+    ASSERT_GT(setup.workload.repeats, 0U);
+    ASSERT_EQ(setup.options.snapshot_piece_bytes, 16U);
+    EXPECT_GT(setup.liveness.caught_up_within, seconds(180));
+}
+
 TEST(Swarm, OptionsAndMembersAreValid) {
     for (uint64_t seed = 0; seed < kSeeds; ++seed) {
         const wavetank::Setup setup = draw_swarm(seed);
