@@ -13,6 +13,8 @@ constexpr std::chrono::milliseconds kWatchesTick(50);
 constexpr std::chrono::microseconds kPollPausePerQuestion(200);
 // Polling also happens without new entries, in case our server has fallen behind unnoticed.
 constexpr std::chrono::seconds kPollPauseMax(30);
+// A watch that knows this is answered at once.
+constexpr std::string_view kNoAnswer = "\x01no application gives this answer\x01";
 
 std::chrono::nanoseconds clock_span(Duration duration) {
     return std::chrono::nanoseconds(duration.nanos);
@@ -30,6 +32,7 @@ struct SharedWatches::Topic {
     uint64_t confirmed = 0;  // the number of the last read that succeeded
     bool reading = false;
     bool wants_read = false;  // it is in `to_read_`, or goes there after the present read
+    bool wants_time = false;  // the next read must see the present time, which may need an entry
     std::shared_ptr<SharedAnswer> watched;  // the answer that its watch knows; null: no watch
     bool forgotten = false;
     std::set<uint64_t> joining;  // tickets of followers that have had no answer yet
@@ -85,6 +88,7 @@ std::shared_ptr<SharedWatches::Follower> SharedWatches::follow(const std::string
     if (is_new) place->second = std::make_shared<Topic>(Topic{.question = question});
     const TopicPtr topic = place->second;
     auto follower = std::make_shared<Follower>(*this, topic, std::move(known));
+    topic->wants_time = true;
     request_read(topic);
     return follower;
 }
@@ -178,7 +182,10 @@ void SharedWatches::read(const TopicPtr& topic, ClientSession& session) {
     topic->wants_read = false;
     topic->reading = true;
     ++topic->reads;
-    std::optional<std::string> reply = session.call(true, topic->question);
+    // Polling asks as a watch does. Otherwise its entries for the time would start it again.
+    std::optional<std::string> reply = std::exchange(topic->wants_time, false)
+                                           ? session.call(true, topic->question)
+                                           : session.watch(topic->question, kNoAnswer);
     topic->reading = false;
     if (reply) heard_ = Clock::now();
     if (!timer_ || topic->forgotten) return;
@@ -187,7 +194,7 @@ void SharedWatches::read(const TopicPtr& topic, ClientSession& session) {
         take_answer(topic, *std::move(reply));
         if (topic->is_watched()) polled_.erase(topic);
     } else if (!take_refusal(topic, session)) {
-        topic->wants_read = true;
+        topic->wants_read = topic->wants_time = true;
     }
     if (topic->wants_read) to_read_.push_back(topic);
     start_watch(topic);
@@ -232,7 +239,9 @@ void SharedWatches::tick() {
     end_due_waits(now);
     if (!topics_.empty() && now >= check_due_) {
         check_due_ = now + clock_span(setup_.patience);
-        request_read(TopicPtr(topics_.begin()->second));
+        const TopicPtr topic = topics_.begin()->second;
+        topic->wants_time = true;
+        request_read(topic);
     }
     for (auto each = polled_.begin(); each != polled_.end();) {
         if (!start_watch(TopicPtr(*each++))) break;

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <deque>
+#include <thread>
 
 #include "core/http/event_stream.h"
 #include "core/http/test/gateway_cluster.h"
@@ -17,7 +18,7 @@ using testing::StartsWith;
 
 class EventStreamTest : public testing::Test {
  protected:
-    EventStreamTest() : cluster_(1, 1, make_machine<Stack>) {
+    explicit EventStreamTest(MakeMachine machine = make_machine<Stack>) : cluster_(1, 1, machine) {
         cluster_.setup.text = true;
         cluster_.setup.lanes.request_timeout = milliseconds(500);
         cluster_.setup.lanes.operation_timeout = seconds(1);
@@ -197,6 +198,42 @@ TEST_F(EventStreamTest, ANewClientNeverGetsAnOutdatedAnswer) {
         EXPECT_EQ(caller.hear_until("id: "), "id: ");
         EXPECT_THAT(caller.hear_until("\n\n"), testing::EndsWith("data: " + text + "\n\n"));
     }
+}
+
+// Each answer shows the time, and takes so long that this time is old for the next query.
+struct SlowStack : Stack {
+    Instant time;
+
+    void pass(Instant now) override { time = now; }
+    std::string query(std::string_view question) const override {
+        std::this_thread::sleep_for(std::chrono::milliseconds(250));
+        return Stack::query(question) + " at " + std::to_string(time.nanos);
+    }
+};
+
+class EventStreamTestWithTime : public EventStreamTest {
+ protected:
+    EventStreamTestWithTime() : EventStreamTest(make_machine<SlowStack>) {}
+};
+
+TEST_F(EventStreamTestWithTime, PollingAppendsNoEntryThatWouldStartItAgain) {
+    cluster_.setup.lanes.events = 0;
+    cluster_.setup.lanes.refresh = 1;
+    cluster_.setup.lanes.request_timeout = cluster_.setup.lanes.operation_timeout = seconds(600);
+    open();
+    HttpCaller top = cluster_.caller();
+    HttpCaller size = cluster_.caller();
+    command("push a 1");
+    ask(top);
+    size.send(
+        "GET /v1/query/size%20a HTTP/1.1\r\nHost: localhost\r\n"
+        "Accept: text/event-stream\r\n\r\n");
+    for (HttpCaller* caller : {&top, &size}) caller->hear_until("data: 1 at ");
+    command("push a 2");
+    for (HttpCaller* caller : {&top, &size}) caller->hear_until("data: 2 at ");
+    const std::string time = top.hear_until("\n\n");
+    EXPECT_THAT(time, testing::MatchesRegex("[0-9]+\n\n"));
+    EXPECT_EQ(size.hear_until("\n\n"), time);
 }
 
 TEST_F(EventStreamTest, APlusSignInUnlessIsItselfOrABlank) {
