@@ -48,9 +48,11 @@ void Raft::hear_time(const AppendEntries& request) {
     if (request.time != Instant{}) return log_clock_.hear(request.term, request.time);
     // The sender does not say its time, or that time was zero. The time of our last entry takes its
     // place, unless the message may be older than this entry.
-    if (request.prev_log_index.plus(request.entries.size()) == log_.last_index()) {
-        log_clock_.hear_entry(request.term, log_.last_clock().local);
-    }
+    if (request.prev_log_index.plus(request.entries.size()) != log_.last_index()) return;
+    const Instant time = log_.last_clock().local;
+    // The sender's clock may stand still at zero. Then its newest message must count.
+    if (time == Instant{}) return log_clock_.hear(request.term, time);
+    log_clock_.hear_entry(request.term, time);
 }
 
 // Acknowledges `verified` when it is durable. A heartbeat is answered at once, with the part of it

@@ -44,6 +44,17 @@ TEST(TimeOfTheLog, ALateMessageWithTheTimeZeroChangesNothing) {
     EXPECT_EQ(core.raft.log().last_clock().local, entry.time + (core.now - heard));
 }
 
+// The leader's clock stands still at zero. The time before its last entry must not count after it.
+TEST(TimeOfTheLog, CountsFromTheNewestMessageWithTheTimeZero) {
+    OneCore core({.term = 1, .log = {1}});
+    core.recv(2, append_entries({.term = 2, .prev = 1, .prev_term = 1, .terms = {2}}));
+    core.wake_after(milliseconds(50));
+    core.recv(2, append_entries({.term = 2, .prev = 2, .prev_term = 2, .terms = {2}}));
+    const Instant heard = core.now;
+    core.become_leader();
+    EXPECT_EQ(core.raft.log().last_clock().local, Instant{} + (core.now - heard));
+}
+
 // --- The leader ---
 
 // Paper 5.2: upon election "it then sends heartbeat messages to all of the other servers"; 5.4.2
