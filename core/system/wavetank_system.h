@@ -192,7 +192,8 @@ typedef struct wt_state {
 /* Called after each event, with a state of zeros; it must change nothing. Scenarios need it ("crash
  * the leader"), and so do some checks. A whole store may leave everything 0.
  *
- * What it shows need not be durable yet. But the host assumes:
+ * What it shows need not be durable yet. A term or vote counts only once the server has sent a
+ * message with it, so it may be wrong in the middle of a start or a change. The host assumes:
  *  - A crash keeps the term and vote that a server shows after it has sent a message, unless a sync
  *    is in progress, or it has unsynced writes and has shown both before.
  *  - A crash keeps the voters that a server has shown before one of its syncs began.
@@ -206,8 +207,9 @@ void wavetank_look(void* server, wt_state* state);
 void wavetank_synced(void* server, uint64_t token);
 
 /* Shows an entry of the log, from `first` to `last`. With it, the checks find many bugs before they
- * do harm: logs that do not match, and commits that no majority has. The data may also be a number
- * that differs between entries. An entry must look the same on all servers, and after a restart. */
+ * do harm: logs that do not match, commits that no majority has, and committed entries that a server
+ * removes or a new leader lacks. The data may also be a number that differs between entries. An
+ * entry must look the same on all servers, and after a restart. */
 typedef struct wt_entry {
     uint64_t term;
     wt_bytes data;
@@ -225,8 +227,15 @@ void wavetank_entry(void* server, uint64_t index, wt_entry* entry);
  *
  * A removed server keeps running, and may be added again with its old id and its old disk. A leader
  * may be ordered to remove itself. An order may come before the last one is done. */
-enum { WT_TRANSFER = 1, WT_ADD = 2, WT_REMOVE = 3, WT_SNAPSHOT = 4 };
+enum { WT_TRANSFER = 1, WT_ADD = 2, WT_REMOVE = 3, WT_SNAPSHOT = 4, WT_ADD_LEARNER = 5 };
 void wavetank_order(void* server, uint64_t request, int order, uint32_t who);
+
+/* The members that get the log but are no voters, as bits like `voters` of wt_state. It is called
+ * after wavetank_look, and `voters_index` is then also the index of a change of these.
+ *
+ * Only a library with this function gets WT_ADD_LEARNER. That order makes `who` a learner, also if
+ * it is a voter now. It stays one until WT_ADD promotes it, or WT_REMOVE removes it. */
+uint64_t wavetank_learners(void* server);
 
 /* Returns the orders that the library does not support, as a sum (since version 4). It never gets
  * them. Random faults leave them out, and a scenario that needs one ends as UNKNOWN. Without this
@@ -234,7 +243,7 @@ void wavetank_order(void* server, uint64_t request, int order, uint32_t who);
  *
  * WT_NO_OLD_IDS: WT_ADD for a server whose removal was ordered before.
  * WT_NO_TRANSFERS: WT_TRANSFER.
- * WT_NO_LEADER_REMOVAL: WT_REMOVE for the server that gets the order. */
+ * WT_NO_LEADER_REMOVAL: WT_REMOVE or WT_ADD_LEARNER for the server that gets the order. */
 enum { WT_NO_OLD_IDS = 1, WT_NO_TRANSFERS = 2, WT_NO_LEADER_REMOVAL = 4 };
 int wavetank_unsupported_orders(void);
 
@@ -294,8 +303,24 @@ size_t wavetank_checks(const wt_check** checks);
  * WT_SHOWS_ONLY_APPLIED: `commit` and `last` of wt_state are copies of `applied`, because the
  * library does not tell them. Results then do not speak of them.
  * WT_NO_MACHINE_CALLS: the library or its dependencies have code for sockets, files or threads, but
- * it never runs. So there is no warning about it. */
-enum { WT_SHOWS_ONLY_APPLIED = 1, WT_NO_MACHINE_CALLS = 2 };
+ * it never runs. So there is no warning about it.
+ * WT_SHARES_CLOCK: its servers use `elapsed` instead of `now`, so faults of clocks are left out.
+ * WT_NO_LEARNERS: wavetank_learners is exported by a kit, but the Raft has no learners.
+ *
+ * The other two are promises, which Wavetank then checks:
+ *
+ * WT_REPLACES_USELESS_LEADERS: clients are served while a majority works and is connected, even if
+ * the leader hears nothing or its disk hangs. The Raft takes its timeouts from the host.
+ * WT_COMPLETES_ORDERS: in a healthy cluster, each supported membership change is carried out, and
+ * the target of a transfer leads before an election timeout has passed. */
+enum {
+    WT_SHOWS_ONLY_APPLIED = 1,
+    WT_NO_MACHINE_CALLS = 2,
+    WT_SHARES_CLOCK = 4,
+    WT_REPLACES_USELESS_LEADERS = 8,
+    WT_COMPLETES_ORDERS = 16,
+    WT_NO_LEARNERS = 32
+};
 int wavetank_traits(void);
 
 /* The server has crashed. Free its memory, and call no function of its host. */

@@ -12,16 +12,19 @@ pub const FOLLOWER: u32 = 0;
 pub const CANDIDATE: u32 = 1;
 pub const LEADER: u32 = 2;
 
-// For wavetank_order, wavetank_unsupported_orders and wavetank_disk_faults.
+// For wavetank_order, wavetank_unsupported_orders, wavetank_disk_faults and wavetank_traits.
 pub const TRANSFER: i32 = 1;
 pub const ADD: i32 = 2;
 pub const REMOVE: i32 = 3;
 pub const SNAPSHOT: i32 = 4;
+pub const ADD_LEARNER: i32 = 5;
 pub const NO_OLD_IDS: i32 = 1;
 pub const NO_TRANSFERS: i32 = 2;
 pub const NO_LEADER_REMOVAL: i32 = 4;
 pub const DISK_ERRORS: i32 = 1;
 pub const DISK_DAMAGE: i32 = 2;
+pub const REPLACES_USELESS_LEADERS: i32 = 8;
+pub const COMPLETES_ORDERS: i32 = 16;
 
 const FAILED: i64 = -1;
 const STOP_ON_ERROR: i32 = 0;

@@ -73,11 +73,3 @@ func wavetank_describe(self unsafe.Pointer, message C.wt_bytes, text *C.char, si
 func wavetank_deadlock(self unsafe.Pointer, text *C.char, size C.size_t) {
 	fill(text, size, hosts[self].whyStuck())
 }
-
-//export wavetank_traits
-func wavetank_traits() C.int {
-	if ShowsOnlyApplied {
-		return C.WT_SHOWS_ONLY_APPLIED
-	}
-	return 0
-}

@@ -27,7 +27,7 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 		ElectionTimeoutMax: time.Duration(host.election_timeout_max),
 		SnapshotEntries:    uint64(host.snapshot_entries),
 		host:               host,
-		state:              (*C.wt_state)(C.calloc(1, C.sizeof_wt_state)),
+		state:              (*C.wt_state)(C.calloc(1, C.sizeof_wt_state+C.sizeof_uint64_t)),
 		syncs:              map[uint64]chan bool{},
 		alarm:              never,
 		files:              map[string]*C.char{},

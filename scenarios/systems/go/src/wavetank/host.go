@@ -85,6 +85,7 @@ const (
 	Add          Order = C.WT_ADD
 	Remove       Order = C.WT_REMOVE
 	TakeSnapshot Order = C.WT_SNAPSHOT
+	AddLearner   Order = C.WT_ADD_LEARNER // only if Learners is set
 )
 
 // A Role is what a server is in its term.
@@ -127,7 +128,7 @@ type Host struct {
 	Awaits string
 
 	host        *C.wt_host
-	state       *C.wt_state // for Wavetank. Its address is the name of this server
+	state       *C.wt_state // for Wavetank, before the learners (look.c). Its address is the name of this server
 	server      Server      // nil while it starts
 	watches     int64       // since when Watch has been running, or 0
 	wanted      *sync.Mutex // the mutex that Watch has asked for

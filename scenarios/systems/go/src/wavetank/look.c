@@ -5,6 +5,17 @@ void wavetank_look(void* server, wt_state* state) {
     *state = *(const wt_state*)server;
 }
 
+uint64_t wavetank_learners(void* server) {
+    return *(const uint64_t*)((const wt_state*)server + 1);
+}
+
+int wavetank_go_unsupported_orders(void);
+
+/* Weak, because an adapter may export this function itself. */
+__attribute__((weak)) int wavetank_unsupported_orders(void) {
+    return wavetank_go_unsupported_orders();
+}
+
 int wavetank_go_has_sockets;
 
 /* The first byte is the kind of the message (tcp.go). */

@@ -291,10 +291,17 @@ func (h *Host) show(s State) {
 		s.First = s.Last + 1 // there is no entry to look at
 	}
 	to.first, to.last = C.uint64_t(s.First), C.uint64_t(s.Last)
-	to.voters, to.voters_index = 0, C.uint64_t(s.VotersIndex)
-	for _, id := range s.Voters {
-		to.voters |= 1 << (id - 1)
+	to.voters, to.voters_index = bitsOf(s.Voters), C.uint64_t(s.VotersIndex)
+	if Learners != nil {
+		*(*C.uint64_t)(unsafe.Add(unsafe.Pointer(to), C.sizeof_wt_state)) = bitsOf(Learners(h.server))
 	}
+}
+
+func bitsOf(servers []int) (set C.uint64_t) {
+	for _, id := range servers {
+		set |= 1 << (id - 1)
+	}
+	return set
 }
 
 // A process may simulate several runs, one after the other. Goroutines that are left of the previous
