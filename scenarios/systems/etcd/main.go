@@ -28,6 +28,7 @@ type server struct {
 	reads   map[uint64][]byte // questions that wait for a ReadState, by request
 	ready   []raft.ReadState
 	leaving *transfer
+	thorough
 }
 
 // A transfer of the leadership that has begun.
@@ -37,7 +38,7 @@ type transfer struct {
 }
 
 // Set when this is built. "same_names": a question that is asked again has the same name, as in etcd
-// 3.4.23.
+// 3.4.23. "thorough": see thorough.go.
 var variant string
 
 func init() {
@@ -56,17 +57,23 @@ func check(err error) {
 
 func start(host *wavetank.Host) wavetank.Server {
 	s := &server{host: host, storage: raft.NewMemoryStorage(), reads: map[uint64][]byte{}}
+	if variant == "thorough" {
+		drawSettings(host)
+	}
 	s.journal = wavetank.OpenJournal(host, "journal", s.recover)
 	if s.durable.Term == 0 && host.ID <= host.Servers {
 		s.bootstrap()
 	}
 	s.startAsFollower()
+	if variant == "thorough" {
+		s.startLoops()
+	}
 	go s.tick()
 	return s
 }
 
 func (s *server) startAsFollower() {
-	node, err := raft.NewRawNode(&raft.Config{
+	config := &raft.Config{
 		ID:                        uint64(s.host.ID),
 		HeartbeatTick:             1,
 		ElectionTick:              electionTicks(s.host),
@@ -77,7 +84,11 @@ func (s *server) startAsFollower() {
 		CheckQuorum:               true,
 		PreVote:                   true,
 		DisableProposalForwarding: true,
-	})
+	}
+	if variant == "thorough" {
+		s.vary(config)
+	}
+	node, err := raft.NewRawNode(config)
 	check(err)
 	s.node = node
 }
@@ -106,7 +117,9 @@ func (s *server) tick() {
 			if s.isVoter() || s.node.BasicStatus().RaftState != raft.StateLeader {
 				ticksSinceRemoval = 0
 			}
-			if ticksSinceRemoval > electionTicks(s.host) {
+			if variant == "thorough" {
+				s.resigns = ticksSinceRemoval > electionTicks(s.host)
+			} else if ticksSinceRemoval > electionTicks(s.host) {
 				s.startAsFollower()
 			}
 			s.node.Tick()
@@ -115,18 +128,17 @@ func (s *server) tick() {
 }
 
 func (s *server) isVoter() bool {
-	for _, id := range s.voters.Voters {
-		if id == uint64(s.host.ID) {
-			return true
-		}
-	}
-	return false
+	return contains(uint64(s.host.ID), s.voters.Voters, s.voters.VotersOutgoing)
 }
 
 func (s *server) do(what func()) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	what()
+	if s.news != nil {
+		s.news.Broadcast()
+		return
+	}
 	for s.node.HasReady() {
 		s.handle(s.node.Ready())
 	}
@@ -237,12 +249,12 @@ func (s *server) leads(request uint64) bool {
 }
 
 func (s *server) Request(request uint64, command []byte, isQuestion bool) {
-	if isQuestion {
+	if isQuestion && !drawn.readsByLog {
 		s.answer(request, command)
 		return
 	}
 	s.do(func() {
-		if s.leads(request) && s.node.Propose(command) != nil {
+		if (s.forwards() || s.leads(request)) && s.node.Propose(command) != nil {
 			s.host.Refuse(request, 0)
 		}
 	})
@@ -254,7 +266,7 @@ func (s *server) answer(request uint64, question []byte) {
 	name := append([]byte{}, question[:8]...)
 	for s.reads[request] != nil {
 		s.do(func() {
-			if !s.isVoter() || s.node.BasicStatus().Lead == raft.None {
+			if !isMember(uint64(s.host.ID), s.voters) || s.node.BasicStatus().Lead == raft.None {
 				delete(s.reads, request)
 				s.host.Refuse(request, 0)
 				return
@@ -271,6 +283,10 @@ func (s *server) answer(request uint64, question []byte) {
 func (s *server) Order(request uint64, order wavetank.Order, who int) {
 	seen := s.changed
 	s.do(func() {
+		if variant == "thorough" && order != wavetank.Transfer {
+			s.noteOrder(request, order, uint64(who))
+			return
+		}
 		if order == wavetank.TakeSnapshot {
 			s.takeSnapshot()
 			s.host.Reply(request, nil)
@@ -314,6 +330,9 @@ func (s *server) Look() wavetank.State {
 	}
 	for _, id := range s.voters.Voters {
 		state.Voters = append(state.Voters, int(id))
+	}
+	if variant == "thorough" {
+		state.Voters, state.VotersIndex = s.shown.voters, s.shown.index
 	}
 	return state
 }

@@ -59,7 +59,7 @@ func (s *server) persist(ready raft.Ready) {
 		s.journal.Append(all)
 	}
 	if ready.MustSync || hasSnapshot {
-		s.host.Sync()
+		s.takingInput(s.host.Sync)
 	}
 	if hasSnapshot {
 		check(s.storage.ApplySnapshot(ready.Snapshot))
@@ -103,10 +103,12 @@ func (s *server) recover(record []byte) {
 func (s *server) load(snapshot pb.Snapshot) {
 	s.voters = snapshot.Metadata.ConfState
 	s.changed = snapshot.Metadata.Index
-	s.applied = snapshot.Metadata.Index
-	if len(snapshot.Data) > 0 { // nothing has been applied before the first snapshot
-		s.host.Load(s.applied, snapshot.Data)
-	}
+	s.inOrder(func() {
+		s.applied = snapshot.Metadata.Index
+		if len(snapshot.Data) > 0 { // nothing has been applied before the first snapshot
+			s.host.Load(s.applied, snapshot.Data)
+		}
+	})
 }
 
 func (s *server) takeSnapshot() {
@@ -119,7 +121,7 @@ func (s *server) takeSnapshot() {
 
 // Keeps some entries before the snapshot, for followers that are not far behind.
 func (s *server) compact(index uint64, voters *pb.ConfState, state []byte) pb.Snapshot {
-	const kept = 10
+	kept := drawn.keptEntries
 	snapshot, err := s.storage.CreateSnapshot(index, voters, state)
 	check(err)
 	if first, _ := s.storage.FirstIndex(); index > first+kept {
