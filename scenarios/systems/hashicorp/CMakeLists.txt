@@ -7,6 +7,7 @@ go_system(hashicorp_slow_log ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.va
 go_system(hashicorp_slow_heartbeats ${CMAKE_CURRENT_SOURCE_DIR}
           -ldflags "-w -X main.variant=slow_heartbeats")
 go_system(hashicorp_tcp ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.variant=tcp")
+go_system(hashicorp_thorough ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.variant=thorough")
 
 # Version 1.1.2 has the bug that docs/bugs-found.md describes.
 set(systems ${PROJECT_BINARY_DIR}/systems)
@@ -50,3 +51,15 @@ add_test(NAME hashicorp_new_member_starts_again COMMAND wavetank run ${CMAKE_CUR
          --system ${systems}/hashicorp_slow_heartbeats.so --seeds 1..20 --jobs 1)
 add_test(NAME hashicorp_with_tcp_repeats COMMAND wavetank run ${scenario} --system ${systems}/hashicorp_tcp.so
          --seeds 1..2 --jobs 1 --check-determinism)
+
+# hashicorp_shows(NAME VARIANT SEEDS PATTERN): the scenario NAME shows a bug of the library; see README.md.
+function(hashicorp_shows name variant seeds pattern)
+    add_test(NAME hashicorp_shows_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${name}.textproto
+             --system ${systems}/${variant}.so --seeds ${seeds} --stop-on-failure --jobs 1)
+    set_tests_properties(hashicorp_shows_${name} PROPERTIES PASS_REGULAR_EXPRESSION "${pattern}")
+endfunction()
+hashicorp_shows(hung_leader hashicorp 1..3 "waits for a stalled disk")
+hashicorp_shows(late_confirmation hashicorp_thorough 1..60 "could only be")
+hashicorp_shows(transfer_under_load hashicorp_thorough 1..60 "to be a leader")
+add_test(NAME hashicorp_starts_with_an_empty_log COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/empty_log.textproto
+         --system ${systems}/hashicorp_thorough.so --seeds 1..10 --jobs 1 --check-determinism)

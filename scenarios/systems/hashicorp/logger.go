@@ -15,6 +15,7 @@ import (
 //     run shows the consequences.
 //   - "slow_heartbeats": heartbeats take the same way as all other requests.
 //   - "tcp": the same, with the library's own TCP transport.
+//   - "thorough": see thorough.go.
 var variant string
 
 // The delays alone can depose leaders, so they end with the faults of late_messages.textproto.

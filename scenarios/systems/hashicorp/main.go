@@ -70,8 +70,11 @@ func start(host *wavetank.Host) wavetank.Server {
 	if host.SnapshotEntries == 0 {
 		config.SnapshotInterval = 1000 * time.Hour
 	}
-	if s.store.last == 0 && host.ID <= host.Servers {
+	if s.store.last == 0 && len(s.store.snapshots) == 0 && host.ID <= host.Servers {
 		s.bootstrap()
+	}
+	if variant == "thorough" {
+		return startThorough(s, config)
 	}
 	var err error
 	var transport raft.Transport = s.transport

@@ -35,3 +35,62 @@ END
 # Paper figure 2: a follower commits up to the last entry of the message.
 change raft.go 'idx := min(a.LeaderCommitIndex, r.getLastIndex())' \
     'idx := max(r.getCommitIndex(), min(a.LeaderCommitIndex, a.PrevLogEntry+uint64(len(a.Entries))))'
+# A server keeps its log and its state if it has the snapshot's last entry. It also accepts entries behind that one.
+change raft.go '\/\/ Create a new snapshot$' \
+    'if r.hasEntry(req.LastLogIndex, req.LastLogTerm) { resp.Success = true; r.setLastContact(); return }'
+change raft.go 'if a.PrevLogEntry > 0' '& \&\& !r.isInSnapshot(a.PrevLogEntry)'
+change raft.go 'for i, entry := range a.Entries {' '& if r.isInSnapshot(entry.Index) { continue }'
+cat >>raft.go <<'END'
+
+func (r *Raft) isInSnapshot(index uint64) bool {
+	last, _ := r.getLastSnapshot()
+	return index <= last
+}
+
+func (r *Raft) hasEntry(index, term uint64) bool {
+	var entry Log
+	return r.isInSnapshot(index) || (r.logs.GetLog(index, &entry) == nil && entry.Term == term)
+}
+END
+# The cache gets entries only when they are stored.
+change log_cache.go '\/\/ Insert the logs into the ring buffer' \
+    'if err := c.store.StoreLogs(logs); err != nil { return err }'
+change log_cache.go 'return c.store.StoreLogs(logs)' 'return nil'
+# A leader sends nothing while its main goroutine is stuck, so its followers elect another one.
+change api.go 'fsmSnapshotCh chan \*reqSnapshotFuture$' '&; leaderLoopRan atomic.Value'
+change raft.go '^\sr.setupLeaderState()' '&; r.leaderLoopRan.Store(time.Now())'
+change raft.go 'for r.getState() == Leader {' '& r.leaderLoopRan.Store(time.Now())'
+change replication.go '^func (r \*Raft) setupAppendEntries.*' '& r.awaitMainGoroutine()'
+change replication.go '\/\/ Wait for the next heartbeat interval.*' 'r.awaitMainGoroutine()'
+cat >>replication.go <<'END'
+
+func (r *Raft) awaitMainGoroutine() {
+	if time.Since(r.leaderLoopRan.Load().(time.Time)) > 2*r.conf.HeartbeatTimeout {
+		question := &configurationsFuture{}
+		question.init()
+		r.configurationsCh <- question
+		question.Error()
+	}
+}
+END
+# A leader takes no command from the beginning of a transfer until it steps down, or the transfer's time is up.
+change raft.go 'go r.leadershipTransfer(' 'r.setLeadershipTransferInProgress(true); &'
+change raft.go '^func (r \*Raft) setupLeaderState.*' '& r.setLeadershipTransferInProgress(false)'
+change raft.go 'err = fmt.Errorf("failed to make TimeoutNow.*' '& } else { <-stopCh'
+# Thesis 6.4: only the answer to a heartbeat that was sent after a read began confirms the leader.
+change future.go 'votes      int' '&; began time.Time'
+change raft.go 'v.notifyCh = r.verifyCh' '&; v.began = time.Now()'
+change replication.go 'notifyAll(leader bool)' 'notifyAll(leader bool, sent ...time.Time)'
+change replication.go 's.notifyAll(resp.Success)' 's.notifyAll(resp.Success, start)'
+change replication.go 's.notify = make(map.*' '&; if leader { s.keepLater(n, sent) }'
+cat >>replication.go <<'END'
+
+func (s *followerReplication) keepLater(reads map[*verifyFuture]struct{}, sent []time.Time) {
+	for v := range reads {
+		if len(sent) == 0 || v.began.After(sent[0]) {
+			s.notify[v] = struct{}{}
+			delete(reads, v)
+		}
+	}
+}
+END

@@ -65,6 +65,13 @@ func (s *store) addSnapshot(added *snapshot) {
 	}
 }
 
+func (s *store) snapshotIndex() uint64 {
+	if len(s.snapshots) == 0 {
+		return 0
+	}
+	return s.snapshots[0].Meta.Index
+}
+
 func (s *store) List() ([]*raft.SnapshotMeta, error) {
 	var all []*raft.SnapshotMeta
 	for _, snapshot := range s.snapshots {

@@ -43,8 +43,8 @@ type store struct {
 }
 
 type members struct {
-	index  uint64
-	voters []int
+	index            uint64
+	voters, learners []int
 }
 
 // A change is a record of the journal. One of its members is set.
@@ -99,8 +99,10 @@ func (s *store) carryOut(c *change) {
 			s.addMembers(c.Snapshot.Meta.ConfigurationIndex, c.Snapshot.Meta.Configuration)
 		}
 	case c.Max != 0:
-		if c.Max == s.last {
+		if c.Max == s.last && c.Min > s.snapshotIndex() {
 			s.forgetMembers(c.Min)
+		} else if c.Max == s.last { // the snapshot keeps its members
+			s.forgetMembers(s.snapshotIndex() + 1)
 		}
 		for index := c.Min; index <= c.Max; index++ {
 			delete(s.log, index)
@@ -156,6 +158,8 @@ func (s *store) addMembers(index uint64, configuration raft.Configuration) {
 	for _, member := range configuration.Servers {
 		if member.Suffrage == raft.Voter {
 			now.voters = append(now.voters, idOf(member.Address))
+		} else {
+			now.learners = append(now.learners, idOf(member.Address))
 		}
 	}
 	s.members = append(s.members, now)
@@ -176,6 +180,9 @@ func (s *store) look() wavetank.State {
 	}
 	if last < s.installed {
 		last = s.installed
+	}
+	if s.last == 0 && last < s.snapshotIndex() { // its own snapshot has replaced the whole log
+		first, last = s.snapshotIndex()+1, s.snapshotIndex()
 	}
 	state := wavetank.State{Term: s.term, First: first, Last: last}
 	if s.voteIn == s.term {

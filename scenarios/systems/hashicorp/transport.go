@@ -57,16 +57,30 @@ func (t *transport) call(to raft.ServerAddress, kind int, request, response inte
 
 func (t *transport) callWith(to raft.ServerAddress, kind int, request, response interface{},
 	snapshot []byte) error {
+	return t.await(t.send(to, kind, request, snapshot), response)
+}
+
+// A pending call has been sent.
+type pending struct {
+	number uint64
+	answer chan *message
+}
+
+func (t *transport) send(to raft.ServerAddress, kind int, request interface{}, snapshot []byte) pending {
 	t.calls++
 	number := t.calls
 	answer := make(chan *message, 1)
 	t.open[number] = answer
-	defer delete(t.open, number)
 	t.host.Send(idOf(to), pack(&message{Call: number, Kind: kind, Body: pack(request), Snapshot: snapshot}))
+	return pending{number, answer}
+}
+
+func (t *transport) await(call pending, response interface{}) error {
+	defer delete(t.open, call.number)
 	timer := time.NewTimer(t.timeout)
 	defer timer.Stop()
 	select {
-	case m := <-answer:
+	case m := <-call.answer:
 		if m.Error != "" {
 			return errors.New(m.Error)
 		}
