@@ -15,6 +15,9 @@ libraft_adapter(libraft_system raft_adapter)
 # Does not show its log. So a run goes on when a commit breaks a rule, until it does harm.
 libraft_adapter(libraft_without_log_system raft_adapter_without_log)
 target_compile_definitions(libraft_without_log_system PRIVATE LIBRAFT_HIDES_ITS_LOG)
+# Draws libraft's settings, uses all of its interface, and makes Wavetank's two promises.
+libraft_adapter(libraft_thorough_system raft_adapter_thorough)
+target_compile_definitions(libraft_thorough_system PRIVATE LIBRAFT_THOROUGH)
 
 # Version 0.15 has the bugs that docs/bugs-found.md describes.
 function(libraft_bug name scenario finding target)

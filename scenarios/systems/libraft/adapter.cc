@@ -1,4 +1,5 @@
 // libraft of Canonical (Debian: libraft-dev) under Wavetank: its raft_io and raft_fsm on the kit.
+#include <bit>
 #include <span>
 #include <wavetank/kit.hpp>
 extern "C" {
@@ -80,7 +81,7 @@ raft_heap zeroed_heap = {
     .calloc = [](void*, size_t count, size_t size) { return calloc(count, size); },
     .realloc = [](void*, void* old, size_t size) { return realloc(old, size); }};
 
-class Adapter final : public wt::Server {
+class Adapter : public wt::Server {
  public:
     explicit Adapter(wt_host* its_host) : Server(its_host) {
         raft_heap_set(&zeroed_heap);
@@ -141,7 +142,7 @@ class Adapter final : public wt::Server {
         return {entry.term, wt::raw(view(entry.buf))};
     }
 
- private:
+ protected:
     // --- Orders. Without success, their outcome is not known, so they get no answer. ---
     struct Order {
         Adapter* adapter;
@@ -186,6 +187,7 @@ class Adapter final : public wt::Server {
 
     // --- Disk. After an error nothing more is written; libraft's raft_uv would go on. ---
     int status() const { return store_.failed() ? RAFT_IOERR : 0; }
+    virtual void sync_later(std::function<void(bool)> done) { store_.sync_later(std::move(done)); }
     void write_first_members() {
         raft_configuration members{};
         raft_buffer entry{};
@@ -218,15 +220,15 @@ class Adapter final : public wt::Server {
         if (store_.failed()) return RAFT_IOERR;
         for (const auto& each : std::span(entries, n))
             store_.append(each.term, each.type, view(each.buf));
-        store_.sync_later([=, this](bool) { done(it, status()); });
+        sync_later([=, this](bool) { done(it, status()); });
         return 0;
     }
     int truncate(raft_index index) {
         store_.truncate(index);
         return status();
     }
-    int put(unsigned trailing, raft_io_snapshot_put* it, const raft_snapshot* given,
-            raft_io_snapshot_put_cb done) {
+    virtual int put(unsigned trailing, raft_io_snapshot_put* it, const raft_snapshot* given,
+                    raft_io_snapshot_put_cb done) {
         if (store_.failed()) return RAFT_IOERR;
         raft_snapshot snapshot = *given;
         wt::Coder writer;
@@ -234,13 +236,13 @@ class Adapter final : public wt::Server {
         store_.snapshot(snapshot.index, snapshot.term, writer.written());
         if (trailing == 0) store_.reset(snapshot.index + 1);  // it comes from the leader
         if (snapshot.index > trailing) store_.compact(snapshot.index - trailing + 1);
-        store_.sync_later([=, this](bool durable) {
+        sync_later([=, this](bool durable) {
             if (durable && snapshot_order_ != 0) order_is_done(std::exchange(snapshot_order_, 0));
             done(it, status());
         });
         return 0;
     }
-    int get(raft_io_snapshot_get* it, raft_io_snapshot_get_cb done) {
+    virtual int get(raft_io_snapshot_get* it, raft_io_snapshot_get_cb done) {
         defer([=, this] {
             done(it, read_snapshot(), store_->snapshot.index > 0 ? 0 : RAFT_NOTFOUND);
         });
@@ -269,7 +271,7 @@ class Adapter final : public wt::Server {
     int random(int min, int max) {
         return min + static_cast<int>(wt_random(host) % (max - min + 1));
     }
-    int transmit(raft_io_send* it, const raft_message* given, raft_io_send_cb done) {
+    virtual int transmit(raft_io_send* it, const raft_message* given, raft_io_send_cb done) {
         raft_message message = *given;
         wt::Coder writer;
         code(writer, message);
@@ -283,7 +285,7 @@ class Adapter final : public wt::Server {
         *result = nullptr;
         return 0;
     }
-    int save(raft_buffer** buffers, unsigned* count) {
+    virtual int save(raft_buffer** buffers, unsigned* count) {
         *count = 1;
         *buffers = allocate<raft_buffer>(1);
         **buffers = copy_of(wt::pack(raft_.last_applied, wt::view(wt_save(host))));
@@ -328,7 +330,7 @@ class Adapter final : public wt::Server {
     struct raft raft_ = {};
     raft_io_recv_cb receive_ = nullptr;
     wt::Store store_{*this, "journal", WT_GO_ON_AFTER_ERROR};
-    const unsigned threshold_ = host->snapshot_entries == 0 ? 1U << 30 : host->snapshot_entries;
+    unsigned threshold_ = host->snapshot_entries == 0 ? 1U << 30 : host->snapshot_entries;
     std::deque<struct raft_apply> applies_;
     std::deque<Order> orders_;
     uint64_t snapshot_order_ = 0;
@@ -351,6 +353,10 @@ void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
     }
     words.copy(text, size - 1);
 }
+
+#ifdef LIBRAFT_THOROUGH
+#include "thorough.h"
+#else
 // libraft's own raft_io, which has the calls of libuv, is not used.
 int wavetank_traits() {
     return WT_NO_MACHINE_CALLS;
@@ -360,4 +366,5 @@ WT_EXPORT_SERVER(Adapter)
 WT_EXPORT_ORDER(Adapter)
 #ifndef LIBRAFT_HIDES_ITS_LOG
 WT_EXPORT_ENTRY(Adapter)
+#endif
 #endif
