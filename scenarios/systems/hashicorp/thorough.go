@@ -19,6 +19,7 @@ type thorough struct {
 	reads         int
 	joinAsLearner bool
 	barrierIn     uint64 // a term in which the state machine has got all entries of earlier terms
+	verifying     int    // open reads by VerifyLeader
 
 	pausesOneIn int       // of the state machine's calls; 0 is none
 	began       time.Time // of this server
@@ -31,6 +32,9 @@ const (
 	readByBarrier
 	readByVerifyLeader
 )
+
+// The library keeps these reads in maps with pointers as keys. The order of a larger map depends on addresses.
+const verifyingMax = 8
 
 func init() {
 	if variant == "thorough" {
@@ -175,9 +179,11 @@ func (t *thorough) Request(request uint64, command []byte, isQuestion bool) {
 
 // Consul's consistent reads need one Barrier in each term, and then VerifyLeader for each read.
 func (t *thorough) mayRead() bool {
-	if t.reads == readByBarrier {
+	if t.reads == readByBarrier || t.verifying == verifyingMax {
 		return t.raft.Barrier(t.patience).Error() == nil
 	}
+	t.verifying++
+	defer func() { t.verifying-- }()
 	term := t.store.term
 	if t.barrierIn != term && t.raft.Barrier(t.patience).Error() != nil {
 		return false
