@@ -52,17 +52,22 @@ func hasNewMember(now, before pb.ConfState) bool {
 	return false
 }
 
-// Wavetank knows one set of voters. In a joint configuration these are the old ones, whose majority is still needed.
+// Wavetank knows one set of voters. The two sets of a joint configuration differ by at most one server here. So a
+// majority of the set with the even size is also a majority of the other one.
 func (s *server) members() members {
 	all, voters := members{index: s.changed}, s.voters.Voters
-	if len(s.voters.VotersOutgoing) > 0 {
+	if len(s.voters.VotersOutgoing) > 0 && len(voters)%2 == 1 {
 		voters = s.voters.VotersOutgoing
 	}
 	for _, id := range voters {
 		all.voters = append(all.voters, int(id))
 	}
-	for _, id := range s.voters.Learners {
-		all.learners = append(all.learners, int(id))
+	for _, set := range [][]uint64{s.voters.Learners, s.voters.LearnersNext, s.voters.Voters} {
+		for _, id := range set {
+			if !contains(id, voters) {
+				all.learners = append(all.learners, int(id))
+			}
+		}
 	}
 	return all
 }

@@ -18,3 +18,25 @@ change raft.go 'return pr != nil && !pr.IsLearner' '& \&\& r.raftLog.unstable.sn
 change raft.go 'r.logger.Infof("initiating automatic transition' 'r.pendingConfIndex = r.raftLog.lastIndex(); &'
 # The limit on uncommitted bytes does not drop that entry.
 change raft.go 'if !r.appendEntry(ent) {' 'r.uncommittedSize = 0; &'
+# The target of a transfer does not campaign while a committed membership change waits.
+change raft.go 'if r.promotable() {' 'if r.promotable() \&\& !r.awaitsChange() {'
+# A change in the second format also keeps a server from campaigning.
+change raft.go 'if ents\[i\].Type == pb.EntryConfChange' '& || ents[i].Type == pb.EntryConfChangeV2'
+# A snapshot does not replace the members while an older membership change has yet to be applied.
+change raft.go 'r.raftLog.restore(s)' 'if r.awaitsChange() { return false }; &'
+# A server that rejects a vote request tells its commit index, so the candidate learns of a membership change.
+change raft.go 'Type: voteRespMsgType(m.Type), Reject: true' \
+    '&, Commit: r.raftLog.committed, LogTerm: r.raftLog.zeroTermOnErrCompacted(r.raftLog.term(r.raftLog.committed))'
+change raft.go 'case myVoteRespType:' \
+    '& if r.raftLog.maybeCommit(m.Commit, m.LogTerm) \&\& r.awaitsChange() { r.becomeFollower(r.Term, None); break }'
+# A leader ignores the copy of a read request, because late heartbeat replies would confirm it and all before it.
+change read_only.go '^type readOnly struct {' '& seen map[string]bool'
+change read_only.go 'return &readOnly{' '& seen: map[string]bool{},'
+change read_only.go 's := string(m.Entries\[0\].Data)' '&; if ro.seen[s] { return }; ro.seen[s] = true'
+cat >>raft.go <<'END'
+
+func (r *raft) awaitsChange() bool {
+	entries, _ := r.raftLog.slice(max(r.raftLog.applied+1, r.raftLog.firstIndex()), r.raftLog.committed+1, noLimit)
+	return numOfPendingConf(entries) > 0
+}
+END

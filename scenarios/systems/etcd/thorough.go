@@ -218,7 +218,8 @@ func (s *server) awaitQueue() {
 	}
 }
 
-// Long delays end early in a run, so that they do not look like an outage when the faults have ended.
+// Long delays must not look like an outage. So only a follower begins one, early in a run, and only if it goes on
+// answering meanwhile.
 func (s *server) applyQueue() {
 	for drawn.slowChance > 0 {
 		for len(s.queue) == 0 {
@@ -227,7 +228,8 @@ func (s *server) applyQueue() {
 		count := len(s.queue)
 		if chance(drawn.slowChance) {
 			limit := s.host.HeartbeatInterval / 8
-			if chance(10) && time.Since(drawn.began) < 4*time.Second {
+			mayLag := drawn.waitChance == 0 && s.node.BasicStatus().RaftState != raft.StateLeader
+			if mayLag && chance(10) && time.Since(drawn.began) < 4*time.Second {
 				limit = 3 * s.host.ElectionTimeoutMin
 			}
 			s.takingInput(func() { time.Sleep(upTo(limit)) })
