@@ -30,6 +30,21 @@ libraft_bug(counts_copies_of_old_entries rough "commits an entry of an earlier t
 libraft_bug(applies_different_entries several_pauses "have different entries at index" libraft_without_log_system)
 libraft_bug(forgets_its_members members "Segmentation fault|AddressSanitizer: SEGV" libraft_without_log_system)
 libraft_bug(removes_entries_twice failing_disks "killed by signal 11|AddressSanitizer: SEGV" libraft_system)
+libraft_bug(votes_twice second_vote "votes for server . and then for server" libraft_system)
+libraft_bug(changes_members_too_early early_change "lacks the committed entry" libraft_system)
+libraft_bug(misses_a_change early_campaign "expected voters to be at least 4" libraft_system)
+libraft_bug(keeps_a_replaced_change members_at_start "waited 5s for commit" libraft_system)
+libraft_bug(refuses_changes_after_a_snapshot members_in_snapshot "expected voters to be at most 2" libraft_system)
+libraft_bug(deadlocks_in_pre_votes pre_vote_term "waited 10s for a leader" libraft_system)
+libraft_bug(skips_pre_votes rising_term "expected term since the mark" libraft_system)
+libraft_bug(deposes_leaders_after_a_transfer lasting_disruption "expected a leader all the time" libraft_system)
+libraft_bug(transfers_too_early early_transfer "waited 200ms for" libraft_system)
+libraft_bug(crashes_in_a_failed_campaign failed_campaign "killed by signal|AddressSanitizer" libraft_system)
+libraft_bug(waits_for_a_hung_leader hung_leader "waited 5s for commit" libraft_system)
+libraft_bug(counts_a_hung_follower hung_follower "waited 10s for server 3" libraft_system)
+libraft_bug(learner_does_not_vote no_vote "no leader 5s after" libraft_thorough_system)
+libraft_bug(demoted_leader_counts_itself own_contact "waited 5s for server 2" libraft_thorough_system)
+libraft_bug(replies_to_server_0 unknown_leader "sends a message to server 0" libraft_thorough_system)
 # This was a mistake of the simulator.
 add_test(NAME libraft_waiting_server_starts_again COMMAND wavetank run
          ${CMAKE_CURRENT_SOURCE_DIR}/waiting_server_restarts.textproto --seed 21005

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Gets Debian's source of libraft 0.15 into FOLDER/raft, and removes the causes that README.md names. With this copy
-# the failures disappear, so they are not the adapter's. The changes are experiments, and not meant for production.
+# Gets Debian's source of libraft 0.15 into FOLDER/raft, and removes the causes that README.md and the manual name.
+# The failures then disappear, so they are not the adapter's. The changes are experiments, not meant for production.
 #     repair.sh FOLDER [CAUSE]
 # CAUSE names one cause that stays, so that its bug can be seen alone.
 set -eu
@@ -41,6 +41,8 @@ edit() {                       # before|after|instead TEXT NEW, where TEXT is a 
 within ../include/raft.h 'struct raft'
 edit after 'unsigned max_catch_up_round_duration;' '    raft_index compared; /* With the leader of compared_term. */
     raft_term compared_term;
+    raft_index seen_stored; /* The value of last_stored when the disk was last seen to work. */
+    raft_time seen_at;
     struct raft_entry applied_members; /* The configuration at configuration_index. */'
 cat >repairs.h <<'END'
 #pragma once
@@ -89,7 +91,8 @@ END
 sed -i '/^#include "tracing.h"/a #include "repairs.h"' client.c convert.c election.c membership.c recv_*.c \
     replication.c snapshot.c start.c tick.c
 within raft.c 'raft_init('
-edit after 'r->last_stored = 0;' '    r->compared = r->compared_term = 0; r->applied_members.buf.base = NULL;'
+edit after 'r->last_stored = 0;' '    r->compared = r->compared_term = r->seen_stored = r->seen_at = 0;
+    r->applied_members.buf.base = NULL;'
 within raft.c 'ioCloseCb('
 edit after 'raft_free(r->address);' '    raft_free(r->applied_members.buf.base);'
 within replication.c 'applyChange('
@@ -132,6 +135,16 @@ if cause hung_leader; then # Thesis 10.2.1: a majority commits an entry, whateve
         edit after 'replicationQuorum(' '    for (unsigned k = 0; k < r->configuration.n; k++)
         replicationQuorum(r, progressMatchIndex(r, k));'
     done
+fi
+if cause hung_follower; then # A follower whose disk hangs stops answering, so check-quorum does not count it.
+    within recv_append_entries.c 'recvAppendEntries('
+    edit before '/* Echo back' '    if (r->last_stored >= logLastIndex(&r->log) || r->last_stored != r->seen_stored) {
+        r->seen_stored = r->last_stored;
+        r->seen_at = r->io->time(r->io);
+    } else if (r->io->time(r->io) - r->seen_at > 10 * r->election_timeout) {
+        entryBatchesDestroy(args->entries, args->n_entries);
+        return 0;
+    }'
 fi
 if cause lost_follower; then # Entries in the snapshot are committed, so they match.
     within replication.c 'checkLogMatchingProperty('
@@ -198,8 +211,8 @@ if cause no_vote; then # Thesis 4.1: a server votes without consulting its confi
     within election.c 'electionVote('
     edit after 'local_server = configurationGet(' '    local_server = &(const struct raft_server){.role = RAFT_VOTER};'
     within tick.c 'tickFollower('
-    edit after 'server = configurationGet(' \
-        '    if (!isVoter(&r->configuration, r->id) && electionTimerExpired(r)) r->follower_state.current_leader.id = 0;'
+    edit after 'server = configurationGet(' '    if (!isVoter(&r->configuration, r->id) && electionTimerExpired(r))
+        r->follower_state.current_leader.id = 0;'
 fi
 if cause no_leader; then # Thesis 4.2.2: a server campaigns until its removal is committed, but has no vote itself.
     within tick.c 'tickFollower('
@@ -226,7 +239,13 @@ if cause compacted_members; then
     within membership.c 'membershipRollback('
     edit after 'entry = logGet(' '    if (entry == NULL) entry = &r->applied_members;'
 fi
-if cause several_changes; then # A log can have several configurations that are not known to be committed.
+if cause members_at_start; then # The last configuration in the log may be uncommitted.
+    within start.c 'restoreMostRecentConfiguration('
+    edit before 'r->configuration_index = index;' '    if (index > r->commit_index) {
+        r->configuration_uncommitted_index = index;
+        index = r->configuration_index > 0 ? r->configuration_index : 1;
+    }'
+    # So a log can have several configurations that are not known to be committed.
     within replication.c 'deleteConflictingEntries('
     edit before 'rv = membershipRollback(r);' '                const raft_index earlier = changeBefore(r, entry_index);
                 if (earlier > r->last_applied)
@@ -234,13 +253,6 @@ if cause several_changes; then # A log can have several configurations that are 
                 else'
     within replication.c 'applyChange('
     edit before 'if (r->state == RAFT_LEADER) {' '    if (r->configuration_uncommitted_index > index) return;'
-fi
-if cause members_at_start; then # The last configuration in the log may be uncommitted.
-    within start.c 'restoreMostRecentConfiguration('
-    edit before 'r->configuration_index = index;' '    if (index > r->commit_index) {
-        r->configuration_uncommitted_index = index;
-        index = r->configuration_index > 0 ? r->configuration_index : 1;
-    }'
 fi
 if cause members_in_snapshot; then # A snapshot has the configuration of its last entry, and replaces any other.
     within replication.c 'takeSnapshot('
