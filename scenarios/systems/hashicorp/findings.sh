@@ -14,7 +14,7 @@ kit=$here/../go
 choose_go
 go version
 "$here/repair.sh" "$folder/repaired"
-for variant in plain slow_log slow_heartbeats; do
+for variant in plain slow_log slow_heartbeats thorough; do
     flags="-ldflags=-w -X main.variant=$variant"
     GOPATH=/usr/share/gocode "$kit/build.sh" "$here" "$folder/$variant.so" "$flags"
     GOPATH=$folder/repaired "$kit/build.sh" "$here" "$folder/$variant.repaired.so" "$flags"
@@ -43,4 +43,12 @@ finding "two leaders" late_messages slow_log 10..300 'has two leaders|two differ
 finding "a leadership transfer never ends" transfers slow_heartbeats 1..40 'the leader answered no client'
 finding "the same snapshot is sent for ever" snapshots slow_heartbeats 81..400 'the leader answered no client'
 finding "wrong commits after a disk error" failing_disks slow_heartbeats 1..100 'commits another entry'
+finding "a hung leader stays" hung_leader plain 1..3 'waits for a stalled disk'
+finding "a late answer confirms a read" late_confirmation thorough 1..100 'read index|linearizability'
+finding "a learner confirms a read" learner_confirms thorough 1..50 'read index|linearizability'
+finding "a transfer fails under load" transfer_under_load thorough 1..200 'to be a leader'
+finding "an unwritten configuration is used" unwritten_change plain 1..10 'no majority'
+finding "the end of the log is wrong" failed_append plain 1..10 'log not found|to be caught up'
+finding "the cache has a missing entry" cached_entry thorough 1..20 'gap in its log|log not found'
+finding "replication waits for 10 s" long_backoff thorough 1..20 'waited 4s'
 exit $missing

@@ -174,6 +174,8 @@ func (s *server) Look() wavetank.State {
 
 func (s *server) Entry(index uint64) (uint64, []byte) {
 	var entry raft.Log
-	check(s.store.GetLog(index, &entry))
+	if s.store.GetLog(index, &entry) != nil {
+		panic("the library has left a gap in its log at index " + strconv.FormatUint(index, 10))
+	}
 	return entry.Term, append([]byte{byte(entry.Type)}, entry.Data...)
 }

@@ -94,3 +94,15 @@ func (s *followerReplication) keepLater(reads map[*verifyFuture]struct{}, sent [
 	}
 }
 END
+# Only voters confirm the leader.
+change raft.go 'v.votes = 1' 'if hasVote(r.configurations.latest, r.localID) { & }'
+change raft.go 'if v.quorumSize == 1' '& \&\& v.votes == 1'
+change raft.go 'repl.notifyLock.Lock()' 'if !hasVote(r.configurations.latest, repl.peer.ID) { continue }; &'
+# A leader does not use a configuration that it could not write.
+change raft.go 'index := future.Index()' '&; if r.getLastIndex() < index { return }'
+# A follower knows the end of its log after a truncation, also if it then cannot append.
+change raft.go 'if entry.Index <= r.configurations.latestIndex' \
+    'r.setLastLog(a.PrevLogEntry, a.PrevLogTerm); if i > 0 { r.setLastLog(entry.Index-1, a.Entries[i-1].Term) }; &'
+# A leader tries again after an election timeout at the latest.
+change replication.go 'case <-time.After(backoff(failureWait, s.fail' 'case <-time.After(r.conf.HeartbeatTimeout): ; &'
+change replication.go 'case <-time.After(backoff(failureWait, fail' 'case <-time.After(r.conf.HeartbeatTimeout): ; &'
