@@ -34,3 +34,21 @@ etcd_survives(removed_leader_ahead 1..3)
 
 # This was a mistake of the simulator.
 etcd_survives(lost_disks_and_changes 401..450)
+
+# The thorough adapter shows the bugs of the unchanged library that README.md describes.
+set(thorough ${PROJECT_BINARY_DIR}/systems/etcd_thorough.so)
+function(etcd_fails test scenario seeds words)
+    add_test(NAME etcd_${test} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${scenario}.textproto
+             --system ${thorough} --seeds ${seeds} --jobs 1)
+    set_tests_properties(etcd_${test} PROPERTIES PASS_REGULAR_EXPRESSION "FAILED[^\n]*${words}")
+endfunction()
+etcd_fails(campaigns_with_a_pending_snapshot pending_snapshot 1..20 "error getting unapplied entries")
+etcd_fails(leaves_a_joint_configuration_twice joint_change 1..40 "leave a non-joint config")
+etcd_fails(stays_in_a_joint_configuration joint_change 41..100 "does not become a")
+etcd_fails(elects_a_removed_server removed_target 1..40 "nil pointer")
+etcd_fails(applies_a_change_after_a_snapshot snapshot_meets_change 101..110 "config is already joint")
+etcd_fails(loses_the_leader_of_two_members removed_leader_cut_off 1..5 "no leader")
+etcd_fails(reads_old_values_at_a_demoted_leader demoted_leader_reads 1..10 "read index")
+etcd_fails(reads_old_values_if_requests_repeat repeated_reads 22..23 "read index")
+add_test(NAME etcd_thorough_repeats COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/snapshot_crash.textproto
+         --system ${thorough} --seeds 1..4 --jobs 1 --check-determinism)

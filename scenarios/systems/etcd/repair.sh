@@ -29,6 +29,8 @@ change raft.go 'Type: voteRespMsgType(m.Type), Reject: true' \
     '&, Commit: r.raftLog.committed, LogTerm: r.raftLog.zeroTermOnErrCompacted(r.raftLog.term(r.raftLog.committed))'
 change raft.go 'case myVoteRespType:' \
     '& if r.raftLog.maybeCommit(m.Commit, m.LogTerm) \&\& r.awaitsChange() { r.becomeFollower(r.Term, None); break }'
+# A leader answers reads without heartbeats only if it is itself the only voter.
+change raft.go 'if r.prs.IsSingleton()' '& \&\& r.promotable()'
 # A leader ignores the copy of a read request, because late heartbeat replies would confirm it and all before it.
 change read_only.go '^type readOnly struct {' '& seen map[string]bool'
 change read_only.go 'return &readOnly{' '& seen: map[string]bool{},'
