@@ -188,6 +188,19 @@ void tell_last_leaders(Teller& teller) {
     }
 }
 
+void tell_deciding_votes(Teller& teller) {
+    const Subject& subject = teller.subject();
+    if (subject.servers.empty() || subject.terms.empty()) return;
+    const Term term = std::ranges::max(subject.terms);
+    const Found votes = teller.find(Kind::Votes, [&](const Moment& m) {
+        return m.term == term && m.other == subject.servers.front();
+    });
+    if (votes.empty()) return;
+    teller.choose(Teller::Cause, votes,
+                  phrase("{} for server {} in term {}", votes.size() > 1 ? "vote" : "votes",
+                         subject.servers.front(), term));
+}
+
 void tell_votes(Teller& teller) {
     const Subject& subject = teller.subject();
     if (subject.terms.empty()) return;

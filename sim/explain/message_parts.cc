@@ -121,7 +121,9 @@ bool tell_old_messages(Teller& teller) {
     std::sort(came.begin(), came.end(),
               [](const Said* a, const Said* b) { return a->last_came < b->last_came; });
     if (came.size() > kRecent) came.erase(came.begin(), came.end() - kRecent);
-    std::erase_if(came, [&](const Said* said) { return !said->term || said->term >= newest; });
+    std::erase_if(came, [&](const Said* said) {
+        return !said->term || said->term >= (said->came_in ? said->came_in : newest);
+    });
     if (came.empty()) return false;
     // Those of the same sender and term are one step.
     const Said& last = *came.back();

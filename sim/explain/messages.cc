@@ -204,6 +204,7 @@ void Messages::on_send(uint64_t event, Instant now, const Bytes& message) {
 }
 
 void Messages::on_term(uint64_t event, ServerId server, Term term) {
+    terms_[server] = term;
     for (auto said = all_.rbegin(); said != all_.rend() && said->first == event; ++said) {
         if (said->from.server == server) said->term = term;
     }
@@ -212,6 +213,7 @@ void Messages::on_term(uint64_t event, ServerId server, Term term) {
 const Said* Messages::on_arrival(uint64_t event, Instant now, const Bytes& message) {
     Said* said = arrived(event, {{message.from, {}}, {message.to, {}}, message.name});
     if (said == nullptr) return nullptr;
+    said->came_in = terms_[message.to];
     said->age = now - *said->sent_at;
     said->words = phrase("a message of {} ago", in_short(now - *said->sent_at));
     if (said->term) said->words += phrase(", sent in term {}", said->term);

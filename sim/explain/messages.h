@@ -58,6 +58,7 @@ struct Said {
     // was then. Zero: the library does not show it.
     std::optional<Instant> sent_at = {};
     Term term;
+    Term came_in = {};      // the term of its receiver, when it came last
     std::string text = {};  // as its library describes it; may be empty
     Duration age = {};      // when it came last
     bool asks_for_vote = false;
@@ -114,7 +115,8 @@ class Messages {
     Said* arrived(uint64_t event, const Key& key);
 
     std::deque<Said> all_;
-    std::deque<Key> keys_;  // of `all_`
+    std::map<ServerId, Term> terms_;  // of a library's servers
+    std::deque<Key> keys_;            // of `all_`
     uint64_t forgotten_ = 0;
     std::map<Key, uint64_t> places_;  // counted with those that are forgotten
 };

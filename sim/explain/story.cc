@@ -235,6 +235,7 @@ bool tell_only_storage(Teller& teller, const Finding& finding) {
 // A bad value may be much older than the event in which it shows.
 void tell_origins(Teller& teller, std::string_view oracle) {
     if (oracle == kEqualsPrefix || oracle == kSnapshotTruth) tell_snapshot_origins(teller);
+    if (oracle == kLeaderCompleteness) tell_deciding_votes(teller);
     if (oracle == kRequests || oracle == kStateMachineSafety) tell_machine_steps(teller);
     if (oracle != kBackupTruth) return;
     for (const TraceEvent& line : teller.course().faults_and_steps) {

@@ -126,6 +126,8 @@ void tell_leader(Teller& teller);
 void tell_leader_of(Teller& teller, Term term);
 // The last two elections. Every server is named then.
 void tell_last_leaders(Teller& teller);
+// The votes that have made the finding's server the leader of the newest term that it names.
+void tell_deciding_votes(Teller& teller);
 // Who voted for whom.
 void tell_votes(Teller& teller);
 // The first of these that the finding is about.
@@ -143,8 +145,8 @@ void tell_server(Teller& teller);
 void tell_link(Teller& teller);
 // The same about a snapshot, although other messages may have followed.
 void tell_last_piece(Teller& teller);
-// Messages of a library that were sent in an earlier term than the finding is about, and that have
-// arrived last. False if there are none.
+// The last messages of a library that came from an earlier term than that of their receiver. False
+// if there are none.
 bool tell_old_messages(Teller& teller);
 // The exchanges of a library that have repeated most in the last part of the run.
 void tell_repeats(Teller& teller);

@@ -227,6 +227,9 @@ TEST(Story, TellsWhichOldMessagesOfALibraryCame) {
         "receives from server 1: a message of 2.1 s ago, sent in term 6, after 1 more of that "
         "term");
     EXPECT_EQ(steps[0].fact.event, 46U);
+    course.messages.on_term(47, ServerId(3), Term(6));
+    sent_and_came(21, 6, 48);
+    EXPECT_EQ(steps_of(course, &finding).at(0).fact.event, 46U) << "it came in its own term";
 }
 
 // A client that is never answered: it asks the same again and again.
