@@ -38,15 +38,16 @@ MembershipChanges::Chances MembershipChanges::chances(const Configuration& now) 
 std::vector<MembershipChanges::Kind> MembershipChanges::kinds(const Chances& chances) const {
     const bool outsiders = !chances.outsiders.empty();
     const bool spare_voter = chances.voters.size() > std::max(voters_min_, 1U);
+    const Capabilities& can = world_.node(0).capabilities();
     std::vector<Kind> kinds;
     const auto add_if = [&](bool possible, Kind kind) {
         if (possible) kinds.push_back(kind);
     };
     add_if(outsiders, Kind::AddVoter);
-    add_if(outsiders, Kind::AddLearner);
+    add_if(outsiders && can.learners, Kind::AddLearner);
     add_if(spare_voter, Kind::Remove);
-    add_if(outsiders, Kind::Replace);
-    add_if(spare_voter, Kind::Demote);
+    add_if(outsiders && can.member_roles, Kind::Replace);
+    add_if(spare_voter && can.learners, Kind::Demote);
     add_if(!chances.learners.empty(), Kind::Promote);
     add_if(outsiders && chances.witnesses < witnesses_max_, Kind::AddWitness);
     return kinds;

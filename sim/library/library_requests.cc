@@ -32,6 +32,7 @@ void LibraryServer::request(const ClientRequest& request) {
         return;
     }
     const uint64_t number = note({request.client, request.request, request.kind});
+    if (is_question) observe({LibraryRequest::Stage::Asked, number});
     const Payload body = is_question ? request.body : command_of(request);
     const Instant time =
         std::max(node_.now().local + kLibraryClockStart, Instant{} + kLibraryClockMin);
@@ -83,15 +84,16 @@ void LibraryServer::order(const ClientRequest& request) {
     const uint64_t number =
         note({request.client, request.request, request.kind, {order->who, term}});
     if (request.kind == RequestKind::ChangeMembers) {
-        world_.member_history().on_order(number, {order->what == WT_ADD, order->who},
-                                         Term(seen_.term), world_.now());
+        const MemberHistory::Change change{order->what == WT_ADD, order->who,
+                                           order->what == WT_ADD_LEARNER};
+        world_.member_history().on_order(number, change, Term(seen_.term), world_.now());
     }
     call([this, number, order] {
         library_->order(server_, number, order->what, order->who.value());
     });
 }
 
-// A library adds or removes one voter at a time. So only the first difference counts.
+// A library changes one server at a time. So only the first difference counts.
 std::optional<LibraryServer::Order> LibraryServer::order_for(const ClientRequest& request) const {
     const std::vector<ServerId>& now = members_.voters();
     if (request.kind == RequestKind::Transfer) {
@@ -104,14 +106,17 @@ std::optional<LibraryServer::Order> LibraryServer::order_for(const ClientRequest
     if (request.kind != RequestKind::ChangeMembers) return std::nullopt;
     const auto wanted = decode_members_request(request.body.bytes());
     if (!wanted) return std::nullopt;
-    const std::vector<ServerId>& next = wanted->members.voters;
-    const auto missing_in = [](const std::vector<ServerId>& all) {
-        return [&all](ServerId id) { return std::find(all.begin(), all.end(), id) == all.end(); };
-    };
-    const auto added = std::find_if(next.begin(), next.end(), missing_in(now));
-    if (added != next.end()) return Order{WT_ADD, *added};
-    const auto removed = std::find_if(now.begin(), now.end(), missing_in(next));
-    if (removed != now.end()) return Order{WT_REMOVE, *removed};
+    const Configuration next(wanted->members);
+    for (const ServerId id : wanted->members.voters) {
+        if (!members_.is_voter(id)) return Order{WT_ADD, id};
+    }
+    for (const ServerId id : next.learners()) {
+        const bool is_learner = members_.contains(id) && !members_.is_voter(id);
+        if (can_.learners && !is_learner) return Order{WT_ADD_LEARNER, id};
+    }
+    for (const ServerId id : members_.all()) {
+        if (!(can_.learners ? next.contains(id) : next.is_voter(id))) return Order{WT_REMOVE, id};
+    }
     return std::nullopt;
 }
 

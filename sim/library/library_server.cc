@@ -153,13 +153,15 @@ std::optional<Error> LibraryServer::change_disk(const DiskChange& change, Hosted
 bool LibraryServer::start(const Recovered&) {
     CHECK(!running());
     state_.emplace(make_machine_());
-    applied_ = LogIndex();
+    applied_ = loaded_ = LogIndex();
     seen_ = wt_state{};
+    learners_ = 0;
+    last_term_ = Term();
     members_ = first_members_;
     library_ = (library_ == nullptr ? libraries_.first : libraries_.later)->for_a_start(world_);
     next_sync_ = disk_free_ = world_.now();
     alarm_.reset();
-    disk_has_failed_ = has_ended_ = stops_ = was_left_ = false;
+    disk_has_failed_ = has_ended_ = stops_ = was_left_ = leaves_its_term_ = false;
     read_disk();
     world_.begin_input(world_.given_input());
     enter([this] { server_ = library_->create(&host_); });
@@ -348,9 +350,8 @@ void LibraryServer::carry_out(const Answer& answer) {
     const RequestKind kind = asker.mapped().kind;
     if (kind == RequestKind::ChangeMembers) world_.member_history().on_answer(answer.request);
     const bool is_command = kind != RequestKind::Query && kind < RequestKind::Status;
-    if (answer.refuses && is_command && world_.observer() != nullptr) {
-        world_.observer()->on_library_refusal(node_.id(), answer.request);
-    }
+    if (!answer.refuses) observe({LibraryRequest::Stage::Answered, answer.request});
+    if (answer.refuses && is_command) observe({LibraryRequest::Stage::Refused, answer.request});
     ClientReply reply = answer.reply;
     reply.client = asker.mapped().client;
     reply.request = asker.mapped().request;
@@ -363,99 +364,14 @@ void LibraryServer::carry_out(const Answer& answer) {
     if (reply.request != 0) node_.reply(std::move(reply));
 }
 
+void LibraryServer::observe(const LibraryRequest& request) {
+    if (world_.observer() != nullptr) world_.observer()->on_library_request(node_.id(), request);
+}
+
 void LibraryServer::count_transfers() {
     for (std::size_t left = cluster_->transfers.take_true_ones(); left > 0; --left) {
         world_.on_library_transfer();
     }
-}
-
-void LibraryServer::look() {
-    if (!library_->has_started(server_)) return;
-    const wt_state before = seen_;
-    seen_ = wt_state{};
-    {
-        const InsideServer inside(&host_);
-        library_->look(server_, &seen_);
-    }
-    if (seen_.role == WT_NOT_KNOWN_YET) {
-        seen_ = before;
-        return;
-    }
-    if (seen_.role > WT_LEADER) broken(fmt::format("has the unknown role {}", seen_.role));
-    if (seen_.first == 0) seen_.first = 1;
-    if (before.voters != seen_.voters) look_at_members();
-    show(before);
-}
-
-// The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
-// leader may count the entries now.
-void LibraryServer::look_at_log() {
-    const wt_state before = seen_;
-    wt_state now{};
-    {
-        const InsideServer inside(&host_);
-        library_->look(server_, &now);
-    }
-    if (now.role == WT_NOT_KNOWN_YET) return;
-    seen_.first = std::max<uint64_t>(now.first, 1);
-    seen_.last = now.last;
-    show(before);
-}
-
-void LibraryServer::show(const wt_state& before) {
-    if (world_.tracing()) trace_changes(before);
-    const bool new_term = seen_.term != before.term;
-    // Without a term it is only a guess.
-    const bool wins =
-        seen_.role == WT_LEADER && seen_.term > 0 && (before.role != WT_LEADER || new_term);
-    // It may sync later what it wrote in an earlier event, and tell nobody before that.
-    const bool delays_sync = unsynced_bytes_ > 0 && !new_term && seen_.vote == before.vote;
-    LibraryStep step{.server = ServerId(host_.id),
-                     .role = facts().role,
-                     .current_term = Term(seen_.term),
-                     .vote = ServerId(seen_.vote),
-                     .wins = wins,
-                     .is_known = has_sent_ && syncing_.empty() && !delays_sync,
-                     .first_index = LogIndex(seen_.first),
-                     .last_index = LogIndex(seen_.last),
-                     .commit_index = LogIndex(seen_.commit),
-                     .last_applied = LogIndex(seen_.applied),
-                     .voters = members_.voters(),
-                     .voters_index = LogIndex(seen_.voters_index),
-                     .only_applied = can_.shows_only_applied};
-    if (libraries_.first->entry != nullptr && libraries_.later->entry != nullptr) {
-        step.entry = [this](LogIndex index) {
-            const InsideServer inside(&host_);
-            wt_entry entry{};
-            library_->entry(server_, index.value(), &entry);
-            return LibraryEntry{Term(entry.term), hash_bytes(view_of(entry.data))};
-        };
-    }
-    if (wins || (seen_.role == WT_LEADER && before.role != WT_LEADER)) {
-        cluster_->transfers.on_win(step.server, step.current_term);
-        count_transfers();
-    }
-    world_.on_library_step(step);
-}
-
-void LibraryServer::look_at_members() {
-    std::vector<ServerId> voters;
-    for (uint32_t i = 0; i < 64; ++i) {
-        if ((seen_.voters >> i & 1) != 0) voters.push_back(ServerId(i + 1));
-    }
-    members_ = voters.empty() ? first_members_ : Configuration::of_voters(std::move(voters));
-}
-
-ServerFacts LibraryServer::facts() const {
-    constexpr Role kRoles[] = {Role::Follower, Role::Candidate, Role::Leader};
-    return {.role = kRoles[seen_.role],
-            .term = Term(seen_.term),
-            .commit = LogIndex(seen_.commit),
-            .applied = std::max(applied_, LogIndex(seen_.applied)),
-            .base = LogIndex(seen_.first == 0 ? 0 : seen_.first - 1),
-            .last = LogIndex(seen_.last),
-            .members = members_,
-            .members_index = LogIndex(seen_.voters_index)};
 }
 
 // --- What the library asks for ---
@@ -493,6 +409,7 @@ int LibraryServer::write(const char* file, uint64_t offset, std::string_view byt
     if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
     SimDisk::File::put(files_[file], offset, bytes);
     unsynced_bytes_ += bytes.size();
+    has_written_ = true;
     acts_.emplace_back(LibraryDisk::Change{file, offset, std::string(bytes)});
     return 0;
 }
@@ -583,6 +500,7 @@ wt_bytes LibraryServer::apply(LogIndex index, std::string_view bytes) {
     }
     if (index) applied_ = index;
     if (command->is_question) {
+        observe({LibraryRequest::Stage::Read, command->request, applied_});
         answer_ = encode_library_reply(ClientReply{.body = state_->query(command->body)});
         return bytes_of(answer_);
     }
@@ -613,7 +531,7 @@ wt_bytes LibraryServer::save() {
 void LibraryServer::load(LogIndex index, std::string_view saved) {
     if (has_ended_) return;
     if (!state_->load(saved)) broken("loads a state that `save` has not returned");
-    applied_ = index;
+    applied_ = loaded_ = index;
     world_.on_library_load(node_.id(), index, !running());
 }
 

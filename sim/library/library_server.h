@@ -65,6 +65,7 @@ class LibraryServer final : public HostedServer {
     const char* must_stop() override { return stops_ ? "stops because of its disk" : nullptr; }
     // As they were when the server had last finished its work.
     ServerFacts facts() const override;
+    Term last_term() const override { return last_term_; }
     uint64_t machine_digest() const override { return state_->digest(); }
     bool goes_on_after_error() const override { return disk_has_failed_; }
     std::optional<Error> change_disk(const DiskChange& change, HostedServer* source) override;
@@ -154,10 +155,14 @@ class LibraryServer final : public HostedServer {
     };
     std::optional<Order> order_for(const ClientRequest& request) const;
     void count_transfers();
+    void observe(const LibraryRequest& request);
+    // library_look.cc
     void look();
     void look_at_log();
     void show(const wt_state& before);
     void look_at_members();
+    LibraryEntry entry_at(LogIndex index);
+    void note_rare_states(const wt_state& before);
     // library_words.cc
     std::string text_from(const std::function<void(char* text, std::size_t size)>& ask);
     std::string words_of_message(const std::string& bytes);
@@ -188,10 +193,12 @@ class LibraryServer final : public HostedServer {
     std::string names_;                         // returned by list_files
     std::optional<ReplicatedState> state_;
     LogIndex applied_;
+    LogIndex loaded_;     // see LibraryStep
     std::string answer_;  // returned by apply and save
     std::deque<Act> acts_;
-    Duration ahead_;         // how long the server waits for syncs among them
-    bool has_sent_ = false;  // a message, in the present event
+    Duration ahead_;            // how long the server waits for syncs among them
+    bool has_sent_ = false;     // a message, in the present event
+    bool has_written_ = false;  // since it was last shown
     uint64_t unsynced_bytes_ = 0;
     // The last sync begins at next_sync_ and is done at disk_free_. All that are asked for before
     // it begins are done together with it.
@@ -215,7 +222,11 @@ class LibraryServer final : public HostedServer {
     Instant last_clock_ = Instant{} + (kLibraryClockMin - kLibraryClockStart);  // of the node
     Duration clock_ahead_ = kLibraryClockStart;  // of the node's clock
     wt_state seen_{};
-    Configuration members_;  // as seen
+    uint64_t learners_ = 0;  // these three: as seen
+    Configuration members_;
+    Term last_term_;
+    // A leader has begun to store a later term, and may change its role only afterwards.
+    bool leaves_its_term_ = false;
     uint64_t requests_ = 0;
     uint64_t draws_ = 0;
     uint64_t draws_at_stop_ = 0;

@@ -32,6 +32,7 @@ const char* SystemLibrary::find_all(bool has_threads) {
     find("wavetank_synced", &synced);
     find("wavetank_entry", &entry);
     find("wavetank_order", &order);
+    find("wavetank_learners", &learners);
     find("wavetank_unsupported_orders", &unsupported_orders);
     find("wavetank_disk_faults", &disk_faults);
     find("wavetank_sync_failed", &sync_failed);

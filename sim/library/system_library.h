@@ -38,6 +38,7 @@ class SystemLibrary {
     decltype(&wavetank_synced) synced = nullptr;
     decltype(&wavetank_entry) entry = nullptr;
     decltype(&wavetank_order) order = nullptr;
+    decltype(&wavetank_learners) learners = nullptr;
     decltype(&wavetank_unsupported_orders) unsupported_orders = nullptr;
     decltype(&wavetank_disk_faults) disk_faults = nullptr;
     decltype(&wavetank_sync_failed) sync_failed = nullptr;
@@ -71,7 +72,11 @@ class SystemLibrary {
                 .transfers = (excluded & WT_NO_TRANSFERS) == 0,
                 .leader_removal = (excluded & WT_NO_LEADER_REMOVAL) == 0,
                 .indexes = (own & WT_SHOWS_ONLY_APPLIED) == 0,
-                .no_machine_calls = (own & WT_NO_MACHINE_CALLS) != 0};
+                .no_machine_calls = (own & WT_NO_MACHINE_CALLS) != 0,
+                .learners = learners != nullptr && (own & WT_NO_LEARNERS) == 0,
+                .own_clocks = (own & WT_SHARES_CLOCK) == 0,
+                .replaces_leaders = (own & WT_REPLACES_USELESS_LEADERS) != 0,
+                .completes_orders = (own & WT_COMPLETES_ORDERS) != 0};
     }
 
  private:

@@ -120,6 +120,14 @@ void pass_entry(void* server, uint64_t index, wt_entry* entry) {
     start.server->look_with([&](void* own) { start.entry(own, index, entry); });
 }
 
+uint64_t pass_learners(void* server) {
+    const ThreadedStart& start = start_of(server);
+    const auto learners = start.exported<decltype(wavetank_learners)>("wavetank_learners");
+    uint64_t set = 0;
+    start.server->look_with([&](void* own) { set = learners(own); });
+    return set;
+}
+
 void pass_describe(void* server, wt_bytes message, char* text, std::size_t size) {
     const ThreadedStart& start = start_of(server);
     const auto describe = start.exported<decltype(wavetank_describe)>("wavetank_describe");
@@ -164,6 +172,7 @@ void pass_to_threads(const SystemLibrary& library, const std::string& file, Worl
     if (library.operation != nullptr) start->operation = pass_operation;
     if (library.order != nullptr) start->order = pass_order;
     if (library.entry != nullptr) start->entry = pass_entry;
+    if (library.learners != nullptr) start->learners = pass_learners;
     if (library.describe != nullptr) start->describe = pass_describe;
     if (library.deadlock != nullptr) start->deadlock = pass_deadlock;
     start->unsupported_orders = library.unsupported_orders;

@@ -94,7 +94,7 @@ struct AppliedEntry {
     std::optional<std::size_t> open_sessions = {};  // after this entry, if it is known
     uint64_t reply_bytes = 0;                       // of the command that was executed
     Instant time = {};                              // of the log, as the state machine sees it
-    uint64_t request = 0;            // that brought it, for a library; see on_library_refusal
+    uint64_t request = 0;            // that brought it, for a library; see LibraryRequest
     Instant due = Instant::never();  // of the machine's next timer, after this entry
     std::optional<uint64_t> sessions_digest = {};  // only while tracing
 };
@@ -111,8 +111,11 @@ struct LibraryStep {
     Term current_term;
     ServerId vote;      // in this term; zero: nobody, or it does not say
     bool wins = false;  // it now leads this term, and did not before
-    // It has sent a message in this event, and nothing that it wrote earlier waits for a sync.
-    // Until then, perhaps no other server knows this term and vote, so a crash may take them back.
+    // A sync is under way, so what it shows may be half changed.
+    bool syncs = false;
+    bool speaks = false;  // it has sent a message in this event
+    // It speaks, and nothing that it wrote earlier waits for a sync. Until then, perhaps no other
+    // server knows this term and vote, so a crash may take them back.
     bool is_known = false;
     LogIndex first_index;
     LogIndex last_index;
@@ -122,7 +125,25 @@ struct LibraryStep {
     LogIndex voters_index = {};  // of the entry that made them the voters; zero: it does not say
     // An entry from first_index to last_index. Empty if it does not show its log.
     std::function<LibraryEntry(LogIndex)> entry = nullptr;
-    bool only_applied = false;  // see Capabilities::shows_only_applied
+    bool only_applied = false;     // see Capabilities::shows_only_applied
+    LogIndex loaded = {};          // the last index of the snapshot that it has loaded last
+    bool has_written = false;      // since its last step
+    bool disk_has_failed = false;  // since its start
+
+    bool speaks_when_settled() const { return speaks && !syncs; }
+};
+
+// What happens to a client's request in a library. Each copy of a request has a number of its own.
+struct LibraryRequest {
+    enum class Stage : uint8_t {
+        Asked,     // a question arrives
+        Read,      // some server answers that question from its state
+        Answered,  // the server that was asked replies
+        Refused,   // it says that it has not carried out this command, and never will
+    };
+    Stage stage;
+    uint64_t number;
+    LogIndex state = {};  // for Read: the last index that was applied to it
 };
 
 // What a server of a library meets when it uses its files.
@@ -211,9 +232,7 @@ class Observer {
     // network duplicates arrives twice with the same.
     virtual void on_library_send(ServerId /*from*/, ServerId /*to*/, uint64_t /*message*/) {}
     virtual void on_library_arrival(ServerId /*at*/, ServerId /*from*/, uint64_t /*message*/) {}
-    // It says that it has not carried out this request for a command, and never will. Each copy of
-    // a request has a number of its own.
-    virtual void on_library_refusal(ServerId, uint64_t /*request*/) {}
+    virtual void on_library_request(ServerId, const LibraryRequest&) {}
     // It has replaced its state by a snapshot up to this index.
     virtual void on_library_load(ServerId, LogIndex) {}
     // The first such error since its start.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 namespace wavetank {
 namespace {
@@ -43,6 +44,7 @@ struct MovedFinding {
     std::string_view earlier_text = {};  // empty: as now
 };
 constexpr MovedFinding kMovedFindings[] = {
+    {kStateMachineSafety, " commits another entry ", kDurableQuorum},
     {kReplyTruth, " answers ", kRequests},
     {kReplyTruth, " accepts ", kRequests},
     {kReplyTruth, " tells client ", kRequests},
@@ -56,6 +58,20 @@ constexpr MovedFinding kMovedFindings[] = {
      "CHECK failed: replica_->raft().forked() at sim/world/own_server.cc:121"},
     {kBackupTruth, "new cluster, cannot be loaded", kCrashRule,
      "CHECK failed: state_can_be_loaded at sim/timeline/backups.cc:249"},
+};
+
+// Findings about a library that come before the harm. 0.5.0 reported only the harm, by any of these
+// rules and in words that cannot be foreseen. A known failure of such a rule covers them, and the
+// run goes on to the harm, which is matched as always.
+constexpr std::string_view kRulesOfHarm[] = {kAcknowledgedWrites,  kCommitRule,  kDurableQuorum,
+                                             kLinearizabilityRule, kLogMatching, kReplies,
+                                             kStateMachineSafety};
+constexpr std::pair<std::string_view, std::string_view> kEarlyFindings[] = {
+    {kLeaderAppendOnly, " from its log while it leads "},
+    {kLeaderCompleteness, ", but lacks the committed entry "},
+    {kLogMatching, "two logs differ before an entry that both have"},
+    {kReadIndex, " answers a read without the acknowledged write "},
+    {kTruncation, " removes the committed entry "},
 };
 
 // If `text` begins with the present words, removes them, and returns the earlier ones.
@@ -130,6 +146,11 @@ bool KnownFailure::covers(std::string_view oracle, std::string_view text) const 
                       std::string(text.substr(0, text.find('\n'))) +
                           "\nthe worker process ended before its result: exited with status 1");
     }
+    const auto is_it = [&](const auto& early) {
+        return early.first == oracle && text.find(early.second) != text.npos;
+    };
+    if (std::ranges::count(kRulesOfHarm, rule) > 0 && std::ranges::any_of(kEarlyFindings, is_it))
+        return true;
     if (oracle != rule) {
         return std::ranges::any_of(kMovedFindings, [&](const MovedFinding& moved) {
             const auto has_words = [&](std::string_view each) {

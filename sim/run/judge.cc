@@ -33,8 +33,10 @@ class NoOracles final : public OracleGroup {
 std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
     const Capabilities can = setup.system.can();
     if (!can.simulated) return std::make_unique<NoOracles>();
-    if (!can.shows_core) return std::make_unique<LibraryGroup>(findings, !can.uses_our_machine);
-    return oracles_for(cluster_of(setup), setup, findings);
+    if (can.shows_core) return oracles_for(cluster_of(setup), setup, findings);
+    return std::make_unique<LibraryGroup>(
+        findings, LibraryGroup::Traits{.is_store = !can.uses_our_machine,
+                                       .promises_changes = can.completes_admin_requests});
 }
 
 // Which part of the server's snapshot cannot be loaded.

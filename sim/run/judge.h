@@ -79,8 +79,8 @@ class Judge final : public Observer, public ClientObserver {
     void on_match(ServerId leader, ServerId peer, LogIndex match) override {
         servers_->on_match(leader, peer, match);
     }
-    void on_library_refusal(ServerId server, uint64_t request) override {
-        servers_->on_library_refusal(server, request);
+    void on_library_request(ServerId server, const LibraryRequest& request) override {
+        servers_->on_library_request(server, request);
     }
     void on_library_step(const LibraryStep& now) override { servers_->on_library_step(now); }
     void on_durable(ServerId server, WriteId upto) override { servers_->on_durable(server, upto); }

@@ -18,6 +18,11 @@ struct LibraryExports {
     bool leader_removal = true;
     bool indexes = true;  // not WT_SHOWS_ONLY_APPLIED
     bool no_machine_calls = false;
+    bool learners = false;
+    bool own_clocks = true;  // not WT_SHARES_CLOCK
+    // Its promises (wavetank_traits).
+    bool replaces_leaders = false;
+    bool completes_orders = false;
 
     // What both libraries of an upgrade have.
     LibraryExports operator&(const LibraryExports& other) const {
@@ -25,12 +30,20 @@ struct LibraryExports {
         for (const auto field : kFields) both.*field = this->*field && other.*field;
         return both;
     }
-    static constexpr bool LibraryExports::*kFields[] = {
-        &LibraryExports::order,       &LibraryExports::entry,
-        &LibraryExports::operation,   &LibraryExports::disk_errors,
-        &LibraryExports::disk_damage, &LibraryExports::old_ids,
-        &LibraryExports::transfers,   &LibraryExports::leader_removal,
-        &LibraryExports::indexes,     &LibraryExports::no_machine_calls};
+    static constexpr bool LibraryExports::*kFields[] = {&LibraryExports::order,
+                                                        &LibraryExports::entry,
+                                                        &LibraryExports::operation,
+                                                        &LibraryExports::disk_errors,
+                                                        &LibraryExports::disk_damage,
+                                                        &LibraryExports::old_ids,
+                                                        &LibraryExports::transfers,
+                                                        &LibraryExports::leader_removal,
+                                                        &LibraryExports::indexes,
+                                                        &LibraryExports::no_machine_calls,
+                                                        &LibraryExports::learners,
+                                                        &LibraryExports::own_clocks,
+                                                        &LibraryExports::replaces_leaders,
+                                                        &LibraryExports::completes_orders};
 };
 
 // All are false until a system says otherwise, so a scenario that needs a new one is refused.
@@ -39,6 +52,7 @@ struct Capabilities {
     // Its time, network, disks, clocks and processors are simulated, so a scenario can choose them
     // and a run repeats.
     bool simulated = false;
+    bool own_clocks = false;  // each server reads a simulated clock of its own
     // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
     bool has_files = false;
     bool disk_errors = false;  // it survives a disk that fails or is full
@@ -75,11 +89,15 @@ struct Capabilities {
     bool old_ids = false;
     bool transfers = false;
     bool own_removal = false;
-    bool member_roles = false;  // learners, witnesses, joint configurations, and any first members
+    bool learners = false;
+    bool member_roles = false;  // witnesses, joint configurations, and any first members
     bool lease_reads = false;
     bool backups = false;  // also restore and recovery
 
     // --- How it behaves ---
+    // It serves clients while a majority works, so it replaces a leader that cannot.
+    bool replaces_leaders = false;
+    bool completes_admin_requests = false;  // in a healthy cluster
     // A new leader may leave old entries as they are until a client writes (paper figure 2).
     bool may_wait_for_write = false;
     // It may keep an input until its disk is done, and then calls World::begin_input itself.
@@ -89,6 +107,7 @@ struct Capabilities {
 // A disk in memory has no files (Node::Setup::disk).
 constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
     return {.simulated = true,
+            .own_clocks = true,
             .has_files = has_files,
             .disk_errors = true,
             .disk_damage = true,
@@ -109,13 +128,17 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
             .old_ids = true,
             .transfers = true,
             .own_removal = true,
+            .learners = true,
             .member_roles = true,
             .lease_reads = true,
-            .backups = true};
+            .backups = true,
+            .replaces_leaders = true,
+            .completes_admin_requests = true};
 }
 
 constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
     return {.simulated = true,
+            .own_clocks = has.own_clocks,
             .has_files = true,
             .disk_errors = has.disk_errors,
             .disk_damage = has.disk_damage,
@@ -127,6 +150,9 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
             .old_ids = has.old_ids,
             .transfers = has.transfers,
             .own_removal = has.leader_removal,
+            .learners = has.order && has.learners,
+            .replaces_leaders = has.replaces_leaders,
+            .completes_admin_requests = has.order && has.completes_orders,
             .may_wait_for_write = true,
             .queues_inputs = true};
 }
@@ -142,8 +168,11 @@ constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
             .old_ids = true,
             .transfers = true,
             .own_removal = true,
+            .learners = true,
             .member_roles = true,
-            .backups = true};
+            .backups = true,
+            .replaces_leaders = true,
+            .completes_admin_requests = true};
 }
 
 }  // namespace wavetank

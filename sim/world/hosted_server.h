@@ -66,6 +66,8 @@ class HostedServer {
     // Why it must stop after the present event, for example "cannot write to its disk"; or null.
     virtual const char* must_stop() = 0;
     virtual ServerFacts facts() const = 0;
+    // Of the last entry of its log; zero if that is not known.
+    virtual Term last_term() const { return {}; }
     // Whom it takes for the leader; zero also if it does not show that.
     virtual ServerId known_leader() const { return {}; }
     // True if it leads, and refuses admin requests until it has committed an entry of its term.

@@ -47,7 +47,7 @@ std::vector<Configuration> MemberHistory::possible_for(ServerId server) const {
 
 void MemberHistory::on_order(uint64_t request, Change change, Term term, Instant now) {
     open_.emplace(request, Open{.change = change, .term = term, .since = now});
-    if (!change.adds) ordered_out_.insert(change.who);
+    if (!change.adds && !change.makes_learner) ordered_out_.insert(change.who);
 }
 
 std::vector<MemberHistory::Change> MemberHistory::open_changes() const {

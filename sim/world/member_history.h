@@ -32,8 +32,9 @@ class MemberHistory {
     std::vector<Configuration> possible_for(ServerId server) const;
 
     struct Change {
-        bool adds = false;  // otherwise it removes
+        bool adds = false;  // otherwise it removes from the voters
         ServerId who;
+        bool makes_learner = false;
     };
     // The leader of `term` gets this request.
     void on_order(uint64_t request, Change change, Term term, Instant now);

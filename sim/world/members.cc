@@ -64,6 +64,35 @@ bool may_be_added(const World& world, uint32_t position) {
     return node.capabilities().old_ids || !world.member_history().was_ordered_out(node.id());
 }
 
+bool a_leader_is_possible(const World& world) {
+    if (world.node(0).capabilities().shows_core) return true;
+    const auto votes_for = [&](uint32_t candidate, uint32_t voter) {
+        if (!world.node(voter).working()) return false;
+        if (voter == candidate) return true;
+        const Network& network = world.network();
+        for (const Network::Direction link :
+             {Network::Direction{voter, candidate}, {candidate, voter}}) {
+            if (network.is_cut(link) || network.is_clogged(link)) return false;
+        }
+        // The term of an entry is not known after a snapshot, or if the log is hidden.
+        const Node& own = world.node(candidate);
+        const Node& other = world.node(voter);
+        if (own.last_term() && other.last_term() && own.last_term() != other.last_term())
+            return own.last_term() > other.last_term();
+        return own.facts().last >= other.facts().last;
+    };
+    bool found = false;
+    for (uint32_t candidate = 0; candidate < world.servers(); ++candidate) {
+        const Node& node = world.node(candidate);
+        if (node.goes_on_after_error()) return false;
+        if (!node.working() || !node.facts().members.is_voter(node.id())) continue;
+        std::vector<bool> votes;
+        for (uint32_t i = 0; i < world.servers(); ++i) votes.push_back(votes_for(candidate, i));
+        found |= majority_among(node.facts().members, votes);
+    }
+    return found;
+}
+
 bool majority_among(const Configuration& configuration, const std::vector<bool>& working) {
     const auto majority_of = [&](const std::vector<ServerId>& half) {
         const auto count = std::count_if(half.begin(), half.end(),

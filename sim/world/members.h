@@ -34,6 +34,11 @@ std::vector<Configuration> configurations_that_may_return(const World& world);
 // False if the cluster must not get a request to add this server again.
 bool may_be_added(const World& world, uint32_t position);
 
+// False if what the servers of a library show explains why no leader serves, although a majority
+// works: a disk has failed, or no server can get the votes of the voters that it knows of. For
+// example, the longest log may be that of a server which does not know that it is a voter.
+bool a_leader_is_possible(const World& world);
+
 // True if the servers in `working` (by position) contain a majority of the voters, and in a joint
 // configuration also of the old voters.
 bool majority_among(const Configuration& configuration, const std::vector<bool>& working);

@@ -59,6 +59,7 @@ class Node {
     bool working() const { return running_ && !paused_ && !drive_.stalled(); }
     // Facts that every Raft implementation can provide. Requires running().
     ServerFacts facts() const { return server_->facts(); }
+    Term last_term() const { return server_->last_term(); }
     ServerId known_leader() const { return server_->known_leader(); }
     bool is_new_leader() const { return server_->is_new_leader(); }
     // Digest of its state machine and sessions. Requires running().

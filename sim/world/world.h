@@ -169,6 +169,7 @@ class World {
     // For servers of a library: one has handled an event, saved or loaded a snapshot, got the first
     // error of its disk, or transferred its leadership.
     void on_library_step(const LibraryStep& step);
+    void on_library_members() { ++condition_version_; }
     void on_library_save() { ++counts_.snapshots_taken; }
     void on_library_load(ServerId server, LogIndex index, bool starts);
     void on_library_disk_error(ServerId server, DiskError error, bool first);

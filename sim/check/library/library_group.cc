@@ -15,7 +15,9 @@ void LibraryGroup::on_library_step(const LibraryStep& now) {
     saw_log_ |= now.entry != nullptr && now.last_index >= now.first_index;
     saw_commit_ |= now.commit_index != LogIndex();
     if (now.wins) outside_.on_leads(now.server, now.current_term);
-    state_.on_step(now);
+    terms_.on_step(now);
+    if (now.entry) state_.on_step(now);
+    if (members_ && !now.only_applied) members_->on_step(now);
 }
 
 void LibraryGroup::on_acknowledged(const Operation& operation) {

@@ -2,25 +2,36 @@
 // shows (core/system/wavetank_system.h), so it notes what it has seen.
 #pragma once
 
+#include <optional>
+
+#include "sim/check/library/library_members.h"
 #include "sim/check/library/library_oracles.h"
 #include "sim/check/library/library_state.h"
+#include "sim/check/library/library_terms.h"
 #include "sim/observe/oracle_group.h"
 
 namespace wavetank {
 
 class LibraryGroup final : public OracleGroup {
  public:
-    // `findings` must outlive this. A store has a state machine of its own, so what it applies is
-    // not known.
-    LibraryGroup(Findings& findings, bool is_store)
-        : outside_(findings), state_(findings), is_store_(is_store) {}
+    struct Traits {
+        bool is_store =
+            false;  // it has a state machine of its own, so what it applies is not known
+        bool promises_changes = false;
+    };
+    // `findings` must outlive this.
+    LibraryGroup(Findings& findings, Traits traits)
+        : outside_(findings), terms_(findings), state_(findings), is_store_(traits.is_store) {
+        if (traits.promises_changes) members_.emplace(findings);
+    }
 
     void on_start(const Options& options, const Recovered&) override {
+        terms_.on_start(options.id);
         state_.on_start(options.id);
     }
     void on_apply(ServerId server, const AppliedEntry& application) override;
-    void on_library_refusal(ServerId server, uint64_t request) override {
-        outside_.on_refusal(server, request);
+    void on_library_request(ServerId server, const LibraryRequest& request) override {
+        outside_.on_request(server, request);
     }
     void on_library_step(const LibraryStep& now) override;
     void on_acknowledged(const Operation& operation) override;
@@ -29,7 +40,9 @@ class LibraryGroup final : public OracleGroup {
 
  private:
     LibraryOracles outside_;
+    LibraryTerms terms_;
     LibraryState state_;
+    std::optional<LibraryMembers> members_;
     const bool is_store_;
     bool only_applied_ = false;
     bool saw_leader_ = false;

@@ -55,9 +55,41 @@ void LibraryOracles::on_apply(ServerId server, const AppliedEntry& application) 
         known.server == server ? ": it is one server, which has applied that index twice" : "");
 }
 
-void LibraryOracles::on_refusal(ServerId server, uint64_t request) {
-    refused_.try_emplace(request, Deed{server, findings_.event(), {}});
-    judge_refusal(request);
+void LibraryOracles::on_request(ServerId server, const LibraryRequest& request) {
+    const Deed deed{server, findings_.event(), request.state};
+    switch (request.stage) {
+        case LibraryRequest::Stage::Asked:
+            questions_.try_emplace(request.number, Question{answered_, {}});
+            return;
+        case LibraryRequest::Stage::Read:
+            if (const auto open = questions_.find(request.number); open != questions_.end()) {
+                if (deed.index >= open->second.read.index) open->second.read = deed;
+            }
+            return;
+        case LibraryRequest::Stage::Answered:
+            return on_answer(server, request.number);
+        case LibraryRequest::Stage::Refused:
+            refused_.try_emplace(request.number, deed);
+            return judge_refusal(request.number);
+    }
+}
+
+// A read is judged only now, because a Raft may read first and confirm its leadership afterwards.
+void LibraryOracles::on_answer(ServerId server, uint64_t request) {
+    const auto applied = carried_out_.find(request);
+    if (applied != carried_out_.end() && applied->second.index > answered_.index) {
+        answered_ = {server, findings_.event(), applied->second.index};
+    }
+    const auto question = questions_.extract(request);
+    if (question.empty()) return;
+    const auto& [write, read] = question.mapped();
+    if (!read.server || read.index >= write.index) return;
+    findings_.report(
+        kReadIndex,
+        {since(write.event, fact(write.server, "answers the write at index {}", write.index)),
+         since(read.event,
+               fact(read.server, "answers a later read from its state at index {}", read.index))},
+        "server {} answers a read without the acknowledged write at index {}", server, write.index);
 }
 
 // The client may have sent the command again meanwhile, so it would be carried out twice.

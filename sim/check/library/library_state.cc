@@ -2,6 +2,7 @@
 #include "sim/check/library/library_state.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 
@@ -13,49 +14,38 @@ void LibraryState::on_start(ServerId server) {
     const auto found = servers_.find(server);
     if (found == servers_.end()) return;
     Server& state = found->second;
-    state.term = state.known_term;
-    state.vote = state.known_vote;
+    state.spoken_term = Term();
     state.role = Role::Follower;
     state.commit = LogIndex();
     state.restarted = true;
+    state.removal.reset();
 }
 
 void LibraryState::on_step(const LibraryStep& now) {
     Server& server = servers_[now.server];
-    const bool changes = now.current_term != server.term || now.vote != server.vote;
-    if (changes) judge_term(now, server);
-    if (now.entry) {
-        if (std::exchange(server.restarted, false)) forget_lost(now, server);
-        follow_log(now, server);
-        if (now.commit_index > server.commit) {
-            judge_leader(now, server);
-            judge_commits(now, server);
-        }
+    // Its start may not have read the disk yet.
+    if (server.restarted && !now.current_term && !now.last_index) return;
+    const bool restarted = std::exchange(server.restarted, false);
+    if (restarted) forget_lost(now, server);
+    const LogIndex from = first_change(now, server);
+    // After a failed write, a server may remove what it could not store.
+    if (!restarted && !now.disk_has_failed) note_removal(now, server, from);
+    follow_log(now, server, from);
+    if (now.speaks_when_settled()) judge_removal(now, server);
+    // A server may show only the entries that it has stored, and have more in its memory.
+    if (now.role == Role::Leader && !(now.syncs && server.syncs)) judge_completeness(now, server);
+    if (now.commit_index > server.commit) {
+        judge_leader(now, server);
+        judge_commits(now, server);
     }
-    // A vote is given for the whole term, also if the server forgets it.
-    if (now.vote || now.current_term != server.term) server.vote = now.vote;
     server.term = now.current_term;
-    if (now.is_known) {
-        server.known_term = server.term;
-        server.known_vote = server.vote;
-    }
+    if (now.speaks_when_settled()) server.spoken_term = now.current_term;
     server.role = now.role;
     server.commit = now.commit_index;
+    server.syncs = now.syncs;
     if (server.voters == now.voters) return;
     server.former_voters = std::exchange(server.voters, now.voters);
     server.voters_index = now.voters_index ? now.voters_index : now.last_index;
-}
-
-void LibraryState::judge_term(const LibraryStep& now, const Server& before) {
-    if (now.current_term < before.term) {
-        findings_.report(kMonotonic, "the term of server {} fell from {} to {}", now.server,
-                         before.term, now.current_term);
-    }
-    if (now.current_term == before.term && before.vote && now.vote && now.vote != before.vote) {
-        findings_.report(kVoteTruth,
-                         "server {} votes for server {} and then for server {} in term {}",
-                         now.server, before.vote, now.vote, now.current_term);
-    }
 }
 
 // A crash may lose entries that were not durable. If no other server has one, it is as if it had
@@ -73,32 +63,113 @@ void LibraryState::forget_lost(const LibraryStep& now, const Server& server) {
     }
 }
 
-// Entries only change at the end of a log. So this goes back to the last entry that is still there.
-void LibraryState::follow_log(const LibraryStep& now, Server& server) {
-    const std::size_t known = server.log.size();
-    server.first = now.first_index;
-    server.log.resize(now.last_index.value() + 1);
-    for (uint64_t at = now.last_index.value(); at > 0 && at >= now.first_index.value(); --at) {
-        const LogIndex index(at);
-        const LibraryEntry entry = now.entry(index);
-        LibraryEntry& copy = server.log[at];
-        if (at < known && copy == entry) return;
-        copy = entry;
-        const auto [found, first] =
-            entries_.try_emplace({index, entry.term}, Known{now.server, findings_.event(), entry});
-        const Known& other = found->second;
-        if (first || other.entry == entry) continue;
-        findings_.report(
-            kLogMatching,
-            {since(other.event, fact(other.server, "has entry {} of term {}", index, entry.term)),
-             fact(now.server, "has another entry {} of term {}", index, entry.term)},
-            "two different entries have the same index and term");
+// Entries change at the end of a log, so this goes back to the last entry that is still there. Only
+// a defect leaves the entries of an earlier term behind one that it has overwritten.
+LogIndex LibraryState::first_change(const LibraryStep& now, const Server& server) const {
+    const auto is_same = [&](LogIndex index) {
+        return index.value() < server.log.size() && server.log[index.value()] == now.entry(index);
+    };
+    LogIndex same = now.last_index;
+    while (same >= now.first_index && !is_same(same)) same = same.previous();
+    const bool keeps_old_end = same == now.last_index && same >= now.first_index &&
+                               server.log[same.value()].term < now.current_term;
+    if (!now.has_written || !keeps_old_end) return same.next();
+    LogIndex index = std::max({server.commit.next(), server.first, now.first_index});
+    while (index < same && is_same(index)) index = index.next();
+    return index < same ? index : same.next();
+}
+
+// Keeps the last committed entry, because the earlier ones may come back before the server speaks.
+void LibraryState::note_removal(const LibraryStep& now, Server& server, LogIndex from) const {
+    const bool leads = server.role == Role::Leader && server.term == now.current_term;
+    std::optional<Removal>& kept = server.removal;
+    for (LogIndex index = std::max({from, now.first_index, now.loaded.next()});
+         index.value() < server.log.size(); index = index.next()) {
+        const auto committed = committed_.find(index);
+        const bool is_committed = committed != committed_.end() &&
+                                  committed->second.term <= server.spoken_term &&
+                                  has(server, index, committed->second.entry);
+        const bool matters = is_committed ? !kept || kept->led || kept->index < index
+                                          : leads && !kept && index >= server.first;
+        if (!matters) continue;
+        const LibraryEntry had = is_committed ? committed->second.entry : server.log[index.value()];
+        if (index <= now.last_index && now.entry(index) == had) continue;
+        kept = Removal{index, had, findings_.event(), is_committed ? Term() : server.term};
     }
+}
+
+void LibraryState::follow_log(const LibraryStep& now, Server& server, LogIndex from) {
+    server.first = now.first_index;
+    server.loaded = now.loaded;
+    server.log.resize(now.last_index.value() + 1);
+    for (LogIndex index = std::max(from, now.first_index); index <= now.last_index;
+         index = index.next()) {
+        const LibraryEntry entry = server.log[index.value()] = now.entry(index);
+        const bool follows = index > now.first_index && index.previous() > now.loaded;
+        const Term before = follows ? server.log[index.value() - 1].term : Term();
+        const Known own{now.server, findings_.event(), entry, before};
+        const Known& other = entries_.try_emplace({index, entry.term}, own).first->second;
+        if (other.entry != entry) {
+            findings_.report(
+                kLogMatching,
+                {since(other.event,
+                       fact(other.server, "has entry {} of term {}", index, entry.term)),
+                 fact(now.server, "has another entry {} of term {}", index, entry.term)},
+                "two different entries have the same index and term");
+        } else if (before && other.term && before != other.term) {
+            const auto has_it = [&](ServerId who, Term term) {
+                return fact(who, "has entry {} of term {} after entry {} of term {}", index,
+                            entry.term, index.previous(), term);
+            };
+            findings_.report(
+                kLogMatching,
+                {since(other.event, has_it(other.server, other.term)), has_it(now.server, before)},
+                "two logs differ before an entry that both have");
+        }
+    }
+}
+
+void LibraryState::judge_removal(const LibraryStep& now, Server& server) {
+    const std::optional<Removal> removal = std::exchange(server.removal, std::nullopt);
+    if (!removal || now.disk_has_failed || has(server, removal->index, removal->entry)) return;
+    const LogIndex index = removal->index;
+    const Fact removes = since(removal->event, fact(now.server, "removes entry {} of term {}",
+                                                    index, removal->entry.term));
+    const bool leads = now.role == Role::Leader && server.role == Role::Leader &&
+                       now.current_term == (removal->led ? removal->led : server.spoken_term);
+    if (leads) {
+        findings_.report(kLeaderAppendOnly, {removes},
+                         "server {} removes entry {} from its log while it leads term {}",
+                         now.server, index, now.current_term);
+    } else if (!removal->led) {
+        const Known& commit = committed_.at(index);
+        findings_.report(
+            kTruncation,
+            {since(commit.event,
+                   fact(commit.server, "commits entry {} of term {}", index, commit.entry.term)),
+             removes},
+            "server {} removes the committed entry {} from its log", now.server, index);
+    }
+}
+
+// If the last of these entries is there, log matching covers the others.
+void LibraryState::judge_completeness(const LibraryStep& now, const Server& server) {
+    const auto later = last_committed_in_.lower_bound(now.current_term);
+    if (later == last_committed_in_.begin()) return;
+    const LogIndex index = std::prev(later)->second;
+    const Known& commit = committed_.at(index);
+    if (has(server, index, commit.entry)) return;
+    findings_.report(kLeaderCompleteness,
+                     {since(commit.event, fact(commit.server, "commits entry {} of term {}", index,
+                                               commit.entry.term)),
+                      fact(now.server, "leads term {} without that entry", now.current_term)},
+                     "server {} leads term {}, but lacks the committed entry {}", now.server,
+                     now.current_term, index);
 }
 
 // True also if the entry may have been replaced by a snapshot.
 bool LibraryState::has(const Server& server, LogIndex index, const LibraryEntry& entry) const {
-    if (index < server.first) return true;
+    if (index < server.first || index <= server.loaded) return true;
     return index.value() < server.log.size() && server.log[index.value()] == entry;
 }
 
@@ -150,12 +221,14 @@ void LibraryState::judge_commits(const LibraryStep& now, const Server& before) {
     for (LogIndex index = std::max(before.commit.next(), now.first_index); index <= end;
          index = index.next()) {
         const LibraryEntry entry = now.entry(index);
+        const Term term = std::max(now.current_term, entry.term);
         const auto [found, first] =
-            committed_.try_emplace(index, Known{now.server, findings_.event(), entry});
+            committed_.try_emplace(index, Known{now.server, findings_.event(), entry, term});
+        if (first) last_committed_in_[term] = std::max(last_committed_in_[term], index);
         const Known& other = found->second;
         if (first || other.entry == entry) continue;
         findings_.report(
-            kDurableQuorum,
+            kStateMachineSafety,
             {since(other.event,
                    fact(other.server, "commits entry {} of term {}", index, other.entry.term)),
              fact(now.server, "commits another entry {}, of term {}", index, entry.term)},

@@ -61,7 +61,7 @@ TEST_F(LibraryOraclesTest, ServersComeToTheSameState) {
 }
 
 TEST_F(LibraryOraclesTest, RefusedRequestIsNotCarriedOut) {
-    oracles_.on_refusal(ServerId(1), 3);
+    oracles_.on_request(ServerId(1), {LibraryRequest::Stage::Refused, 3});
     apply(1, 2, 1);
     EXPECT_EQ(found(), "");
     apply(2, 3, 2);
@@ -70,7 +70,7 @@ TEST_F(LibraryOraclesTest, RefusedRequestIsNotCarriedOut) {
 
 TEST_F(LibraryOraclesTest, RequestIsNotRefusedAfterIt) {
     apply(1, 2, 1);
-    oracles_.on_refusal(ServerId(2), 2);
+    oracles_.on_request(ServerId(2), {LibraryRequest::Stage::Refused, 2});
     EXPECT_EQ(found(), kOutcomeTruth);
 }
 

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "sim/check/library/library_group.h"
+
 namespace wavetank {
 namespace {
 
@@ -27,11 +29,12 @@ class LibraryStateTest : public testing::Test {
         return log;
     }
     void step(uint32_t server, const Seen& seen) {
-        state_.on_step(
+        group_.on_library_step(
             {.server = ServerId(server),
              .role = seen.role,
              .current_term = Term(seen.term),
              .vote = ServerId(seen.vote),
+             .speaks = true,
              .is_known = seen.is_known,
              .first_index = LogIndex(seen.first),
              .last_index = LogIndex(seen.first - 1 + seen.log.size()),
@@ -40,12 +43,17 @@ class LibraryStateTest : public testing::Test {
              .voters_index = voters_index_,
              .entry = [&](LogIndex index) { return seen.log.at(index.value() - seen.first); }});
     }
+    void restart(uint32_t server) {
+        Options options;
+        options.id = ServerId(server);
+        group_.on_start(options, {});
+    }
     std::string finding() const { return findings_.empty() ? "" : findings_.kept()[0].message; }
 
     std::vector<ServerId> voters_{ServerId(1), ServerId(2), ServerId(3)};
     LogIndex voters_index_;
     Findings findings_;
-    LibraryState state_{findings_};
+    LibraryGroup group_{findings_, {}};
 };
 
 TEST_F(LibraryStateTest, CommitOfAMajorityIsRight) {
@@ -78,7 +86,7 @@ TEST_F(LibraryStateTest, TheOldVotersMayCommitAChangeButNothingAfterIt) {
 TEST_F(LibraryStateTest, ServersThatCrashedStillCount) {
     step(2, {.log = entries({1})});
     step(1, {.role = Role::Leader, .log = entries({1})});
-    state_.on_start(ServerId(2));
+    restart(2);
     step(1, {.role = Role::Leader, .commit = 1, .log = entries({1})});
     EXPECT_EQ(finding(), "");
 }
@@ -100,7 +108,7 @@ TEST_F(LibraryStateTest, CommitOfAnEarlierTermByCountingCopies) {
 
 TEST_F(LibraryStateTest, TermFallsAfterARestart) {
     step(1, {.term = 5});
-    state_.on_start(ServerId(1));
+    restart(1);
     step(1, {.term = 4});
     EXPECT_EQ(finding(), "the term of server 1 fell from 5 to 4");
 }
@@ -109,7 +117,7 @@ TEST_F(LibraryStateTest, TwoVotesInATerm) {
     step(1, {.term = 5, .vote = 2});
     step(1, {.term = 6, .vote = 3});
     EXPECT_EQ(finding(), "");
-    state_.on_start(ServerId(1));
+    restart(1);
     step(1, {.term = 6});
     step(1, {.term = 6, .vote = 1});
     EXPECT_EQ(finding(), "server 1 votes for server 3 and then for server 1 in term 6");
@@ -119,7 +127,7 @@ TEST_F(LibraryStateTest, TwoVotesInATerm) {
 TEST_F(LibraryStateTest, CrashMayLoseATermAndAVoteThatNobodyKnows) {
     step(1, {.term = 5, .vote = 2});
     step(1, {.term = 6, .vote = 3, .is_known = false});
-    state_.on_start(ServerId(1));
+    restart(1);
     step(1, {.term = 5, .vote = 2});
     step(1, {.term = 6, .vote = 1});
     EXPECT_EQ(finding(), "");
@@ -136,7 +144,7 @@ TEST_F(LibraryStateTest, LogsThatDoNotMatch) {
 // A single server may lead the same term again after a crash.
 TEST_F(LibraryStateTest, EntryThatACrashHasLostMayBeReplaced) {
     step(1, {.role = Role::Leader, .log = {{Term(1), 7}, {Term(1), 8}}});
-    state_.on_start(ServerId(1));
+    restart(1);
     step(1, {.role = Role::Leader, .log = {{Term(1), 7}, {Term(1), 9}}});
     EXPECT_EQ(finding(), "");
 }
@@ -144,7 +152,7 @@ TEST_F(LibraryStateTest, EntryThatACrashHasLostMayBeReplaced) {
 TEST_F(LibraryStateTest, EntryThatAnotherServerHasIsNotReplaced) {
     step(1, {.role = Role::Leader, .log = {{Term(1), 7}}});
     step(2, {.log = {{Term(1), 7}}});
-    state_.on_start(ServerId(1));
+    restart(1);
     step(1, {.role = Role::Leader, .log = {{Term(1), 8}}});
     EXPECT_EQ(finding(), "two different entries have the same index and term");
 }

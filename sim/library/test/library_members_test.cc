@@ -3,9 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -27,6 +29,7 @@ struct Stage {
     std::vector<std::pair<int, uint32_t>> orders;
     bool syncs = false;  // in each event
     int unsupported = 0;
+    uint64_t learners = 0;
 };
 Stage stage;
 
@@ -143,6 +146,69 @@ TEST_F(LibraryMembersTest, ALeaderThatCannotRemoveItselfIsNotAskedTo) {
     EXPECT_EQ(faults_->unsupported(), "");
     faults_->carry_out(ChangeMembership{.remove = only({1})});
     EXPECT_THAT(faults_->unsupported(), HasSubstr("the removal of the leader"));
+}
+
+TEST_F(LibraryMembersTest, LearnersAreAddedPromotedDemotedAndRemoved) {
+    library_.learners = [](void*) { return stage.learners; };
+    begin(3);
+    faults_->carry_out(ChangeMembership{.add = only({4}), .as = MemberKind::Learner});
+    stage.learners = 0b1000;
+    show(1, 0b111, 5);
+    EXPECT_THAT(world_->committed_configuration().configuration.learners(),
+                ElementsAre(ServerId(4)));
+    faults_->carry_out(ChangeMembership{.add = only({4})});
+    faults_->ask_for(
+        Configuration::Members{.voters = only({1, 2}).servers, .learners = only({3, 4}).servers});
+    faults_->carry_out(ChangeMembership{.remove = only({4})});
+    EXPECT_THAT(stage.orders, ElementsAre(Pair(WT_ADD_LEARNER, 4), Pair(WT_ADD, 4),
+                                          Pair(WT_ADD_LEARNER, 3), Pair(WT_REMOVE, 4)));
+    EXPECT_FALSE(world_->member_history().was_ordered_out(ServerId(3)));
+}
+
+TEST_F(LibraryMembersTest, RandomOrdersHaveLearnersOnlyIfTheLibraryHasThem) {
+    for (const bool has_them : {false, true}) {
+        if (has_them) library_.learners = [](void*) { return stage.learners; };
+        begin(3);
+        MembershipChanges changes(*world_, *faults_, {});
+        for (int i = 0; i < 100; ++i) changes.strike(std::vector<bool>(4, true));
+        EXPECT_EQ(std::ranges::count(stage.orders, std::pair<int, uint32_t>(WT_ADD_LEARNER, 4)) > 0,
+                  has_them);
+    }
+}
+
+TEST_F(LibraryMembersTest, NoLeaderIsPossibleIfOnlyANonVoterHasTheLongestLog) {
+    begin(3);
+    stage.shows[1].role = WT_FOLLOWER;
+    for (const uint32_t server : {1U, 2U, 3U}) show(server, 0b1111, 5);
+    world_->crash(0);
+    show(4, 0b111, 5);
+    EXPECT_TRUE(a_leader_is_possible(*world_));
+    show(4, 0b111, 6);
+    EXPECT_FALSE(a_leader_is_possible(*world_));
+}
+
+TEST_F(LibraryMembersTest, FaultsCanAimAtVotesVotersAndShorterLogs) {
+    begin(3);
+    std::vector<std::string> states;
+    world_->pair_coverage().set_listener(
+        [&](uint32_t, const char* it) { states.emplace_back(it); });
+    stage.shows[2].term = 1;
+    show(2, 0b111, 5);
+    stage.shows[2].vote = 1;
+    show(2, 0b11, 4);
+    EXPECT_THAT(states,
+                ElementsAre(HasSubstr("votes"), HasSubstr("voters"), HasSubstr("shortens")));
+}
+
+TEST_F(LibraryMembersTest, ALeaderThatStoresALaterTermDoesNotWinIt) {
+    begin(3);
+    library_.order = [](void* host, uint64_t, int, uint32_t) {
+        stage.shows[1].term = 2;
+        wt_sync_later(static_cast<wt_host*>(host), 1);
+    };
+    library_.synced = [](void*, uint64_t) { stage.shows[1].role = WT_FOLLOWER; };
+    show(1, 0b111, 5);
+    EXPECT_EQ(world_->counts().elections_won, 1U);
 }
 
 }  // namespace

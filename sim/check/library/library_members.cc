@@ -1,0 +1,53 @@
+#include "sim/check/library/library_members.h"
+
+#include <algorithm>
+
+#include "core/quorum/configuration.h"
+#include "sim/record/oracles.h"
+
+namespace wavetank {
+
+void LibraryMembers::on_step(const LibraryStep& now) {
+    commit_ = std::max(commit_, now.commit_index);
+    Shown& server = servers_[now.server];
+    const Term led = now.role == Role::Leader ? now.current_term : Term();
+    if (led && led == server.led && now.voters != server.voters) judge_change(now, server);
+    if (now.voters != server.voters) server.event = findings_.event();
+    server.server = now.server;
+    server.led = led;
+    server.last = now.last_index;
+    server.voters = now.voters;
+    server.voters_index = now.voters_index;
+    if (!now.speaks_when_settled() || now.last_applied != now.last_index || !now.last_index) return;
+    if (led && now.last_index > leader_.last) {
+        leader_ = server;
+        leader_.event = findings_.event();
+    }
+    if (now.last_index == leader_.last) judge_voters(now);
+}
+
+void LibraryMembers::judge_change(const LibraryStep& now, const Shown& before) {
+    if (before.voters_index <= commit_ || now.voters_index <= before.voters_index) return;
+    findings_.report(
+        kConfigurationSafety,
+        {since(before.event,
+               fact(now.server, "changes its voters by entry {}", before.voters_index)),
+         fact(now.server, "leads term {}, and changes them again by entry {}", now.current_term,
+              now.voters_index)},
+        "server {} begins a membership change before the previous one is committed", now.server);
+}
+
+void LibraryMembers::judge_voters(const LibraryStep& now) {
+    if (now.voters == leader_.voters || std::ranges::count(leader_.voters, now.server) == 0) return;
+    const auto has = [&](ServerId server, const std::vector<ServerId>& voters) {
+        return fact(server, "has applied its log up to entry {}, and has the voters {}",
+                    now.last_index, Configuration::of_voters(voters).to_string());
+    };
+    findings_.report(
+        kActiveConfiguration,
+        {since(leader_.event, has(leader_.server, leader_.voters)), has(now.server, now.voters)},
+        "servers {} and {} have applied the same log, but have different voters", leader_.server,
+        now.server);
+}
+
+}  // namespace wavetank

@@ -1,0 +1,42 @@
+// Checks the voters of a library that promises its membership changes (WT_COMPLETES_ORDERS):
+//
+//   - A leader begins a change only when the previous one is committed (thesis 4.1).
+//   - A voter that has applied the leader's whole log has the leader's voters. It may have lost
+//   them
+//     in a restart, a snapshot or a truncation.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "sim/observe/findings.h"
+#include "sim/observe/observation.h"
+
+namespace wavetank {
+
+class LibraryMembers {
+ public:
+    explicit LibraryMembers(Findings& findings) : findings_(findings) {}
+
+    void on_step(const LibraryStep& now);
+
+ private:
+    struct Shown {
+        ServerId server;
+        uint64_t event = 0;
+        Term led;  // zero: it was no leader
+        LogIndex last;
+        std::vector<ServerId> voters;
+        LogIndex voters_index;
+    };
+    void judge_change(const LibraryStep& now, const Shown& before);
+    void judge_voters(const LibraryStep& now);
+
+    Findings& findings_;
+    std::map<ServerId, Shown> servers_;  // after their last steps
+    Shown leader_;     // the newest state of a leader that had applied its whole log
+    LogIndex commit_;  // the highest of all servers
+};
+
+}  // namespace wavetank

@@ -1,0 +1,152 @@
+// Asks the library for the state of its server, and shows that to the world and the oracles.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "sim/library/library_server.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+namespace {
+
+std::vector<ServerId> servers_in(uint64_t bits) {
+    std::vector<ServerId> servers;
+    for (uint32_t i = 0; i < 64; ++i) {
+        if ((bits >> i & 1) != 0) servers.emplace_back(i + 1);
+    }
+    return servers;
+}
+
+}  // namespace
+
+void LibraryServer::look() {
+    if (!library_->has_started(server_)) return;
+    const wt_state before = seen_;
+    seen_ = wt_state{};
+    {
+        const InsideServer inside(&host_);
+        library_->look(server_, &seen_);
+    }
+    if (seen_.role == WT_NOT_KNOWN_YET) {
+        seen_ = before;
+        return;
+    }
+    if (seen_.role > WT_LEADER) broken(fmt::format("has the unknown role {}", seen_.role));
+    if (seen_.first == 0) seen_.first = 1;
+    const bool new_term = before.role == WT_LEADER && seen_.term != before.term;
+    leaves_its_term_ =
+        (leaves_its_term_ || new_term) && seen_.role == WT_LEADER && !syncing_.empty();
+    if (leaves_its_term_) seen_.role = WT_FOLLOWER;
+    const uint64_t learners = learners_;
+    if (can_.learners) {
+        const InsideServer inside(&host_);
+        learners_ = library_->learners(server_);
+    }
+    if (before.voters != seen_.voters || learners != learners_) look_at_members();
+    show(before);
+}
+
+// The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
+// leader may count the entries now.
+void LibraryServer::look_at_log() {
+    const wt_state before = seen_;
+    wt_state now{};
+    {
+        const InsideServer inside(&host_);
+        library_->look(server_, &now);
+    }
+    if (now.role == WT_NOT_KNOWN_YET) return;
+    seen_.first = std::max<uint64_t>(now.first, 1);
+    seen_.last = now.last;
+    show(before);
+}
+
+void LibraryServer::show(const wt_state& before) {
+    if (world_.tracing()) trace_changes(before);
+    const bool new_term = seen_.term != before.term;
+    // Without a term it is only a guess.
+    const bool wins =
+        seen_.role == WT_LEADER && seen_.term > 0 && (before.role != WT_LEADER || new_term);
+    // It may sync later what it wrote in an earlier event, and tell nobody before that.
+    const bool delays_sync = unsynced_bytes_ > 0 && !new_term && seen_.vote == before.vote;
+    LibraryStep step{.server = ServerId(host_.id),
+                     .role = facts().role,
+                     .current_term = Term(seen_.term),
+                     .vote = ServerId(seen_.vote),
+                     .wins = wins,
+                     .syncs = !syncing_.empty(),
+                     .speaks = has_sent_,
+                     .is_known = has_sent_ && syncing_.empty() && !delays_sync,
+                     .first_index = LogIndex(seen_.first),
+                     .last_index = LogIndex(seen_.last),
+                     .commit_index = LogIndex(seen_.commit),
+                     .last_applied = LogIndex(seen_.applied),
+                     .voters = members_.voters(),
+                     .voters_index = LogIndex(seen_.voters_index),
+                     .only_applied = can_.shows_only_applied,
+                     .loaded = loaded_,
+                     .has_written = std::exchange(has_written_, false),
+                     .disk_has_failed = disk_has_failed_};
+    if (can_.shows_log) {
+        step.entry = [this](LogIndex index) { return entry_at(index); };
+        if (can_.replaces_leaders && (step.has_written || seen_.last != before.last))
+            last_term_ = seen_.last < seen_.first ? Term() : entry_at(step.last_index).term;
+    }
+    note_rare_states(before);
+    if (wins || (seen_.role == WT_LEADER && before.role != WT_LEADER)) {
+        cluster_->transfers.on_win(step.server, step.current_term);
+        count_transfers();
+    }
+    world_.on_library_step(step);
+}
+
+LibraryEntry LibraryServer::entry_at(LogIndex index) {
+    const InsideServer inside(&host_);
+    wt_entry entry{};
+    library_->entry(server_, index.value(), &entry);
+    const std::string_view data(static_cast<const char*>(entry.data.data), entry.data.size);
+    return {Term(entry.term), hash_bytes(data)};
+}
+
+// Faults can be aimed at these (sim/fault/nemesis_ambush.cc). A start is none of them.
+void LibraryServer::note_rare_states(const wt_state& before) {
+    const auto note_if = [&](bool happens, const char* state) {
+        if (happens) world_.pair_coverage().on_state(node_.position(), state, world_.now());
+    };
+    if (before.term == 0) return;
+    note_if(seen_.vote != 0 && seen_.vote != host_.id &&
+                (seen_.vote != before.vote || seen_.term != before.term),
+            "a library votes for another server");
+    note_if(seen_.voters != before.voters, "a library changes its voters");
+    note_if(can_.shows_log && seen_.first > before.first && seen_.first <= seen_.last,
+            "a library compacts its log");
+    note_if(seen_.last < before.last, "a library shortens its log");
+}
+
+void LibraryServer::look_at_members() {
+    Configuration::Members members = first_members_.members();
+    if (seen_.voters != 0) members.voters = servers_in(seen_.voters);
+    members.learners = servers_in(learners_);
+    const auto is_unknown = [this](ServerId id) { return id.value() > world_.servers(); };
+    if (std::ranges::any_of(members.learners, is_unknown) || (seen_.voters & learners_) != 0)
+        broken("shows a learner that is a voter, or no server of the scenario");
+    if (seen_.voters == 0) members.learners.clear();
+    members_ = Configuration(std::move(members));
+    world_.on_library_members();
+}
+
+ServerFacts LibraryServer::facts() const {
+    constexpr Role kRoles[] = {Role::Follower, Role::Candidate, Role::Leader};
+    return {.role = kRoles[seen_.role],
+            .term = Term(seen_.term),
+            .commit = LogIndex(seen_.commit),
+            .applied = std::max(applied_, LogIndex(seen_.applied)),
+            .base = LogIndex(seen_.first == 0 ? 0 : seen_.first - 1),
+            .last = LogIndex(seen_.last),
+            .members = members_,
+            .members_index = LogIndex(seen_.voters_index)};
+}
+
+}  // namespace wavetank
