@@ -310,9 +310,10 @@ size_t wavetank_checks(const wt_check** checks);
  * The other two are promises, which Wavetank then checks:
  *
  * WT_REPLACES_USELESS_LEADERS: clients are served while a majority works and is connected, even if
- * the leader hears nothing or its disk hangs. The Raft takes its timeouts from the host.
+ * the leader's disk hangs. A leader that hears no majority steps down. Timeouts are the host's.
  * WT_COMPLETES_ORDERS: in a healthy cluster, each supported membership change is carried out, and
- * the target of a transfer leads before an election timeout has passed. */
+ * the target of a transfer leads before a follower's election timeout can end. A change waits until
+ * the previous one is committed, and members with the same applied log show the same voters. */
 enum {
     WT_SHOWS_ONLY_APPLIED = 1,
     WT_NO_MACHINE_CALLS = 2,

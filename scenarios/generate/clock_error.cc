@@ -33,13 +33,10 @@ Duration longest_run(const Setup& setup) {
         if (step.when) through = through + step.within;
         const auto* always = step.action ? std::get_if<Always>(&*step.action) : nullptr;
         if (always != nullptr && always->lasts) through = through + *always->lasts;
+        const auto* backup = step.action ? std::get_if<MakeBackup>(&*step.action) : nullptr;
+        if (backup != nullptr) through = through + backup->within;
     }
-    Duration all = std::max(through, setup.duration) + kPolling;
-    if (setup.liveness.owed) {
-        all = all + setup.liveness.leader_within + setup.liveness.commit_within +
-              setup.liveness.caught_up_within;
-    }
-    return all;
+    return std::max(through, setup.duration) + kPolling;
 }
 
 std::optional<Duration> clock_error_max(const Setup& setup, ServerId server) {

@@ -10,7 +10,7 @@
 
 namespace wavetank {
 
-// No run of this setup takes longer than this, whatever happens in it.
+// The faults of this setup take no longer than this. Clocks do not drift in the recovery.
 Duration longest_run(const Setup& setup);
 
 // The clock of the server never differs from true time by more than this. Nothing if faults can

@@ -41,21 +41,6 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     draw_priorities(draws, &setup);
     draw_late_single_messages(draws, &setup);
     setup.timers = target == SwarmTarget::KeyValue && draws.happens("timers", 12);
-    // A server without the log may receive a long one at one entry per round. The run itself adds a
-    // few hundred entries.
-    std::size_t log = setup.options.window_messages_max == 1 ? 1000 : 0;
-    for (const InitialState& initial : setup.initial) log = std::max(log, initial.log.size());
-    const Duration past = slowest_round(setup) * static_cast<int64_t>(log);
-    // A snapshot keeps the request id of each such entry. One id fills three of the smallest
-    // pieces, and each piece takes a round.
-    const int64_t pieces = setup.workload.repeats > 0 ? 3000 : 0;
-    const Duration fetching = std::max(seconds(60), slowest_round(setup) * pieces) + past;
-    // Priorities, deferred commits and slow links take time, but not for ever.
-    setup.liveness.leader_within = seconds(10) + setup.options.election_timeout_max * 10;
-    // A leader whose clock has no error bound waits for two leases, each up to two timeouts long,
-    // and more elections may follow.
-    setup.liveness.commit_within = fetching + setup.options.election_timeout_max * 10;
-    setup.liveness.caught_up_within = setup.liveness.commit_within;
     draw_clocks(draws, &setup);
     draw_server_options(draws, &setup);
     draw_server_sessions(draws, &setup);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenarios/generate/swarm_parts.h"
+#include "sim/run/recovery_time.h"
 
 namespace wavetank {
 namespace {
@@ -46,8 +47,7 @@ void draw_returning_leaders(Draws& draws, Setup* setup) {
     workload.clients = std::max(workload.clients, 3U);
     workload.think = uniform({}, timeout * int64_t{workload.lanes});
     workload.backoff = uniform({}, timeout / 4);
-    const Duration round =
-        slowest_round(*setup) + largest_latency(setup->client_network.latency) * 2;
+    const Duration round = slowest_round_trip(*setup).with_client();
     workload.request_timeout = std::min(workload.request_timeout, std::max(timeout, round * 2));
 }
 

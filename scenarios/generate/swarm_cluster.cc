@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "scenarios/generate/swarm_parts.h"
+#include "sim/run/recovery_time.h"
 
 namespace wavetank {
 namespace {
@@ -19,7 +20,7 @@ std::vector<ServerId> numbered(uint32_t first, uint32_t last) {
 
 void draw_timing(Draws& draws, Setup* setup) {
     Options& options = setup->options;
-    const Duration round = slowest_round(*setup);
+    const Duration round = slowest_round_trip(*setup).time();
     const auto whole_milliseconds = [](Duration span) {
         return milliseconds(span.nanos / 1'000'000 + 1);
     };

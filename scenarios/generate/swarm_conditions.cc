@@ -201,21 +201,6 @@ void draw_conditions(Draws& draws, std::optional<StorageKind> storage, Setup* se
     draw_disks(draws, storage, setup);
 }
 
-Duration slowest_round(const Setup& setup) {
-    Duration link = largest_latency(setup.network.latency);
-    for (const LinkSetup& own : setup.links)
-        link = std::max(link, largest_latency(own.quality.latency));
-    const uint64_t bytes_per_second = setup.network.bytes_per_second;
-    if (bytes_per_second > 0) {
-        const uint64_t nanos = setup.network.queue_bytes_max * 1'000'000'000 / bytes_per_second;
-        link = link + Duration{static_cast<int64_t>(nanos)};
-    }
-    Duration disk = largest_latency(setup.disk.write);
-    for (const DiskSetup& own : setup.disks)
-        disk = std::max(disk, largest_latency(own.quality.write));
-    return link * 2 + disk * 2;
-}
-
 ProcessorQuality processor_with_turns(const Setup& setup, int64_t shorter) {
     // An exchange takes up to eight turns. The long ones have the most inputs.
     const Duration longest =

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "scenarios/generate/swarm_parts.h"
+#include "sim/run/recovery_time.h"
 
 namespace wavetank {
 namespace {
@@ -138,8 +139,7 @@ void draw_clients(Draws& draws, Setup* setup) {
     setup->options.snapshot_piece_bytes =
         std::max(setup->options.snapshot_piece_bytes, workload.value_bytes / 2);
     // Long enough that a reply can arrive before the client sends the request again.
-    const Duration round =
-        slowest_round(*setup) + largest_latency(setup->client_network.latency) * 2;
+    const Duration round = slowest_round_trip(*setup).with_client();
     workload.request_timeout =
         std::max(draws.scaled_time("request_timeout", {milliseconds(10), {5, 60}}), round * 2);
     workload.operation_timeout =

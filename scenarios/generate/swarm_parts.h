@@ -18,9 +18,6 @@ Latency draw_latency(Draws& draws, const std::string& name, Duration usual);
 
 // Links and disks. Without a `storage` it draws one.
 void draw_conditions(Draws& draws, std::optional<StorageKind> storage, Setup* setup);
-// The longest time of a round trip between servers, including the disk write, under the drawn
-// conditions, if no message is lost.
-Duration slowest_round(const Setup& setup);
 
 // Ends the faults after this many election timeouts, but not within the first 750 ms.
 void shorten(int64_t timeouts, Setup* setup);

@@ -262,19 +262,22 @@ std::string words_of_clocks(const Setup& setup) {
 }
 
 std::string words_of_end(const Setup& setup) {
-    const LivenessSetup& liveness = setup.liveness;
+    const RecoveryLimits liveness = recovery_limits(setup);
     if (setup.beyond_limit) {
         return fmt::format(
             "The cluster may stop, because more disks may be damaged than it can "
             "survive; safety is judged for another {}.\n",
             to_string(liveness.leader_within));
     }
-    if (!liveness.owed) return "Then the run ends; only safety is judged.\n";
+    if (!setup.liveness.owed) return "Then the run ends; only safety is judged.\n";
     return fmt::format(
         "Then the faults stop, and there must be a leader within {}, an answer within "
-        "{}, and the same state on all members within {}.\n",
+        "{}, and the same state on all members within {}.{}{}\n",
         to_string(liveness.leader_within), to_string(liveness.commit_within),
-        to_string(liveness.caught_up_within));
+        to_string(liveness.caught_up_within),
+        setup.liveness.bare_majority_first ? " Before that, a bare majority must serve a client."
+                                           : "",
+        setup.liveness.fast_links_and_disks ? " All links and disks are fast by then." : "");
 }
 
 }  // namespace

@@ -129,11 +129,12 @@ void warn_of_elections(const Setup& setup, const std::vector<PossibleLeader>& le
     };
     const Duration first =
         least([](const auto& each) { return each.options.election_timeout_min; });
-    if (setup.liveness.owed && first >= setup.liveness.leader_within && leaders.size() > 1) {
+    const Duration within = recovery_limits(setup).leader_within;
+    if (setup.liveness.owed && first >= within && leaders.size() > 1) {
         warnings->push_back(fmt::format(
             "an election after the faults comes too late: election_timeout_min is {}, and "
             "liveness.leader_within is {}",
-            to_string(first), to_string(setup.liveness.leader_within)));
+            to_string(first), to_string(within)));
     }
     const Options& options = setup.options;
     const Duration range = options.election_timeout_max - options.election_timeout_min;

@@ -136,10 +136,16 @@ SetupFilter demands_no_more_than(const Setup& original, const RunRecord& failure
         if (std::ranges::any_of(setup.timeline, holds_for_duration) &&
             setup.duration > original.duration)
             return false;
-        const auto limits = [](const LivenessSetup& of) {
-            return std::tie(of.leader_within, of.commit_within, of.caught_up_within);
+        const auto limits = [](const Setup& of) {
+            const LivenessSetup& given = of.liveness;
+            return std::tuple(recovery_limits(of), given.leader_within, given.commit_within,
+                              given.caught_up_within);
         };
-        if (of_liveness && limits(setup.liveness) != limits(original.liveness)) return false;
+        if (of_liveness && limits(setup) != limits(original)) return false;
+        if (original.liveness.fast_links_and_disks && !setup.liveness.fast_links_and_disks &&
+            of_liveness)
+            return false;
+        if (setup.needs != original.needs) return false;
         if (of_events && setup.events_max != original.events_max) return false;
         // What was switched off stays off.
         if (setup.liveness.owed && !original.liveness.owed) return false;

@@ -455,6 +455,18 @@ void Faults::end_all() {
     if (disks_changed_) replacements_.look_after_all();
 }
 
+void Faults::set_qualities(const LinkQuality& links, const DiskQuality& disks) {
+    Network& network = world_.network();
+    for (uint32_t a = 0; a < network.endpoints(); ++a) {
+        for (uint32_t b = 0; b < network.endpoints(); ++b) {
+            if (a == b || std::min(a, b) >= world_.servers()) continue;
+            network.set_standing({a, b}, links);
+            network.set_distance({a, b}, {});
+        }
+    }
+    for (const uint32_t position : all()) world_.node(position).drive().set_standing(disks);
+}
+
 void Faults::start_members() {
     const std::vector<bool> members = members_that_count(world_);
     for (const uint32_t position : all()) {

@@ -1,7 +1,7 @@
 // Carries out faults and the requests of a simulated operator, for the timeline and the nemesis. It
 // selects the target servers, converts partitions to cut links, sends requests to the leader, and
 // schedules the end of each fault. The code is in faults.cc (targets, crashes, partitions, links),
-// disk_faults.cc, clocks.cc and administration.cc.
+// disk_faults.cc, clocks.cc, administration.cc and bare_majority.cc.
 #pragma once
 
 #include <cstdint>
@@ -147,6 +147,11 @@ class Faults {
     // the members. Servers outside the cluster stay down if they are. Servers with damaged disks
     // are replaced.
     void end_all();
+    // All links and disks have these qualities from now on.
+    void set_qualities(const LinkQuality& links, const DiskQuality& disks);
+    // Gives faults to as many voters as leave a working majority. Calling the result ends them. It
+    // is empty if no voter can be spared.
+    std::function<void()> leave_bare_majority();
     // Starts the members that are down.
     void start_members();
 
@@ -189,6 +194,8 @@ class Faults {
                                           const Configuration::Members& next) const;
     std::string wrong_witnesses(const Configuration& now, const Configuration::Members& next,
                                 const std::vector<ServerId>& witnesses) const;
+    std::vector<uint32_t> voters_to_spare();
+    void disable(uint32_t position, Ongoing* begun);
     void end_clock_faults();
     void end_disk_faults();
     void jump(std::size_t strobe);

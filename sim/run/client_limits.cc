@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/record/check_reasons.h"
 #include "sim/run/recovery_time.h"
 #include "sim/setup/start.h"
 #include "sim/world/members.h"
@@ -49,7 +50,7 @@ Duration time_to_find_leader(const Setup& setup) {
     const bool lossy = chance_of_attempt(setup) < kCertain || !setup.message_faults.empty() ||
                        setup.network.bytes_per_second > 0 ||
                        setup.client_network.bytes_per_second > 0;
-    return round_of_client(setup) * (lossy ? 8 : 2) + slowest_exchange(setup) * 3;
+    return round_of_client(setup) * (lossy ? 8 : 2) + slowest_round_trip(setup).time() * 3;
 }
 
 // The time for so many attempts that all fail less than once in a billion waits; at least `usual`.
@@ -58,14 +59,15 @@ std::optional<Duration> unlucky_wait(const Setup& setup, Duration usual) {
     constexpr int64_t kAttemptsMax = 10'000;
     const WorkloadSetup& clients = setup.workload;
     const Duration patience = std::min(clients.request_timeout, clients.operation_timeout);
-    if (!every_server_can_win(setup) || slowest_command(setup) > patience) return std::nullopt;
+    if (!every_server_can_win(setup) || usual_round_trip(setup).command() > patience)
+        return std::nullopt;
     const uint64_t fails = kCertain - chance_of_attempt(setup);
     auto attempts = static_cast<int64_t>(setup.message_faults.size());
     for (uint64_t all_fail = 8 * fails; all_fail > 0; all_fail = all_fail * fails / kCertain) {
         if (++attempts > kAttemptsMax) return std::nullopt;
     }
-    const Duration attempt =
-        longest_election_timeout(setup) + slowest_exchange(setup) * 4 + round_of_client(setup);
+    const Duration attempt = longest_election_timeout(setup) +
+                             slowest_round_trip(setup).time() * 4 + round_of_client(setup);
     if (attempts > INT64_MAX / 4 / attempt.nanos) return std::nullopt;
     return std::max(usual, recovery_time(setup) + attempt * attempts);
 }
@@ -114,18 +116,29 @@ bool swaps_disks(const Setup& setup) {
 // Servers that time out before the first RequestVote reaches them become candidates, too. If the
 // timeouts differ by little more than that time, votes can split any number of times in a row.
 bool timeouts_differ_enough(const Setup& setup) {
-    const Duration request = largest_latency(setup.network.latency) + setup.regions.farthest() +
-                             largest_latency(setup.disk.write);
-    return setup.options.election_timeout_max - setup.options.election_timeout_min >= request * 2;
+    const RoundTrip trip = usual_round_trip(setup);
+    return setup.options.election_timeout_max - setup.options.election_timeout_min >=
+           (trip.link + trip.disk) * 2;
+}
+
+// Empty if a correct cluster serves its clients in a limited time.
+std::string why_waits_are_unlimited(const Setup& setup) {
+    if (!setup.system.can().replaces_leaders) {
+        return "the timeouts of the library are not known; if it takes them from the host and has "
+               "check-quorum, declare WT_REPLACES_USELESS_LEADERS in wavetank_traits";
+    }
+    if (!leaders_can_win(setup) || has_past(setup) || !all_may_lead(setup) || setup.beyond_limit ||
+        swaps_disks(setup)) {
+        return "this scenario allows long waits";
+    }
+    if (!timeouts_differ_enough(setup)) return "the election timeouts differ too little";
+    return has_time_to_spare(setup) ? "" : kLittleTimeToSpare;
 }
 
 }  // namespace
 
 bool leaders_can_win(const Setup& setup) {
-    const Duration answer =
-        (largest_latency(setup.network.latency) + setup.regions.farthest()) * 2 +
-        largest_latency(setup.disk.write) * 2 + turns_of_exchange(setup);
-    if (answer >= setup.options.election_timeout_min) return false;
+    if (usual_round_trip(setup).unloaded() >= setup.options.election_timeout_min) return false;
     std::vector<bool> may_lead;
     for (uint32_t i = 1; i <= setup.servers; ++i) {
         may_lead.push_back(priority_of(setup, ServerId(i)) > 0);
@@ -134,32 +147,34 @@ bool leaders_can_win(const Setup& setup) {
 }
 
 bool every_server_can_win(const Setup& setup) {
-    Duration link = largest_latency(setup.network.latency);
-    Duration disk = largest_latency(setup.disk.write);
-    const Duration usual = link + disk;
-    for (const LinkSetup& own : setup.links) {
-        link = std::max(link, largest_latency(own.quality.latency));
-    }
-    for (const DiskSetup& own : setup.disks) {
-        disk = std::max(disk, largest_latency(own.quality.write));
-    }
-    link = link + setup.regions.farthest();
-    return link + disk == usual ||
-           (link + disk) * 2 + turns_of_exchange(setup) < setup.options.election_timeout_min;
+    const Duration slowest = slowest_round_trip(setup).unloaded();
+    return slowest == usual_round_trip(setup).unloaded() ||
+           slowest < setup.options.election_timeout_min;
+}
+
+bool has_time_to_spare(const Setup& setup) {
+    return setup.system.empty() ||
+           slowest_round_trip(setup).time() * 8 < setup.options.election_timeout_min;
 }
 
 ServiceJudge::Setup service_of(const Setup& setup) {
-    const bool limited = leaders_can_win(setup) && !has_past(setup) && all_may_lead(setup) &&
-                         !setup.beyond_limit && !swaps_disks(setup);
-    const char* why = limited ? "" : "this scenario allows long waits";
-    if (limited && !timeouts_differ_enough(setup)) why = "the election timeouts differ too little";
-    const Duration limit = recovery_time(setup) + time_to_find_leader(setup);
-    return {.limit = limit,
-            .unlucky_limit = unlucky_wait(setup, limit),
-            .clients = streams(setup.workload),
-            .each = room_for_all(setup),
-            .unlimited_because =
-                setup.system.empty() ? why : "the timeouts of the library are not known"};
+    ServiceJudge::Setup service{.limit = recovery_time(setup) + time_to_find_leader(setup),
+                                .clients = streams(setup.workload),
+                                .each = room_for_all(setup),
+                                .unlimited_because = why_waits_are_unlimited(setup)};
+    if (setup.system.empty()) {
+        service.unlucky_limit = unlucky_wait(setup, service.limit);
+        return service;
+    }
+    // A library may round its timeouts up, and a store may drop a write that it gets only once.
+    service.limit = service.limit + recovery_time(setup);
+    if (!setup.system.can().uses_our_machine)
+        service.limit = service.limit + setup.workload.operation_timeout * int64_t{setup.servers};
+    // It is not known how soon it repeats a lost message, or which commands are too large for it.
+    const bool is_certain = chance_of_attempt(setup) == kCertain && setup.message_faults.empty() &&
+                            !setup.workload.size_may_be_refused;
+    if (is_certain) service.unlucky_limit = unlucky_wait(setup, service.limit);
+    return service;
 }
 
 // Real clients are never exactly in time, and stopped ones keep no session.
@@ -185,17 +200,11 @@ ClientRules::Setup client_rules_of(const Setup& setup) {
             .pause_max = std::max(largest_latency(setup.workload.backoff), kBackoffMin)};
 }
 
-Duration slowest_command(const Setup& setup) {
-    const Duration there = largest_latency(setup.client_network.latency) +
-                           largest_latency(setup.network.latency) + setup.regions.farthest() * 2;
-    return there * 2 + largest_latency(setup.disk.write) + turns_of_exchange(setup);
-}
-
 // A store gets each write only once. If it drops one, only the next operation can be answered.
 Duration probe_timeout(const Setup& setup) {
     const Duration usual = WorkloadSetup().operation_timeout;
-    if (!setup.system.can().uses_our_machine) return std::min(slowest_command(setup) * 4, usual);
-    return std::max(slowest_command(setup) * 4, usual);
+    const Duration enough = usual_round_trip(setup).command() * 4;
+    return setup.system.can().uses_our_machine ? std::max(enough, usual) : std::min(enough, usual);
 }
 
 // A command has up to two values, and a link may have to carry it twice.

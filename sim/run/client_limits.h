@@ -15,13 +15,14 @@ bool leaders_can_win(const Setup& setup);
 // False if a link or disk of its own makes a server too slow for an election. The others can do
 // without it, unless an operator demotes one of them.
 bool every_server_can_win(const Setup& setup);
+// False if a library may be too slow for the timeouts, because it syncs several times for one
+// message.
+bool has_time_to_spare(const Setup& setup);
 
 ServiceJudge::Setup service_of(const Setup& setup);
 ClientRules::Setup client_rules_of(const Setup& setup);
 ClientDuties::Setup client_duties_of(const Setup& setup);
 
-// The longest time from a request to its answer, in a healthy cluster.
-Duration slowest_command(const Setup& setup);
 // For one operation of the recovery: enough to open a session and to get an answer.
 Duration probe_timeout(const Setup& setup);
 // The size of a value that all links and disks surely carry, without delaying heartbeats too much.

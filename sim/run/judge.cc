@@ -10,9 +10,11 @@
 #include "sim/check/raft_oracles.h"
 #include "sim/check/safety/restored_disks.h"
 #include "sim/observe/differences.h"
+#include "sim/record/check_reasons.h"
 #include "sim/record/oracles.h"
 #include "sim/run/client_limits.h"
 #include "sim/setup/start.h"
+#include "sim/world/members.h"
 
 namespace wavetank {
 namespace {
@@ -199,7 +201,8 @@ void Judge::judge_service() {
     const auto complaint = service_.complaint(world_->now());
     if (!complaint) return;
     if (world_->now() < slow_work_.explains_until(service_.limit()))
-        return service_.excuse(world_->now());
+        return service_.excuse(world_->now(), kSlownessExplainsIt);
+    if (!a_leader_is_possible(*world_)) return service_.excuse(world_->now(), kNoLeaderIsPossible);
     const std::vector<Operation>& all = history_->operations();
     const auto last = std::find_if(all.rbegin(), all.rend(), [&](const Operation& operation) {
         return operation.client == complaint->client;

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/run/client_limits.h"
+#include "sim/record/check_reasons.h"
 #include "sim/run/recovery_time.h"
 #include "sim/timeline/timeline_advice.h"
 #include "sim/world/members.h"
@@ -16,10 +16,35 @@ namespace wavetank {
 void RecoveryCheck::begin() {
     began_ = world_.now();
     clients_.run(false);
-    const Instant mended = std::max(world_.now(), questions_.disks_slow_until());
-    phase_time_ = setup_.liveness.leader_within;
-    phase_limit_ = mended + phase_time_;
+    if (setup_.liveness.fast_links_and_disks) faults_.set_qualities(setup_.network, setup_.disk);
+    if (setup_.liveness.bare_majority_first) begin_bare_majority();
+    if (!end_minority_faults_)
+        enter(Phase::Leader, limits_.leader_within, setup_.liveness.leader_within);
+    const Duration slow = std::max(began_, questions_.disks_slow_until()) - began_;
+    phase_limit_ = phase_limit_ + slow;
+    earliest_stall_ = earliest_stall_ + slow;
     poll();
+}
+
+void RecoveryCheck::begin_bare_majority() {
+    bare_majority_skipped_ = service_limits_.unlimited_because;
+    if (!bare_majority_skipped_.empty()) return;
+    end_minority_faults_ = faults_.leave_bare_majority();
+    bare_majority_skipped_ = end_minority_faults_ ? "" : "no voter could be spared";
+    const RecoveryLimits usual = default_limits(setup_);
+    enter(Phase::Majority, usual.leader_within + usual.commit_within, std::nullopt);
+}
+
+// A membership change that was under way may take the majority away.
+bool RecoveryCheck::majority_phase_done() {
+    if (clients_.probe_answered()) return true;
+    clients_.start_probe();
+    if (questions_.majority_healthy() &&
+        (world_.now() < phase_limit_ || a_leader_is_possible(world_))) {
+        return false;
+    }
+    bare_majority_skipped_ = kNoLeaderIsPossible;
+    return true;
 }
 
 void RecoveryCheck::poll() {
@@ -30,18 +55,19 @@ void RecoveryCheck::poll() {
     const Instant repeated = began_ + setup_.workload.request_timeout;
     if (world_.now() >= phase_limit_ && phase_ == Phase::CatchUp && !clients_.quiet() &&
         (!can_.shows_state || questions_.all_caught_up())) {
-        phase_limit_ = std::max(phase_limit_, repeated + setup_.liveness.caught_up_within);
+        phase_limit_ = std::max(phase_limit_, repeated + limits_.caught_up_within);
     }
     slow_work_.follow(world_, world_.now());
     if (world_.now() >= phase_limit_) {
-        phase_limit_ = has_default_limit() ? slow_work_.explains_until(phase_time_) : Instant();
-        if (world_.now() >= phase_limit_) return parts_.on_end(stall());
+        phase_limit_ = std::max(earliest_stall_, slow_work_.explains_until(phase_time_));
+        if (is_hard_ || world_.now() >= phase_limit_) return parts_.on_end(stall());
         has_excused_ = true;
     }
     // The limit of a later phase may be far longer than this, too.
     constexpr int64_t kPatience = 50;  // times the default limit for catching up
-    if (has_excused_ &&
-        world_.now() > began_ + default_liveness(setup_).caught_up_within * kPatience) {
+    const Duration cap = std::max(default_limits(setup_).caught_up_within * kPatience,
+                                  setup_.liveness.stuck_after.value_or(Duration()) * 4);
+    if (has_excused_ && !is_hard_ && world_.now() > began_ + cap) {
         Stall found = stall();
         found.is_slow = true;
         return parts_.on_end(std::move(found));
@@ -54,6 +80,8 @@ void RecoveryCheck::poll() {
 
 bool RecoveryCheck::phase_done() {
     switch (phase_) {
+        case Phase::Majority:
+            return majority_phase_done();
         case Phase::Leader:
             return !can_.shows_state || current_leader(world_).has_value();
         case Phase::Commit:
@@ -62,15 +90,21 @@ bool RecoveryCheck::phase_done() {
         case Phase::ReadBack:
             // There may be many keys, so the limit is for each of them.
             if (std::exchange(keys_unread_, clients_.keys_unread()) > clients_.keys_unread()) {
-                phase_limit_ = world_.now() + setup_.liveness.commit_within;
+                enter(phase_, limits_.commit_within, setup_.liveness.commit_within);
             }
             return clients_.read_back();
         case Phase::Service: {
             const std::size_t left = service_.value().advance();
-            if (std::exchange(requests_left_, left) != left) enter(phase_, time_for_a_request());
+            const std::pair progress(left, service_.value().small_writes());
+            if (std::exchange(service_progress_, progress) != progress) enter_service();
             return left == 0;
         }
         case Phase::Operator:
+            // A new leader may refuse changes until it has committed an entry of its term.
+            if (can_.may_wait_for_write && world_.now() >= next_write_) {
+                clients_.start_probe();
+                next_write_ = world_.now() + setup_.options.election_timeout_max;
+            }
             return parts_.requests.done();
         case Phase::CatchUp:
         case Phase::Rest:
@@ -81,52 +115,57 @@ bool RecoveryCheck::phase_done() {
     return questions_.at_rest() && !faults_.replacing();
 }
 
-void RecoveryCheck::enter(Phase phase, Duration limit) {
+void RecoveryCheck::enter(Phase phase, Duration limit, const std::optional<Duration>& given) {
     phase_ = phase;
     phase_time_ = limit;
     phase_limit_ = world_.now() + limit;
-}
-
-// Any other limit was chosen for this scenario, with its links and disks.
-bool RecoveryCheck::has_default_limit() const {
-    const auto limit = phase_ == Phase::Leader ? &LivenessSetup::leader_within
-                       : phase_ == Phase::CatchUp || phase_ == Phase::Rest
-                           ? &LivenessSetup::caught_up_within
-                           : &LivenessSetup::commit_within;
-    return setup_.liveness.*limit == default_liveness(setup_).*limit;
+    is_hard_ = given.has_value();
+    const bool may_elect =
+        phase != Phase::CatchUp && phase != Phase::Rest && leaders_can_win(setup_);
+    earliest_stall_ = world_.now() + (may_elect ? service_limits_.limit : Duration());
+    next_write_ = world_.now() + setup_.options.election_timeout_max;
 }
 
 bool RecoveryCheck::begin_next_phase() {
-    const LivenessSetup& owed = setup_.liveness;
+    const LivenessSetup& given = setup_.liveness;
+    const Duration round_trip = slowest_round_trip(setup_).time();
     switch (phase_) {
+        case Phase::Majority:
+            end_minority_faults_();
+            clients_.forget_probe();
+            enter(Phase::Leader, limits_.leader_within, given.leader_within);
+            return true;
         case Phase::Leader:
-            enter(Phase::Commit, owed.commit_within);
+            enter(Phase::Commit, limits_.commit_within, given.commit_within);
             return true;
         case Phase::Commit:
-            enter(Phase::ReadBack, setup_.workload.operation_timeout + owed.commit_within);
+            enter(Phase::ReadBack, setup_.workload.operation_timeout + limits_.commit_within,
+                  given.commit_within);
             return true;
         case Phase::ReadBack:
-            enter(Phase::CatchUp, owed.caught_up_within);
-            next_write_ = world_.now() + setup_.options.election_timeout_max;
+            enter(Phase::CatchUp, limits_.caught_up_within, given.caught_up_within);
             // Otherwise the disks have told who is a member, even if all servers were down.
             if (!can_.shows_core) faults_.start_members();
             return true;
         case Phase::CatchUp:
             parts_.on_caught_up();
             service_.emplace(setup_, world_, clients_, parts_.seed);
-            enter(Phase::Service, time_for_a_request());
+            enter_service();
             return true;
         case Phase::Service:
-            if (can_.guards_admin_requests && every_server_can_win(setup_)) {
+            if (why_no_admin_requests() == nullptr) {
                 // One transfer and two membership changes. An election may follow each of them.
-                enter(Phase::Operator, recovery_time(setup_) * 3);
+                const Duration least =
+                    can_.shows_core
+                        ? Duration()
+                        : given.stuck_after.value_or(default_limits(setup_).caught_up_within);
+                enter(Phase::Operator, std::max(recovery_time(setup_) * 3, least), std::nullopt);
                 return true;
             }
             [[fallthrough]];
         case Phase::Operator:
             // The slowest member must still store what the recovery itself has written.
-            enter(Phase::Rest, owed.caught_up_within + slowest_exchange(setup_) * 2);
-            next_write_ = world_.now() + setup_.options.election_timeout_max;
+            enter(Phase::Rest, limits_.caught_up_within + round_trip * 2, given.caught_up_within);
             return true;
         case Phase::Rest:
             break;
@@ -136,10 +175,30 @@ bool RecoveryCheck::begin_next_phase() {
 
 // A short commit_within is meant for the first answer, which needs no certain server. Servers that
 // show no state may not have caught up yet.
-Duration RecoveryCheck::time_for_a_request() const {
-    const LivenessSetup& owed = setup_.liveness;
-    return std::max(owed.commit_within, default_liveness(setup_).commit_within) +
-           (can_.shows_state ? Duration() : owed.caught_up_within);
+void RecoveryCheck::enter_service() {
+    const Duration usual = default_limits(setup_).commit_within;
+    const Duration catching_up = can_.shows_state ? Duration() : limits_.caught_up_within;
+    enter(Phase::Service, std::max(limits_.commit_within, usual) + catching_up,
+          limits_.commit_within >= usual ? setup_.liveness.commit_within : std::nullopt);
+}
+
+const char* RecoveryCheck::why_no_admin_requests() const {
+    if (!can_.simulated || !can_.admin_requests) return "";
+    if (!can_.completes_admin_requests) {
+        return "the library does not declare WT_COMPLETES_ORDERS in wavetank_traits";
+    }
+    if (!can_.shows_state) return "a whole store does not show its leader";
+    if (!every_server_can_win(setup_)) return "some servers are too slow to win an election";
+    return has_time_to_spare(setup_) ? nullptr : kLittleTimeToSpare;
+}
+
+void RecoveryCheck::list_checks(Checks& checks) const {
+    if (setup_.liveness.bare_majority_first) {
+        checks.made_if(bare_majority_skipped_.empty(), "the service of a bare majority",
+                       bare_majority_skipped_);
+    }
+    const char* why = why_no_admin_requests();
+    if (why != nullptr && *why != '\0') checks.skipped("admin requests after the recovery", why);
 }
 
 // A client writes again if the cluster has waited for that during a whole election timeout. Such a
@@ -155,27 +214,35 @@ void RecoveryCheck::write_if_needed() {
 }
 
 RecoveryCheck::Stall RecoveryCheck::stall() const {
-    const LivenessSetup& owed = setup_.liveness;
+    const RecoveryLimits& owed = limits_;
     std::string what;
     Subject subject;
+    if (phase_ == Phase::Majority) {
+        subject.add(clients_.probe());
+        return {"no client is served within " + to_string(phase_time_) +
+                    ", although a majority works and is connected",
+                std::move(subject), false, kServiceRule};
+    }
     if (phase_ == Phase::Leader) {
         what = fmt::format("no leader {} after the faults stopped", to_string(owed.leader_within));
     } else if (phase_ == Phase::Commit && clients_.probe_answered()) {
         what = "the configuration is still joint after " + to_string(owed.commit_within);
     } else if (phase_ == Phase::Commit) {
-        what = fmt::format("the {} answered no client operation within {}",
-                           can_.shows_state ? "leader" : "cluster", to_string(owed.commit_within));
+        const bool has_leader = can_.shows_state && current_leader(world_);
+        what = fmt::format("the {} answered no client operation within {}{}",
+                           has_leader ? "leader" : "cluster", to_string(owed.commit_within),
+                           can_.shows_state && !has_leader ? ", and has no leader" : "");
         subject.add(clients_.probe());
     } else if (phase_ == Phase::ReadBack) {
         what = fmt::format("{} keys cannot be read within {}", clients_.keys_unread(),
                            to_string(owed.commit_within));
         subject.add(clients_.probe());
     } else if (phase_ == Phase::Service) {
-        what = service_.value().missing() + " within " + to_string(time_for_a_request());
+        what = service_.value().missing() + " within " + to_string(phase_time_);
         subject.add(clients_.probe());
     } else if (phase_ == Phase::Operator) {
         what = fmt::format("{}, {} after the operator's first request", parts_.requests.missing(),
-                           to_string(recovery_time(setup_) * 3));
+                           to_string(phase_time_));
     } else if (!can_.shows_state) {
         what = fmt::format("{} operations are still open after {}", clients_.counts().open,
                            to_string(owed.caught_up_within));

@@ -1,14 +1,19 @@
 // After the faults have ended, the cluster must work again. This checks it in phases, each with a
 // time limit (LivenessSetup), and makes the operations and requests that the phases need.
-// A default limit starts again while the cluster waits for data (slow_work.h).
+// A limit that the user has written is hard. Any other starts again at each progress (slow_work.h).
 #pragma once
 
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 
 #include "sim/fault/faults.h"
+#include "sim/observe/checks.h"
+#include "sim/record/oracles.h"
 #include "sim/record/run_record.h"
+#include "sim/run/client_limits.h"
 #include "sim/run/service_probe.h"
 #include "sim/run/slow_work.h"
 #include "sim/setup/setup.h"
@@ -25,6 +30,7 @@ class RecoveryCheck {
         std::string what;
         Subject subject;
         bool is_slow = false;  // it still waits for data, so it may not be stuck
+        std::string_view rule = kLivenessRule;
     };
     // All must outlive this object.
     struct Parts {
@@ -48,10 +54,13 @@ class RecoveryCheck {
     bool is_size_refused() const { return service_ && service_->is_size_refused(); }
     bool has_left_out_reads() const { return service_ && service_->has_left_out_reads(); }
     bool has_excused_a_wait() const { return has_excused_; }
+    // Adds the checks that depend on what the system promises.
+    void list_checks(Checks& checks) const;
 
  private:
     enum class Phase : uint8_t {
-        Leader,    // a leader must be elected
+        Majority,  // a bare majority must serve a client, with LivenessSetup::bare_majority_first
+        Leader,    // then a leader must be elected
         Commit,    // then an operation answered, and a joint configuration left
         ReadBack,  // then all keys read, with WorkloadSetup::new_keys_every
         CatchUp,   // then all members equal, also replaced ones
@@ -59,18 +68,24 @@ class RecoveryCheck {
         Operator,  // then the operator's requests must succeed
         Rest,      // then all members equal again
     };
+    void begin_bare_majority();
     void poll();
+    bool majority_phase_done();
     bool phase_done();
     // False after the last phase.
     bool begin_next_phase();
-    void enter(Phase phase, Duration limit);
-    bool has_default_limit() const;
+    // `given` is the limit of the scenario on which this one is based, if there is any.
+    void enter(Phase phase, Duration limit, const std::optional<Duration>& given);
+    void enter_service();
+    // Null if they must succeed.
+    const char* why_no_admin_requests() const;
     void write_if_needed();
-    Duration time_for_a_request() const;
     Stall stall() const;
 
     const Parts parts_;
-    const Setup& setup_ = parts_.setup;
+    const Setup setup_ = in_recovery(parts_.setup);
+    const RecoveryLimits limits_ = recovery_limits(setup_);
+    const ServiceJudge::Setup service_limits_ = service_of(setup_);
     World& world_ = parts_.world;
     Faults& faults_ = parts_.faults;
     Clients& clients_ = parts_.clients;
@@ -80,13 +95,17 @@ class RecoveryCheck {
     Instant began_;
     Duration phase_time_;
     Instant phase_limit_;
+    bool is_hard_ = false;
+    Instant earliest_stall_;  // until then, elections and a client's search explain the wait
+    std::function<void()> end_minority_faults_;
+    std::string bare_majority_skipped_ = "the run has ended before";  // why; empty if it has served
     SlowWork slow_work_{setup_.options.election_timeout_min};
     bool has_excused_ = false;
     Instant next_write_;        // see write_if_needed
     uint64_t commit_seen_ = 0;  // by its last call
     std::size_t keys_unread_ = 0;
     std::optional<ServiceProbe> service_;
-    std::size_t requests_left_ = 0;
+    std::pair<std::size_t, uint32_t> service_progress_;  // requests left, and small writes
 };
 
 }  // namespace wavetank

@@ -10,13 +10,10 @@ namespace {
 
 constexpr int64_t kElectionsInVain = 5;
 
-Duration slowest(const LinkQuality& link) {
-    const Duration latency = largest_latency(link.latency);
-    if (link.bytes_per_second == 0) return latency;
-    return latency + transfer_time(link.queue_bytes_max, link.bytes_per_second);
+Duration queue_of(const LinkQuality& link) {
+    if (link.bytes_per_second == 0) return {};
+    return transfer_time(link.queue_bytes_max, link.bytes_per_second);
 }
-
-}  // namespace
 
 // Each side has a message and the end of a write as inputs, and each waits for two turns at most.
 Duration turns_of_exchange(const Setup& setup) {
@@ -31,19 +28,32 @@ Duration turns_of_exchange(const Setup& setup) {
     return turn * 8;
 }
 
-Duration slowest_exchange(const Setup& setup) {
-    Duration link = slowest(setup.network);
-    for (const LinkSetup& own : setup.links) link = std::max(link, slowest(own.quality));
-    Duration disk = largest_latency(setup.disk.write);
+}  // namespace
+
+RoundTrip usual_round_trip(const Setup& setup) {
+    return {.link = largest_latency(setup.network.latency) + setup.regions.farthest(),
+            .queue = queue_of(setup.network),
+            .disk = largest_latency(setup.disk.write),
+            .turns = turns_of_exchange(setup),
+            .client = largest_latency(setup.client_network.latency) + setup.regions.farthest()};
+}
+
+RoundTrip slowest_round_trip(const Setup& setup) {
+    RoundTrip trip = usual_round_trip(setup);
+    for (const LinkSetup& own : setup.links) {
+        trip.link =
+            std::max(trip.link, largest_latency(own.quality.latency) + setup.regions.farthest());
+        trip.queue = std::max(trip.queue, queue_of(own.quality));
+    }
     for (const DiskSetup& own : setup.disks)
-        disk = std::max(disk, largest_latency(own.quality.write));
-    return (link + setup.regions.farthest()) * 2 + disk * 2 + turns_of_exchange(setup);
+        trip.disk = std::max(trip.disk, largest_latency(own.quality.write));
+    return trip;
 }
 
 Duration recovery_time(const Setup& setup) {
     const Duration patience = longest_election_timeout(setup);
     const Duration handicap = patience * int64_t{Options::kPriorityMax};
-    const Duration election = patience + slowest_exchange(setup) * 3;
+    const Duration election = patience + slowest_round_trip(setup).time() * 3;
     return handicap + election * kElectionsInVain + setup.options.lease_duration * 2;
 }
 

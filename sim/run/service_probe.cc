@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/run/client_limits.h"
+#include "sim/run/recovery_time.h"
 #include "sim/world/members.h"
 
 namespace wavetank {
@@ -57,7 +58,7 @@ ServiceProbe::ServiceProbe(const Setup& setup, World& world, Clients& clients, u
       world_(world),
       client_(clients.prober()),
       first_serves_(!setup.system.can().shows_state),
-      patience_(WorkloadSetup().request_timeout + slowest_command(setup)),
+      patience_(WorkloadSetup().request_timeout + usual_round_trip(setup).command()),
       patience_max_(patience_ * 8),
       pause_(std::min(setup.workload.think.base, milliseconds(20))),
       next_at_(world.now() + pause_) {
@@ -119,6 +120,7 @@ void ServiceProbe::take_small_write(const Client::Attempt& attempt) {
     const ServerId refuser = std::exchange(small_write_, std::nullopt).value().first;
     const std::pair before(serving_, serving_term_);
     note_server(attempt);
+    if (attempt.answered) ++small_writes_;
     is_size_refused_ =
         attempt.answered && serving_ == refuser && std::pair(serving_, serving_term_) == before;
     if (is_size_refused_) plan(0);

@@ -11,6 +11,7 @@
 // that one is nearly as large as the largest write that was acknowledged in the run.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <string>
@@ -31,6 +32,9 @@ class ServiceProbe {
     std::string missing() const;
     // Empty, or a clause to append if the size of that request may be the cause.
     std::string advice() const;
+    // How many were answered after a large write was refused; it counts only the first two. The
+    // proof needs a second one if the leader has changed since the probe began.
+    uint32_t small_writes() const { return std::min(small_writes_, 2U); }
     bool is_size_refused() const { return is_size_refused_; }
     bool has_left_out_reads() const { return has_left_out_reads_; }
 
@@ -63,6 +67,7 @@ class ServiceProbe {
     ServerId serving_;  // has served the last request that was answered
     Term serving_term_;
     std::optional<Client::Extra> small_write_;  // is made before the present request is repeated
+    uint32_t small_writes_ = 0;
     bool is_size_refused_ = false;
     bool has_left_out_reads_ = false;  // that got no answer before
 };

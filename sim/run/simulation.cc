@@ -118,9 +118,7 @@ class Simulation::Impl {
     void judge_evidence();
     void judge_figures(RunRecord* record);
     void record_notes(RunRecord* record);
-    bool is_stuck() const {
-        return findings_.has_known(kLivenessRule) || findings_.has_known(kProgressRule);
-    }
+    bool is_stuck() const { return has_stalled_ || findings_.has_known(kProgressRule); }
 
     const Setup setup_;
     const std::unique_ptr<SystemLibrary> library_;  // null: the servers are our own core
@@ -170,6 +168,7 @@ class Simulation::Impl {
     bool cut_short_ = false;        // the run could not go on, but has not failed
     uint64_t answered_ = 0;         // operations with an answer from before the recovery
     bool recovery_judged_ = false;  // it has succeeded or failed
+    bool has_stalled_ = false;      // it has failed
     uint64_t health_version_ = UINT64_MAX;
 };
 
@@ -403,7 +402,8 @@ void Simulation::Impl::heal() {
         // All servers that can start do, and clients continue. Lost entries that were replaced
         // would show now.
         phase_ = Phase::Aftermath;
-        agenda_.at(world_.now() + setup_.liveness.leader_within, [this] { phase_ = Phase::Over; });
+        agenda_.at(world_.now() + recovery_limits(setup_).leader_within,
+                   [this] { phase_ = Phase::Over; });
         return;
     }
     phase_ = Phase::Recovery;
@@ -414,6 +414,7 @@ void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
     if (stall && stall->is_slow)
         return cut_short("the recovery still waits for slow links or disks: " + stall->what);
     recovery_judged_ = true;
+    has_stalled_ = stall.has_value();
     if (stall) fail_liveness(*std::move(stall));
     phase_ = Phase::Over;
 }
@@ -421,10 +422,10 @@ void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
 void Simulation::Impl::fail_liveness(RecoveryCheck::Stall stall) {
     std::string& what = stall.what;
     const std::string excuse = timing_.excuse("");
-    if (!excuse.empty()) return findings_.unknown(kLivenessRule, what + "; " + excuse);
+    if (!excuse.empty()) return findings_.unknown(stall.rule, what + "; " + excuse);
     for (uint32_t i = 0; i < world_.servers(); ++i)
         what += fmt::format("\nserver {}\n{}", i + 1, world_.node(i).describe());
-    findings_.report(kLivenessRule, what, questions_.who_waits(), std::move(stall.subject));
+    findings_.report(stall.rule, what, questions_.who_waits(), std::move(stall.subject));
 }
 
 FinalState Simulation::Impl::final_state() const {
@@ -513,7 +514,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     }
     if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
     if (timeline_.is_cut_short()) checks.skipped("the later steps", "an earlier step timed out");
-    // Our own core must carry out such requests after the recovery; a library need not answer them.
+    // Our own core must answer such requests after the recovery; a library need not.
     if (setup_.nemesis && !can_.guards_admin_requests) {
         const RunCounts& counts = world_.counts();
         if (setup_.nemesis->change_members > 0) {
@@ -537,14 +538,12 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     }
     if (recovery_.is_size_refused()) {
         checks.skipped(kCheckOfLargeCommands, "the system refuses them");
-    } else if (recovery_judged_ && largest_value(setup_) > carried_value_bytes(setup_)) {
+    } else if (recovery_judged_ &&
+               largest_value(setup_) > carried_value_bytes(in_recovery(setup_))) {
         checks.skipped("values of the full size in the recovery",
                        "a link, disk or processor may be too slow for them");
     }
-    if (can_.guards_admin_requests && !every_server_can_win(setup_)) {
-        checks.skipped("admin requests after the recovery",
-                       "some servers are too slow to win an election");
-    }
+    recovery_.list_checks(checks);
 }
 
 std::vector<Check> Simulation::Impl::judge() {

@@ -12,7 +12,7 @@ void SlowWork::look(const World& world) {
     next_look_ = world.now() + period_;
     const Capabilities& can = world.node(0).capabilities();
     if (!can.simulated) return;
-    const bool fetches = can.shows_core && catches_up(world);
+    const bool fetches = catches_up(world);
     if (is_congested(world) || fetches) seen_at_ = world.now();
 }
 
@@ -29,18 +29,39 @@ bool SlowWork::is_congested(const World& world) {
 }
 
 bool SlowWork::catches_up(const World& world) {
-    stored_.resize(world.servers());
+    reached_.resize(world.servers());
     bool found = false;
     for (uint32_t i = 0; i < world.servers(); ++i) {
-        if (!world.node(i).running()) continue;
-        const MemoryStorage& storage = world.node(i).storage();
-        const auto partial = storage.partial();
-        const Stored now{storage.last_index(), partial ? partial->bytes : 0};
-        const Stored before = std::exchange(stored_[i], now);
-        found |= now.snapshot_bytes > before.snapshot_bytes ||
-                 (now.last > before.last && now.last < wanted_);
+        if (world.node(i).running()) found |= catches_up(world.node(i), reached_[i]);
     }
     if (const auto leader = current_leader(world)) wanted_ = world.node(*leader).facts().last;
+    return found;
+}
+
+bool SlowWork::catches_up(const Node& node, Reached& most) const {
+    const ServerFacts facts = node.facts();
+    Reached now{node.starts(), most.cut_in, facts.last, facts.commit, facts.applied, {}};
+    if (node.capabilities().shows_core) {
+        now.last = node.storage().last_index();
+        if (const auto partial = node.storage().partial()) {
+            now.transfer = {facts.term, partial->meta.index()};
+            now.snapshot_bytes = partial->bytes;
+        }
+    }
+    if (now.starts != most.starts) most = now;
+    // A leader replaces entries only once.
+    if (now.last < most.last && most.cut_in < facts.term) {
+        most.cut_in = facts.term;
+        most.last = now.last;
+    }
+    if (now.snapshot_bytes > 0 && std::exchange(most.transfer, now.transfer) != now.transfer)
+        most.snapshot_bytes = now.snapshot_bytes;
+    bool found = now.snapshot_bytes > most.snapshot_bytes;
+    most.snapshot_bytes = std::max(most.snapshot_bytes, now.snapshot_bytes);
+    for (const auto index : {&Reached::last, &Reached::commit, &Reached::applied}) {
+        found |= now.*index > most.*index && now.*index < wanted_;
+        most.*index = std::max(most.*index, now.*index);
+    }
     return found;
 }
 

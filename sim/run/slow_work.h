@@ -1,16 +1,16 @@
-// Slow is not stuck. The time limits of the service and of the recovery do not grow with the data
-// that a scenario moves. So this notes when the cluster was last seen waiting for data:
+// Slow is not stuck. A time limit that the user has not written starts again whenever the cluster
+// is seen at work, whatever its Raft is:
 //
+//   - a server that is behind has stored, committed or applied more than ever before;
 //   - a link of limited bandwidth delayed messages for much of the time, or its queue overflowed;
-//   - a disk of limited bandwidth was busy;
-//   - a server stored more of the log or of a snapshot, but still lacks older entries.
+//   - a disk of limited bandwidth was busy.
 //
-// The last case counts only for our own core, whose oracles check that it sends as fast as it may.
-// A cluster that is stuck shows none of these.
+// A cluster that is stuck shows none of these, even if it repeats the same work for ever.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "sim/network/storm_watch.h"
@@ -34,21 +34,28 @@ class SlowWork {
     }
 
  private:
-    struct Stored {
+    // The most that a server has reached since its start.
+    struct Reached {
+        uint64_t starts = 0;
+        Term cut_in;  // the term in which its log last became shorter
         LogIndex last;
-        uint64_t snapshot_bytes = 0;  // of one that is arriving
+        LogIndex commit;
+        LogIndex applied;
+        std::pair<Term, LogIndex> transfer;  // of a snapshot that is arriving
+        uint64_t snapshot_bytes = 0;
     };
     WAVETANK_RARE void look(const World& world);
     bool is_congested(const World& world);
     bool catches_up(const World& world);
+    bool catches_up(const Node& node, Reached& most) const;
 
     const Duration period_;
     Instant next_look_;
     std::optional<Instant> seen_at_;
     // At the previous look:
     Network::Congestion congestion_;
-    std::vector<Stored> stored_;  // by position
-    LogIndex wanted_;             // the end of the log that every server should get
+    std::vector<Reached> reached_;  // by position
+    LogIndex wanted_;               // the end of the log that every server should get
 };
 
 // True if the time stands still, but the servers have so many pieces of data that copying them can

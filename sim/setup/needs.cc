@@ -22,7 +22,10 @@ const Need kSimulatedDisk{&Can::simulated, "a simulated disk"};
 const Need kMembershipChanges{&Can::admin_requests, "membership changes"};
 const Need kTransferRequests{&Can::admin_requests, "leadership transfers"};
 const Need kSnapshotRequests{&Can::admin_requests, "snapshots"};
-const Need kLearners{&Can::member_roles, "learners"};
+const Need kLearners{&Can::learners, "learners"};
+const Need kOwnClocks{&Can::own_clocks, "a clock for each server"};
+const Need kLeaderReplacement{&Can::replaces_leaders,
+                              "a Raft that declares WT_REPLACES_USELESS_LEADERS"};
 const Need kShownState{&Can::shows_state, "servers that show their state"};
 const Need kEmptyStart{&Can::starts_empty, "servers that start with an empty disk"};
 const Need kWitnessChanges{&Can::simulated, "membership changes with witnesses"};
@@ -122,7 +125,9 @@ struct ActionNeeds {
     Needs operator()(const ChangeLinks& change) const {
         return change.change == LinkChange::Quality ? needs_of_link(change.quality, "") : Needs{};
     }
-    Needs operator()(const ChangeClock&) const { return {{&Can::simulated, "a simulated clock"}}; }
+    Needs operator()(const ChangeClock&) const {
+        return {{&Can::simulated, "a simulated clock"}, kOwnClocks};
+    }
     Needs operator()(const StartCampaign&) const {
         return {{&Can::shows_core, "an election timer that a step can fire"}};
     }
@@ -168,6 +173,9 @@ Needs needs_of_settings(const Setup& setup) {
     const DiskQuality& disk = setup.disk;
     const auto between_servers = [](const MessageFault& fault) { return fault.from && fault.to; };
     const auto destroys = [](const DiskSetup& own) { return !own.quality.powersafe_overwrite; };
+    const auto is_wrong = [](const ClockSetup& own) {
+        return own.quality.offset != Duration() || own.quality.drift_ppm != 0;
+    };
     const Need earlier_log{&Can::initial_state, "a log from before the run"};
     return needs_among(
         {{setup.servers > kRealServersMax, "servers",
@@ -180,6 +188,12 @@ Needs needs_of_settings(const Setup& setup) {
          {!setup.disks.empty(), "server_disk", kSimulatedDisk},
          {setup.processor.has_value(), "processor", simulated("a processor of a chosen speed")},
          {!setup.clocks.empty(), "clock", simulated("a simulated clock")},
+         {std::ranges::any_of(setup.clocks, is_wrong), "clock", kOwnClocks},
+         {setup.liveness.fast_links_and_disks, "liveness.fast_links_and_disks",
+          simulated("links and disks of a chosen speed")},
+         {setup.liveness.bare_majority_first, "liveness.bare_majority_first",
+          simulated("a minority that stays faulty")},
+         {setup.liveness.bare_majority_first, "liveness.bare_majority_first", kLeaderReplacement},
          {setup.options.lease_duration > Duration(), "options.lease_duration",
           simulated("clocks with a known error")},
          {setup.timers, "timers", {&Can::shows_core, "a simulated store with timers"}},
@@ -198,6 +212,24 @@ Needs needs_of_settings(const Setup& setup) {
          // Only the log tells whether the servers had forgotten the id of a repeated command.
          {setup.workload.repeats > 0, "clients.repeats",
           simulated("commands that are repeated by their id")}});
+}
+
+Needs needs_of_declaration(Declaration declaration) {
+    const Need completes{&Can::completes_admin_requests,
+                         "a Raft that declares WT_COMPLETES_ORDERS"};
+    switch (declaration) {
+        case Declaration::LeaderReplacement:
+            return {kLeaderReplacement};
+        case Declaration::Transfers:
+            return {kTransferRequests, {&Can::transfers, kTransferRequests.words}, completes};
+        case Declaration::MembershipChanges:
+            return {kMembershipChanges, completes};
+        case Declaration::LeaderRemoval:
+            return {kMembershipChanges, {&Can::own_removal, "a leader that can remove itself"}};
+        case Declaration::OldIds:
+            break;
+    }
+    return {kMembershipChanges, {&Can::old_ids, "servers that are added again after a removal"}};
 }
 
 Needs needs_of_application(const Setup& setup) {
@@ -309,12 +341,13 @@ Needs needs_of(const NemesisFault& fault) {
         case Transfer:
         case Snapshot:
             return {{&Can::admin_requests, "admin requests"}};
-        case LossyNetwork:
-        case CorruptNetwork:
         case ClockStep:
         case ClockDrift:
         case ClockFreeze:
         case ClockStrobe:
+            return {kOwnClocks};
+        case LossyNetwork:
+        case CorruptNetwork:
         case StallDisk:
         case LagDisk:
         case OldMessages:
@@ -357,6 +390,7 @@ Needs needs_of_first_members(const Setup& setup) {
 
 Needs needs_of(const Setup& setup) {
     Needs needs = needs_of_application(setup);
+    for (const Declaration each : setup.needs) add_needs(needs_of_declaration(each), &needs);
     if (has_witnesses(setup)) needs.push_back({&Can::member_roles, "witnesses", "members"});
     add_needs(needs_of_first_members(setup), &needs);
     add_needs(needs_of_settings(setup), &needs);

@@ -18,13 +18,35 @@ Duration longest_election_timeout(const Setup& setup) {
     return longest;
 }
 
-LivenessSetup default_liveness(const Setup& setup) {
-    constexpr Duration kUsual = milliseconds(500);
-    const Duration timeout = std::clamp(longest_election_timeout(setup), kUsual, seconds(86'400));
-    LivenessSetup limits;
-    for (Duration* limit : {&limits.leader_within, &limits.commit_within, &limits.caught_up_within})
-        *limit = timeout * (limit->nanos / kUsual.nanos);
-    return limits;
+RecoveryLimits default_limits(const Setup& setup) {
+    const Duration timeout =
+        std::clamp(longest_election_timeout(setup), milliseconds(500), seconds(86'400));
+    return {timeout * 10, timeout * 20, timeout * 40};
+}
+
+RecoveryLimits recovery_limits(const Setup& setup) {
+    const std::optional<Duration>& any = setup.liveness.stuck_after;
+    const RecoveryLimits usual = any ? RecoveryLimits{*any, *any, *any} : default_limits(setup);
+    return {setup.liveness.leader_within.value_or(usual.leader_within),
+            setup.liveness.commit_within.value_or(usual.commit_within),
+            setup.liveness.caught_up_within.value_or(usual.caught_up_within)};
+}
+
+Setup in_recovery(Setup setup) {
+    setup.message_faults.clear();
+    setup.network = without_random_faults(setup.network);
+    setup.client_network = without_random_faults(setup.client_network);
+    for (LinkSetup& link : setup.links) link.quality = without_random_faults(link.quality);
+    if (!setup.liveness.fast_links_and_disks) return setup;
+    const Latency fast{
+        .kind = LatencyKind::Uniform, .base = microseconds(50), .spread = microseconds(100)};
+    setup.network = setup.client_network = LinkQuality{.latency = fast};
+    setup.links.clear();
+    setup.regions = Regions();
+    setup.disk.write = fast;
+    setup.disk.bytes_per_second = 0;
+    setup.disks.clear();
+    return setup;
 }
 
 }  // namespace wavetank

@@ -55,14 +55,28 @@ struct ClockSetup {
 };
 
 // What the cluster must do after the faults have stopped. The first limit counts from the end of
-// the faults, the others from the end of the phase before.
+// the faults, the others from the end of the phase before. A limit that is given is hard; the
+// others follow the progress (sim/run/slow_work.h).
 struct LivenessSetup {
     bool owed = true;
-    Duration leader_within = seconds(5);
-    Duration commit_within = seconds(10);     // a new client operation is answered
-    Duration caught_up_within = seconds(20);  // all servers have applied the same entries
+    std::optional<Duration> leader_within;
+    std::optional<Duration> commit_within;     // a new client operation is answered
+    std::optional<Duration> caught_up_within;  // all servers have applied the same entries
+    bool fast_links_and_disks = false;         // see in_recovery
+    bool bare_majority_first = false;          // it must serve before the others are repaired
+    std::optional<Duration> stuck_after = {};  // replaces the default of each limit
 };
-WAVETANK_FIELDS(LivenessSetup, owed, leader_within, commit_within, caught_up_within);
+WAVETANK_FIELDS(LivenessSetup, owed, leader_within, commit_within, caught_up_within,
+                fast_links_and_disks, bare_majority_first, stuck_after);
+
+// What a Raft must have declared to be judged by a scenario (core/system/wavetank_system.h).
+enum class Declaration : uint8_t {
+    LeaderReplacement,
+    Transfers,
+    MembershipChanges,
+    LeaderRemoval,
+    OldIds,
+};
 
 // What `wavetank measure` does with a scenario.
 struct MeasureSetup {
@@ -166,11 +180,25 @@ struct Setup {
 
     Regions regions;
     MeasureSetup measure;
+    std::vector<Declaration> needs;
 };
 
 // The largest election_timeout_max of all servers.
 Duration longest_election_timeout(const Setup& setup);
+
+struct RecoveryLimits {
+    Duration leader_within;
+    Duration commit_within;
+    Duration caught_up_within;
+    friend bool operator==(const RecoveryLimits&, const RecoveryLimits&) = default;
+};
 // The limits for a file that gives none. They grow with election timeouts above 500 ms.
-LivenessSetup default_liveness(const Setup& setup);
+RecoveryLimits default_limits(const Setup& setup);
+// Those that it gives, and otherwise the default ones.
+RecoveryLimits recovery_limits(const Setup& setup);
+
+// The setup with the links and disks of its recovery. They have no random faults. With
+// LivenessSetup::fast_links_and_disks, all of them are equal, and too fast for any timeout.
+Setup in_recovery(Setup setup);
 
 }  // namespace wavetank

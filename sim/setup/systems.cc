@@ -66,10 +66,15 @@ void leave_out_impossible_parts(Setup* setup) {
         nemesis.lose_disk = std::max(nemesis.lose_disk, nemesis.swap_disk);
     }
     leave_out_impossible_faults(setup);
-    const auto is_unmet = [can = setup->system.can()](const Needs& needs) {
-        return first_unmet(needs, can).has_value();
-    };
+    const Capabilities can = setup->system.can();
+    const auto is_unmet = [&](const Needs& needs) { return first_unmet(needs, can).has_value(); };
     if (is_unmet(needs_of_first_members(*setup))) setup->members.reset();
+    if (!can.own_clocks) setup->clocks.clear();
+    // The margins of the timeouts were drawn for Wavetank's own Raft. Another one may also have
+    // long timeouts of its own, such as 30 s before it sends a snapshot again.
+    setup->liveness.fast_links_and_disks = true;
+    setup->liveness.stuck_after = seconds(60) + setup->options.election_timeout_max * 10;
+    setup->liveness.bare_majority_first = can.replaces_leaders;
     setup->processor.reset();  // a library gets its inputs one by one anyway
     setup->past_entries = 0;
     setup->initial.clear();

@@ -47,24 +47,32 @@ Duration OperatorRequests::patience() const {
 
 bool OperatorRequests::may_ask_again(Duration pause) {
     if (world_.now() < ask_at_) return false;
-    ask_at_ = world_.now() + pause;
+    asked_at_ = world_.now();
+    ask_at_ = asked_at_ + pause;
     return true;
+}
+
+// The last heartbeat has started the followers' election timeouts. When one of them can have ended,
+// the target may have won by chance. Other rules see that in our own core.
+bool OperatorRequests::transfer_is_late() const {
+    const Options& options = world_.node(0).options();
+    const Duration timeout = options.election_timeout_min;
+    return !can_.shows_core &&
+           world_.now() > asked_at_ + std::max(timeout - options.heartbeat_interval, timeout / 2);
 }
 
 void OperatorRequests::transfer(uint32_t leader, const Configuration& members) {
     const ServerId own = world_.node(leader).id();
-    if (own == subject_) {
-        advance(Stage::SameMembers);
-        return;
-    }
+    const Stage next = can_.guards_admin_requests ? Stage::SameMembers : Stage::Demotion;
+    if (own == subject_ && !transfer_is_late()) return advance(next);
     // A change that was in progress may have removed the server meanwhile.
-    if (subject_ && !members.is_voter(subject_)) subject_ = ServerId();
+    if (own == subject_ || !members.is_voter(subject_)) subject_ = ServerId();
     for (const ServerId id : members.voters()) {
         const Node& node = world_.node(id.value() - 1);
         if (!subject_ && id != own && node.running() && node.may_lead()) subject_ = id;
     }
     if (!subject_) {
-        advance(Stage::SameMembers);
+        advance(next);
     } else if (may_ask_again(patience())) {
         faults_.carry_out(TransferLeadership{Target{TargetKind::Servers, {subject_}, 1}});
     }
@@ -96,6 +104,29 @@ void OperatorRequests::change_role(uint32_t leader, const Configuration& members
     } else {
         faults_.ask_for(wanted.value());
     }
+}
+
+// The subject is a follower, because not every leader can remove itself.
+void OperatorRequests::change_library_role(uint32_t leader, const Configuration& members,
+                                           bool to_voter) {
+    const ServerId own = world_.node(leader).id();
+    if (!to_voter && (!subject_ || (subject_ == own && members.is_voter(own)))) {
+        const auto other =
+            std::ranges::find_if(members.voters(), [&](ServerId id) { return id != own; });
+        subject_ = other == members.voters().end() ? ServerId() : *other;
+    }
+    if (!subject_ || (to_voter && !may_be_added(world_, subject_.value() - 1) && !can_.learners))
+        return advance(Stage::Answers);
+    if (members.is_voter(subject_) == to_voter) {
+        if (members == world_.committed_configuration().configuration)
+            advance(to_voter ? Stage::Answers : Stage::Promotion);
+        return;
+    }
+    if (!may_ask_again(patience())) return;
+    Configuration::Members wanted = members.members();
+    std::erase(to_voter ? wanted.learners : wanted.voters, subject_);
+    if (to_voter || can_.learners) (to_voter ? wanted.voters : wanted.learners).push_back(subject_);
+    faults_.ask_for(wanted);
 }
 
 // A server is busy with a snapshot only for a while.
@@ -141,7 +172,9 @@ bool OperatorRequests::done() {
             break;
         case Stage::Demotion:
         case Stage::Promotion:
-            if (!subject_) {
+            if (!can_.shows_core) {
+                change_library_role(*leader, members, stage_ == Stage::Promotion);
+            } else if (!subject_) {
                 advance(Stage::Answers);
             } else {
                 change_role(*leader, members, stage_ == Stage::Promotion);
@@ -150,18 +183,20 @@ bool OperatorRequests::done() {
         case Stage::Answers:
             break;
     }
-    return stage_ == Stage::Answers && get_answers(*leader);
+    return stage_ == Stage::Answers && (!can_.guards_admin_requests || get_answers(*leader));
 }
 
 std::string OperatorRequests::missing() const {
     const uint32_t subject = subject_.value();
     switch (stage_) {
         case Stage::Transfer:
-            return fmt::format("the leadership is not transferred to server {}", subject);
+            return fmt::format("the leadership is not transferred to server {}{}", subject,
+                               can_.shows_core ? "" : " before an election timeout");
         case Stage::SameMembers:
             return "a membership change that changes nothing is not done";
         case Stage::Demotion:
-            return fmt::format("server {} does not become a learner", subject);
+            return fmt::format("server {} {}", subject,
+                               can_.learners ? "does not become a learner" : "is not removed");
         case Stage::Promotion:
             return fmt::format("server {} does not become a voter again", subject);
         case Stage::Answers:

@@ -3,6 +3,9 @@
 // nothing, the demotion of a voter to a learner, and its promotion. All of these must succeed,
 // because a cluster must also be operable and not only serve clients. At last it repeats each kind
 // of request at each server that has not answered the last one.
+//
+// A library gets only the transfer, the demotion and the promotion, as far as it supports them.
+// Without learners, the voter is removed and added again.
 #pragma once
 
 #include <optional>
@@ -41,14 +44,18 @@ class OperatorRequests {
     // True if the last request was at least its `pause` ago; the next one comes after this `pause`.
     bool may_ask_again(Duration pause);
     void transfer(uint32_t leader, const Configuration& members);
+    bool transfer_is_late() const;
+    void change_library_role(uint32_t leader, const Configuration& members, bool to_voter);
     void keep_members(const Configuration& members);
     void change_role(uint32_t leader, const Configuration& members, bool to_voter);
 
     World& world_;
     Faults& faults_;
-    Stage stage_ = Stage::Transfer;
+    const Capabilities can_ = world_.node(0).capabilities();
+    Stage stage_ = can_.transfers ? Stage::Transfer : Stage::Demotion;
     ServerId subject_;  // the voter that is the target of the requests
     Instant ask_at_;
+    Instant asked_at_;
     std::optional<Asked> repeated_;
     uint64_t looks_ = 0;
     // In deliveries, not in events: a request ends a turn, and must come at the same moment when

@@ -203,6 +203,7 @@ class Clients final : public ClientPort {
     // Starts the probe, which is a put, unless one is in progress.
     void start_probe();
     bool probe_answered() const { return probe_answered_; }
+    void forget_probe() { probe_answered_ = false; }
     // With WorkloadSetup::new_keys_every: lets the probe read each key that a client has drawn.
     // Returns true once all reads are answered; each call repeats those that were not.
     bool read_back();

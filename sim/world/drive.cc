@@ -71,6 +71,12 @@ void Drive::release() {
     busy_until_ = std::max(busy_until_, done);
 }
 
+void Drive::set_standing(const DiskQuality& quality) {
+    standing_ = quality;
+    latency_ = LatencySampler(quality.write);
+    bytes_per_second_ = quality.bytes_per_second;
+}
+
 void Drive::slow_down(const DiskChange& change) {
     slow_until_ = Instant::never();
     if (change.write) latency_ = LatencySampler(*change.write);
@@ -80,8 +86,7 @@ void Drive::slow_down(const DiskChange& change) {
 bool Drive::mend() {
     if (slow_until_ != Instant::never()) return false;
     slow_until_ = busy_until_;
-    latency_ = LatencySampler(standing_.write);
-    bytes_per_second_ = standing_.bytes_per_second;
+    set_standing(standing_);
     return true;
 }
 

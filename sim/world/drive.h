@@ -48,6 +48,8 @@ class Drive {
     uint64_t errors() const { return errors_; }
     void on_error() { ++errors_; }
 
+    // For the writes that begin from now on.
+    void set_standing(const DiskQuality& quality);
     void slow_down(const DiskChange& change);
     // False if it was not slow.
     bool mend();
@@ -57,7 +59,7 @@ class Drive {
  private:
     World& world_;
     const uint32_t position_;
-    const DiskQuality standing_;
+    DiskQuality standing_;
     LatencySampler latency_;
     uint64_t bytes_per_second_;  // 0: unlimited
     uint32_t incarnation_ = 0;

@@ -6,28 +6,26 @@
 namespace wavetank {
 namespace {
 
-// A run of at most 10 s: the last liveness requirement ends after 9 s, plus the interval of the
-// last check.
+// Faults of at most 10 s: they end after 9 s, plus the interval of the last check.
 wavetank::Setup ten_seconds() {
     wavetank::Setup setup;
     setup.duration = seconds(9);
-    setup.liveness.owed = false;
     return setup;
 }
 
-TEST(LongestRun, CountsTheTimelineAndWhatIsOwed) {
+TEST(LongestRun, CountsTheTimeline) {
     wavetank::Setup setup = ten_seconds();
     EXPECT_EQ(longest_run(setup), seconds(10));
-    setup.liveness = {true, seconds(1), seconds(2), seconds(3)};
-    EXPECT_EQ(longest_run(setup), seconds(16));
     Step step;
     step.after = seconds(4);
     step.when = Expect{};
     step.within = seconds(5);
     setup.timeline = {step, step};
-    EXPECT_EQ(longest_run(setup), seconds(25));
+    EXPECT_EQ(longest_run(setup), seconds(19));
     setup.timeline[0].at = seconds(10);
-    EXPECT_EQ(longest_run(setup), seconds(31));
+    EXPECT_EQ(longest_run(setup), seconds(25));
+    setup.timeline.push_back({.action = MakeBackup{.within = seconds(2)}});
+    EXPECT_EQ(longest_run(setup), seconds(27));
 }
 
 TEST(ClockError, IsOffsetAndDriftOverTheWholeRun) {

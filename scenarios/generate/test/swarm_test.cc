@@ -10,6 +10,7 @@
 #include "scenarios/generate/clock_error.h"
 #include "scenarios/generate/swarm_profiles.h"
 #include "sim/run/recovery_time.h"
+#include "sim/run/simulation.h"
 
 namespace wavetank {
 namespace {
@@ -156,11 +157,14 @@ TEST(Swarm, ARunWithoutFaultsHasTimeForAnAnswerOrNeedsNone) {
 }
 
 // In this seed, a follower needs 90 s for a snapshot of 300 request ids in pieces of 16 bytes.
-TEST(Swarm, GivesTimeForASnapshotFullOfRequestIds) {
+TEST(Swarm, WaitsForASnapshotFullOfRequestIds) {
     const wavetank::Setup setup = draw_swarm(768'840'354);
     ASSERT_GT(setup.workload.repeats, 0U);
     ASSERT_EQ(setup.options.snapshot_piece_bytes, 16U);
-    EXPECT_GT(setup.liveness.caught_up_within, seconds(180));
+    EXPECT_FALSE(setup.liveness.caught_up_within);
+    const RunRecord record = run_simulation(setup, 768'840'354);
+    EXPECT_EQ(record.verdict, Verdict::Pass);
+    EXPECT_GT(record.ended, Instant{} + setup.duration + recovery_limits(setup).caught_up_within);
 }
 
 TEST(Swarm, OptionsAndMembersAreValid) {

@@ -11,6 +11,13 @@ template <>
 inline constexpr EnumName<CrashRule> kNames<CrashRule>[] = {
     {"LOSE_ALL", CrashRule::LoseAll}, {"IN_ORDER", CrashRule::InOrder}, {"TORN", CrashRule::Torn}};
 template <>
+inline constexpr EnumName<Declaration> kNames<Declaration>[] = {
+    {"LEADER_REPLACEMENT", Declaration::LeaderReplacement},
+    {"TRANSFERS", Declaration::Transfers},
+    {"MEMBERSHIP_CHANGES", Declaration::MembershipChanges},
+    {"LEADER_REMOVAL", Declaration::LeaderRemoval},
+    {"OLD_IDS", Declaration::OldIds}};
+template <>
 inline constexpr EnumName<MessageFate> kNames<MessageFate>[] = {
     {"LOST", MessageFate::Lost},
     {"DUPLICATED", MessageFate::Duplicated},

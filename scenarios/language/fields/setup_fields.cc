@@ -341,7 +341,7 @@ void read_setup_fields(const Block& file, Setup* setup) {
     list_past_and_clients(f);
     if (mistakes == file.notes().mistakes.size()) check_initial_states(file, *setup);
     read_regions(file, setup);
-    setup->liveness = default_liveness(*setup);
+    file.read("needs", &setup->needs);
     list_end(f);
     check_end(file, *setup);
     for (const Block& block : file.children("known_failure"))
@@ -362,8 +362,8 @@ void print_conditions(const Setup& given, TextTree* tree) {
 }
 
 void print_end(const Setup& setup, TextTree* tree) {
-    Setup usual;
-    usual.liveness = default_liveness(setup);
+    const Setup usual;
+    for (const Declaration need : setup.needs) tree->add("needs", need);
     list_end(FieldPrinter<Setup>(tree, setup, usual, *scenario::Scenario::descriptor()));
     print_known_failures(setup.known_failures, tree);
     print_measure(setup.measure, tree);

@@ -286,6 +286,11 @@ step { expect { metric: VOTERS min: 1 max: 2 } }
 step { expect { metric: LOG_ENTRIES min: 5 } }
 step { expect { metric: BYTES min: 0 } }
 step { expect { metric: TERM min: 1 max: 2 since_mark: true } }
+needs: LEADER_REPLACEMENT
+needs: TRANSFERS
+needs: MEMBERSHIP_CHANGES
+needs: LEADER_REMOVAL
+needs: OLD_IDS
 nemesis {
     interval { constant: "1s" }
     duration { constant: "2s" }
@@ -340,7 +345,15 @@ nemesis {
     active_max: 16
 }
 duration: "11s"
-liveness { owed: false leader_within: "1s" commit_within: "2s" caught_up_within: "3s" }
+liveness {
+    owed: false
+    leader_within: "1s"
+    commit_within: "2s"
+    caught_up_within: "20s"
+    fast_links_and_disks: true
+    bare_majority_first: true
+    stuck_after: "4s"
+}
 linearizability { expansions_max: 1 bytes_max: 2 }
 beyond_limit: true
 events_max: 3

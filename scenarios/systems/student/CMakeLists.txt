@@ -24,6 +24,10 @@ student_system(student_without_empty_entry raft.c STUDENT_WITHOUT_EMPTY_ENTRY)
 student_system(student_that_feigns_transfers that_feigns_transfers.c)
 student_system(student_with_size_limit with_size_limit.c)
 student_system(student_without_transfers without_transfers.c)
+student_system(student_with_promises with_promises.c)
+student_system(student_that_keeps_leading with_promises.c STUDENT_KEEPS_LEADING)
+student_system(student_that_only_transfers with_promises.c STUDENT_TAKES_ORDERS=1)
+student_system(student_that_transfers_by_chance with_promises.c STUDENT_TAKES_ORDERS=0)
 student_system(student_that_renames that_renames.c)
 student_system(student_that_renames_too_early that_renames.c STUDENT_RENAMES_TOO_EARLY)
 
@@ -41,6 +45,11 @@ function(student_bug name seeds finding)
 endfunction()
 student_bug(ignores_disk_errors 1..200 "the term of server . fell")
 student_bug(refuses_too_late 1..60 "refuses a request that is")
+student_bug(keeps_leading 1..200 "service: no client is served within")
+add_test(NAME student_keeps_its_promise COMMAND wavetank run --swarm --system $<TARGET_FILE:student_with_promises>
+         --seeds 1..100 --jobs 1)
+add_test(NAME student_passes_any_raft COMMAND wavetank run any_raft --system $<TARGET_FILE:student_with_promises>
+         --seeds 1..5 --jobs 1)
 
 # Only the crash rules of a rename tell these two apart.
 set(crashes run ${CMAKE_CURRENT_SOURCE_DIR}/crashes_in_elections.textproto --seeds 1..30 --jobs 1)
@@ -72,3 +81,16 @@ student_shows(standstill that_spins second_leads "the time stands still.*verdict
 student_shows(feigned_transfer that_feigns_transfers transfer_is_done "transfer.*verdict fail")
 student_shows(gets_no_random_transfer without_transfers random_transfers "the random faults transfer.*verdict pass")
 student_shows(gets_no_transfer without_transfers transfer "line 2: the system does not support.*verdict unknown")
+student_shows(no_promise that_goes_on second_leads "declare[ \n]+WT_REPLACES_USELESS_LEADERS")
+student_shows(slow_transfer that_transfers_by_chance second_leads "not[ \n]+transferred.*verdict fail")
+student_shows(missing_change that_only_transfers second_leads "is[ \n]+not[ \n]+removed.*verdict fail")
+student_shows(outage that_keeps_leading deaf_leader "service at.*verdict fail")
+student_shows(no_outage with_promises deaf_leader "verdict pass")
+student_shows(slow_follower with_promises far_follower "how long the recovery takes.*verdict pass")
+add_test(NAME student_misses_a_written_bound COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/far_follower.textproto
+         --system $<TARGET_FILE:student> --seed 1 --set liveness.caught_up_within=20s)
+set_tests_properties(student_misses_a_written_bound PROPERTIES PASS_REGULAR_EXPRESSION "not become equal")
+add_test(NAME student_story_has_the_wrong_vote COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/wrong_vote.textproto
+         --system $<TARGET_FILE:student_with_bug> --seed 1)
+set_tests_properties(student_story_has_the_wrong_vote PROPERTIES
+    PASS_REGULAR_EXPRESSION "leader completeness at.*server 1 +votes for server 2")

@@ -21,7 +21,7 @@ ServiceJudge::ServiceJudge(const Setup& setup)
     : setup_(setup), limit_(setup.limit), clients_(setup.clients) {}
 
 std::string ServiceJudge::unchecked_because() const {
-    if (has_excused_) return kSlownessExplainsIt;
+    if (excuse_ != nullptr) return excuse_;
     if (has_checked_) return "";
     if (!setup_.unlimited_because.empty()) return setup_.unlimited_because;
     return "no client waited while a majority could serve it without disturbance, before the "
@@ -40,8 +40,8 @@ void ServiceJudge::on_conditions(bool calm, Instant now, int64_t drift_ppm) {
     wait_anew(now);
 }
 
-void ServiceJudge::excuse(Instant now) {
-    has_excused_ = true;
+void ServiceJudge::excuse(Instant now, const char* reason) {
+    excuse_ = reason;
     wait_anew(now);
 }
 
@@ -82,7 +82,7 @@ std::optional<ServiceJudge::Complaint> ServiceJudge::complaint(Instant now) {
         const Duration counted = setup_.each ? waits : std::min(waits, now - served_at_);
         if (counted <= limit_) continue;
         if (counted <= unlucky_limit_) {
-            has_excused_ = true;
+            excuse_ = kSlownessExplainsIt;
             continue;
         }
         const std::string words = fmt::format(

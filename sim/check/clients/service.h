@@ -6,8 +6,8 @@
 //
 // Raft does not promise this if an answer can take longer than an election timeout, if a server
 // with priority zero may have the longest log, or if a server may lose its vote with its disk. Then
-// nothing is checked, and neither for servers of a library, whose timeouts are not known. If limits
-// are so small that clients displace each other, it is enough that some client is served.
+// nothing is checked, and neither for a library that does not promise it. If limits are so small
+// that clients displace each other, it is enough that some client is served.
 //
 // If messages are lost by chance, a wait beyond the limit proves nothing at first. It is only
 // reported when it is too long for bad luck, too.
@@ -41,7 +41,7 @@ class ServiceJudge {
     // `drift_ppm` is that of the slowest clock, or zero if none is slow.
     void on_conditions(bool calm, Instant now, int64_t drift_ppm = 0);
     // The clients had a reason to wait until `now`.
-    void excuse(Instant now);
+    void excuse(Instant now, const char* reason);
     bool checks_each_client() const { return setup_.each; }
     Duration limit() const { return limit_; }
     // A client of the workload, by position, starts an operation, or ends it with an answer or
@@ -68,7 +68,7 @@ class ServiceJudge {
     Duration limit_;  // these two: with the present clocks
     Duration unlucky_limit_;
     bool has_checked_ = false;
-    bool has_excused_ = false;
+    const char* excuse_ = nullptr;  // for the last long wait
     std::vector<Waiting> clients_;
     std::optional<Instant> calm_since_;
     Instant served_at_;  // any client

@@ -37,6 +37,30 @@ TEST(Needs, ALibraryCanDoWhatItExports) {
         "");
 }
 
+TEST(Needs, FaultsOfClocksNeedAClockForEachServer) {
+    const SystemSetup shared{.library = "a.so", .exports = {.own_clocks = false}};
+    EXPECT_EQ(unmet_need(scenario_with(ChangeClock{}, {.library = "a.so"})), "");
+    EXPECT_EQ(unmet_need(scenario_with(ChangeClock{}, shared)),
+              "a clock for each server (the step)");
+    wavetank::Setup drifts = scenario_with(Mark{}, shared);
+    drifts.clocks.push_back({ServerId(1), {}});
+    EXPECT_EQ(unmet_need(drifts), "");
+    drifts.clocks[0].quality.drift_ppm = 1;
+    EXPECT_EQ(unmet_need(drifts), "a clock for each server");
+}
+
+TEST(Needs, AScenarioCanNeedAPromise) {
+    wavetank::Setup setup = scenario_with(Mark{}, {.library = "a.so", .exports = {.order = true}});
+    setup.needs = {Declaration::LeaderReplacement, Declaration::Transfers};
+    EXPECT_EQ(unmet_need(setup), "a Raft that declares WT_REPLACES_USELESS_LEADERS");
+    setup.system.exports.replaces_leaders = true;
+    EXPECT_EQ(unmet_need(setup), "a Raft that declares WT_COMPLETES_ORDERS");
+    setup.system.exports.completes_orders = true;
+    EXPECT_EQ(unmet_need(setup), "");
+    setup.system.exports.transfers = false;
+    EXPECT_EQ(unmet_need(setup), "leadership transfers");
+}
+
 TEST(Needs, AnUpgradeCanDoWhatBothLibrariesCan) {
     const LibraryExports both = LibraryExports{.order = true, .entry = true} &
                                 LibraryExports{.order = true, .transfers = false};

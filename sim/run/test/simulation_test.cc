@@ -311,6 +311,30 @@ TEST(Liveness, NoLeaderIsReported) {
     EXPECT_LT(record.ended, Instant{} + seconds(7));
 }
 
+TEST(Liveness, FastLinksLetTheClusterRecover) {
+    wavetank::Setup setup = calm_setup();
+    setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
+    setup.disk.write = setup.network.latency;
+    setup.workload.may_be_unanswered = setup.liveness.fast_links_and_disks = true;
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+}
+
+TEST(Liveness, ABareMajorityServesFirst) {
+    const auto skipped_because = [](uint32_t servers, uint64_t seed) {
+        wavetank::Setup setup = calm_setup();
+        setup.servers = servers;
+        setup.liveness.bare_majority_first = true;
+        const RunRecord record = run_simulation(setup, seed);
+        EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+        const auto check =
+            std::ranges::find(record.checks, "the service of a bare majority", &Check::what);
+        return check == record.checks.end() ? "no such check" : check->missing_because;
+    };
+    for (uint64_t seed = 1; seed <= 12; ++seed) EXPECT_EQ(skipped_because(5, seed), "") << seed;
+    EXPECT_EQ(skipped_because(2, 1), "no voter could be spared");
+}
+
 TEST(Liveness, TheProbeHasItsOwnPatience) {
     wavetank::Setup setup = calm_setup();
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(10)};
