@@ -13,4 +13,5 @@ libsockets.so: $(wildcard sockets/*.go sockets/go.*)
 	$(BUILD_GO) sockets $@
 
 test-sockets: libsockets.so
+	$(WAVETANK) run any_raft --system ./libsockets.so --seeds 1..2
 	$(WAVETANK) run --swarm --system ./libsockets.so --seeds 1..20

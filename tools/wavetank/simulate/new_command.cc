@@ -71,6 +71,11 @@ WAVETANK = {}
 {}
 test: libraft.so
 	$(WAVETANK) run election.textproto --system ./libraft.so --seeds 1..100
+
+# For a Raft with a log: the scenarios for any Raft that its adapter supports, and the swarm.
+test-all: libraft.so
+	$(WAVETANK) run any_raft --system ./libraft.so --seeds 1..100
+	$(WAVETANK) run --swarm --system ./libraft.so --seeds 1..1000
 )",
                        path_of(program),
                        is_go ? "BUILD_GO = " + shell_quoted(go_build_script()) + "\n" : "",
@@ -133,7 +138,7 @@ Result<int> run_new(const Program& program, const Arguments& given) {
     program.out << fmt::format(
         "{0}/{1} elects a leader. Test it:\n  make -C {0} test\nNext: give it a log. What to write "
         "is "
-        "in {0}/wavetank_system.h\n",
+        "in {0}/wavetank_system.h\nThen search for its bugs:\n  make -C {0} test-all\n",
         path_word(given.words[1]), chosen->files.front().name);
     if (is_go) {
         program.out << fmt::format(
