@@ -30,8 +30,9 @@ constexpr uint64_t variation_of(uint64_t seed, uint64_t number) {
 }
 
 // What the servers run. Each can do all that those before it can. A library that hides
-// its log has no inner checks, so only harm shows its defects.
-enum class SwarmTarget : uint8_t { HiddenLog, Library, Application, KeyValue };
+// its log has no inner checks, so only harm shows its defects. One with fixed members takes no
+// admin requests.
+enum class SwarmTarget : uint8_t { HiddenLog, FixedMembers, Library, Application, KeyValue };
 
 // Depends only on its arguments. The setup is named "swarm_<seed>", and a scenario file can express
 // all of it.

@@ -6,6 +6,7 @@
 
 #include "scenarios/generate/swarm_parts.h"
 #include "sim/run/recovery_time.h"
+#include "sim/setup/start.h"
 
 namespace wavetank {
 namespace {
@@ -101,6 +102,32 @@ void draw_long_work(Draws& draws, int64_t backups, Setup* setup) {
     }
 }
 
+// Most bugs of production Rafts need an admin request that a fault interrupts. Our own core shows
+// its steps to the oracles, but a library must come to harm, so it gets such coincidences more
+// often.
+void draw_interrupted_requests(Draws& draws, Setup* setup) {
+    NemesisSetup& nemesis = setup->nemesis.value();
+    for (const NemesisFault& request : kNemesisFaults) {
+        if (request.of != NemesisClass::Request) continue;
+        const std::string name = std::string("interrupted.") + request.name;
+        if (draws.happens(name, 60))
+            nemesis.*request.weight += draw_weight(draws, name, nemesis) / 2 + 1;
+    }
+    nemesis.active_max += 2;  // a request counts as a fault
+    const Duration timeout = setup->options.election_timeout_max;
+    if (largest_latency(nemesis.interval) > timeout) nemesis.interval = uniform({}, timeout);
+    if (nemesis.follow_up.never()) nemesis.follow_up = Ratio::of(1, 2);
+    if (nemesis.ambush.never() && draws.happens("interrupted.ambush", 60))
+        nemesis.ambush = Ratio::of(draws.between("interrupted.states", {1, 4}), 5);
+    if (nemesis.change_members == 0) return;
+    // With a server to add and a voter to remove, a change is always possible.
+    const auto voters = static_cast<uint32_t>(initial_members(*setup).voters().size());
+    nemesis.voters_min = std::min(nemesis.voters_min, std::max(voters, 2U) - 1);
+    if (setup->members || setup->servers > 4) return;
+    setup->members = initial_members(*setup).members();
+    ++setup->servers;
+}
+
 }  // namespace
 
 void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
@@ -111,6 +138,8 @@ void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
     const bool has_files = setup->disk.storage != StorageKind::Memory;
     if (draws.happens("added.fail_disk_call", has_files ? 40 : is_library ? 15 : 3))
         nemesis.fail_disk_call = draw_weight(draws, "added.fail_disk_call", nemesis);
+    if (target == SwarmTarget::Library && draws.happens("added.interrupted_requests", 40))
+        draw_interrupted_requests(draws, setup);
     if (has_files && !is_library) draw_damage(draws, setup);
     if (setup->servers >= 2 && draws.happens("added.old_messages", 10))
         nemesis.old_messages = draw_weight(draws, "added.old_messages", nemesis);

@@ -148,6 +148,7 @@ Setup SimulationEngine::draw(uint64_t seed) const {
     const Capabilities can = system_.can();
     Setup setup =
         draw_swarm(seed, can.shows_only_applied                ? SwarmTarget::HiddenLog
+                         : !can.admin_requests                 ? SwarmTarget::FixedMembers
                          : !system_.empty()                    ? SwarmTarget::Library
                          : machine_ == make_machine<KvMachine> ? SwarmTarget::KeyValue
                                                                : SwarmTarget::Application);

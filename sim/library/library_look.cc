@@ -119,6 +119,7 @@ void LibraryServer::note_rare_states(const wt_state& before) {
     note_if(seen_.vote != 0 && seen_.vote != host_.id &&
                 (seen_.vote != before.vote || seen_.term != before.term),
             "a library votes for another server");
+    note_if(seen_.role == WT_CANDIDATE && seen_.term != before.term, "a library campaigns");
     note_if(seen_.voters != before.voters, "a library changes its voters");
     note_if(can_.shows_log && seen_.first > before.first && seen_.first <= seen_.last,
             "a library compacts its log");

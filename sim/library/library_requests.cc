@@ -88,6 +88,10 @@ void LibraryServer::order(const ClientRequest& request) {
                                            order->what == WT_ADD_LEARNER};
         world_.member_history().on_order(number, change, Term(seen_.term), world_.now());
     }
+    if (order->what == WT_TRANSFER && order->who.value() <= world_.servers()) {
+        world_.pair_coverage().on_state(order->who.value() - 1,
+                                        "a library is the target of a transfer", world_.now());
+    }
     call([this, number, order] {
         library_->order(server_, number, order->what, order->who.value());
     });
