@@ -129,11 +129,11 @@ void LibraryServer::note_rare_states(const wt_state& before) {
 void LibraryServer::look_at_members() {
     Configuration::Members members = first_members_.members();
     if (seen_.voters != 0) members.voters = servers_in(seen_.voters);
-    members.learners = servers_in(learners_);
+    // In the middle of a change, a server may be shown as both.
+    if (seen_.voters != 0) members.learners = servers_in(learners_ & ~seen_.voters);
     const auto is_unknown = [this](ServerId id) { return id.value() > world_.servers(); };
-    if (std::ranges::any_of(members.learners, is_unknown) || (seen_.voters & learners_) != 0)
-        broken("shows a learner that is a voter, or no server of the scenario");
-    if (seen_.voters == 0) members.learners.clear();
+    if (std::ranges::any_of(members.learners, is_unknown))
+        broken("shows a learner that is no server of the scenario");
     members_ = Configuration(std::move(members));
     world_.on_library_members();
 }
