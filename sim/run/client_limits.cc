@@ -123,9 +123,13 @@ bool timeouts_differ_enough(const Setup& setup) {
 
 // Empty if a correct cluster serves its clients in a limited time.
 std::string why_waits_are_unlimited(const Setup& setup) {
-    if (!setup.system.can().replaces_leaders) {
-        return "the timeouts of the library are not known; if it takes them from the host and has "
-               "check-quorum, declare WT_REPLACES_USELESS_LEADERS in wavetank_traits";
+    if (const Capabilities can = setup.system.can(); !can.replaces_leaders) {
+        const std::string reason = "the timeouts of the library are not known";
+        // The kits for the MIT course and for Maelstrom have no adapter that a user could change.
+        if (can.shows_only_applied || !can.uses_our_machine) return reason;
+        return reason + "; if it takes them from the host and has check-quorum, " +
+               (can.own_clocks ? "declare WT_REPLACES_USELESS_LEADERS in wavetank_traits"
+                               : "set wavetank.ReplacesUselessLeaders");
     }
     if (!leaders_can_win(setup) || has_past(setup) || !all_may_lead(setup) || setup.beyond_limit ||
         swaps_disks(setup)) {

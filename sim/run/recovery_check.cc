@@ -185,7 +185,9 @@ void RecoveryCheck::enter_service() {
 const char* RecoveryCheck::why_no_admin_requests() const {
     if (!can_.simulated || !can_.admin_requests) return "";
     if (!can_.completes_admin_requests) {
-        return "the library does not declare WT_COMPLETES_ORDERS in wavetank_traits";
+        return can_.own_clocks
+                   ? "the library does not declare WT_COMPLETES_ORDERS in wavetank_traits"
+                   : "the adapter does not set wavetank.CompletesOrders";
     }
     if (!can_.shows_state) return "a whole store does not show its leader";
     if (!every_server_can_win(setup_)) return "some servers are too slow to win an election";
