@@ -96,6 +96,16 @@ func (t *thorough) restoreNewest() {
 	}
 }
 
+// A connection may break in the middle of a snapshot. With the library's own transport, the receiver's stream then
+// ends early, without an error.
+func (p pipelined) InstallSnapshot(id raft.ServerID, to raft.ServerAddress,
+	request *raft.InstallSnapshotRequest, response *raft.InstallSnapshotResponse, from io.Reader) error {
+	if request.Size > 0 && rand.Intn(16) == 0 {
+		from = io.LimitReader(from, rand.Int63n(request.Size))
+	}
+	return p.transport.InstallSnapshot(id, to, request, response, from)
+}
+
 // ---- The slow state machine ----
 
 // Pauses take at most a third of the time. They are long only soon after a start, so that none looks like an outage.
