@@ -15,7 +15,8 @@ first_seed=${WAVETANK_CI_SEED:-$((SRANDOM % 2000000000 + 2000000))}
 # shellcheck disable=SC2034
 each_change=(packages lint release long-tests budget readme page mutants-quick)
 # shellcheck disable=SC2034
-before_a_release=(sanitizers tsan slow real torture rolling-upgrade go mutants fuzz determinism package hunt)
+before_a_release=(sanitizers tsan slow real torture rolling-upgrade go mutants upstream fuzz determinism package
+    hunt)
 # shellcheck disable=SC2034
 between_releases=(headers real-bugs clang asan-ubsan newest compile-all)
 
@@ -144,6 +145,14 @@ step_newest() { tools/toolchain newest; }
 step_compile-all() { tools/toolchain compile-all; }
 step_mutants() {
     if is_long; then tools/mutants; else tools/mutants --ranges 1; fi
+}
+# Each bug is caught at a fixed seed. The time only ends the search, so a slow machine gets more of it.
+step_upstream() {
+    local options=(--controls 2000 --seconds 600 --skip-missed)
+    ! is_long || options=(--controls 20000 --seconds 600)
+    install_packages_of tools/packages tools/packages_for_tests scenarios/systems/packages
+    build release wavetank
+    bench/upstream/hunt "${options[@]}" --out "$logs/upstream"
 }
 step_fuzz() {
     local minutes=1

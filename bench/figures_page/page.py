@@ -13,6 +13,7 @@ TITLES = {
     "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
     "gains": f"Beside release {RELEASE}",
+    "upstream": "Bugs of other Rafts caught",
     "bugs": '<a id="known-bugs-caught"></a>Planted bugs caught',
 }
 
@@ -21,7 +22,7 @@ HEAD = f"""{SIGNATURE}
 # Figures
 
 This page has our own measurements of Wavetank: the speed of real servers and of the simulator, and
-the number of deliberately planted bugs that its checks catch. The script `bench/figures` takes all
+the number of real and of planted bugs that its checks catch. The script `bench/figures` takes all
 these measurements and writes this page. `bench/figures PART` does so for one section. To measure
 your own cluster, see [Measuring throughput](throughput.md).
 

@@ -24,6 +24,8 @@ PROGRAMS = ROOT / "build/release"
 QUICK_PLAN = "bench/figures_page/quick.textproto"
 CLUSTER_PLANS = ("bench/figures_page/headline.textproto", "bench/plans/tables.textproto")
 QUICK_BUG = "C01"
+QUICK_UPSTREAM_BUG = "e07"
+CONTROL_SEEDS = 2000
 PREDICTED = ("--servers 3", "--servers 3 --delay 2ms", "--servers 5 --delay 10ms --reads 50")
 
 Command = Sequence[str | pathlib.Path]
@@ -173,6 +175,15 @@ def beside_release(run: Run) -> Section:
     return sections.gains(speeds + gains.latencies(measured), run.rounds, origin("gains", run))
 
 
+def upstream(run: Run) -> Section:
+    options = [QUICK_UPSTREAM_BUG] if run.quick else ["--controls", str(CONTROL_SEEDS)]
+    file = measure([ROOT / "bench/upstream/hunt", *options, "--out", run.folder, "--json"],
+                   run.folder / "upstream.json")
+    first_try = json.loads((ROOT / "bench/upstream/first_try.json").read_text())
+    return sections.upstream_bugs(json.loads(file.read_text()), first_try,
+                                  0 if run.quick else CONTROL_SEEDS, origin("upstream", run))
+
+
 def bugs(run: Run) -> Section:
     def hunt(name: str, *options: str) -> results.Hunt:
         command: Command = [ROOT / "tools/mutants", *([QUICK_BUG] if run.quick else []), *options,
@@ -197,6 +208,7 @@ PARTS = {
     "prediction": Part(prediction),
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
     "gains": Part(beside_release, ["wavetank_compare"], ["bench/compare/packages"]),
+    "upstream": Part(upstream, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),
 }
 

@@ -318,6 +318,38 @@ def bugs_by_runs(hunts: dict[str, Hunt]) -> str:
                   *(f"{limit:,}" for limit in limits[1:])], rows, 2)
 
 
+def upstream_bugs(hunt: Any, first_try: Any, control_seeds: int, origin: str) -> Section:
+    """`hunt` and `first_try` are results of bench/upstream/hunt."""
+    def share(results: Any, group: str = "") -> str:
+        bugs = [bug for bug in results["bugs"] if group in ("", bug["group"])]
+        return f"{sum(1 for bug in bugs if bug['failure'])} of {len(bugs)}"
+
+    def row(bug: Any) -> list[str]:
+        failure = bug["failure"]
+        found = (f"`{failure['rule']}` in {failure['scenario']}, seed {failure['seed']}"
+                 if failure else "**not caught**")
+        return [bug["bug"], bug["fix"], bug["defect"], found,
+                f"{bug['cpu_seconds']:.1f}" if failure else ""]
+
+    return section([
+        f"{share(hunt)} former bugs of etcd, hashicorp/raft and libraft are caught within "
+        f"{hunt['seconds']:g} s of processor time each. Of those that were chosen without "
+        f"knowledge of the checks, {share(first_try)} were caught at their first try.",
+        "Each bug was once fixed by the library's authors. A model-written edit in "
+        "`bench/upstream` puts it back into a repaired copy of Debian's source. That copy runs "
+        "with its [thorough adapter](own-raft.md#an-adapter-that-hides-nothing), in the swarm and "
+        "in the folder `any_raft`. A bug counts only if the copy without it passes the same run."
+        + (f" These copies have no failure in {control_seeds:,} seeds of the swarm each."
+           if control_seeds else ""),
+        "The checks and scenarios were written with the bugs e01 to e10 and h01 to h06 at hand, "
+        f"and catch {share(hunt, 'known')}. A model that had not seen Wavetank chose the others. "
+        "Their first try is the best estimate for unknown bugs, although the sample is small. "
+        f"Today, {share(hunt, 'blind')} are caught. `bench/upstream/missed.txt` explains each miss.",
+        table(["bug", "upstream fix", "defect", "caught by", "CPU, s"],
+              map(row, hunt["bugs"]), text_columns=4),
+        origin], True)
+
+
 def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
     """`general` is the hunt with --no-conformance, which is allowed to miss bugs."""
     times = [bug.cpu_s for bug in hunt.bugs if bug.cpu_s is not None]
@@ -346,8 +378,8 @@ def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
         "A [hard bug](known-bugs.md#names) does harm only after three or more faults in the right "
         "order. "
         "[Conformance rules](checks.md#kinds-of-rules) check how Wavetank's own Raft works "
-        "inside, and are not applied to another Raft. So the rows with `--no-conformance` are "
-        "the better guide if you test your own.",
+        "inside, and are not applied to another Raft. If you test your own Raft, the "
+        "[bugs of other Rafts](#bugs-of-other-rafts-caught) are the better guide.",
         bugs_by_runs({"all": hunt, "`--no-conformance`": general}),
         missed_in(general) and (
             "The following planted bugs, which [the list of bugs](../scenarios/bugs/README.md) "

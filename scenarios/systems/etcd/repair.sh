@@ -19,7 +19,7 @@ change raft.go 'r.logger.Infof("initiating automatic transition' 'r.pendingConfI
 # The limit on uncommitted bytes does not drop that entry.
 change raft.go 'if !r.appendEntry(ent) {' 'r.uncommittedSize = 0; &'
 # The target of a transfer does not campaign while a committed membership change waits.
-change raft.go 'if r.promotable() {' 'if r.promotable() \&\& !r.awaitsChange() {'
+change raft.go 'r.logger.Infof(.* received MsgTimeoutNow from %x and starts' 'if r.awaitsChange() { break }; &'
 # A change in the second format also keeps a server from campaigning.
 change raft.go 'if ents\[i\].Type == pb.EntryConfChange' '& || ents[i].Type == pb.EntryConfChangeV2'
 # A snapshot does not replace the members while an older membership change has yet to be applied.
