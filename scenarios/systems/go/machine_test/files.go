@@ -7,8 +7,10 @@ import (
 	"math/rand"
 	"os"
 	"path/filepath"
+	"sort"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 	"wavetank"
 )
@@ -140,6 +142,10 @@ func callForFile(file *os.File, other *os.File, random *rand.Rand) string {
 	case 10:
 		size, err := io.Copy(file, io.NewSectionReader(other, 0, 10))
 		return fmt.Sprint("Copy ", size, err)
+	case 11:
+		if open := int(file.Fd()); open >= 0 {
+			return fmt.Sprint("Fallocate ", syscall.Fallocate(open, uint32(random.Intn(2)), place, int64(len(data))))
+		}
 	}
 	return fmt.Sprint(file.Write(data))
 }
@@ -204,4 +210,33 @@ func testCrashes(host *wavetank.Host) {
 		get(log.Write(bytes.Repeat([]byte{1}, 2000)))
 		promised.written++
 	}
+}
+
+// Server 2 crashes after 1 s. Its files are durable without an fsync of their own.
+func testStorage(host *wavetank.Host) {
+	_, err := os.Stat("folder")
+	for i := 0; i < 10; i++ {
+		name := fmt.Sprint("folder/", i)
+		if err != nil {
+			must(os.MkdirAll("folder", 0o755))
+			must(os.WriteFile(name, []byte(name), 0o644))
+		}
+		expect(string(get(os.ReadFile(name))) == name, name, "is lost")
+	}
+	syscall.Sync()
+	time.Sleep(2 * time.Second)
+}
+
+// The names come in pieces, each of them once, and in no particular order.
+func testListing(*wavetank.Host) {
+	var created []string
+	for i := 0; i < 500; i++ {
+		created = append(created, fmt.Sprintf("%03d", i))
+		must(os.WriteFile(created[i], nil, 0o644))
+	}
+	listed := get(get(os.Open(".")).Readdirnames(0))
+	fmt.Println("the listing begins with", listed[:3])
+	expect(!sort.StringsAreSorted(listed), "the names are sorted")
+	sort.Strings(listed)
+	expect(fmt.Sprint(listed) == fmt.Sprint(created), listed)
 }

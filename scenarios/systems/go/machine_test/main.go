@@ -9,16 +9,20 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"syscall"
 	"time"
 	"wavetank"
+
+	"golang.org/x/sys/unix"
 )
 
 // Each server runs the function. That of server 1 decides.
 var cases = map[string]func(host *wavetank.Host){
 	"conn": testConn, "streams": testStreams, "reset": testReset, "http": testHTTP, "files": testFiles, "crashes": testCrashes,
-	"program_habits": testHabits,
+	"program_habits": testHabits, "process": testProcess, "storage": testStorage, "listing": testListing,
+	"real_log": testRealLog,
 
 	"udp":     func(*wavetank.Host) { _, _ = net.Dial("udp", "127.0.0.1:9") },
 	"name":    func(*wavetank.Host) { _, _ = net.Dial("tcp", "nobody.invalid:9") },
@@ -27,6 +31,19 @@ var cases = map[string]func(host *wavetank.Host){
 	"parent":  func(*wavetank.Host) { _, _ = os.ReadFile("/usr/../missing") },
 	"mmap": func(*wavetank.Host) {
 		_, _ = syscall.Mmap(int(get(os.Create("file")).Fd()), 0, 4096, syscall.PROT_READ, syscall.MAP_SHARED)
+	},
+	// Linux has no such signal, mode or user. So these change nothing, even if the kit passes them on.
+	"signal":   func(*wavetank.Host) { _ = get(os.FindProcess(os.Getpid())).Signal(syscall.Signal(999)) },
+	"raw":      func(*wavetank.Host) { _, _, _ = unix.RawSyscall6(unix.SYS_UNSHARE, 1, 0, 0, 0, 0, 0) },
+	"user":     func(*wavetank.Host) { _ = syscall.Setuid(-1) },
+	"unknown":  func(*wavetank.Host) { _, _, _ = syscall.Syscall(9999, 0, 0, 0) },
+	"assembly": func(*wavetank.Host) { unix.SyscallNoError(unix.SYS_GETUID, 0, 0, 0) },
+	"guess":    func(*wavetank.Host) { must(unix.Fallocate(int(get(os.Create("file")).Fd()), 3, 0, 1)) },
+	"pipe": func(*wavetank.Host) {
+		reader, writer, _ := os.Pipe()
+		time.AfterFunc(time.Second, func() { writer.Close() })
+		time.AfterFunc(time.Minute, func() { panic("the reader has missed the end") })
+		_, _ = reader.Read(make([]byte, 1))
 	},
 	"shared": func(*wavetank.Host) {
 		if sharedFile == nil {
@@ -57,6 +74,38 @@ func testHabits(host *wavetank.Host) {
 	}
 }
 
+// Server 2 crashes once.
+func testProcess(host *wavetank.Host) {
+	if old, err := os.ReadFile("pid"); err == nil {
+		expectError(syscall.Kill(get(strconv.Atoi(string(old))), 0), syscall.ESRCH)
+	}
+	writeAndSync("pid", []byte(strconv.Itoa(os.Getpid())))
+	expect(os.Getpid() > 1<<22, "a real process may have the id", os.Getpid())
+	must(get(os.FindProcess(os.Getpid())).Signal(syscall.Signal(0)))
+	expect(get(os.Hostname()) == fmt.Sprint("server", host.ID))
+	var limit syscall.Rlimit
+	must(syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit))
+	must(syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit))
+	must(syscall.Getrusage(syscall.RUSAGE_SELF, new(syscall.Rusage)))
+	must(syscall.Munmap(get(syscall.Mmap(-1, 0, 4096, syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_SHARED))))
+	get(get(os.Open("/proc/self/fd")).Readdir(0))
+	get(get(os.Create(os.DevNull)).WriteString("nothing"))
+	begin, now, random := time.Now(), unix.Timespec{}, make([]byte, 8)
+	must(unix.Nanosleep(&unix.Timespec{Nsec: 1000}, nil))
+	must(unix.ClockGettime(unix.CLOCK_REALTIME, &now))
+	expect(time.Since(begin) >= 1000 && time.Since(time.Unix(now.Unix())).Abs() < time.Second, "the clock is real")
+	get(unix.Getrandom(random, 0))
+	// The digest shows whether these repeat.
+	host.Send(1, append(random, get(os.CreateTemp("", "")).Name()...))
+	time.Sleep(2 * time.Second)
+}
+
+// The function init has opened the file.
+func testRealLog(*wavetank.Host) {
+	get(sharedFile.WriteString("a line\n"))
+	must(sharedFile.Sync())
+}
+
 func deadlock() {
 	var mutex sync.Mutex
 	mutex.Lock()
@@ -69,6 +118,9 @@ func init() {
 	name := os.Getenv("CASE")
 	if name == "files" {
 		recordRealFiles()
+	}
+	if name == "real_log" {
+		sharedFile = get(os.Create("real_log"))
 	}
 	wavetank.OwnSocketsAndFiles = name != "real_file" && name != "real_socket"
 	wavetank.BeginRun = func() { promised = promises{} }

@@ -22,7 +22,12 @@ gives streams 0 2
 gives reset 0 5 'step { after: "10s" crash { target { servers: 2 } restart_after: "10s" } }'
 gives http 0 3
 gives program_habits 0 1
+crash='step { after: "1s" crash { target { servers: 2 } restart_after: "1ms" } }'
+gives process 0 1 "$crash"
+gives real_log 0 1 && [[ ! -s real_log ]] || fail "a server has written to a real file"
 gives files 0 1
+gives storage 0 2 "$crash"
+gives listing 0 1
 gives crashes 0 2 'step { repeat { times: 90 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
 [[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
 [[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"
@@ -33,6 +38,13 @@ gives program 2 1 && says 'exec...Cmd..Run in .* starts a program'
 gives times 2 1 && says "syscall.Utimes in .* makes Linux's system call"
 gives parent 2 1 && says 'uses /usr/../missing of the real machine'
 gives mmap 2 1 && says 'syscall.Mmap in .* maps a file into memory'
+gives signal 2 1 && says 'os...Process..Signal in .*main.go:[0-9]+.* sends a signal'
+gives raw 2 1 && says "main.go:[0-9]+.* makes Linux's system call 272 .unshare"
+gives user 2 1 && says 'syscall.Setuid in .*main.go:[0-9]+'
+gives unknown 2 1 && says 'system call 9999'
+gives assembly 2 1 && says 'unix.SyscallNoError in .*main.go:[0-9]+.* in assembly code'
+gives guess 2 1 && says 'unix.Fallocate in .*main.go:[0-9]+.* only guesses'
+gives pipe 2 1 && says 'waits for a real descriptor'
 gives shared 2 1 && says 'os...File..Sync in .* that another server has opened'
 
 gives real_file 0 1 && says "did not check the library's own files, because os.WriteFile in .*main.go:[0-9]+.* writes a real file"

@@ -20,6 +20,8 @@ var additions = []addition{
 	{"sync/virtual_holder.go", all, syncHolder},
 	{"time/virtual_owned.go", all, timeOwned},
 	{"os/virtual_print.go", all, osPrint},
+	{"os/virtual_rand.go", only(19),
+		linked("os", "virtualLibraryRand runtime.virtualLibraryRand\nfunc virtualLibraryRand() uint64")},
 	{"context/virtual_children.go", all, contextChildren},
 	{"math/rand/virtual_seed.go", only(19), randSeed("Seed(seed)")},
 	// Seed does nothing in modules for Go 1.24.

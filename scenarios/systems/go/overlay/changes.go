@@ -70,6 +70,7 @@ var randomNumbers = []change{
 	in("math/rand/rand.go", all, edit{`return (&rng|&Rand\{src: src, s64: s64\})`, "return virtualNote($1)"}),
 	in("math/rand/v2/rand.go", since(22), libraryRand),
 	in("os/tempfile.go", since(22), libraryRand),
+	in("os/tempfile.go", only(19), edit{`uint\(fastrand\(\)\)`, "uint(uint32(virtualLibraryRand()))"}),
 	in("hash/maphash/maphash.go", only(19), libraryRand),
 	in("hash/maphash/maphash_runtime.go", since(22), libraryRand),
 	// The keys of hash functions.

@@ -5,24 +5,40 @@ package main
 import "fmt"
 
 // The arguments of a system call may point into the stack, which moves if the hook needs more of it.
-func hookOfCall(condition string, args string) string {
-	return fmt.Sprintf("if virtualCall != nil && %s { args := [6]uintptr{%s}; "+
+func hookOfCall(args string) string {
+	return fmt.Sprintf("if virtualCall != nil { args := [6]uintptr{%s}; "+
 		"if r, e, isDone := virtualTry(trap, &args); isDone { return r, 0, e }; "+
-		"a1, a2, a3 = args[0], args[1], args[2]", condition, args)
+		"a1, a2, a3 = args[0], args[1], args[2]", args)
 }
+
+var (
+	hookOf3 = hookOfCall("a1, a2, a3") + " }"
+	hookOf6 = hookOfCall("a1, a2, a3, a4, a5, a6") + "; a4, a5, a6 = args[3], args[4], args[5] }"
+	// Go's own RawSyscall6 becomes the way to Linux.
+	realCall = edit{`\bRawSyscall6(\(trap,|\n)`, "virtualRealCall6$1"}
+)
 
 const ownServer = "if server == DefaultServer { server = virtualOwnServer() }"
 
 var machine = []change{
-	in("syscall/syscall_linux.go", all,
-		begin("Syscall", hookOfCall("true", "a1, a2, a3")+" }"),
-		begin("Syscall6", hookOfCall("true", "a1, a2, a3, a4, a5, a6")+"; a4, a5, a6 = args[3], args[4], args[5] }"),
-		// Other raw calls are also made where the stack must not grow.
-		begin("RawSyscall", hookOfCall("(trap == SYS_SOCKET || trap >= SYS_GETSOCKNAME && trap <= SYS_SOCKETPAIR)", "a1, a2, a3")+" }")),
+	in("runtime/internal/syscall/syscall_linux.go", until(22), realCall),
+	in("syscall/syscall_linux.go", all, realCall,
+		begin("(?:Raw)?Syscall", hookOf3), begin("Syscall6", hookOf6),
+		// These go through the C library.
+		begin("Set(?:(?:e|re|res)?[ug]id|groups)", "virtualAsk(SYS_SETUID)")),
+	in("syscall/zsyscall_linux_amd64.go", all, edit{`\brawSyscallNoError\(`, "virtualWithoutError("}),
+	in("syscall/zsysnum_linux_amd64.go", all,
+		edit{`SYS_(\w+) += (\d+)`, `$0); var _ = virtualName($2, "$1"); const (`}),
 	in("syscall/exec_unix.go", all, begin("forkExec", "virtualAsk(SYS_EXECVE)")),
-	in("syscall/zsyscall_linux_amd64.go", all,
-		begin("Getpid", "if id, isDone := virtualAsk(SYS_GETPID); isDone { return id }"),
-		begin("socketpair", "virtualAsk(SYS_SOCKETPAIR)")),
+	// The stack must not grow in a forked child.
+	in("syscall/exec_linux.go", all, edit{`\bRawSyscall(6?)\(`, "virtualRealCall$1("}),
+	// Assembly code outside of Go, as in x/sys/unix.Sync, only tells the scheduler of its call. Go itself gets a copy.
+	in("runtime/proc.go", all, edit{`(?s)(\nfunc entersyscall\(\) \{)(.*?\n\})`,
+		"$1 if virtualAssembly != nil && getg().labels != nil { virtualAssembly() }$2\n\n" +
+			"//go:linkname virtualAssembly\nvar virtualAssembly func()\n\n" +
+			"//go:linkname virtualEnter\n//go:nosplit\nfunc virtualEnter() {$2"}),
+	in("runtime/cgocall.go", all, edit{`\tentersyscall\(\)`, "\tvirtualEnter()"}),
+	in("syscall/syscall_linux.go", all, edit{` runtime\.entersyscall\n`, " runtime.virtualEnter\n"}),
 	in("syscall/env_unix.go", all, begin("Getenv", `if virtualHides(key) { return "", false }`)),
 	in("internal/poll/fd_poll_runtime.go", all,
 		unlessPolled("Open", "uintptr(fd.Sysfd), 0, 0", "(uintptr, int)", "uintptr(fd.Sysfd), r"),
@@ -47,7 +63,7 @@ var machine = []change{
 		begin(`\(t \*Transport\) (?:roundTrip|CloseIdleConnections|CancelRequest)`, "t = t.virtualOwn()")),
 	// The log stays in the trace, and no signal comes.
 	in("log/log.go", all, begin("SetOutput", "if virtualIsSimulated() { return }")),
-	in("os/signal/signal.go", all, begin("Notify", "if virtualIsSimulated() { return }")),
+	in("os/signal/signal.go", all, begin("(?:Notify|Ignore|Reset)", "if virtualIsSimulated() { return }")),
 }
 
 var additionsForMachine = []addition{
@@ -103,7 +119,7 @@ func virtualPointer(address, low, high uintptr) unsafe.Pointer {
 }
 `
 
-const syscallHooks = `package syscall
+var syscallHooks = `package syscall
 
 import _ "unsafe"
 
@@ -140,12 +156,35 @@ func virtualTry(number uintptr, args *[6]uintptr) (uintptr, Errno, bool) {
 	return uintptr(result), 0, isDone
 }
 
-func virtualAsk(number uintptr) (int, bool) {
-	if virtualCall == nil {
-		return 0, false
-	}
-	return virtualCall(number, [6]uintptr{}, 0, 0)
+//go:uintptrkeepalive
+//go:nosplit
+//go:linkname RawSyscall6
+func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
+	` + hookOf6 + `
+	return virtualRealCall6(trap, a1, a2, a3, a4, a5, a6)
 }
+
+//go:uintptrkeepalive
+//go:nosplit
+func virtualRealCall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
+	return virtualRealCall6(trap, a1, a2, a3, 0, 0, 0)
+}
+
+func virtualWithoutError(trap, a1, a2, a3 uintptr) (r1, r2 uintptr) {
+	r1, r2, _ = RawSyscall(trap, a1, a2, a3)
+	return r1, r2
+}
+
+func virtualAsk(number uintptr) {
+	if virtualCall != nil {
+		virtualCall(number, [6]uintptr{}, 0, 0)
+	}
+}
+
+//go:linkname virtualNames
+var virtualNames [512]string
+
+func virtualName(number int, name string) bool { virtualNames[number] = name; return true }
 
 // These variables describe the real machine.
 func virtualHides(name string) bool {

@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"io"
 	"runtime"
-	"sort"
+	"strconv"
 	"strings"
 	"syscall"
 )
@@ -14,6 +14,7 @@ const (
 	atWorkingFolder = -100     // AT_FDCWD
 	atRemoveFolder  = 0x200    // AT_REMOVEDIR
 	openTemporary   = 0x400000 // a part of O_TMPFILE
+	keepSize        = 1        // FALLOC_FL_KEEP_SIZE
 )
 
 // A server may read these, for time zones, certificates and settings of the network.
@@ -31,6 +32,9 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 	switch c.number {
 	case syscall.SYS_GETCWD:
 		return copy(c.bytes(0), workingFolder+"\x00"), true
+	case syscall.SYS_SYNC:
+		h.ownFolders().syncAll()
+		return 0, true
 	case syscall.SYS_TRUNCATE:
 		if c.integer(1) < 0 {
 			return failure(syscall.EINVAL), true
@@ -41,24 +45,23 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 		syscall.SYS_FCHOWNAT, syscall.SYS_UTIMENSAT:
 	case syscall.SYS_LINKAT, syscall.SYS_SYMLINKAT, syscall.SYS_LINK, syscall.SYS_SYMLINK:
 		notSimulated("makes a link")
-	case syscall.SYS_CHDIR, syscall.SYS_MKNODAT, syscall.SYS_STATFS, sysStatx, sysOpenat2, syscall.SYS_OPEN, syscall.SYS_CREAT,
-		syscall.SYS_STAT, syscall.SYS_LSTAT, syscall.SYS_MKDIR, syscall.SYS_RMDIR, syscall.SYS_UNLINK, syscall.SYS_RENAME,
-		syscall.SYS_ACCESS, syscall.SYS_READLINK, syscall.SYS_CHMOD, syscall.SYS_CHOWN, syscall.SYS_LCHOWN, syscall.SYS_MKNOD,
-		syscall.SYS_UTIME, syscall.SYS_UTIMES, syscall.SYS_FUTIMESAT, syscall.SYS_INOTIFY_ADD_WATCH,
-		syscall.SYS_SETXATTR, syscall.SYS_LSETXATTR, syscall.SYS_GETXATTR, syscall.SYS_LGETXATTR,
-		syscall.SYS_LISTXATTR, syscall.SYS_LLISTXATTR, syscall.SYS_REMOVEXATTR, syscall.SYS_LREMOVEXATTR,
-		syscall.SYS_CHROOT, syscall.SYS_PIVOT_ROOT, syscall.SYS_MOUNT, syscall.SYS_UMOUNT2, syscall.SYS_ACCT:
-		c.isNotSimulated()
 	default:
 		return 0, false
 	}
-	if path := c.text(1); isOfMachine(path) {
-		reads := c.number == syscall.SYS_OPENAT && (c.integer(2)&(syscall.O_ACCMODE|syscall.O_CREAT|syscall.O_TRUNC) == 0 ||
-			path == "/dev/null") || c.number == syscall.SYS_NEWFSTATAT || c.number == syscall.SYS_READLINKAT
+	path := c.text(1)
+	isInRealFolder := c.number == syscall.SYS_NEWFSTATAT && c.integer(0) >= 0 && !isSimulated(c.args[0]) &&
+		!strings.Contains(path, "/") // as in File.Readdir
+	if isOfMachine(path) || isInRealFolder {
+		reads := c.number == syscall.SYS_NEWFSTATAT || c.number == syscall.SYS_READLINKAT ||
+			c.number == syscall.SYS_FACCESSAT || c.number == sysFaccessat2 || c.number == syscall.SYS_OPENAT &&
+			(c.integer(2)&(syscall.O_ACCMODE|syscall.O_CREAT|syscall.O_TRUNC) == 0 || path == "/dev/null")
 		leaves := strings.Contains(path+"/", "/../") || strings.HasPrefix(path, "/proc/") &&
 			(strings.Contains(path, "root/") || strings.Contains(path, "cwd/"))
 		if !reads || leaves || strings.HasSuffix(path, "random") {
 			notSimulated("uses " + path + " of the real machine")
+		}
+		if strings.HasPrefix(path, "/proc/"+strconv.Itoa(h.machine.pid)) {
+			c.doubt()
 		}
 		return isReal, true
 	}
@@ -75,7 +78,7 @@ func (f *folders) placeIn(c *systemCall, i int) (*inode, string, syscall.Errno) 
 	from := f.working
 	if c.integer(i) != atWorkingFolder {
 		open, isFile := f.host.machine.descriptors[c.integer(i)].(*file)
-		if !isFile {
+		if !isFile || c.text(i+1) == "" {
 			c.isNotSimulated()
 		}
 		from = open.inode
@@ -225,10 +228,29 @@ func (f *file) carryOut(c *systemCall) int {
 	case syscall.SYS_GETDENTS64:
 		return f.list(c.bytes(1))
 	case syscall.SYS_FALLOCATE:
-		return failure(syscall.EOPNOTSUPP)
-	case syscall.SYS_CLOSE, syscall.SYS_FLOCK, syscall.SYS_FCHMOD, syscall.SYS_FCHOWN, syscall.SYS_FADVISE64:
+		return f.allocate(c)
+	case sysSyncfs:
+		f.folders.syncAll()
+	case syscall.SYS_CLOSE, syscall.SYS_FLOCK, syscall.SYS_FCHMOD, syscall.SYS_FCHOWN:
+	case syscall.SYS_FADVISE64, syscall.SYS_READAHEAD, syscall.SYS_SYNC_FILE_RANGE: // they promise nothing
 	default:
 		return c.isNotSimulated()
+	}
+	return 0
+}
+
+func (f *file) allocate(c *systemCall) int {
+	mode, place, size := c.integer(1), int64(c.args[2]), int64(c.args[3])
+	switch {
+	case place < 0 || size <= 0:
+		return failure(syscall.EINVAL)
+	case f.flags&syscall.O_ACCMODE == syscall.O_RDONLY:
+		return failure(syscall.EBADF)
+	case mode&^keepSize != 0:
+		c.doubt()
+		return failure(syscall.EOPNOTSUPP)
+	case mode == 0 && place+size > int64(len(f.inode.data)):
+		f.folders.resize(f.inode, place+size)
 	}
 	return 0
 }
@@ -284,14 +306,7 @@ func (f *file) list(to []byte) (used int) {
 	if f.inode.parent == nil {
 		return failure(syscall.ENOENT)
 	}
-	var names []string
-	for name := range f.inode.children {
-		if name > f.listed {
-			names = append(names, name)
-		}
-	}
-	sort.Strings(names)
-	for _, name := range names {
+	for _, name := range f.folders.namesAfter(f.inode, f.listed) {
 		entry := make([]byte, (19+len(name)+8)&^7)
 		if used+len(entry) > len(to) {
 			break

@@ -11,6 +11,7 @@ package wavetank
 import "C"
 
 import (
+	"sort"
 	"strconv"
 	"strings"
 	"syscall"
@@ -231,4 +232,33 @@ func (f *folders) sync(n *inode) {
 	directory.hasSynced = true
 	f.release(n)
 	f.host.Sync()
+}
+
+func (f *folders) syncAll() {
+	for open := []*inode{f.root}; len(open) > 0; open = open[1:] {
+		f.release(open[0])
+		for _, name := range f.namesAfter(open[0], "") {
+			open = append(open, open[0].children[name])
+		}
+	}
+	f.sync(f.root)
+}
+
+// Linux lists a folder in no particular order, so the seed chooses one. An empty `last` comes before all names.
+func (f *folders) namesAfter(folder *inode, last string) (names []string) {
+	rank := func(name string) uint64 {
+		hash := runSeed + uint64(f.host.ID)
+		for _, letter := range []byte(name + "/") {
+			hash = (hash ^ hash>>32 ^ uint64(letter)) * 0x9e3779b97f4a7c15
+		}
+		return hash
+	}
+	ranks, begin := map[string]uint64{}, rank(last)
+	for name := range folder.children {
+		if ranks[name] = rank(name); last == "" || ranks[name] > begin {
+			names = append(names, name)
+		}
+	}
+	sort.Slice(names, func(i, j int) bool { return ranks[names[i]] < ranks[names[j]] })
+	return names
 }

@@ -1,5 +1,6 @@
 // The system calls of a server. Packages net and os are unchanged down to package syscall, which asks this file
-// first. sockets.go and files.go then take the place of Linux.
+// first. sockets.go, files.go and process.go then take the place of Linux. Each call is simulated, or is known to
+// change nothing on the real machine, or ends the run as UNKNOWN.
 package wavetank
 
 // #include <wavetank_system.h>
@@ -32,6 +33,12 @@ var virtualOwnCopy func(shared interface{}, create func() interface{}) interface
 //go:linkname virtualPointer runtime.virtualPointer
 func virtualPointer(address, low, high uintptr) unsafe.Pointer
 
+//go:linkname virtualNames syscall.virtualNames
+var virtualNames [512]string
+
+//go:linkname virtualAssembly runtime.virtualAssembly
+var virtualAssembly func()
+
 //go:linkname virtualLocksAgain sync.virtualLocksAgain
 var virtualLocksAgain func()
 
@@ -59,6 +66,7 @@ type machine struct {
 	folders     *folders // nil before the first call for a file
 	descriptors map[int]descriptor
 	copies      map[interface{}]interface{}
+	pid, umask  int
 
 	endedSync      uint64 // the token of the sync that ends in this turn, or 0
 	syncsBeforeNew uint64 // the last token before the turn in which term or vote changed
@@ -79,7 +87,7 @@ func (m *machine) endTurn(hasNewTermOrVote bool, syncsBefore uint64) {
 type runDirectory struct {
 	listeners             map[address]int // who has listened there; `several` if more than one server
 	highest               int             // id of a server that has started
-	ports                 int             // that were given out
+	ports, pids           int             // that were given out
 	sockets               int64           // that were connected
 	hasWritten, hasSynced bool            // a file
 }
@@ -89,6 +97,8 @@ var directory runDirectory
 func (h *Host) startMachine() {
 	h.machine = machine{descriptors: map[int]descriptor{}, copies: map[interface{}]interface{}{}, network: network{
 		host: h, listeners: map[uint16]*socket{}, sockets: map[int64]*socket{}, accepted: map[int64]*socket{}, due: never}}
+	directory.pids++
+	h.machine.pid, h.machine.umask = highestRealPid+directory.pids, 0o022
 	if h.ID > directory.highest {
 		directory.highest = h.ID
 	}
@@ -169,10 +179,12 @@ const isReal = -1 << 20
 
 // Package syscall has no names for these.
 const (
+	sysSyncfs        = 306
+	sysGetcpu        = 309
 	sysRenameat2     = 316
+	sysGetrandom     = 318
 	sysCopyFileRange = 326
-	sysStatx         = 332
-	sysOpenat2       = 437
+	sysPidfdOpen     = 434
 	sysFaccessat2    = 439
 	sysFchmodat2     = 452
 )
@@ -194,15 +206,14 @@ func (h *Host) carryOut(c *systemCall) int {
 	switch c.number {
 	case syscall.SYS_SOCKET:
 		return h.newSocket(c)
-	case syscall.SYS_SENDFILE, syscall.SYS_SPLICE: // Go then copies by itself
-		return failure(syscall.EINVAL)
+	case syscall.SYS_SENDFILE, syscall.SYS_SPLICE:
+		return c.refuse(syscall.EINVAL)
 	case sysCopyFileRange:
-		return failure(syscall.EXDEV)
+		return c.refuse(syscall.EXDEV)
 	case syscall.SYS_MMAP:
 		if isSimulated(c.args[4]) {
 			notSimulated("maps a file into memory (mmap)")
 		}
-		return isReal
 	case syscall.SYS_CLOSE:
 		if h == nil && isSimulated(c.args[0]) { // by a finalizer, whose time is not reproducible
 			return 0
@@ -212,17 +223,15 @@ func (h *Host) carryOut(c *systemCall) int {
 		if result, hasPath := h.carryOutForPath(c); hasPath {
 			return result
 		}
-		switch c.number {
-		case syscall.SYS_GETPID:
-			return 1000 + h.ID
-		case syscall.SYS_EXECVE:
-			notSimulated("starts a program")
-		case syscall.SYS_SOCKETPAIR:
-			notSimulated("opens a pair of sockets")
+		if result, isOfProcess := h.carryOutForProcess(c); isOfProcess {
+			return result
 		}
 	}
 	if !isSimulated(c.args[0]) {
-		return isReal
+		if h == nil {
+			return isReal
+		}
+		return h.carryOutForRealDescriptor(c)
 	}
 	d := h.descriptor(c.args[0])
 	// Package net tries out some sockets, but only in the first run of a process. That must not change who waits.
@@ -233,18 +242,62 @@ func (h *Host) carryOut(c *systemCall) int {
 	case syscall.SYS_CLOSE:
 		delete(h.machine.descriptors, c.integer(0))
 	case syscall.SYS_IOCTL:
+		if !c.asksAboutTerminal() {
+			c.doubt()
+		}
 		return failure(syscall.ENOTTY)
 	case syscall.SYS_FCNTL:
-		if command := c.integer(1); command != syscall.F_DUPFD && command != syscall.F_DUPFD_CLOEXEC {
+		switch c.integer(1) {
+		case syscall.F_GETFD, syscall.F_SETFD, syscall.F_SETFL, syscall.F_SETLK, syscall.F_SETLKW, lockOpen, awaitOpen:
+			return 0
+		case syscall.F_GETFL:
+			if open, isFile := d.(*file); isFile {
+				return open.flags & (syscall.O_ACCMODE | syscall.O_APPEND | syscall.O_SYNC)
+			}
+			return syscall.O_RDWR | syscall.O_NONBLOCK
+		case syscall.F_DUPFD, syscall.F_DUPFD_CLOEXEC:
+		default:
+			c.doubt()
 			return 0
 		}
 	}
 	return d.carryOut(c)
 }
 
+const lockOpen, awaitOpen = 37, 38 // F_OFD_SETLK and F_OFD_SETLKW
+
+func (c *systemCall) asksAboutTerminal() bool {
+	return c.args[1] == syscall.TCGETS || c.args[1] == syscall.TIOCGWINSZ
+}
+
+func (c *systemCall) inWords() string {
+	words := "makes Linux's system call " + strconv.Itoa(int(c.number))
+	if c.number < uintptr(len(virtualNames)) && virtualNames[c.number] != "" {
+		words += " (" + strings.ToLower(virtualNames[c.number]) + ")"
+	}
+	return words
+}
+
 func (c *systemCall) isNotSimulated() int {
-	notSimulated("makes Linux's system call " + strconv.Itoa(int(c.number)))
+	notSimulated(c.inWords())
 	return 0
+}
+
+// For a call whose answer may differ from that of Linux. A failure of this run becomes UNKNOWN.
+func (c *systemCall) doubt() { doubtCall(c.inWords() + ", whose answer the kit for Go only guesses") }
+
+func doubtCall(deed string) {
+	if what := "a system call"; !hasRemark(what) {
+		Doubt(Check{what, caller() + " " + deed})
+	}
+}
+
+// For a call that Go's own packages can do without. Other callers may depend on it.
+func (c *systemCall) refuse(errno syscall.Errno) int {
+	if name := caller(); strings.HasPrefix(name, "syscall.") || strings.HasPrefix(name, "unix.") {
+		c.doubt()
+	}
+	return failure(errno)
 }
 
 // Ends the run as UNKNOWN.

@@ -78,7 +78,7 @@ var receiver = regexp.MustCompile(`^\w+\.(\(.*\)\.)?`)
 // The kit for the MIT course gives its own files this folder.
 func isOfLibrary(function string, file string) bool {
 	return !strings.HasPrefix(file, runtime.GOROOT()) && !strings.HasPrefix(function, "wavetank.") &&
-		!strings.HasPrefix(file, "/wavetank/tester/")
+		!strings.HasPrefix(file, "/wavetank/tester/") && !strings.Contains(function, "golang.org/x/sys/")
 }
 
 // The goroutine that holds the mutex waits for something else, so such places come first.

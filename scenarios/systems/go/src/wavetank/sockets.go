@@ -152,6 +152,8 @@ func (s *socket) carryOut(c *systemCall) int {
 	case syscall.SYS_GETSOCKOPT:
 		if c.integer(1) == syscall.SOL_SOCKET && c.integer(2) == syscall.SO_ERROR {
 			*(*int32)(c.pointer(3)) = int32(s.problem)
+		} else {
+			c.doubt()
 		}
 	case syscall.SYS_SHUTDOWN:
 		s.stopsReading = s.stopsReading || c.integer(1) != syscall.SHUT_WR
@@ -240,6 +242,9 @@ const pollClosing, pollTimeout = 1, 2 // results for internal/poll
 // Takes the place of the runtime's poller. `mode` is 'r', 'w' or their sum.
 func poll(request string, number uintptr, mode int, delay int64) (int, bool) {
 	if !isSimulated(number) {
+		if request == "Wait" && virtualIsSimulated() {
+			doubtCall("waits for a real descriptor, such as a pipe, which never wakes it in a simulation")
+		}
 		return 0, false
 	}
 	if Own() == nil && (request == "Unblock" || request == "Close") { // by a finalizer

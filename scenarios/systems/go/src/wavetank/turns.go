@@ -312,6 +312,7 @@ func beginRun(host *C.wt_host) {
 	directory = runDirectory{listeners: map[address]int{}}
 	if OwnSocketsAndFiles {
 		C.wavetank_go_has_sockets = 1
+		virtualAssembly = func() { notSimulated("makes a system call in assembly code") }
 	}
 	if ShowsOnlyApplied {
 		virtualHolders = map[*sync.Mutex][3]uintptr{}
