@@ -22,7 +22,7 @@ import (
 var cases = map[string]func(host *wavetank.Host){
 	"conn": testConn, "streams": testStreams, "reset": testReset, "http": testHTTP, "files": testFiles, "crashes": testCrashes,
 	"program_habits": testHabits, "process": testProcess, "storage": testStorage, "listing": testListing,
-	"real_log": testRealLog,
+	"real_log": testRealLog, "polling": testPolling, "own_locks": testOwnLocks,
 
 	"udp":     func(*wavetank.Host) { _, _ = net.Dial("udp", "127.0.0.1:9") },
 	"name":    func(*wavetank.Host) { _, _ = net.Dial("tcp", "nobody.invalid:9") },
@@ -45,6 +45,12 @@ var cases = map[string]func(host *wavetank.Host){
 		time.AfterFunc(time.Minute, func() { panic("the reader has missed the end") })
 		_, _ = reader.Read(make([]byte, 1))
 	},
+	"held":            globalLock(&global, 0, &global, 2*time.Second),
+	"held_waiting":    globalLock(&global, 0, &global, time.Millisecond),
+	"held_by_reader":  globalLock(global.RLocker(), 0, &global, 2*time.Second),
+	"held_for_reader": globalLock(&global, 0, global.RLocker(), 2*time.Second),
+	"held_by_readers": globalLock(global.RLocker(), 0, global.RLocker(), 2*time.Second),
+	"awaited":         globalLock(&global, time.Millisecond, &global, 0),
 	"shared": func(*wavetank.Host) {
 		if sharedFile == nil {
 			sharedFile = get(os.Create("file"))
@@ -68,10 +74,6 @@ func testHabits(host *wavetank.Host) {
 	// Go reads the time zone, and tries out sockets, only in the first run of a process. The digest must not show that.
 	host.Send(1, []byte(fmt.Sprint(time.Now().UnixNano(), get(net.Listen("tcp", ":0")).Addr())))
 	expect(len(get(os.ReadFile("/data/log"))) == 0 && get(filepath.Abs("log")) == "/data/log")
-	var mutex sync.Mutex
-	for until := time.Now().Add(time.Second); time.Now().Before(until); mutex.Unlock() {
-		mutex.Lock()
-	}
 }
 
 // Server 2 crashes once.

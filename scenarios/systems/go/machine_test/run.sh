@@ -28,6 +28,9 @@ gives real_log 0 1 && [[ ! -s real_log ]] || fail "a server has written to a rea
 gives files 0 1
 gives storage 0 2 "$crash"
 gives listing 0 1
+gives polling 0 1
+gives own_locks 0 1 "$crash"
+gives held_by_readers 0 1 "$crash"
 gives crashes 0 2 'step { repeat { times: 90 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
 [[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
 [[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"
@@ -45,6 +48,9 @@ gives unknown 2 1 && says 'system call 9999'
 gives assembly 2 1 && says 'unix.SyscallNoError in .*main.go:[0-9]+.* in assembly code'
 gives guess 2 1 && says 'unix.Fallocate in .*main.go:[0-9]+.* only guesses'
 gives pipe 2 1 && says 'waits for a real descriptor'
+for each in held held_waiting held_by_reader held_for_reader awaited; do
+    gives $each 2 1 "$crash" && says 'locks.go:[0-9]+.* a mutex that a server held or waited for when it crashed'
+done
 gives shared 2 1 && says 'os...File..Sync in .* that another server has opened'
 
 gives real_file 0 1 && says "did not check the library's own files, because os.WriteFile in .*main.go:[0-9]+.* writes a real file"

@@ -54,6 +54,7 @@ import "unsafe"
 //go:linkname timeSleepUntil
 //go:linkname unlockOSThread
 //go:linkname virtualForgetTimers
+//go:linkname virtualGoroutine
 //go:linkname virtualGoroutines
 //go:linkname virtualIsDead
 //go:linkname virtualLibraryRand
@@ -93,6 +94,8 @@ func virtualIsDead(server unsafe.Pointer) bool { return server != nil && *(*bool
 func virtualServer() unsafe.Pointer { return getg().labels }
 
 func virtualSetServer(server unsafe.Pointer) { getg().labels = server }
+
+func virtualGoroutine() uint64 { return uint64(getg().goid) }
 
 // Writes what the goroutines of a server wait for, as far as there is room.
 func virtualGoroutines(server unsafe.Pointer, to []byte) (written int) {
@@ -309,7 +312,7 @@ const syncHolder = `package sync
 
 import (
 	"runtime"
-	_ "unsafe"
+	"unsafe"
 )
 
 // Where each locked mutex was locked. Nothing is noted while this is nil.
@@ -322,15 +325,39 @@ var virtualHolders map[*Mutex][3]uintptr
 //go:linkname virtualWanted
 var virtualWanted *Mutex
 
-// Is called if that mutex is asked for once more.
+// See ../src/wavetank/locks.go.
 //
-//go:linkname virtualLocksAgain
-var virtualLocksAgain func()
+//go:linkname virtualClaim
+var virtualClaim func(lock *Mutex, word *int32, isShared bool)
+
+//go:linkname virtualRelease
+var virtualRelease func(lock *Mutex, isShared bool)
+
+// The state of a Mutex is its first word.
+func (m *Mutex) virtualAsk() {
+	if virtualClaim != nil {
+		virtualClaim(m, (*int32)(unsafe.Pointer(m)), false)
+	}
+}
+
+func (rw *RWMutex) virtualAsk() {
+	if virtualClaim != nil {
+		virtualClaim(&rw.w, (*int32)(unsafe.Pointer(&rw.readerCount)), true)
+	}
+}
+
+func (m *Mutex) virtualKeep(keeps bool, isShared bool) bool {
+	if !keeps && virtualRelease != nil {
+		virtualRelease(m, isShared)
+	}
+	return keeps
+}
+
+func (m *Mutex) TryLock() bool     { m.virtualAsk(); return m.virtualKeep(m.virtualTryLock(), false) }
+func (rw *RWMutex) TryRLock() bool { rw.virtualAsk(); return rw.w.virtualKeep(rw.virtualTryRLock(), true) }
 
 func (m *Mutex) Lock() {
-	if m == virtualWanted && virtualLocksAgain != nil {
-		virtualLocksAgain()
-	}
+	m.virtualAsk()
 	virtualWanted = m
 	m.virtualLock()
 	if virtualHolders != nil {

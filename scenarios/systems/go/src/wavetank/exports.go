@@ -107,6 +107,7 @@ func wavetank_destroy(self unsafe.Pointer) {
 	}
 	h.dead = true
 	virtualStopTickers()
+	h.abandonLocks()
 	for _, name := range h.files {
 		C.free(unsafe.Pointer(name))
 	}

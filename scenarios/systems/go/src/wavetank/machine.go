@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 	"unsafe"
 )
 
@@ -39,25 +38,9 @@ var virtualNames [512]string
 //go:linkname virtualAssembly runtime.virtualAssembly
 var virtualAssembly func()
 
-//go:linkname virtualLocksAgain sync.virtualLocksAgain
-var virtualLocksAgain func()
-
 func init() {
-	virtualCall, virtualOwnCopy, virtualLocksAgain = onSystemCall, ownCopy, restIfPolling
+	virtualCall, virtualOwnCopy = onSystemCall, ownCopy
 	virtualIsSimulated = func() bool { return OwnSocketsAndFiles && Own() != nil }
-}
-
-var repeatedLocks int // in this turn
-
-// Time stands still while a goroutine runs. So a loop that polls under a mutex is made to sleep.
-func restIfPolling() {
-	if h := Own(); OwnSocketsAndFiles && h != nil && h.server != nil {
-		if repeatedLocks++; repeatedLocks > 2000 {
-			// The first run of a process locks a few more times, so its loop has looked at the clock less often.
-			repeatedLocks, virtualWall = 0, faketime+((virtualWall-faketime)|0x3fff)+1
-			time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))
-		}
-	}
 }
 
 // What a server has instead of an operating system.
@@ -67,6 +50,7 @@ type machine struct {
 	descriptors map[int]descriptor
 	copies      map[interface{}]interface{}
 	pid, umask  int
+	polls       bool // one of its loops was made to sleep
 
 	endedSync      uint64 // the token of the sync that ends in this turn, or 0
 	syncsBeforeNew uint64 // the last token before the turn in which term or vote changed

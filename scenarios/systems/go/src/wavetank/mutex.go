@@ -103,15 +103,19 @@ func (h *Host) placesOfStall() (lines []string) {
 	return lines
 }
 
-// Those who send on a channel have the rank -1, and all others but those who wait for a mutex have 1.
-func (h *Host) sortedPlaces(rankOfMutex int) (places []string, count map[string]int) {
+// A stack for each goroutine. It begins with the goroutine's number.
+func (h *Host) goroutines() []string {
 	text := make([]byte, 1<<18)
 	for virtualGoroutines(unsafe.Pointer(h), text) == len(text) {
 		text = make([]byte, 8*len(text))
 	}
-	text = text[:virtualGoroutines(unsafe.Pointer(h), text)]
+	return strings.Split("\n"+string(text[:virtualGoroutines(unsafe.Pointer(h), text)]), "\ngoroutine ")
+}
+
+// Those who send on a channel have the rank -1, and all others but those who wait for a mutex have 1.
+func (h *Host) sortedPlaces(rankOfMutex int) (places []string, count map[string]int) {
 	count = map[string]int{}
-	for _, block := range strings.Split(string(text), "\ngoroutine ") {
+	for _, block := range h.goroutines() {
 		place := placeOf(block)
 		if place == "" {
 			continue

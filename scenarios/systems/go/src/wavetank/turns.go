@@ -162,7 +162,8 @@ func (h *Host) call(what func()) {
 	unlockThread()
 	faketime = epoch + times(int64(C.wt_elapsed(h.host)), 0, ownTimeout, timeout)
 	calls++
-	lastPrinted, repeatedLocks = lastPrinted[:0], 0
+	lastPrinted, lockCounts, poller = lastPrinted[:0], nil, 0
+	checkWaiters()
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
 	current = h
@@ -309,6 +310,7 @@ func bitsOf(servers []int) (set C.uint64_t) {
 func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
 	calls, remarks = 0, nil
+	virtualClaim, virtualRelease = claimLock, releaseLock
 	directory = runDirectory{listeners: map[address]int{}}
 	if OwnSocketsAndFiles {
 		C.wavetank_go_has_sockets = 1

@@ -1,0 +1,156 @@
+// Who holds or waits for each sync.Mutex and sync.RWMutex. This shows a lock that a crash has left behind, and a loop
+// that polls.
+package wavetank
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+	"unsafe"
+)
+
+//go:linkname virtualClaim sync.virtualClaim
+var virtualClaim func(lock *sync.Mutex, word *int32, isShared bool)
+
+//go:linkname virtualRelease sync.virtualRelease
+var virtualRelease func(lock *sync.Mutex, isShared bool)
+
+//go:linkname virtualGoroutine runtime.virtualGoroutine
+func virtualGoroutine() uint64
+
+// A claim lasts from the beginning of Lock or RLock to the unlocking.
+type claim struct {
+	lock      *sync.Mutex // of an RWMutex, that of its writers
+	word      *int32      // a part of the lock that is 0 when nobody has such a claim
+	isShared  bool
+	host      *Host
+	goroutine uint64
+}
+
+var (
+	claims    []claim                   // in no order
+	abandoned = map[*sync.Mutex]claim{} // by crashed servers, also in earlier runs of this process
+	// Since the last turn. The end of a run ends all servers, so those who already wait are checked only in a turn.
+	hasNewlyAbandoned bool
+	mayBeAbandoned    [1 << 10]bool // by hashOf; it spares most locks the map
+)
+
+func hashOf(lock *sync.Mutex) uintptr {
+	return uintptr(unsafe.Pointer(lock)) * 0x9e3779b97f4a7c15 >> 54
+}
+
+func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
+	h := Own()
+	if OwnSocketsAndFiles && h != nil && h.server != nil {
+		h.restIfPolling(lock)
+	}
+	claims = append(claims, claim{})
+	c := &claims[len(claims)-1] // filled in place, which is faster
+	c.lock, c.word, c.isShared, c.host, c.goroutine = lock, word, isShared, h, virtualGoroutine()
+	if mayBeAbandoned[hashOf(lock)] && c.isFutile() {
+		virtualClaim = nil // the message may need locks
+		giveUpForLock(caller() + " locks")
+	}
+}
+
+// A goroutine may unlock what another one has locked.
+func releaseLock(lock *sync.Mutex, isShared bool) {
+	found, last, goroutine := -1, len(claims)-1, virtualGoroutine()
+	if last >= 0 && claims[last].lock == lock && claims[last].goroutine == goroutine { // the usual case
+		claims = claims[:last]
+		return
+	}
+	for i := last; i >= 0 && (found < 0 || claims[found].goroutine != goroutine); i-- {
+		if c := &claims[i]; c.lock == lock && c.isShared == isShared && (found < 0 || c.host == Own()) {
+			found = i
+		}
+	}
+	if found >= 0 {
+		claims[found] = claims[last]
+		claims = claims[:last]
+	}
+}
+
+// A crashed waiter blocks a lock like a crashed holder, because it never takes its turn.
+func (c *claim) isFutile() bool {
+	left, isLeft := abandoned[c.lock]
+	if isLeft && *left.word == 0 { // the program has replaced or unlocked it
+		delete(abandoned, c.lock)
+		return false
+	}
+	return isLeft && !(left.isShared && c.isShared)
+}
+
+func (h *Host) abandonLocks() {
+	rest := claims[:0]
+	for _, c := range claims {
+		if c.host != h {
+			rest = append(rest, c)
+		} else if left, isLeft := abandoned[c.lock]; !isLeft || left.isShared {
+			abandoned[c.lock], mayBeAbandoned[hashOf(c.lock)], hasNewlyAbandoned = c, true, true
+		}
+	}
+	claims = rest
+}
+
+func checkWaiters() {
+	for i := 0; i < len(claims) && hasNewlyAbandoned; i++ {
+		if c := claims[i]; c.host != nil && c.isFutile() {
+			giveUpForLock(c.place() + " needs")
+		}
+	}
+	hasNewlyAbandoned = false
+}
+
+func (c *claim) place() string {
+	for _, stack := range c.host.goroutines() {
+		if strings.HasPrefix(stack, fmt.Sprint(c.goroutine, " ")) {
+			return "the goroutine at " + placeOf(stack)
+		}
+	}
+	return "a server"
+}
+
+func giveUpForLock(who string) {
+	giveUp(who + " a mutex that a server held or waited for when it crashed, or when an earlier run ended. " +
+		"All servers share the global variables; give each one a mutex of its own")
+}
+
+// How often a turn may ask for one lock. Long computations must not be taken for polling, so the first limit is high.
+const locksBeforePolling, locksWhilePolling, differentLocksMax = 20_000, 2000, 200_000
+
+// Of this turn. Each lock has its own count, because the first run of a process takes some more locks than later ones.
+var (
+	lockCounts map[*sync.Mutex]int
+	poller     uint64 // the goroutine that has passed the limit
+)
+
+// Time stands still while a goroutine runs. So a loop that polls with a lock is made to sleep, if possible at a point
+// where it holds none.
+func (h *Host) restIfPolling(lock *sync.Mutex) {
+	if lockCounts == nil {
+		lockCounts = map[*sync.Mutex]int{}
+	}
+	lockCounts[lock]++
+	count, limit := lockCounts[lock], locksBeforePolling
+	if h.machine.polls {
+		limit = locksWhilePolling
+	}
+	if count > limit {
+		poller = virtualGoroutine()
+	}
+	if count > 2*limit || len(lockCounts) > differentLocksMax || poller == virtualGoroutine() && !holdsLock(poller) {
+		lockCounts, poller, h.machine.polls = nil, 0, true
+		time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))
+	}
+}
+
+func holdsLock(goroutine uint64) bool {
+	for i := range claims {
+		if claims[i].goroutine == goroutine {
+			return true
+		}
+	}
+	return false
+}
