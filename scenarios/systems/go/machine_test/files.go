@@ -215,14 +215,22 @@ func testCrashes(host *wavetank.Host) {
 // Server 2 crashes after 1 s. Its files are durable without an fsync of their own.
 func testStorage(host *wavetank.Host) {
 	_, err := os.Stat("folder")
+	var before time.Time
 	for i := 0; i < 10; i++ {
 		name := fmt.Sprint("folder/", i)
 		if err != nil {
 			must(os.MkdirAll("folder", 0o755))
-			must(os.WriteFile(name, []byte(name), 0o644))
+			must(os.WriteFile(name, []byte(name), 0o622))
+			time.Sleep(time.Millisecond)
 		}
+		info := get(os.Stat(name))
+		expect(info.Mode() == 0o600 && info.ModTime().After(before), name, "has", info.Mode(), info.ModTime())
+		before = info.ModTime()
 		expect(string(get(os.ReadFile(name))) == name, name, "is lost")
 	}
+	must(os.Chtimes("folder", before, time.Unix(5, 0)))
+	must(os.Chmod("folder", 0o700))
+	expect(get(os.Stat("folder")).ModTime().Unix() == 5 && get(os.Stat("folder")).Mode().Perm() == 0o700)
 	syscall.Sync()
 	time.Sleep(2 * time.Second)
 }
@@ -239,4 +247,36 @@ func testListing(*wavetank.Host) {
 	expect(!sort.StringsAreSorted(listed), "the names are sorted")
 	sort.Strings(listed)
 	expect(fmt.Sprint(listed) == fmt.Sprint(created), listed)
+}
+
+// Server 2 crashes again and again, while it moves a synced file and its folders. The file always has one name.
+func testMoves(host *wavetank.Host) {
+	if host.ID != 2 {
+		time.Sleep(3200 * time.Millisecond)
+		return
+	}
+	if promised.synced == 0 {
+		must(os.MkdirAll("0", 0o755))
+		writeAndSync("0/data", nil)
+		promised.synced++
+	}
+	for ; ; time.Sleep(2 * time.Millisecond) {
+		names := get(filepath.Glob("*/data"))
+		expect(len(names) == 1, "the names of the file are", names)
+		old, next := filepath.Dir(names[0]), fmt.Sprint(rand.Intn(4))
+		if next == old {
+			continue
+		}
+		must(os.RemoveAll(next))
+		kind := rand.Intn(4)
+		if kind != 0 {
+			must(os.Mkdir(next, 0o755))
+		}
+		if kind < 2 {
+			must(syscall.Rename(old, next))
+		} else {
+			must(os.Rename(names[0], next+"/data"))
+			must(os.Remove(old))
+		}
+	}
 }

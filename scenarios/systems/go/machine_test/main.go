@@ -22,7 +22,7 @@ import (
 var cases = map[string]func(host *wavetank.Host){
 	"conn": testConn, "streams": testStreams, "reset": testReset, "http": testHTTP, "files": testFiles, "crashes": testCrashes,
 	"program_habits": testHabits, "process": testProcess, "storage": testStorage, "listing": testListing,
-	"real_log": testRealLog, "polling": testPolling, "own_locks": testOwnLocks,
+	"real_log": testRealLog, "polling": testPolling, "own_locks": testOwnLocks, "moves": testMoves,
 
 	"udp":     func(*wavetank.Host) { _, _ = net.Dial("udp", "127.0.0.1:9") },
 	"name":    func(*wavetank.Host) { _, _ = net.Dial("tcp", "nobody.invalid:9") },

@@ -31,7 +31,9 @@ gives listing 0 1
 gives polling 0 1
 gives own_locks 0 1 "$crash"
 gives held_by_readers 0 1 "$crash"
-gives crashes 0 2 'step { repeat { times: 90 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
+crashes='step { repeat { times: 90 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
+gives crashes 0 2 "$crashes"
+gives moves 0 5 "$crashes"
 [[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
 [[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"
 

@@ -11,10 +11,12 @@ import (
 )
 
 const (
-	atWorkingFolder = -100     // AT_FDCWD
-	atRemoveFolder  = 0x200    // AT_REMOVEDIR
-	openTemporary   = 0x400000 // a part of O_TMPFILE
-	keepSize        = 1        // FALLOC_FL_KEEP_SIZE
+	atWorkingFolder = -100      // AT_FDCWD
+	atRemoveFolder  = 0x200     // AT_REMOVEDIR
+	openTemporary   = 0x400000  // a part of O_TMPFILE
+	keepSize        = 1         // FALLOC_FL_KEEP_SIZE
+	timeIsNow       = 1<<30 - 1 // UTIME_NOW
+	timeIsOmitted   = 1<<30 - 2 // UTIME_OMIT
 )
 
 // A server may read these, for time zones, certificates and settings of the network.
@@ -65,12 +67,15 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 		}
 		return isReal, true
 	}
-	f := h.ownFolders()
-	parent, name, errno := f.placeIn(c, 0)
-	if errno != 0 {
-		return failure(errno), true
+	for f := h.ownFolders(); ; f.syncDisk() {
+		parent, name, errno := f.placeIn(c, 0)
+		if errno != 0 {
+			return failure(errno), true
+		}
+		if result := f.carryOut(c, parent, name); result != needsSync {
+			return result, true
+		}
 	}
-	return f.carryOut(c, parent, name), true
 }
 
 // Argument i is a folder's descriptor, and the next one a path.
@@ -90,11 +95,13 @@ func (f *folders) carryOut(c *systemCall, parent *inode, name string) int {
 	n := parent.child(name)
 	switch {
 	case c.number == syscall.SYS_OPENAT:
-		return f.open(parent, name, c.integer(2))
+		return f.open(parent, name, c.integer(2), c.args[3])
 	case c.number == syscall.SYS_MKDIRAT && n != nil:
 		return failure(syscall.EEXIST)
+	case c.number == syscall.SYS_MKDIRAT && f.isNameUnsettled(parent, name, true):
+		return needsSync
 	case c.number == syscall.SYS_MKDIRAT:
-		f.create(parent, name, true)
+		f.create(parent, name, true, c.args[2])
 	case c.number == syscall.SYS_RENAMEAT || c.number == sysRenameat2 && c.args[4] == 0:
 		return f.move(n, c)
 	case n == nil:
@@ -104,6 +111,9 @@ func (f *folders) carryOut(c *systemCall, parent *inode, name string) int {
 	case c.number == syscall.SYS_UNLINKAT:
 		if errno := whyNotRemovable(n, c.integer(2)&atRemoveFolder != 0); errno != 0 {
 			return failure(errno)
+		}
+		if n.movedOut > f.durable {
+			return needsSync
 		}
 		f.remove(n)
 	case c.number == syscall.SYS_TRUNCATE && n.children != nil:
@@ -115,8 +125,16 @@ func (f *folders) carryOut(c *systemCall, parent *inode, name string) int {
 		return failure(syscall.EINVAL)
 	case c.number == sysRenameat2:
 		return c.isNotSimulated()
+	case c.number == syscall.SYS_FCHMODAT || c.number == sysFchmodat2:
+		n.mode = uint32(c.args[2] & 0o7777)
+	case c.number == syscall.SYS_UTIMENSAT:
+		if times := (*[2]syscall.Timespec)(c.pointer(2)); times == nil || times[1].Nsec == timeIsNow {
+			n.changedAt = faketime
+		} else if times[1].Nsec != timeIsOmitted {
+			n.changedAt = times[1].Nano()
+		}
 	}
-	return 0 // also for permissions, owners and times, which are not kept
+	return 0 // also for owners and access: a server may do everything, as root may
 }
 
 func whyNotRemovable(n *inode, asFolder bool) syscall.Errno {
@@ -157,6 +175,10 @@ func (f *folders) move(n *inode, c *systemCall) int {
 			return failure(errno)
 		}
 	}
+	if f.isNameUnsettled(parent, name, n.children != nil) || parent != n.parent && f.isPathUnsettled(parent) ||
+		other != nil && other.movedOut > f.durable {
+		return needsSync
+	}
 	f.rename(n, parent, name)
 	return 0
 }
@@ -164,10 +186,10 @@ func (f *folders) move(n *inode, c *systemCall) int {
 func (f *folders) describe(n *inode, to *syscall.Stat_t) {
 	f.load(n)
 	changed := syscall.NsecToTimespec(n.changedAt)
-	*to = syscall.Stat_t{Ino: uint64(n.number), Nlink: 1, Mode: syscall.S_IFREG | 0o644, Size: int64(len(n.data)),
+	*to = syscall.Stat_t{Ino: uint64(n.number), Nlink: 1, Mode: syscall.S_IFREG | n.mode, Size: int64(len(n.data)),
 		Blksize: 4096, Blocks: int64(len(n.data)+511) / 512, Atim: changed, Mtim: changed, Ctim: changed}
 	if n.children != nil {
-		to.Mode, to.Size = syscall.S_IFDIR|0o755, 4096
+		to.Mode, to.Size = syscall.S_IFDIR|n.mode, 4096
 	}
 }
 
@@ -180,15 +202,17 @@ type file struct {
 	listed  string // the last name that a folder has returned
 }
 
-func (f *folders) open(parent *inode, name string, flags int) int {
+func (f *folders) open(parent *inode, name string, flags int, mode uintptr) int {
 	n := parent.child(name)
 	switch {
 	case flags&openTemporary != 0:
 		notSimulated("opens a file without a name")
 	case n == nil && flags&syscall.O_CREAT == 0:
 		return failure(syscall.ENOENT)
+	case n == nil && f.isNameUnsettled(parent, name, false):
+		return needsSync
 	case n == nil:
-		n = f.create(parent, name, false)
+		n = f.create(parent, name, false, mode)
 	case flags&syscall.O_CREAT != 0 && flags&syscall.O_EXCL != 0:
 		return failure(syscall.EEXIST)
 	case n.children != nil && flags&(syscall.O_ACCMODE|syscall.O_CREAT|syscall.O_TRUNC) != 0:
@@ -231,7 +255,9 @@ func (f *file) carryOut(c *systemCall) int {
 		return f.allocate(c)
 	case sysSyncfs:
 		f.folders.syncAll()
-	case syscall.SYS_CLOSE, syscall.SYS_FLOCK, syscall.SYS_FCHMOD, syscall.SYS_FCHOWN:
+	case syscall.SYS_FCHMOD:
+		f.inode.mode = uint32(c.args[1] & 0o7777)
+	case syscall.SYS_CLOSE, syscall.SYS_FLOCK, syscall.SYS_FCHOWN:
 	case syscall.SYS_FADVISE64, syscall.SYS_READAHEAD, syscall.SYS_SYNC_FILE_RANGE: // they promise nothing
 	default:
 		return c.isNotSimulated()

@@ -5,6 +5,9 @@
 //
 // A sync of that disk covers all files, but fsync covers one. So half of the files, chosen at random, hold back their
 // changes until their own fsync, and a crash loses them. The others write at once, and a crash may tear them.
+//
+// That disk keeps the changes of different names independently. So a call that builds on an unsynced change of
+// another name first waits for a sync, as a journalling file system may. Otherwise a crash could cut off a synced file.
 package wavetank
 
 // #include <wavetank_system.h>
@@ -23,14 +26,37 @@ type folders struct {
 	host          *Host
 	root, working *inode
 	inodes        int // the highest number
+
+	// Changes that others may build on are counted. A crash keeps those up to `durable`.
+	changes, durable int
+	vacated          map[entry]int // the change that has freed this name
+}
+
+type entry struct {
+	parent   *inode
+	name     string
+	isFolder bool
+}
+
+// The disk has no room for these, so they stay in memory across crashes.
+type attributes struct {
+	changedAt int64
+	mode      uint32
+}
+
+type serverFile struct {
+	server     int
+	nameOnDisk string
 }
 
 type inode struct {
-	number    int
-	parent    *inode // nil if it was removed
-	name      string
-	children  map[string]*inode // nil for a file
-	changedAt int64
+	number   int
+	parent   *inode // nil if it was removed
+	name     string
+	children map[string]*inode // nil for a file
+	*attributes
+
+	placed, movedOut int // of a folder: the change that gave it its name, and the last one that moved something out
 
 	data      []byte
 	isOnDisk  bool // `data` is not read yet
@@ -56,15 +82,26 @@ func (n *inode) nameOnDisk() string {
 }
 
 func (n *inode) attach(parent *inode, name string) *inode {
-	n.parent, n.name, parent.children[name], parent.changedAt = parent, name, n, faketime
+	n.parent, n.name, parent.children[name] = parent, name, n
+	return n
+}
+
+func (f *folders) key(n *inode) serverFile { return serverFile{f.host.ID, n.nameOnDisk()} }
+
+// Gives a file or folder the attributes that it had before the crash.
+func (f *folders) recall(n *inode) *inode {
+	if before := directory.attributes[f.key(n)]; before != nil {
+		*n.attributes = *before
+	}
+	directory.attributes[f.key(n)] = n.attributes
 	return n
 }
 
 func (f *folders) newInode(isFolder bool) *inode {
 	f.inodes++
-	n := &inode{number: f.inodes, changedAt: faketime, holdsBack: virtualRand64()&1 == 0}
+	n := &inode{number: f.inodes, attributes: &attributes{faketime, 0o644}, holdsBack: virtualRand64()&1 == 0}
 	if isFolder {
-		n.children = map[string]*inode{}
+		n.children, n.mode = map[string]*inode{}, 0o755
 	}
 	return n
 }
@@ -79,11 +116,11 @@ func (h *Host) ownFolders() *folders {
 }
 
 func readFolders(h *Host) *folders {
-	f := &folders{host: h}
+	f := &folders{host: h, vacated: map[entry]int{}}
 	f.root = f.newInode(true)
 	f.root.parent = f.root
-	f.working = f.newInode(true).attach(f.root, workingFolder[1:])
-	temporary := f.newInode(true).attach(f.root, "tmp")
+	f.working = f.recall(f.newInode(true).attach(f.root, workingFolder[1:]))
+	temporary := f.recall(f.newInode(true).attach(f.root, "tmp"))
 	var names C.wt_bytes
 	h.check(C.wt_list_files(h.host, &names))
 	entries := map[int][][]string{} // by folder
@@ -101,16 +138,21 @@ func readFolders(h *Host) *folders {
 		}
 	}
 	for open := []*inode{f.root, f.working, temporary}; len(open) > 0; open = open[1:] {
-		for _, entry := range entries[open[0].number] {
-			n := f.newInode(len(entry) > 1)
+		for _, parts := range entries[open[0].number] {
+			n := f.newInode(len(parts) > 1)
 			if n.isOnDisk = n.children == nil; !n.isOnDisk {
-				n.number, _ = strconv.Atoi(entry[1])
+				n.number, _ = strconv.Atoi(parts[1])
 				open = append(open, n)
 			}
-			if other := open[0].children[entry[0]]; other != nil { // a crash has lost its removal
+			other := open[0].children[parts[0]]
+			f.recall(n.attach(open[0], parts[0]))
+			if other != nil { // a crash has lost the removal of an empty folder that a rename has replaced
+				if len(entries[other.number]) > 0 {
+					n, other = other, n
+				}
 				f.remove(other)
+				n.attach(open[0], parts[0])
 			}
-			n.attach(open[0], entry[0])
 		}
 	}
 	return f
@@ -152,15 +194,42 @@ func (n *inode) child(name string) *inode {
 	return n.children[name]
 }
 
-func (f *folders) create(parent *inode, name string, isFolder bool) *inode {
-	n := f.newInode(isFolder).attach(parent, name)
+// As a result: the call is repeated after a sync.
+const needsSync = isReal - 1
+
+// A file and a folder of one name, and any two folders, have different names on the disk.
+func (f *folders) isNameUnsettled(parent *inode, name string, forFolder bool) bool {
+	return f.vacated[entry{parent, name, true}] > f.durable ||
+		forFolder && f.vacated[entry{parent, name, false}] > f.durable
+}
+
+func (f *folders) isPathUnsettled(folder *inode) bool {
+	return folder != f.root && (folder.placed > f.durable || f.isPathUnsettled(folder.parent))
+}
+
+func (f *folders) enter(n *inode, parent *inode, name string) {
+	f.changes++
+	n.attach(parent, name)
+	n.placed, parent.changedAt, directory.attributes[f.key(n)] = f.changes, faketime, n.attributes
+}
+
+func (f *folders) leave(n *inode) {
+	f.changes++
+	f.vacated[entry{n.parent, n.name, n.children != nil}], n.parent.changedAt = f.changes, faketime
+	delete(n.parent.children, n.name)
+}
+
+func (f *folders) create(parent *inode, name string, isFolder bool, mode uintptr) *inode {
+	n := f.newInode(isFolder)
+	n.mode = uint32(int(mode) & 0o7777 &^ f.host.machine.umask)
+	f.enter(n, parent, name)
 	f.host.Write(n.nameOnDisk(), 0, nil)
 	return n
 }
 
 // An open file keeps its content.
 func (f *folders) detach(n *inode) {
-	delete(n.parent.children, n.name)
+	f.leave(n)
 	n.parent, n.held = nil, nil
 }
 
@@ -176,8 +245,11 @@ func (f *folders) rename(n *inode, parent *inode, name string) {
 		f.detach(other)
 	}
 	before := f.host.name(n.nameOnDisk())
-	delete(n.parent.children, n.name)
-	f.host.check(C.wt_rename(f.host.host, before, f.host.name(n.attach(parent, name).nameOnDisk())))
+	if f.leave(n); parent != n.parent {
+		n.parent.movedOut = f.changes
+	}
+	f.enter(n, parent, name)
+	f.host.check(C.wt_rename(f.host.host, before, f.host.name(n.nameOnDisk())))
 }
 
 func (f *folders) load(n *inode) {
@@ -231,7 +303,18 @@ func (f *folders) release(n *inode) {
 func (f *folders) sync(n *inode) {
 	directory.hasSynced = true
 	f.release(n)
+	f.syncDisk()
+}
+
+func (f *folders) syncDisk() {
+	changes := f.changes
 	f.host.Sync()
+	if changes > f.durable {
+		f.durable = changes
+	}
+	if f.durable == f.changes && len(f.vacated) > 0 {
+		f.vacated = map[entry]int{}
+	}
 }
 
 func (f *folders) syncAll() {

@@ -74,6 +74,7 @@ type runDirectory struct {
 	ports, pids           int             // that were given out
 	sockets               int64           // that were connected
 	hasWritten, hasSynced bool            // a file
+	attributes            map[serverFile]*attributes
 }
 
 var directory runDirectory

@@ -311,7 +311,7 @@ func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
 	calls, remarks = 0, nil
 	virtualClaim, virtualRelease = claimLock, releaseLock
-	directory = runDirectory{listeners: map[address]int{}}
+	directory = runDirectory{listeners: map[address]int{}, attributes: map[serverFile]*attributes{}}
 	if OwnSocketsAndFiles {
 		C.wavetank_go_has_sockets = 1
 		virtualAssembly = func() { notSimulated("makes a system call in assembly code") }
