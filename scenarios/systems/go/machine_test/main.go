@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -23,6 +24,7 @@ var cases = map[string]func(host *wavetank.Host){
 	"conn": testConn, "streams": testStreams, "reset": testReset, "http": testHTTP, "files": testFiles, "crashes": testCrashes,
 	"program_habits": testHabits, "process": testProcess, "storage": testStorage, "listing": testListing,
 	"real_log": testRealLog, "polling": testPolling, "own_locks": testOwnLocks, "moves": testMoves,
+	"options": testOptions, "entry": func(*wavetank.Host) {}, "entry_writes": func(*wavetank.Host) {},
 
 	"udp":     func(*wavetank.Host) { _, _ = net.Dial("udp", "127.0.0.1:9") },
 	"name":    func(*wavetank.Host) { _, _ = net.Dial("tcp", "nobody.invalid:9") },
@@ -114,7 +116,10 @@ func deadlock() {
 	mutex.Lock()
 }
 
-type server struct{ state wavetank.State }
+type server struct {
+	state wavetank.State
+	last  uint64
+}
 
 func init() {
 	name := os.Getenv("CASE")
@@ -128,9 +133,13 @@ func init() {
 	wavetank.BeginRun = func() { promised = promises{} }
 	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
 		s := &server{}
+		if strings.HasPrefix(name, "entry") {
+			must(os.WriteFile("log", []byte("entry"), 0o644))
+			s.last = 1
+		}
 		go func() {
 			if cases[name](host); host.ID == 1 {
-				s.state = wavetank.State{Term: 1, Role: wavetank.Leader}
+				s.state = wavetank.State{Term: 1, Role: wavetank.Leader, Last: s.last}
 			}
 		}()
 		return s
@@ -142,6 +151,13 @@ func main() {}
 func (s *server) Receive(int, []byte)          {}
 func (s *server) Request(uint64, []byte, bool) {}
 func (s *server) Look() wavetank.State         { return s.state }
+
+func (s *server) Entry(uint64) (uint64, []byte) {
+	if os.Getenv("CASE") == "entry_writes" {
+		must(os.Remove("log"))
+	}
+	return 1, get(os.ReadFile("log"))
+}
 
 func must(err error) {
 	if err != nil {

@@ -20,7 +20,12 @@ gives() {
 gives conn 0 1
 gives streams 0 2
 gives reset 0 5 'step { after: "10s" crash { target { servers: 2 } restart_after: "10s" } }'
+gives options 0 1
 gives http 0 3
+CASE=http ends 0 replay 1 case.textproto --system "$library" --narrate all
+says 'TCP.*data:[0-9]+ GET /who' && says 'TCP.*data:[0-9]+ HTTP/1.1 200'
+gives entry 0 1
+gives entry_writes 2 1 && says 'os.Remove in Entry .* may only read files'
 gives program_habits 0 1
 crash='step { after: "1s" crash { target { servers: 2 } restart_after: "1ms" } }'
 gives process 0 1 "$crash"

@@ -95,6 +95,25 @@ func testStreams(host *wavetank.Host) {
 	expectError(err, syscall.EPIPE)
 }
 
+func testOptions(*wavetank.Host) {
+	first, second, _, _ := pipe()
+	for early := time.Duration(0); early < 100; early++ { // each look at the clock takes a nanosecond
+		time.Sleep(time.Millisecond)
+		must(first.SetReadDeadline(time.Unix(0, int64(early))))
+		_, err := first.Read(make([]byte, 1))
+		expectError(err, os.ErrDeadlineExceeded)
+	}
+	must(first.(*net.TCPConn).SetLinger(0))
+	must(first.Close())
+	_, err := second.Read(make([]byte, 1))
+	expectError(err, syscall.ECONNRESET)
+	listener := get(net.Listen("tcp", "localhost:0"))
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9), Port: 999}}
+	get(dialer.Dial("tcp", listener.Addr().String()))
+	from := get(listener.Accept()).RemoteAddr()
+	expect(from.String() == "127.0.0.9:999", "the connection comes from", from)
+}
+
 // Server 2 is down from 10 s to 20 s.
 func testReset(host *wavetank.Host) {
 	if host.ID != 1 {

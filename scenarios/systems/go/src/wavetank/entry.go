@@ -16,9 +16,15 @@ var shown unsafe.Pointer // valid until the next call
 
 //export wavetank_entry
 func wavetank_entry(self unsafe.Pointer, index C.uint64_t, entry *C.wt_entry) {
-	server, ok := hosts[self].server.(Open)
+	h := hosts[self]
+	server, ok := h.server.(Open)
 	if !ok {
 		return
+	}
+	if OwnSocketsAndFiles { // the log may be in a file
+		h.isInspected = true
+		virtualSetServer(unsafe.Pointer(h))
+		defer func() { h.isInspected = false; virtualSetServer(nil) }()
 	}
 	term, data := server.Entry(uint64(index))
 	C.free(shown)

@@ -106,9 +106,15 @@ func (f *folders) newInode(isFolder bool) *inode {
 	return n
 }
 
-// Returns in a turn of the server.
+// Entry has no turn, but it can read the files that are in memory.
+func (h *Host) waitForFiles() {
+	if !h.isInspected || h.machine.folders == nil {
+		h.wait()
+	}
+}
+
 func (h *Host) ownFolders() *folders {
-	h.wait()
+	h.waitForFiles()
 	if h.machine.folders == nil {
 		h.machine.folders = readFolders(h)
 	}
@@ -280,6 +286,7 @@ func (f *folders) resize(n *inode, size int64) {
 }
 
 func (f *folders) record(n *inode, c change) {
+	f.host.wait()
 	n.changedAt, directory.hasWritten = faketime, true
 	if n.parent == nil {
 		return

@@ -134,6 +134,7 @@ type Host struct {
 	wanted      *sync.Mutex // the mutex that Watch has asked for
 	toldOfMutex bool
 	hasWatched  bool
+	isInspected bool                 // by Entry, between two turns
 	stopped     bool                 // because of its disk
 	waiting     []chan struct{}      // goroutines that wait until this server is called
 	syncs       map[uint64]chan bool // whether it has succeeded
@@ -144,6 +145,7 @@ type Host struct {
 }
 
 func (h *Host) name(file string) *C.char {
+	h.wait()
 	if h.files[file] == nil {
 		h.files[file] = C.CString(file)
 	}

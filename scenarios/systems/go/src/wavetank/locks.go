@@ -42,7 +42,7 @@ func hashOf(lock *sync.Mutex) uintptr {
 
 func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
 	h := Own()
-	if OwnSocketsAndFiles && h != nil && h.server != nil {
+	if OwnSocketsAndFiles && h != nil && h.server != nil && !h.isInspected {
 		h.restIfPolling(lock)
 	}
 	claims = append(claims, claim{})

@@ -220,7 +220,9 @@ func (h *Host) carryOut(c *systemCall) int {
 	}
 	d := h.descriptor(c.args[0])
 	// Package net tries out some sockets, but only in the first run of a process. That must not change who waits.
-	if s, isSocket := d.(*socket); !isSocket || s.ours != 0 || s.listens || c.number == syscall.SYS_CONNECT {
+	if s, isSocket := d.(*socket); !isSocket {
+		h.waitForFiles()
+	} else if s.ours != 0 || s.listens || c.number == syscall.SYS_CONNECT {
 		h.wait()
 	}
 	switch c.number {

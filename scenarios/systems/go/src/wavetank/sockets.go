@@ -85,6 +85,7 @@ type socket struct {
 	isSix         bool // its addresses have the form of IPv6
 	local, remote address
 	listens       bool
+	resetsAtClose bool
 	backlog       []*socket
 	connection
 
@@ -149,6 +150,10 @@ func (s *socket) carryOut(c *systemCall) int {
 		}
 		s.putAddress(c, s.remote)
 	case syscall.SYS_SETSOCKOPT:
+		if c.integer(1) == syscall.SOL_SOCKET && c.integer(2) == syscall.SO_LINGER {
+			linger := (*syscall.Linger)(c.pointer(3))
+			s.resetsAtClose = linger.Onoff != 0 && linger.Linger == 0
+		}
 	case syscall.SYS_GETSOCKOPT:
 		if c.integer(1) == syscall.SOL_SOCKET && c.integer(2) == syscall.SO_ERROR {
 			*(*int32)(c.pointer(3)) = int32(s.problem)
@@ -212,9 +217,13 @@ func (s *socket) listen() {
 func (s *socket) connect(to address) {
 	n := s.network
 	server := n.serverAt(to)
-	s.local, s.remote = address{ipOf(n.host.ID), freePort()}, to
-	if to.isLocal() {
+	if s.local.port == 0 {
+		s.local.port = freePort()
+	}
+	if s.remote = to; s.local.ip == anyIP && to.isLocal() {
 		s.local.ip = loopback
+	} else if s.local.ip == anyIP {
+		s.local.ip = ipOf(n.host.ID)
 	}
 	if to.ip == anyIP {
 		s.remote.ip = loopback
@@ -230,7 +239,7 @@ func (s *socket) close() {
 		waiting.abort()
 	}
 	s.isClosed = true
-	if len(s.inbox) > 0 || s.theirs == 0 {
+	if len(s.inbox) > 0 || s.theirs == 0 || s.resetsAtClose {
 		s.abort()
 	} else {
 		s.endStream()
@@ -251,14 +260,15 @@ func poll(request string, number uintptr, mode int, delay int64) (int, bool) {
 		return 0, true
 	}
 	s, isSocket := Own().descriptor(number).(*socket)
+	if !isSocket {
+		return int(syscall.EPERM), true
+	}
 	Own().wait()
 	direction := reading
 	if mode == 'w' {
 		direction = writing
 	}
 	switch {
-	case !isSocket:
-		return int(syscall.EPERM), true
 	case request == "Reset":
 		return s.obstacle(direction), true
 	case request == "Wait":
@@ -279,7 +289,9 @@ func poll(request string, number uintptr, mode int, delay int64) (int, bool) {
 
 func (s *socket) setDeadline(mode int, delay int64) {
 	at := faketime + delay
-	if delay == 0 || delay > never-faketime {
+	if delay < 0 {
+		at = faketime
+	} else if delay == 0 || delay > never-faketime {
 		at = 0
 	}
 	if mode != 'w' {

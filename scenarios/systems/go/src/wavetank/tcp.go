@@ -494,9 +494,10 @@ func (s *socket) takeData(got segment) {
 	s.touch()
 }
 
-var word = regexp.MustCompile(`[A-Z][a-z]{2,}[A-Za-z./]{3,}`)
+var word = regexp.MustCompile(`^(?:HTTP/1\.. \d+|[A-Z]{3,7} /[!-~]*)|[A-Z][a-z]{2,}[A-Za-z./]{3,}`)
 
-// "TCP{data:120 Raft.AppendEntries}". The first word in the data often names the call.
+// "TCP{data:120 Raft.AppendEntries}".
+// The first word in the data often names the call, as does the start of HTTP.
 func describeSegments(message []byte) string {
 	var parts []string
 	for _, s := range segmentsOf(message) {

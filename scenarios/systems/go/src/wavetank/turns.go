@@ -124,6 +124,9 @@ func (Random) Read(p []byte) (int, error) {
 // Returns when Wavetank calls this server.
 func (h *Host) wait() {
 	for h != current {
+		if h.isInspected {
+			notSimulated("needs the host in Entry, which may only read files that the server has opened since its start")
+		}
 		turn := make(chan struct{})
 		h.waiting = append(h.waiting, turn)
 		<-turn
