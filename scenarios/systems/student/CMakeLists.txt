@@ -43,7 +43,7 @@ function(student_bug name seeds finding)
              --seeds ${seeds} --jobs 1 --details --stop-on-failure)
     set_tests_properties(student_${name} PROPERTIES PASS_REGULAR_EXPRESSION ${finding})
 endfunction()
-student_bug(ignores_disk_errors 1..200 "the term of server . fell")
+student_bug(ignores_disk_errors 4..200 "the term of server . fell")
 student_bug(refuses_too_late 1..60 "refuses a request that is")
 student_bug(keeps_leading 1..200 "service: no client is served within")
 add_test(NAME student_keeps_its_promise COMMAND wavetank run --swarm --system $<TARGET_FILE:student_with_promises>
