@@ -20,7 +20,7 @@ std::vector<ServerId> numbered(uint32_t first, uint32_t last) {
 
 void draw_timing(Draws& draws, Setup* setup) {
     Options& options = setup->options;
-    const Duration round = slowest_round_trip(*setup).time();
+    const Duration round = slowest_round_trip(*setup).total();
     const auto whole_milliseconds = [](Duration span) {
         return milliseconds(span.nanos / 1'000'000 + 1);
     };

@@ -50,7 +50,7 @@ Duration time_to_find_leader(const Setup& setup) {
     const bool lossy = chance_of_attempt(setup) < kCertain || !setup.message_faults.empty() ||
                        setup.network.bytes_per_second > 0 ||
                        setup.client_network.bytes_per_second > 0;
-    return round_of_client(setup) * (lossy ? 8 : 2) + slowest_round_trip(setup).time() * 3;
+    return round_of_client(setup) * (lossy ? 8 : 2) + slowest_round_trip(setup).total() * 3;
 }
 
 // The time for so many attempts that all fail less than once in a billion waits; at least `usual`.
@@ -67,7 +67,7 @@ std::optional<Duration> unlucky_wait(const Setup& setup, Duration usual) {
         if (++attempts > kAttemptsMax) return std::nullopt;
     }
     const Duration attempt = longest_election_timeout(setup) +
-                             slowest_round_trip(setup).time() * 4 + round_of_client(setup);
+                             slowest_round_trip(setup).total() * 4 + round_of_client(setup);
     if (attempts > INT64_MAX / 4 / attempt.nanos) return std::nullopt;
     return std::max(usual, recovery_time(setup) + attempt * attempts);
 }
@@ -158,7 +158,7 @@ bool every_server_can_win(const Setup& setup) {
 
 bool has_time_to_spare(const Setup& setup) {
     return setup.system.empty() ||
-           slowest_round_trip(setup).time() * 8 < setup.options.election_timeout_min;
+           slowest_round_trip(setup).total() * 8 < setup.options.election_timeout_min;
 }
 
 ServiceJudge::Setup service_of(const Setup& setup) {

@@ -32,7 +32,10 @@ void RecoveryCheck::begin_bare_majority() {
     end_minority_faults_ = faults_.leave_bare_majority();
     bare_majority_skipped_ = end_minority_faults_ ? "" : "no voter could be spared";
     const RecoveryLimits usual = default_limits(setup_);
-    enter(Phase::Majority, usual.leader_within + usual.commit_within, std::nullopt);
+    enter(Phase::Majority,
+          std::max({usual.leader_within + usual.commit_within, limits_.leader_within,
+                    limits_.commit_within}),
+          std::nullopt);
 }
 
 // A membership change that was under way may take the majority away.
@@ -75,7 +78,8 @@ void RecoveryCheck::poll() {
     // With long timeouts, most events would be polls.
     const Duration pause =
         std::min(setup_.options.election_timeout_min / 40, phase_limit_ - world_.now());
-    parts_.agenda.at(world_.now() + std::max(kPoll, pause), [this] { poll(); });
+    const Instant next = world_.now() + std::max(kPoll, pause);
+    parts_.agenda.at(is_hard_ ? std::min(next, phase_limit_) : next, [this] { poll(); });
 }
 
 bool RecoveryCheck::phase_done() {
@@ -128,7 +132,7 @@ void RecoveryCheck::enter(Phase phase, Duration limit, const std::optional<Durat
 
 bool RecoveryCheck::begin_next_phase() {
     const LivenessSetup& given = setup_.liveness;
-    const Duration round_trip = slowest_round_trip(setup_).time();
+    const Duration round_trip = slowest_round_trip(setup_).total();
     switch (phase_) {
         case Phase::Majority:
             end_minority_faults_();

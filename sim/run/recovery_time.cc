@@ -53,7 +53,7 @@ RoundTrip slowest_round_trip(const Setup& setup) {
 Duration recovery_time(const Setup& setup) {
     const Duration patience = longest_election_timeout(setup);
     const Duration handicap = patience * int64_t{Options::kPriorityMax};
-    const Duration election = patience + slowest_round_trip(setup).time() * 3;
+    const Duration election = patience + slowest_round_trip(setup).total() * 3;
     return handicap + election * kElectionsInVain + setup.options.lease_duration * 2;
 }
 

@@ -17,8 +17,8 @@ struct RoundTrip {
 
     // Both messages and a write on both disks, while no queue is full.
     Duration unloaded() const { return (link + disk) * 2 + turns; }
-    Duration time() const { return unloaded() + queue * 2; }
-    Duration with_client() const { return time() + client * 2; }
+    Duration total() const { return unloaded() + queue * 2; }
+    Duration with_client() const { return total() + client * 2; }
     // From a client's request to its answer, in a healthy cluster. Both disks write at once.
     Duration command() const { return unloaded() - disk + client * 2; }
 };

@@ -106,7 +106,7 @@ TEST(Explain, WhetherClocksBearTheLease) {
     EXPECT_THAT(explanation_of(bound), Not(HasSubstr("The clock of server")));
     EXPECT_THAT(explanation_of(bound + "duration: \"1m\""),
                 HasSubstr("The clock of server 1 may be more wrong than its error_bound of 46ms "
-                          "says: up to 96ms.\n"));
+                          "says: up to 61ms.\n"));
     EXPECT_THAT(explanation_of(bound + "nemesis { clock_freeze: 1 }"),
                 HasSubstr("of 46ms says, because of faults.\n"));
 }

@@ -132,7 +132,7 @@ TEST(LeadersCanWin, IfAMajorityMayLead) {
 TEST(ServiceJudge, ARecoveryTakesLongerWithSlowerParts) {
     RunSetup slow;
     slow.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(50)};
-    EXPECT_GE(slowest_round_trip(slow).time(), milliseconds(100));
+    EXPECT_GE(slowest_round_trip(slow).total(), milliseconds(100));
     EXPECT_GT(recovery_time(slow), recovery_time(RunSetup()));
 }
 

@@ -311,6 +311,13 @@ TEST(Liveness, NoLeaderIsReported) {
     EXPECT_LT(record.ended, Instant{} + seconds(7));
 }
 
+TEST(Liveness, AWrittenLimitIsHardHoweverShortItIs) {
+    wavetank::Setup setup = calm_setup();
+    setup.liveness.commit_within = nanoseconds(1);
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_TRUE(has_finding(record, "liveness", "within 1ns")) << what_was_found(record);
+}
+
 TEST(Liveness, FastLinksLetTheClusterRecover) {
     wavetank::Setup setup = calm_setup();
     setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
