@@ -207,9 +207,9 @@ void wavetank_look(void* server, wt_state* state);
 void wavetank_synced(void* server, uint64_t token);
 
 /* Shows an entry of the log, from `first` to `last`. With it, the checks find many bugs before they
- * do harm: logs that do not match, commits that no majority has, and committed entries that a server
- * removes or a new leader lacks. The data may also be a number that differs between entries. An
- * entry must look the same on all servers, and after a restart. */
+ * do harm: logs that do not match, commits that no majority has, and committed entries that a
+ * server removes or a new leader lacks. The data may also be a number that differs between entries.
+ * An entry must look the same on all servers, and after a restart. */
 typedef struct wt_entry {
     uint64_t term;
     wt_bytes data;
@@ -241,7 +241,7 @@ uint64_t wavetank_learners(void* server);
  * them. Random faults leave them out, and a scenario that needs one ends as UNKNOWN. Without this
  * function it supports all.
  *
- * WT_NO_OLD_IDS: WT_ADD for a server whose removal was ordered before.
+ * WT_NO_OLD_IDS: WT_ADD or WT_ADD_LEARNER for a server whose removal was ordered before.
  * WT_NO_TRANSFERS: WT_TRANSFER.
  * WT_NO_LEADER_REMOVAL: WT_REMOVE or WT_ADD_LEARNER for the server that gets the order. */
 enum { WT_NO_OLD_IDS = 1, WT_NO_TRANSFERS = 2, WT_NO_LEADER_REMOVAL = 4 };
@@ -271,6 +271,13 @@ void wavetank_sync_failed(void* server, uint64_t token);
  * It is only called for runs that people look at, so it must change nothing, and call no function
  * of the host. */
 void wavetank_describe(void* server, wt_bytes message, char* text, size_t size);
+
+/* For a kit that has files of its own on top of the host's. When a server crashes, the story of a
+ * failure names the files whose changes were lost. This gives the path that the host's file `name`
+ * has for the Raft. With NULL, it gives the paths of the files with writes that the kit still holds
+ * in memory, one on each line. The rules are those of wavetank_describe, and it is not called for a
+ * library with threads. */
+void wavetank_describe_file(void* server, const char* name, char* text, size_t size);
 
 /* Returns 0 if the adapter's transport has made this message by itself, as it makes an
  * acknowledgement. Such a message does not count for the first assumption of wavetank_look. It is
@@ -312,8 +319,9 @@ size_t wavetank_checks(const wt_check** checks);
  * WT_REPLACES_USELESS_LEADERS: clients are served while a majority works and is connected, even if
  * the leader's disk hangs. A leader that hears no majority steps down. Timeouts are the host's.
  * WT_COMPLETES_ORDERS: in a healthy cluster, each supported membership change is carried out, and
- * the target of a transfer leads before a follower's election timeout can end. A change waits until
- * the previous one is committed, and members with the same applied log show the same voters. */
+ * the target of a transfer leads before a follower's election timeout can end. A change of voters
+ * waits until the last one is committed, and voters with the same applied log show the same voters.
+ */
 enum {
     WT_SHOWS_ONLY_APPLIED = 1,
     WT_NO_MACHINE_CALLS = 2,

@@ -237,6 +237,16 @@ void Moments::on_library_load(ServerId server, LogIndex index) {
     course_.inputs.add_result(event_, server, phrase("loads a snapshot up to entry {}", index));
 }
 
+// A start that fails is no crash of a running server, so it has no such moment.
+void Moments::on_library_loss(ServerId server, const std::string& words) {
+    for (auto m = course_.moments.rbegin(); m != course_.moments.rend() && m->event == event_;
+         ++m) {
+        if (m->kind != Moment::Kind::Down || m->server != server) continue;
+        m->words = words;
+        return;
+    }
+}
+
 void Moments::on_library_disk_error(ServerId server, DiskError error) {
     seen_[server].damaged = error == DiskError::Damage;
     add({.kind = Moment::Kind::DiskFails, .server = server, .words = std::string(words_of(error))});

@@ -127,6 +127,7 @@ class Moments : public Observer, public TraceSink {
     void on_step(const Observation& now) override;
     void on_library_step(const LibraryStep& now) override;
     void on_library_load(ServerId server, LogIndex index) override;
+    void on_library_loss(ServerId server, const std::string& words) override;
     void on_library_disk_error(ServerId server, DiskError error) override;
     void on_library_send(ServerId from, ServerId to, uint64_t message) override;
     void on_library_arrival(ServerId at, ServerId from, uint64_t message) override;

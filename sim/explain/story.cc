@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 #include "sim/explain/teller.h"
 #include "sim/observe/findings.h"
@@ -62,7 +63,10 @@ bool blames_application(std::string_view oracle) {
 }
 
 std::string deed_of(const Moment& m, bool of_several) {
-    if (m.kind == Kind::Down) return of_several ? "crash" : "crashes";
+    if (m.kind == Kind::Down) {
+        return (of_several ? "crash" : "crashes") +
+               (m.words.empty() ? "" : ", which loses " + m.words + ",");
+    }
     if (m.kind == Kind::Up) return of_several ? "start again" : "starts again";
     if (m.kind == Kind::Wiped) return of_several ? "lose their disks" : "loses its disk";
     return of_several ? "each " + m.words : m.words;
@@ -183,9 +187,10 @@ std::string deeds_in_words(const Found& deeds, bool of_several) {
     }
     std::string what = deed_of(first, of_several);
     for (std::size_t next = 1; next < deeds.size(); ++next) {
-        what += next + 1 == deeds.size() ? " and " : ", ";
+        what += next + 1 == deeds.size() ? " and " : what.ends_with(',') ? " " : ", ";
         what += deed_of(*deeds[next], of_several);
     }
+    if (what.ends_with(',')) what.pop_back();
     return lasts ? what + phrase(" in event {}", deeds.back()->event) : what;
 }
 
@@ -214,12 +219,28 @@ void tell_faults(Teller& teller, const Suspects& suspects) {
         const bool is_told = (i >= from && i < from + count) || event_of(i) == event_of(from);
         if (!is_told) continue;
         const Moment& first = *faults[i].deeds.front();
-        const bool of_disk = first.kind == Kind::DiskFails || first.kind == Kind::Wiped;
+        const bool of_disk = first.kind == Kind::DiskFails || first.kind == Kind::Wiped ||
+                             (first.kind == Kind::Down && !first.words.empty());
         StoryStep& step =
             teller.choose(of_disk ? Teller::Main : Teller::Fault, faults[i].firsts,
                           deeds_in_words(faults[i].deeds, faults[i].firsts.size() > 1));
         if (!first.server)
             step.fact.who = first.fault == FaultKind::Network ? "network" : "cluster";
+    }
+}
+
+// Lost data may do its harm long after the crash. So the last such crash of each server of the
+// finding is told, or else the last one of any server.
+void tell_lost_data(Teller& teller) {
+    const Found all = teller.find(Kind::Down, [](const Moment& m) { return !m.words.empty(); });
+    std::map<ServerId, const Moment*> last;
+    for (const Moment* m : all) {
+        if (std::ranges::count(teller.subject().servers, m->server) > 0) last[m->server] = m;
+    }
+    if (last.empty() && !all.empty()) last[all.back()->server] = all.back();
+    for (const auto& [server, m] : last) {
+        if (!teller.has({m->event, server}))
+            teller.choose(Teller::Main, {m}, deeds_in_words({m}, false));
     }
 }
 
@@ -327,6 +348,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     waits && !dies ? tell_repeats(teller) : tell_irregularities(teller);
     Suspects suspects = suspects_for(teller, finding->oracle, old_messages);
     if (guesses_faults) tell_faults(teller, suspects);
+    if (guesses_faults && kind == RuleKind::Safety) tell_lost_data(teller);
     // A short story also says how the cluster came into its state.
     for (const auto part : {tell_members, tell_leader}) {
         if (teller.size() < kStoryMin) part(teller);

@@ -135,8 +135,11 @@ void Faults::set_witness(uint32_t position, bool witness) {
 std::string Faults::unsupported_in(const Configuration::Members& members) const {
     const Node& leader = world_.node(*current_leader(world_));
     const Configuration& now = leader.facts().members;
-    for (const ServerId id : members.voters) {
-        if (now.contains(id) || id.value() > world_.servers()) continue;
+    const Configuration wanted(members);
+    for (const ServerId id : wanted.all()) {
+        // A server whose removal is under way is still a member, but must not get another role.
+        const bool stays = now.contains(id) && now.is_voter(id) == holds(members.voters, id);
+        if (stays || id.value() > world_.servers()) continue;
         if (may_be_added(world_, id.value() - 1)) continue;
         return fmt::format("adding server {} again after its removal", id.value());
     }

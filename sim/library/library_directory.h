@@ -49,8 +49,9 @@ class LibraryDirectory {
         crash([](const Change&) { return true; });
     }
 
-    // `survives` decides each change that does not depend on a lost one.
-    void crash(const std::function<bool(const Change&)>& survives) {
+    // `survives` decides each change that does not depend on a lost one. Returns the lost changes.
+    std::vector<Change> crash(const std::function<bool(const Change&)>& survives) {
+        std::vector<Change> undone;
         std::set<std::string> lost;
         const auto is_lost = [&](const std::optional<std::string>& name) {
             return name && lost.contains(*name);
@@ -60,13 +61,16 @@ class LibraryDirectory {
                 carry_out(change, durable_);
                 continue;
             }
+            undone.push_back(change);
             if (change.from) lost.insert(*change.from);
             if (change.to) lost.insert(*change.to);
         }
         unsynced_.clear();
         names_ = durable_;
+        return undone;
     }
 
+    const std::map<std::string, Inode>& visible() const { return names_; }
     const std::map<std::string, Inode>& durable() const { return durable_; }
 
  private:

@@ -76,16 +76,43 @@ void LibraryDisk::carry_out(const Change& change) {
     }
 }
 
-void LibraryDisk::crash(CrashRule rule) {
+void LibraryDisk::crash(CrashRule rule, Losses* losses) {
     for (const Queued& each : queue_) carry_out(each);
     queue_.clear();
-    lose_unsynced(rule);
-    directory_.crash([this, rule](const LibraryDirectory::Change& change) {
+    if (losses != nullptr) {
+        losses->written = lose_and_name_unsynced(rule);
+    } else {
+        lose_unsynced(rule);
+    }
+    const auto undone = directory_.crash([this, rule](const LibraryDirectory::Change& change) {
         if (!change.from) return disk_.exists(change.inode);
         ++draws_;
         return rule == CrashRule::Torn && below(mix(mix(seed_, draws_), draws_), 2) == 0;
     });
     drop_unnamed_inodes();
+    if (losses == nullptr) return;
+    for (const LibraryDirectory::Change& change : undone) {
+        if (change.from) {
+            losses->renames.push_back({*change.from, change.to});
+        } else if (std::ranges::count(losses->written, change.to.value()) == 0) {
+            losses->created.push_back(change.to.value());
+        }
+    }
+}
+
+std::vector<std::string> LibraryDisk::lose_and_name_unsynced(CrashRule rule) {
+    if (unsynced_.empty()) {
+        lose_unsynced(rule);
+        return {};
+    }
+    std::map<std::string, std::string> before = disk_.cached_image().files;
+    lose_unsynced(rule);
+    std::map<std::string, std::string> after = disk_.image().files;
+    std::vector<std::string> names;
+    for (const auto& [name, inode] : directory_.visible()) {
+        if (before[inode] != after[inode]) names.push_back(name);
+    }
+    return names;
 }
 
 // Requires that everything is durable.

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "sim/disk/disk_quality.h"
 #include "sim/disk/sim_disk.h"
@@ -42,7 +43,14 @@ class LibraryDisk {
     // stores it. Renames and removals stay unsynced.
     void fail_sync(CrashRule rule);
 
-    void crash(CrashRule rule);
+    struct Losses {
+        std::vector<std::string>
+            written;  // files that lack writes, by their names before the crash
+        std::vector<Rename> renames;
+        std::vector<std::string> created;  // without any data
+    };
+    // `losses` may be null.
+    void crash(CrashRule rule, Losses* losses = nullptr);
     // After a crash, nothing else is left.
     std::map<std::string, std::string> durable_files() const;
     // The same, as a disk returns it that changes one byte. That is never in the last data of a
@@ -62,6 +70,7 @@ class LibraryDisk {
     void drop_unnamed_inodes();
     void note_writes(const std::string& file, uint64_t from, bool stored);
     void lose_unsynced(CrashRule rule);
+    std::vector<std::string> lose_and_name_unsynced(CrashRule rule);
     void next();
     void advance();
 

@@ -88,7 +88,8 @@ void LibraryServer::show(const wt_state& before) {
                      .only_applied = can_.shows_only_applied,
                      .loaded = loaded_,
                      .has_written = std::exchange(has_written_, false),
-                     .disk_has_failed = disk_has_failed_};
+                     .disk_has_failed = disk_has_failed_,
+                     .has_received = has_received_};
     if (can_.shows_log) {
         step.entry = [this](LogIndex index) { return entry_at(index); };
         if (can_.replaces_leaders && (step.has_written || seen_.last != before.last))

@@ -1,4 +1,6 @@
 // Passes the requests of clients and operators to the library, and takes its answers.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "core/applications/key_value/kv.h"
@@ -91,6 +93,12 @@ void LibraryServer::order(const ClientRequest& request) {
     if (order->what == WT_TRANSFER && order->who.value() <= world_.servers()) {
         world_.pair_coverage().on_state(order->who.value() - 1,
                                         "a library is the target of a transfer", world_.now());
+    }
+    if (world_.tracing()) {
+        constexpr const char* kNames[] = {"",          "WT_TRANSFER", "WT_ADD",
+                                          "WT_REMOVE", "WT_SNAPSHOT", "WT_ADD_LEARNER"};
+        trace(TraceKind::Wake, fmt::format("gets the order {} for server {}", kNames[order->what],
+                                           order->who.value()));
     }
     call([this, number, order] {
         library_->order(server_, number, order->what, order->who.value());

@@ -171,6 +171,7 @@ bool LibraryServer::start(const Recovered&) {
         return true;
     }
     if (!has_ended_) broken("does not start: wavetank_create returned NULL");
+    crash_disk();
     forget();
     return false;
 }
@@ -186,6 +187,7 @@ void LibraryServer::read_disk() {
 
 void LibraryServer::crash() {
     CHECK(running());
+    crash_disk();
     destroy();
     forget();
 }
@@ -200,8 +202,17 @@ void LibraryServer::forget() {
     syncing_.clear();
     unsynced_bytes_ = 0;
     ahead_ = {};
-    has_sent_ = false;
-    disk_.crash(on_crash_);
+    has_sent_ = has_received_ = false;
+}
+
+void LibraryServer::crash_disk() {
+    if (!world_.tracing()) return disk_.crash(on_crash_);
+    LibraryDisk::Losses losses;
+    disk_.crash(on_crash_, &losses);
+    const std::string words = words_of_losses(losses);
+    if (words.empty()) return;
+    trace(TraceKind::Wake, "its crash loses " + words);
+    if (world_.observer() != nullptr) world_.observer()->on_library_loss(node_.id(), words);
 }
 
 // --- Events ---
@@ -230,6 +241,7 @@ void LibraryServer::receive(const PeerMessage& message) {
     call([this, one, from = message.from, bytes = std::string(message.bytes)] {
         unread_ -= one;
         world_.library_traffic() -= one;
+        has_received_ = true;
         library_->receive(server_, from.value(), bytes_of(bytes));
     });
 }
@@ -303,7 +315,7 @@ void LibraryServer::carry_out() {
             world_.pair_coverage().on_state(node_.position(), "a library speaks in a new term",
                                             world_.now());
         }
-        has_sent_ = false;
+        has_sent_ = has_received_ = false;
         if (waiting_.empty()) return;
         const Waiting next = std::move(waiting_.front());
         waiting_.pop_front();

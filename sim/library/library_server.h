@@ -132,6 +132,7 @@ class LibraryServer final : public HostedServer {
     void read_disk();
     void destroy();
     void forget();
+    void crash_disk();
     void enter(const std::function<void()>& what);
     void call(std::function<void()> what);
     void carry_out();
@@ -166,6 +167,7 @@ class LibraryServer final : public HostedServer {
     // library_words.cc
     std::string text_from(const std::function<void(char* text, std::size_t size)>& ask);
     std::string words_of_message(const std::string& bytes);
+    std::string words_of_losses(const LibraryDisk::Losses& losses);
     void trace(TraceKind kind, std::string words);
     void trace_changes(const wt_state& before);
     // The library has broken a rule of its interface. Ends the process, as a failed CHECK does.
@@ -196,9 +198,10 @@ class LibraryServer final : public HostedServer {
     LogIndex loaded_;     // see LibraryStep
     std::string answer_;  // returned by apply and save
     std::deque<Act> acts_;
-    Duration ahead_;            // how long the server waits for syncs among them
-    bool has_sent_ = false;     // a message, in the present event
-    bool has_written_ = false;  // since it was last shown
+    Duration ahead_;             // how long the server waits for syncs among them
+    bool has_sent_ = false;      // a message, in the present event
+    bool has_received_ = false;  // the same
+    bool has_written_ = false;   // since it was last shown
     uint64_t unsynced_bytes_ = 0;
     // The last sync begins at next_sync_ and is done at disk_free_. All that are asked for before
     // it begins are done together with it.

@@ -44,6 +44,7 @@ class SystemLibrary {
     decltype(&wavetank_sync_failed) sync_failed = nullptr;
     decltype(&wavetank_destroy) destroy = nullptr;
     decltype(&wavetank_describe) describe = nullptr;
+    decltype(&wavetank_describe_file) describe_file = nullptr;
     decltype(&wavetank_deadlock) deadlock = nullptr;
     decltype(&wavetank_traits) traits = nullptr;
     decltype(&wavetank_checks) checks = nullptr;

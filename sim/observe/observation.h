@@ -129,6 +129,7 @@ struct LibraryStep {
     LogIndex loaded = {};          // the last index of the snapshot that it has loaded last
     bool has_written = false;      // since its last step
     bool disk_has_failed = false;  // since its start
+    bool has_received = false;     // this event is a message of another server
 
     bool speaks_when_settled() const { return speaks && !syncs; }
 };
@@ -235,6 +236,8 @@ class Observer {
     virtual void on_library_request(ServerId, const LibraryRequest&) {}
     // It has replaced its state by a snapshot up to this index.
     virtual void on_library_load(ServerId, LogIndex) {}
+    // Its crash has lost these changes of files. Only while tracing, and after on_crash.
+    virtual void on_library_loss(ServerId, const std::string& /*words*/) {}
     // The first such error since its start.
     virtual void on_library_disk_error(ServerId, DiskError) {}
 

@@ -60,12 +60,7 @@ constexpr MovedFinding kMovedFindings[] = {
      "CHECK failed: state_can_be_loaded at sim/timeline/backups.cc:249"},
 };
 
-// Findings about a library that come before the harm. 0.5.0 reported only the harm, by any of these
-// rules and in words that cannot be foreseen. A known failure of such a rule covers them, and the
-// run goes on to the harm, which is matched as always.
-constexpr std::string_view kRulesOfHarm[] = {kAcknowledgedWrites,  kCommitRule,  kDurableQuorum,
-                                             kLinearizabilityRule, kLogMatching, kReplies,
-                                             kStateMachineSafety};
+// The rules and words of the findings about a library that 0.5.0 did not have.
 constexpr std::pair<std::string_view, std::string_view> kEarlyFindings[] = {
     {kLeaderAppendOnly, " from its log while it leads "},
     {kLeaderCompleteness, ", but lacks the committed entry "},
@@ -135,6 +130,12 @@ bool is_part_of(std::string_view text, const KnownFailure& failure) {
 
 }  // namespace
 
+bool precedes_harm(std::string_view oracle, std::string_view text) {
+    return std::ranges::any_of(kEarlyFindings, [&](const auto& early) {
+        return early.first == oracle && text.find(early.second) != text.npos;
+    });
+}
+
 std::string_view rule_split_from(std::string_view rule) {
     const auto* moved = std::ranges::find(kMovedFindings, rule, &MovedFinding::earlier_rule);
     return moved == std::end(kMovedFindings) ? "" : moved->rule;
@@ -146,11 +147,6 @@ bool KnownFailure::covers(std::string_view oracle, std::string_view text) const 
                       std::string(text.substr(0, text.find('\n'))) +
                           "\nthe worker process ended before its result: exited with status 1");
     }
-    const auto is_it = [&](const auto& early) {
-        return early.first == oracle && text.find(early.second) != text.npos;
-    };
-    if (std::ranges::count(kRulesOfHarm, rule) > 0 && std::ranges::any_of(kEarlyFindings, is_it))
-        return true;
     if (oracle != rule) {
         return std::ranges::any_of(kMovedFindings, [&](const MovedFinding& moved) {
             const auto has_words = [&](std::string_view each) {

@@ -24,6 +24,10 @@ struct KnownFailure {
     friend bool operator==(const KnownFailure&, const KnownFailure&) = default;
 };
 
+// True for a finding of which an earlier release has reported only the later harm, under any rule.
+// So a known failure that occurs in the same run may be the same defect.
+bool precedes_harm(std::string_view oracle, std::string_view text);
+
 // A rule whose findings a known failure of `rule` covers too, because of an earlier release; or
 // empty.
 std::string_view rule_split_from(std::string_view rule);

@@ -38,7 +38,8 @@ std::unique_ptr<OracleGroup> group_for(const Setup& setup, Findings& findings) {
     if (can.shows_core) return oracles_for(cluster_of(setup), setup, findings);
     return std::make_unique<LibraryGroup>(
         findings, LibraryGroup::Traits{.is_store = !can.uses_our_machine,
-                                       .promises_changes = can.completes_admin_requests});
+                                       .promises_changes = can.completes_admin_requests,
+                                       .has_learners = can.learners});
 }
 
 // Which part of the server's snapshot cannot be loaded.

@@ -642,6 +642,11 @@ RunRecord Simulation::Impl::finish() {
     if (options_.events != nullptr) *options_.events = 0;
     RunRecord record;
     record.checks = judge();
+    findings_.report_waiting();
+    if (findings_.has_dropped_one()) {
+        record.checks.push_back({"the first wrong step in a log or a read",
+                                 "it may belong to the known failure of the same run"});
+    }
     record.timeline = timeline_.failure(setup_.story);
     judge_figures(&record);
     record.scenario = setup_.name;

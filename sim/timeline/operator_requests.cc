@@ -115,8 +115,9 @@ void OperatorRequests::change_library_role(uint32_t leader, const Configuration&
             std::ranges::find_if(members.voters(), [&](ServerId id) { return id != own; });
         subject_ = other == members.voters().end() ? ServerId() : *other;
     }
-    if (!subject_ || (to_voter && !may_be_added(world_, subject_.value() - 1) && !can_.learners))
-        return advance(Stage::Answers);
+    if (!subject_) return advance(Stage::Answers);
+    const bool may_return = may_be_added(world_, subject_.value() - 1);
+    if (to_voter && !may_return) return advance(Stage::Answers);
     if (members.is_voter(subject_) == to_voter) {
         if (members == world_.committed_configuration().configuration)
             advance(to_voter ? Stage::Answers : Stage::Promotion);
@@ -125,7 +126,8 @@ void OperatorRequests::change_library_role(uint32_t leader, const Configuration&
     if (!may_ask_again(patience())) return;
     Configuration::Members wanted = members.members();
     std::erase(to_voter ? wanted.learners : wanted.voters, subject_);
-    if (to_voter || can_.learners) (to_voter ? wanted.voters : wanted.learners).push_back(subject_);
+    if (to_voter || (can_.learners && may_return))
+        (to_voter ? wanted.voters : wanted.learners).push_back(subject_);
     faults_.ask_for(wanted);
 }
 

@@ -19,7 +19,7 @@ add_test(NAME etcd_with_same_names_reads_old_values
          COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/late_reads.textproto
          --system ${PROJECT_BINARY_DIR}/systems/etcd_same_names.so --seeds 16..100 --stop-on-failure --jobs 1)
 set_tests_properties(etcd_with_same_names_reads_old_values PROPERTIES
-    PASS_REGULAR_EXPRESSION "linearizability")
+    PASS_REGULAR_EXPRESSION "read index at")
 
 # Mistakes that a loop around RawNode can make.
 function(etcd_survives name seeds)
@@ -52,3 +52,9 @@ etcd_fails(reads_old_values_at_a_demoted_leader demoted_leader_reads 1..10 "read
 etcd_fails(reads_old_values_if_requests_repeat repeated_reads 22..23 "read index")
 add_test(NAME etcd_thorough_repeats COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/snapshot_crash.textproto
          --system ${thorough} --seeds 1..4 --jobs 1 --check-determinism)
+
+# A Raft that promises to complete orders gets these three at the end of a run.
+add_test(NAME etcd_gets_the_last_orders COMMAND wavetank replay 1 election_under_load --narrate 1..100000
+         --system ${PROJECT_BINARY_DIR}/systems/etcd_thorough.so)
+set_tests_properties(etcd_gets_the_last_orders PROPERTIES
+    PASS_REGULAR_EXPRESSION "order WT_TRANSFER .*order WT_ADD_LEARNER .*order WT_ADD ")

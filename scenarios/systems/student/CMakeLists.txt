@@ -45,7 +45,7 @@ function(student_bug name seeds finding)
 endfunction()
 student_bug(ignores_disk_errors 4..200 "the term of server . fell")
 student_bug(refuses_too_late 1..60 "refuses a request that is")
-student_bug(keeps_leading 1..200 "service: no client is served within")
+student_bug(keeps_leading 1..200 "service: no client is served within 6[0-9]")
 add_test(NAME student_keeps_its_promise COMMAND wavetank run --swarm --system $<TARGET_FILE:student_with_promises>
          --seeds 1..100 --jobs 1)
 add_test(NAME student_passes_any_raft COMMAND wavetank run any_raft --system $<TARGET_FILE:student_with_promises>
@@ -57,6 +57,9 @@ add_test(NAME student_renames_after_a_sync COMMAND wavetank ${crashes} --system 
 add_test(NAME student_renames_too_early COMMAND wavetank ${crashes} --details
          --system $<TARGET_FILE:student_that_renames_too_early>)
 set_tests_properties(student_renames_too_early PROPERTIES PASS_REGULAR_EXPRESSION "the term of server . fell from [0-9]+ to 0")
+add_test(NAME student_story_names_the_lost_file COMMAND wavetank ${crashes}
+         --system $<TARGET_FILE:student_that_renames_too_early>)
+set_tests_properties(student_story_names_the_lost_file PROPERTIES PASS_REGULAR_EXPRESSION "crashes, which loses writes to")
 add_test(NAME student_renames_too_early_on_a_kind_disk COMMAND wavetank ${crashes} --set disk.on_crash=LOSE_ALL
          --system $<TARGET_FILE:student_that_renames_too_early>)
 

@@ -48,7 +48,7 @@ function(threads_race race words)
     add_test(NAME threads_race_${race} COMMAND ${here}/race.sh $<TARGET_FILE:wavetank>
              $<TARGET_FILE:threaded_raft_${race}> $<TARGET_FILE:threaded_raft> ${words})
 endfunction()
-threads_race(DoubleVote "votes for server . and then for server")
+threads_race(DoubleVote "votes for server . and then for server|term . has two leaders")
 threads_race(DeposedLeader "entries have the same index and term")
 threads_race(LockOrder "deadlock of 2 threads.*.applier. waits for a mutex, held by thread")
 threads_race(LostWakeUp "has applied.*.applier. waits for a condition variable in Server::run_applier")
@@ -78,7 +78,7 @@ threads_show(are_named_by_replay "thread . .elections.: term 1.*thread . .flushe
              replay ${here}/healthy.textproto --set duration=1s --seed 1 --narrate all
              --system $<TARGET_FILE:threaded_raft>)
 threads_show(are_named_by_stories "came about.*thread [0-9]+ .wavetank_receive"
-             run --swarm --seeds 1..5000 --jobs 1 --stop-on-failure --system $<TARGET_FILE:threaded_raft_DoubleVote>)
+             run --swarm --seeds 1..200 --jobs 1 --system $<TARGET_FILE:threaded_raft_DoubleVote>)
 threads_show(second_library_is_simulated_and_named
              "libthreads_second.so uses usleep.*uses listen: sockets.*uses fsync: files.*PASS"
              run --swarm --system $<TARGET_FILE:threads_without> --seeds 1..5 --check-determinism --quiet)

@@ -18,11 +18,12 @@ class LibraryGroup final : public OracleGroup {
         bool is_store =
             false;  // it has a state machine of its own, so what it applies is not known
         bool promises_changes = false;
+        bool has_learners = false;
     };
     // `findings` must outlive this.
     LibraryGroup(Findings& findings, Traits traits)
         : outside_(findings), terms_(findings), state_(findings), is_store_(traits.is_store) {
-        if (traits.promises_changes) members_.emplace(findings);
+        if (traits.promises_changes) members_.emplace(findings, traits.has_learners);
     }
 
     void on_start(const Options& options, const Recovered&) override {

@@ -11,13 +11,18 @@ void LibraryMembers::on_step(const LibraryStep& now) {
     commit_ = std::max(commit_, now.commit_index);
     Shown& server = servers_[now.server];
     const Term led = now.role == Role::Leader ? now.current_term : Term();
-    if (led && led == server.led && now.voters != server.voters) judge_change(now, server);
-    if (now.voters != server.voters) server.event = findings_.event();
+    if (now.voters != server.voters) {
+        const bool is_own_change = led && led == server.led;
+        if (is_own_change) judge_change(now, server);
+        server.event = findings_.event();
+        server.changed_at = !has_learners_  ? now.voters_index
+                            : is_own_change ? std::min(now.voters_index, server.last.next())
+                                            : LogIndex();
+    }
     server.server = now.server;
     server.led = led;
     server.last = now.last_index;
     server.voters = now.voters;
-    server.voters_index = now.voters_index;
     if (!now.speaks_when_settled() || now.last_applied != now.last_index || !now.last_index) return;
     if (led && now.last_index > leader_.last) {
         leader_ = server;
@@ -27,11 +32,10 @@ void LibraryMembers::on_step(const LibraryStep& now) {
 }
 
 void LibraryMembers::judge_change(const LibraryStep& now, const Shown& before) {
-    if (before.voters_index <= commit_ || now.voters_index <= before.voters_index) return;
+    if (before.changed_at <= commit_ || now.voters_index <= before.changed_at) return;
     findings_.report(
         kConfigurationSafety,
-        {since(before.event,
-               fact(now.server, "changes its voters by entry {}", before.voters_index)),
+        {since(before.event, fact(now.server, "changes its voters by entry {}", before.changed_at)),
          fact(now.server, "leads term {}, and changes them again by entry {}", now.current_term,
               now.voters_index)},
         "server {} begins a membership change before the previous one is committed", now.server);

@@ -1,6 +1,6 @@
 // Checks the voters of a library that promises its membership changes (WT_COMPLETES_ORDERS):
 //
-//   - A leader begins a change only when the previous one is committed (thesis 4.1).
+//   - A leader changes the voters only when their previous change is committed (thesis 4.1).
 //   - A voter that has applied the leader's whole log has the leader's voters. It may have lost
 //   them
 //     in a restart, a snapshot or a truncation.
@@ -17,7 +17,8 @@ namespace wavetank {
 
 class LibraryMembers {
  public:
-    explicit LibraryMembers(Findings& findings) : findings_(findings) {}
+    LibraryMembers(Findings& findings, bool has_learners)
+        : findings_(findings), has_learners_(has_learners) {}
 
     void on_step(const LibraryStep& now);
 
@@ -28,12 +29,13 @@ class LibraryMembers {
         Term led;  // zero: it was no leader
         LogIndex last;
         std::vector<ServerId> voters;
-        LogIndex voters_index;
+        LogIndex changed_at;  // no later than the entry that made them the voters
     };
     void judge_change(const LibraryStep& now, const Shown& before);
     void judge_voters(const LibraryStep& now);
 
     Findings& findings_;
+    const bool has_learners_;            // then `voters_index` may be that of a change of learners
     std::map<ServerId, Shown> servers_;  // after their last steps
     Shown leader_;     // the newest state of a leader that had applied its whole log
     LogIndex commit_;  // the highest of all servers

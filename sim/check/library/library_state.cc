@@ -189,7 +189,9 @@ void LibraryState::judge_leader(const LibraryStep& now, const Server& before) {
     const LogIndex commit = now.commit_index;
     if (commit < now.first_index || commit > now.last_index) return;
     const LibraryEntry entry = now.entry(commit);
-    if (entry.term != now.current_term) {
+    const std::vector<ServerId> copies = holders(now.voters, commit, entry);
+    // Paper 5.4.2: no leader can replace an entry that all servers have.
+    if (entry.term != now.current_term && copies.size() < now.voters.size()) {
         findings_.report(
             kCommitRule,
             {fact(now.server, "leads term {} and commits entry {} of term {}", now.current_term,
@@ -198,7 +200,6 @@ void LibraryState::judge_leader(const LibraryStep& now, const Server& before) {
             now.server);
         return;
     }
-    const std::vector<ServerId> copies = holders(now.voters, commit, entry);
     if (copies.size() * 2 > now.voters.size()) return;
     const std::vector<ServerId>& former = before.former_voters;
     if (commit <= before.voters_index &&

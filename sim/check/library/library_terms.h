@@ -30,11 +30,16 @@ class LibraryTerms {
         Spoken last;
         Spoken known;  // a restart goes back to this
         Term lowest;   // that it has shown since `last`
+        Term shown;    // in its last step, if no sync was under way
+        // A message has raised a term that was too low, so that was no start that had yet to read
+        // it.
+        bool relearns = false;
     };
     void judge(const LibraryStep& now, const Server& server);
 
     Findings& findings_;
     std::map<ServerId, Server> servers_;
+    std::map<Term, ServerId> leaders_;
 };
 
 }  // namespace wavetank

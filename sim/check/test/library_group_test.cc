@@ -26,6 +26,7 @@ struct Shown {
     bool syncs = false;
     bool is_silent = false;
     bool disk_has_failed = false;
+    bool has_received = false;
 };
 
 class LibraryGroupTest : public testing::Test {
@@ -37,6 +38,7 @@ class LibraryGroupTest : public testing::Test {
              .role = now.role,
              .current_term = Term(now.term),
              .vote = ServerId(now.vote),
+             .wins = now.role == Role::Leader,
              .syncs = now.syncs,
              .speaks = speaks,
              .is_known = speaks && !now.syncs,
@@ -50,7 +52,8 @@ class LibraryGroupTest : public testing::Test {
                  [&](LogIndex index) { return LibraryEntry{Term(now.log.at(index.value() - 1))}; },
              .loaded = LogIndex(now.snapshot),
              .has_written = true,
-             .disk_has_failed = now.disk_has_failed});
+             .disk_has_failed = now.disk_has_failed,
+             .has_received = now.has_received});
     }
     void restart(uint32_t server) {
         Options options;
@@ -83,7 +86,7 @@ class LibraryGroupTest : public testing::Test {
     LogIndex voters_index_;
     std::vector<ServerId> voters_ = {ServerId(1), ServerId(2), ServerId(3)};
     Findings findings_;
-    LibraryGroup group_{findings_, {.promises_changes = true}};
+    LibraryGroup group_{findings_, {.promises_changes = true, .has_learners = true}};
 };
 
 TEST_F(LibraryGroupTest, AVoteCountsOnlyWhenTheServerSpeaksWithIt) {
@@ -120,6 +123,28 @@ TEST_F(LibraryGroupTest, ALostTermShowsWhenTheServerSpeaks) {
     show(2, {.term = 5});
     EXPECT_THAT(found(), ElementsAre("monotonic: the term of server 1 fell from 5 to 0",
                                      "monotonic: the term of server 2 fell from 5 to 0"));
+}
+
+TEST_F(LibraryGroupTest, ATermThatAMessageRaisesAgainWasLost) {
+    show(1, {.term = 5});
+    restart(1);
+    show(1, {.term = 4, .is_silent = true});
+    show(1, {.term = 5, .has_received = true});
+    EXPECT_THAT(found(), ElementsAre("monotonic: the term of server 1 fell from 5 to 4"));
+}
+
+TEST_F(LibraryGroupTest, AFollowerMayNoteItsLeaderAsItsVote) {
+    show(1, {.term = 2, .vote = 1});
+    show(2, {.term = 2, .vote = 2, .role = Role::Leader});
+    show(1, {.term = 2, .vote = 2});
+    EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(LibraryGroupTest, AnOldEntryThatAllVotersHaveMayBeCommitted) {
+    for (const uint32_t server : {2U, 3U}) show(server, {.term = 2, .log = {1}});
+    show(1, {.term = 2, .role = Role::Leader, .log = {1}});
+    show(1, {.term = 2, .role = Role::Leader, .log = {1}, .commit = 1});
+    EXPECT_THAT(found(), IsEmpty());
 }
 
 TEST_F(LibraryGroupTest, ATermCountsAlsoDuringASync) {
@@ -217,6 +242,16 @@ TEST_F(LibraryGroupTest, AChangeWaitsUntilThePreviousOneIsCommitted) {
     EXPECT_THAT(found(), ElementsAre(testing::StartsWith("configuration safety: server 1 begins")));
 }
 
+TEST_F(LibraryGroupTest, AChangeOfLearnersNeedNotBeCommittedFirst) {
+    commit(1, {1});
+    voters_index_ = LogIndex(2);
+    show(1, {.term = 1, .role = Role::Leader, .log = {1, 1}, .commit = 1});
+    voters_.pop_back();
+    voters_index_ = LogIndex(3);
+    show(1, {.term = 1, .role = Role::Leader, .log = {1, 1, 1}, .commit = 1});
+    EXPECT_THAT(found(), IsEmpty());
+}
+
 TEST_F(LibraryGroupTest, VotersWithTheSameAppliedLogHaveTheSameVoters) {
     commit(1, {1, 1});
     voters_.pop_back();
@@ -244,13 +279,32 @@ TEST_F(LibraryGroupTest, AReadSeesTheWritesThatWereAnsweredBeforeIt) {
                                      "acknowledged write at index 2"));
 }
 
+TEST_F(LibraryGroupTest, ALateAnswerToAnOlderWriteDemandsNoLess) {
+    using enum LibraryRequest::Stage;
+    answer_write(2);
+    answer_write(1);
+    for (const auto stage : {Asked, Read, Answered}) request(stage, 1, 1);
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("read index")));
+}
+
+TEST_F(LibraryGroupTest, AKnownFailureThatDoesNotOccurHidesNothing) {
+    findings_.expect({{.rule = "commit rule", .ends_run = true}});
+    commit(1, {1});
+    show(3, {.term = 2, .role = Role::Leader, .log = {2}});
+    EXPECT_FALSE(findings_.ends_run());
+    findings_.report_waiting();
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("leader completeness")));
+    EXPECT_THAT(findings_.known(), IsEmpty());
+}
+
 TEST_F(LibraryGroupTest, AKnownFailureOfTheHarmCoversItsFirstStep) {
     findings_.expect({{.rule = "durable quorum", .message = "server 3 commits another entry"}});
     commit(1, {1});
     show(3, {.term = 2, .role = Role::Leader, .log = {2}});
     show(3, {.term = 2, .log = {2}, .commit = 1});
+    findings_.report_waiting();
     EXPECT_THAT(found(), IsEmpty());
-    EXPECT_TRUE(findings_.has_known(kLeaderCompleteness));
+    EXPECT_TRUE(findings_.has_dropped_one());
     EXPECT_TRUE(findings_.has_known(kStateMachineSafety));
     show(2, {.term = 2, .log = {2}, .commit = 1});
     EXPECT_THAT(found(), ElementsAre(testing::HasSubstr("server 2 commits another entry")));

@@ -165,6 +165,19 @@ TEST_F(LibraryMembersTest, LearnersAreAddedPromotedDemotedAndRemoved) {
     EXPECT_FALSE(world_->member_history().was_ordered_out(ServerId(3)));
 }
 
+TEST_F(LibraryMembersTest, AServerThatWasOrderedOutGetsNoOtherRole) {
+    library_.learners = [](void*) { return stage.learners; };
+    begin(3, WT_NO_OLD_IDS);
+    stage.learners = 0b1000;
+    show(1, 0b111, 5);
+    faults_->carry_out(ChangeMembership{.remove = only({4})});
+    EXPECT_FALSE(ask_for({1, 2, 3, 4}));
+    faults_->carry_out(ChangeMembership{.remove = only({3})});
+    EXPECT_FALSE(faults_->ask_for(
+        Configuration::Members{.voters = only({1, 2}).servers, .learners = only({3, 4}).servers}));
+    EXPECT_THAT(stage.orders, ElementsAre(Pair(WT_REMOVE, 4), Pair(WT_REMOVE, 3)));
+}
+
 TEST_F(LibraryMembersTest, RandomOrdersHaveLearnersOnlyIfTheLibraryHasThem) {
     for (const bool has_them : {false, true}) {
         if (has_them) library_.learners = [](void*) { return stage.learners; };

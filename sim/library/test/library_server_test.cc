@@ -508,6 +508,21 @@ TEST(LibraryDiskTest, RenameIsAtomicAndDurableAfterASync) {
     EXPECT_EQ(after_a_crash(with_sync), Outcomes{"a=new;"});
 }
 
+TEST(LibraryDiskTest, ACrashNamesWhatItHasLost) {
+    DiskWithAFile disk(1);
+    disk.write("kept", "x");
+    disk.sync();
+    disk.write("a", "new");
+    disk.rename("a", "b");
+    disk.write("empty", "");
+    LibraryDisk::Losses losses;
+    disk.crash(CrashRule::LoseAll, &losses);
+    EXPECT_EQ(losses.written, std::vector<std::string>{"b"});
+    EXPECT_EQ(losses.created, std::vector<std::string>{"empty"});
+    ASSERT_EQ(losses.renames.size(), 1U);
+    EXPECT_EQ(losses.renames[0].from + " " + losses.renames[0].to.value_or(""), "a b");
+}
+
 TEST(LibraryDiskTest, RenamedFileWithoutASyncMayBeEmptyOrTorn) {
     Outcomes all = after_a_crash([](DiskWithAFile& disk) {
         disk.write("b", "xy", SimDisk::kSectorBytes - 1);

@@ -156,8 +156,8 @@ def registration(name: str, test: Test, failure: list[str], old: Build, build: B
     expected = f'PASS_REGULAR_EXPRESSION [=[{failure[0]}]=]' if failure else ""
     text = (f"add_test(released.{name} {test.command})\n"
             f"list(APPEND released_tests released.{name})\n"
-            f"set_tests_properties(released.{name} PROPERTIES {test.properties} {expected} "
-            f'WORKING_DIRECTORY "{old.folder}")\n')
+            f"set_tests_properties(released.{name} PROPERTIES "
+            f'WORKING_DIRECTORY "{old.folder}" {test.properties} {expected})\n')
     text = re.sub(f"<build>(?=/{UNDER_TEST})", lambda _: str(old.folder), text)
     return text.replace("<build>", str(build.folder)).replace("<source>", str(old.source))
 

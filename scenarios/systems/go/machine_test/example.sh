@@ -19,3 +19,4 @@ sed -i '/s.file.Sync()/d' mine/sockets/storage.go
 "$kit/build.sh" mine/sockets unsynced.so
 ends 1 run --swarm --system ./unsynced.so --seeds 1..300 --jobs 1 --stop-on-failure
 says 'safety: '
+says "'raft/log'"

@@ -29,7 +29,8 @@ gives entry_writes 2 1 && says 'os.Remove in Entry .* may only read files'
 gives program_habits 0 1
 crash='step { after: "1s" crash { target { servers: 2 } restart_after: "1ms" } }'
 gives process 0 1 "$crash"
-gives real_log 0 1 && [[ ! -s real_log ]] || fail "a server has written to a real file"
+gives real_log 0 1
+[[ ! -s real_log ]] || fail "a server has written to a real file"
 gives files 0 1
 gives storage 0 2 "$crash"
 gives listing 0 1
