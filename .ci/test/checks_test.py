@@ -46,7 +46,8 @@ class WithFakeTools(InFolder):
             build() { :; }
             """)
         for name in ("dependencies/need lint test budget mutants readme page fuzz determinism "
-                     "toolchain real-runs ../bench/real-bugs ../build/clang-asan/wavetank "
+                     "toolchain real-runs ../bench/real-bugs ../bench/upstream/hunt "
+                     "../build/clang-asan/wavetank "
                      "tuned cmake/test/bare_debian slurm/long_hunt ../bin/diff "
                      "../build/release/wavetank ../build/tuned/wavetank "
                      "cmake/tests_not_run releases/rolling-upgrade "

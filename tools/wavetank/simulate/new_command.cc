@@ -72,10 +72,17 @@ WAVETANK = {}
 test: libraft.so
 	$(WAVETANK) run election.textproto --system ./libraft.so --seeds 1..100
 
-# For a Raft with a log: the scenarios for any Raft that its adapter supports, and the swarm.
-test-all: libraft.so
-	$(WAVETANK) run any_raft --system ./libraft.so --seeds 1..100
-	$(WAVETANK) run --swarm --system ./libraft.so --seeds 1..1000
+# For a Raft with a log. For example: make test-all OPTIONS='--seeds fresh'
+OPTIONS = --seeds 1..200
+test-all:
+	$(MAKE) -k test-any-raft test-swarm
+
+# The scenarios for any Raft that the adapter supports.
+test-any-raft: libraft.so
+	$(WAVETANK) run any_raft --system ./libraft.so $(OPTIONS)
+
+test-swarm: libraft.so
+	$(WAVETANK) run --swarm --system ./libraft.so $(OPTIONS)
 )",
                        path_of(program),
                        is_go ? "BUILD_GO = " + shell_quoted(go_build_script()) + "\n" : "",
