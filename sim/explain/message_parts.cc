@@ -112,7 +112,6 @@ bool tell_old_messages(Teller& teller) {
     constexpr std::size_t kRecent = 10;
     const Subject& subject = teller.subject();
     if (subject.servers.empty() || subject.terms.empty()) return false;
-    const Term newest = *std::max_element(subject.terms.begin(), subject.terms.end());
     std::vector<const Said*> came;
     for (const Said& said : teller.course().messages.all()) {
         const bool here = said.to.server == subject.servers.front() && said.is_of_library();
@@ -121,9 +120,8 @@ bool tell_old_messages(Teller& teller) {
     std::sort(came.begin(), came.end(),
               [](const Said* a, const Said* b) { return a->last_came < b->last_came; });
     if (came.size() > kRecent) came.erase(came.begin(), came.end() - kRecent);
-    std::erase_if(came, [&](const Said* said) {
-        return !said->term || said->term >= (said->came_in ? said->came_in : newest);
-    });
+    std::erase_if(came,
+                  [&](const Said* said) { return !said->term || said->term >= said->came_in; });
     if (came.empty()) return false;
     // Those of the same sender and term are one step.
     const Said& last = *came.back();

@@ -204,7 +204,7 @@ void Messages::on_send(uint64_t event, Instant now, const Bytes& message) {
 }
 
 void Messages::on_term(uint64_t event, ServerId server, Term term) {
-    terms_[server] = term;
+    if (term) terms_[server] = term;
     for (auto said = all_.rbegin(); said != all_.rend() && said->first == event; ++said) {
         if (said->from.server == server) said->term = term;
     }

@@ -212,6 +212,7 @@ TEST(Story, TellsWhichOldMessagesOfALibraryCame) {
         course.messages.on_term(name, ServerId(1), Term(term));
         course.messages.on_arrival(came, Instant() + milliseconds(2150), message);
     };
+    course.messages.on_term(1, ServerId(3), Term(7));
     sent_and_came(10, 6, 45);
     sent_and_came(11, 6, 46);
     sent_and_came(20, 7, 47);
@@ -230,6 +231,19 @@ TEST(Story, TellsWhichOldMessagesOfALibraryCame) {
     course.messages.on_term(47, ServerId(3), Term(6));
     sent_and_came(21, 6, 48);
     EXPECT_EQ(steps_of(course, &finding).at(0).fact.event, 46U) << "it came in its own term";
+}
+
+TEST(Story, TheFirstMessageToAServerWithoutATermIsNotOld) {
+    Course course;
+    course.election_timeout = seconds(3);
+    const Messages::Bytes message{ServerId(1), ServerId(3), 10};
+    course.messages.on_send(10, Instant(), message);
+    course.messages.on_term(10, ServerId(1), Term(6));
+    course.messages.on_arrival(45, Instant(), message);
+    Finding finding{.oracle = std::string(kMonotonic), .event = 50};
+    finding.subject.add(ServerId(3));
+    finding.subject.add(Term(7));
+    EXPECT_TRUE(steps_of(course, &finding).empty());
 }
 
 // A client that is never answered: it asks the same again and again.
