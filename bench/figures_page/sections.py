@@ -344,7 +344,8 @@ def upstream_bugs(hunt: Any, first_try: Any, control_seeds: int, origin: str) ->
         "The checks and scenarios were written with the bugs e01 to e10 and h01 to h06 at hand, "
         f"and catch {share(hunt, 'known')}. A model that had not seen Wavetank chose the others. "
         "Their first try is the best estimate for unknown bugs, although the sample is small. "
-        f"Today, {share(hunt, 'blind')} are caught. `bench/upstream/missed.txt` explains each miss.",
+        f"Today, {share(hunt, 'blind')} are caught. `bench/upstream/missed.txt` explains each "
+        "miss.",
         table(["bug", "upstream fix", "defect", "caught by", "CPU, s"],
               map(row, hunt["bugs"]), text_columns=4),
         origin], True)

@@ -44,8 +44,8 @@ class LibraryDisk {
     void fail_sync(CrashRule rule);
 
     struct Losses {
-        std::vector<std::string>
-            written;  // files that lack writes, by their names before the crash
+        // Files that lack writes, by their names before the crash.
+        std::vector<std::string> written;
         std::vector<Rename> renames;
         std::vector<std::string> created;  // without any data
     };

@@ -93,8 +93,8 @@ class Thorough final : public Adapter {
         if (error != 0) refuse(request, error);
     }
 
-    // --- Orders. A learner is a stand-by. A spare gets no entries, so it is shown as no member.
-    // ---
+    // --- Orders ---
+    // A learner is a stand-by. A spare gets no entries, so it is shown as no member.
     int transfer(uint64_t request, uint32_t who) {
         Order& order = orders_.emplace_back(Order{this, request, who});
         order.transfer.data = &order;

@@ -15,8 +15,8 @@ namespace wavetank {
 class LibraryGroup final : public OracleGroup {
  public:
     struct Traits {
-        bool is_store =
-            false;  // it has a state machine of its own, so what it applies is not known
+        // It has a state machine of its own, so what it applies is not known.
+        bool is_store = false;
         bool promises_changes = false;
         bool has_learners = false;
     };

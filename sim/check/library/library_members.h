@@ -2,8 +2,7 @@
 //
 //   - A leader changes the voters only when their previous change is committed (thesis 4.1).
 //   - A voter that has applied the leader's whole log has the leader's voters. It may have lost
-//   them
-//     in a restart, a snapshot or a truncation.
+//     them in a restart, a snapshot or a truncation.
 #pragma once
 
 #include <cstdint>

@@ -31,8 +31,7 @@ class LibraryTerms {
         Spoken known;  // a restart goes back to this
         Term lowest;   // that it has shown since `last`
         Term shown;    // in its last step, if no sync was under way
-        // A message has raised a term that was too low, so that was no start that had yet to read
-        // it.
+        // Its term was too low until a message raised it. A slow start would have read the disk.
         bool relearns = false;
     };
     void judge(const LibraryStep& now, const Server& server);
