@@ -45,7 +45,7 @@ void LibraryServer::look() {
         learners_ = library_->learners(server_);
     }
     if (before.voters != seen_.voters || learners != learners_) look_at_members();
-    show(before);
+    show(before, library_->is_behind(server_));
 }
 
 // The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
@@ -60,10 +60,10 @@ void LibraryServer::look_at_log() {
     if (now.role == WT_NOT_KNOWN_YET) return;
     seen_.first = std::max<uint64_t>(now.first, 1);
     seen_.last = now.last;
-    show(before);
+    show(before, /*is_behind=*/true);
 }
 
-void LibraryServer::show(const wt_state& before) {
+void LibraryServer::show(const wt_state& before, bool is_behind) {
     if (world_.tracing()) trace_changes(before);
     const bool new_term = seen_.term != before.term;
     // Without a term it is only a guess.
@@ -89,7 +89,8 @@ void LibraryServer::show(const wt_state& before) {
                      .loaded = loaded_,
                      .has_written = std::exchange(has_written_, false),
                      .disk_has_failed = disk_has_failed_,
-                     .has_received = has_received_};
+                     .has_received = has_received_,
+                     .is_behind = is_behind};
     if (can_.shows_log) {
         step.entry = [this](LogIndex index) { return entry_at(index); };
         if (can_.replaces_leaders && (step.has_written || seen_.last != before.last))

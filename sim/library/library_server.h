@@ -160,7 +160,7 @@ class LibraryServer final : public HostedServer {
     // library_look.cc
     void look();
     void look_at_log();
-    void show(const wt_state& before);
+    void show(const wt_state& before, bool is_behind);
     void look_at_members();
     LibraryEntry entry_at(LogIndex index);
     void note_rare_states(const wt_state& before);

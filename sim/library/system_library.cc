@@ -95,6 +95,10 @@ bool SystemLibrary::has_started(void* server) const {
     return threaded_path_.empty() || threaded_server_of(server).has_started();
 }
 
+bool SystemLibrary::is_behind(void* server) const {
+    return has_threads() && threaded_server_of(server).is_behind();
+}
+
 std::string SystemLibrary::threads_of(void* server) const {
     return threaded_path_.empty() ? "" : threaded_server_of(server).describe();
 }

@@ -56,6 +56,8 @@ class SystemLibrary {
     bool has_threads() const { return !threaded_path_.empty(); }
     // False while the wavetank_create of a library with threads waits. It shows nothing then.
     bool has_started(void* server) const;
+    // True if the last look at a library with threads has given an older state, but the new log.
+    bool is_behind(void* server) const;
     // Lines about what the threads of `server` wait for; empty if the library has none.
     std::string threads_of(void* server) const;
 

@@ -130,8 +130,9 @@ struct LibraryStep {
     bool has_written = false;      // since its last step
     bool disk_has_failed = false;  // since its start
     bool has_received = false;     // this event is a message of another server
+    bool is_behind = false;        // only the log is up to date, the rest is from an earlier step
 
-    bool speaks_when_settled() const { return speaks && !syncs; }
+    bool speaks_when_settled() const { return speaks && !syncs && !is_behind; }
 };
 
 // What happens to a client's request in a library. Each copy of a request has a number of its own.

@@ -46,6 +46,7 @@ class ThreadedServer {
 
     // False until wavetank_create has returned. The next two functions require it.
     bool has_started() const { return server_ != nullptr; }
+    bool is_behind() const { return is_behind_; }
     // While a thread may have half changed the state, only the ends of the log are up to date.
     void look(wt_state* state);
     void look_with(const std::function<void(void* server)>& work);

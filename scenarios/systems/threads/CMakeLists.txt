@@ -44,6 +44,9 @@ add_test(NAME threads_raft_passes_and_repeats COMMAND wavetank run --swarm --sys
          --seeds 1..100 --jobs 1 --check-determinism)
 add_test(NAME threads_race_needs_the_scheduler COMMAND wavetank run --swarm
          --system $<TARGET_FILE:threaded_raft_calm> --seeds 1..50 --jobs 1)
+# A deposed leader cuts its log while its threads keep Wavetank from seeing its new role.
+add_test(NAME threads_old_role_is_not_judged COMMAND wavetank run --swarm --system $<TARGET_FILE:threaded_raft>
+         --seeds 126,398,400,624 --jobs 1)
 function(threads_race race words)
     add_test(NAME threads_race_${race} COMMAND ${here}/race.sh $<TARGET_FILE:wavetank>
              $<TARGET_FILE:threaded_raft_${race}> $<TARGET_FILE:threaded_raft> ${words})

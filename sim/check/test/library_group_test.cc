@@ -27,6 +27,7 @@ struct Shown {
     bool is_silent = false;
     bool disk_has_failed = false;
     bool has_received = false;
+    bool is_behind = false;
 };
 
 class LibraryGroupTest : public testing::Test {
@@ -53,7 +54,8 @@ class LibraryGroupTest : public testing::Test {
              .loaded = LogIndex(now.snapshot),
              .has_written = true,
              .disk_has_failed = now.disk_has_failed,
-             .has_received = now.has_received});
+             .has_received = now.has_received,
+             .is_behind = now.is_behind});
     }
     void restart(uint32_t server) {
         Options options;
@@ -165,6 +167,13 @@ TEST_F(LibraryGroupTest, ALeaderOnlyAppends) {
     show(1, {.term = 3, .role = Role::Leader, .log = {1, 1}});
     EXPECT_THAT(found(), ElementsAre("leader append-only: server 1 removes entry 3 from its log "
                                      "while it leads term 3"));
+}
+
+TEST_F(LibraryGroupTest, ARoleThatIsOlderThanTheLogIsNotJudged) {
+    show(1, {.term = 1, .role = Role::Leader, .log = {1, 1}});
+    show(1, {.term = 1, .role = Role::Leader, .log = {1, 2}, .is_behind = true});
+    show(1, {.term = 2, .log = {1, 2}});
+    EXPECT_THAT(found(), IsEmpty());
 }
 
 TEST_F(LibraryGroupTest, LogsMatchBeforeACommonEntry) {
