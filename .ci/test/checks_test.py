@@ -159,7 +159,7 @@ class Steps(WithFakeTools):
         self.write(".gitignore", "calls\n")
         self.ci(1, ".ci/full", failing="fuzz")
         self.ci(1, ".ci/full", "--table")
-        self.assertRegex(self.output, r"mutants +passed .*\nfuzz +not passed")
+        self.assertRegex(self.output, r"upstream +passed .*\nfuzz +not passed")
         rest = [call for call in self.ci(0, ".ci/full") if not call.startswith("need ")]
         self.assertEqual(rest, self.ci(0, ".ci/full", "fuzz", "determinism", "package", "hunt"))
         self.ci(0, ".ci/full", "--table")

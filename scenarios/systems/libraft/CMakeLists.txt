@@ -4,20 +4,19 @@ find_library(LIBRAFT_LIBRARY raft)
 if(NOT wavetank_IS_TOP_LEVEL OR NOT LIBRAFT_INCLUDE_DIR OR NOT LIBRAFT_LIBRARY)
     return()
 endif()
-function(libraft_adapter target name)
-    add_library(${target} MODULE adapter.cc)
+function(libraft_adapter target name source)
+    add_library(${target} MODULE ${source})
     set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name} CXX_STANDARD 20
         LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/systems)
     target_include_directories(${target} PRIVATE ../kits ${PROJECT_BINARY_DIR}/library/include ${LIBRAFT_INCLUDE_DIR})
     target_link_libraries(${target} PRIVATE ${LIBRAFT_LIBRARY})
 endfunction()
-libraft_adapter(libraft_system raft_adapter)
+libraft_adapter(libraft_system raft_adapter adapter.cc)
 # Does not show its log. So a run goes on when a commit breaks a rule, until it does harm.
-libraft_adapter(libraft_without_log_system raft_adapter_without_log)
+libraft_adapter(libraft_without_log_system raft_adapter_without_log adapter.cc)
 target_compile_definitions(libraft_without_log_system PRIVATE LIBRAFT_HIDES_ITS_LOG)
 # Draws libraft's settings, uses all of its interface, and makes Wavetank's two promises.
-libraft_adapter(libraft_thorough_system raft_adapter_thorough)
-target_compile_definitions(libraft_thorough_system PRIVATE LIBRAFT_THOROUGH)
+libraft_adapter(libraft_thorough_system raft_adapter_thorough thorough.cc)
 
 # Version 0.15 has the bugs that docs/bugs-found.md describes.
 function(libraft_bug name scenario finding target)

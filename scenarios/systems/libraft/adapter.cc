@@ -354,9 +354,7 @@ void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
     words.copy(text, size - 1);
 }
 
-#ifdef LIBRAFT_THOROUGH
-#include "thorough.h"
-#else
+#ifndef LIBRAFT_THOROUGH  // thorough.cc has its own exports
 // libraft's own raft_io, which has the calls of libuv, is not used.
 int wavetank_traits() {
     return WT_NO_MACHINE_CALLS;

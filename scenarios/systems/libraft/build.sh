@@ -14,6 +14,7 @@ trap 'rm -r "$objects"' EXIT
         ${CC:-cc} -c -O1 -g1 -fPIC -D_GNU_SOURCE -fvisibility=hidden "$file" -o "$objects/$file.o"
     done
 )
+adapter=${VARIANT+adapter.cc}
 # shellcheck disable=SC2086 # VARIANT may be empty.
-${CXX:-c++} -std=c++20 -shared -O1 -g1 -fPIC ${VARIANT--DLIBRAFT_THOROUGH} -I "$source/include" -I "$here/../kits" \
-    -I "${3:-$here/../../../build/release/library/include}" "$here/adapter.cc" "$objects"/*.o -Wl,-z,defs -o "$2"
+${CXX:-c++} -std=c++20 -shared -O1 -g1 -fPIC ${VARIANT-} -I "$source/include" -I "$here/../kits" \
+    -I "${3:-$here/../../../build/release/library/include}" "$here/${adapter:-thorough.cc}" "$objects"/*.o -Wl,-z,defs -o "$2"

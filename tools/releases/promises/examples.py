@@ -22,7 +22,7 @@ JOBS = "tools/examples/jobs"
 STUDENT_BUGS = {"STUDENT_VOTES_FOR_ANYONE": "committed",
                 "STUDENT_IGNORES_DISK_ERRORS": "the term of server . fell|the log of server . ends",
                 "STUDENT_REFUSES_TOO_LATE": "refuses a request that is"}
-RACES = {"DoubleVote": "votes for server . and then for server",
+RACES = {"DoubleVote": "votes for server . and then for server|term . has two leaders",
          "DeposedLeader": "entries have the same index and term",
          "LockOrder": "deadlock of 2 threads"}  # LostWakeUp would need hundreds of seeds
 
