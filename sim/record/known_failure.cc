@@ -16,6 +16,8 @@ struct Rewording {
     std::string_view earlier;  // with the same numbers, in the same order
 };
 constexpr Rewording kRewordings[] = {
+    // The words of 0.5.0
+    {", and has no leader", ""},
     // The words of 0.4.0
     {"snapshot decode error: it hands out", "nil snapshot: it hands out"},
     {"may not have been made: its leader", "was not made: its leader"},

@@ -53,7 +53,8 @@ class Thorough final : public Adapter {
     bool one_in(int count) { return random(1, count) == 1; }
     // From 1 to `most`. Each number of binary digits is about equally likely.
     unsigned up_to(unsigned most) {
-        return random(1, std::max(1U, most >> random(0, std::bit_width(most) - 1)));
+        const int shift = random(0, static_cast<int>(std::bit_width(most)) - 1);
+        return random(1, static_cast<int>(std::max(1U, most >> shift)));
     }
     // For what a commit or a transfer waits for. The host's disks and network add the long delays.
     int64_t short_delay() { return host->election_timeout_min / 1024 * up_to(32); }

@@ -31,6 +31,8 @@ WRONG_SYSTEMS = {
 MUTANT = "mutants/wavetank_"
 COVERS = "tools/releases/messages/known_failure_covers"
 GONE = "messages_that_are_gone.txt"
+# With any known failure, a run goes on after a first wrong step, as the user's run would.
+GOES_ON_TO_THE_HARM = ("--known-failure", "crash: words that no finding has")
 LAST_SEED = 5000
 FAILING_SEEDS_MAX = 100
 NUMBER = re.compile(r"0x[0-9a-f]+|\b[0-9a-f]{16}\b|\d+(?:\.\d+)?(?: ?[num]?s\b)?")
@@ -81,7 +83,7 @@ def failing_seeds(build: Build, source: str, first: int,
         with tempfile.TemporaryDirectory() as work:
             done = attempt(build.folder / program, *words, "--seeds", f"{first}..{last}",
                            "--jobs", 1, "--stop-on-failure", "--quiet", "--json", "runs.json",
-                           cwd=Path(work))
+                           *GOES_ON_TO_THE_HARM, cwd=Path(work))
             need(done.returncode in (0, 1, 2), f"`{source}` does not run:\n{done.stderr}")
             if done.returncode != 1:
                 return
