@@ -54,6 +54,8 @@ class RecoveryCheck {
     bool is_size_refused() const { return service_ && service_->is_size_refused(); }
     bool has_left_out_reads() const { return service_ && service_->has_left_out_reads(); }
     bool has_excused_a_wait() const { return has_excused_; }
+    // Why a bare majority has not served a client; empty if it has.
+    const std::string& bare_majority_skipped() const { return bare_majority_skipped_; }
     // Adds the checks that depend on what the system promises.
     void list_checks(Checks& checks) const;
 

@@ -494,6 +494,11 @@ void Simulation::Impl::judge_evidence() {
                           "may_be_unanswered: true } if there is a recovery");
     }
     for (const std::string& fault : idle_faults_.required) findings_.unknown(kJudgementRule, fault);
+    const std::string& why = recovery_.bare_majority_skipped();
+    if (setup_.is_from_file && setup_.liveness.bare_majority_first && !why.empty()) {
+        findings_.unknown(kJudgementRule,
+                          "the file asks for bare_majority_first, but that was not tested: " + why);
+    }
 }
 
 // What the scenario or the command asks for, but a run can pass without.

@@ -342,6 +342,20 @@ TEST(Liveness, ABareMajorityServesFirst) {
     EXPECT_EQ(skipped_because(2, 1), "no voter could be spared");
 }
 
+TEST(Liveness, AFileDoesNotPassWithoutTheBareMajorityThatItAsksFor) {
+    const auto verdict = [](uint32_t servers, bool owed) {
+        wavetank::Setup setup = calm_setup();
+        setup.is_from_file = true;
+        setup.servers = servers;
+        setup.liveness.owed = owed;
+        setup.liveness.bare_majority_first = true;
+        return run_simulation(setup, 1).verdict;
+    };
+    EXPECT_EQ(verdict(3, true), Verdict::Pass);
+    EXPECT_EQ(verdict(2, true), Verdict::Unknown) << "no voter can be spared";
+    EXPECT_EQ(verdict(3, false), Verdict::Unknown) << "there is no recovery";
+}
+
 TEST(Liveness, TheProbeHasItsOwnPatience) {
     wavetank::Setup setup = calm_setup();
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(10)};
