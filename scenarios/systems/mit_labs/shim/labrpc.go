@@ -2,9 +2,7 @@
 package labrpc
 
 import (
-	"bytes"
 	"encoding/binary"
-	"encoding/gob"
 	"reflect"
 	"strings"
 	"time"
@@ -63,20 +61,6 @@ func (n *Network) Peers() (peers []*ClientEnd) {
 		peers = append(peers, &ClientEnd{n, id})
 	}
 	return peers
-}
-
-func encode(value interface{}) []byte {
-	var out bytes.Buffer
-	if err := gob.NewEncoder(&out).Encode(value); err != nil {
-		panic(err)
-	}
-	return out.Bytes()
-}
-
-func decode(data []byte, to interface{}) {
-	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(to); err != nil {
-		panic(err)
-	}
 }
 
 // Call is false if there was no answer in time.

@@ -50,10 +50,9 @@ func callerOfPersister() string {
 func OpenPersister(host *wavetank.Host) *Persister {
 	p := &Persister{host: host}
 	for _, file := range persisterFiles {
-		data := host.Read(file, 0, 1<<20)
-		for size := len(data); size == len(data) && size > 0 && size%(1<<20) == 0; {
-			data = append(data, host.Read(file, int64(size), 1<<20)...)
-			size += 1 << 20
+		var data []byte
+		for asked := 0; len(data) == asked; asked += asked + 4096 {
+			data = append(data, host.Read(file, int64(asked), asked+4096)...)
 		}
 		if len(data) < persisterHead || binary.LittleEndian.Uint64(data) != uint64(crc32.ChecksumIEEE(data[8:])) {
 			continue
