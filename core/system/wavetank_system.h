@@ -173,6 +173,8 @@ enum { WT_FOLLOWER = 0, WT_CANDIDATE = 1, WT_LEADER = 2 };
 /* As a role: since its start, the server could not be asked for its state. All fields are ignored.
  */
 enum { WT_NOT_KNOWN_YET = 3 };
+/* Added to a role: a change of the state may be half done. Only `first` and `last` are judged. */
+enum { WT_HALF_CHANGED = 4 };
 typedef struct wt_state {
     uint64_t term;
     uint32_t role;    /* during a pre-vote: WT_FOLLOWER */
@@ -305,6 +307,19 @@ typedef struct wt_check {
 } wt_check;
 size_t wavetank_checks(const wt_check** checks);
 
+/* For a kit that can hold up a goroutine or task while its server goes on, and declares
+ * WT_HOLDS_UP. It is called before each wavetank_create. `now` is valid for the run, and may change
+ * between any two events. It is not called for a library with threads, because Wavetank holds those
+ * up. */
+typedef struct wt_hold_ups {
+    uint64_t places; /* the share of places in the code that hold up, of 2^32. With 0, all end */
+    int64_t longest; /* in nanoseconds */
+    /* `where` is a text such as "before it locks a mutex in Start (raft.go:80)". */
+    void (*begin)(wt_host*, uint64_t number, const char* where);
+    void (*end)(wt_host*, uint64_t number);
+} wt_hold_ups;
+void wavetank_hold_ups(const wt_hold_ups* now);
+
 /* Returns a sum:
  *
  * WT_SHOWS_ONLY_APPLIED: `commit` and `last` of wt_state are copies of `applied`, because the
@@ -313,6 +328,7 @@ size_t wavetank_checks(const wt_check** checks);
  * it never runs. So there is no warning about it.
  * WT_SHARES_CLOCK: its servers use `elapsed` instead of `now`, so faults of clocks are left out.
  * WT_NO_LEARNERS: wavetank_learners is exported by a kit, but the Raft has no learners.
+ * WT_HOLDS_UP: it carries out the `hold_ups` of a scenario; see wavetank_hold_ups.
  *
  * The other two are promises, which Wavetank then checks:
  *
@@ -328,7 +344,8 @@ enum {
     WT_SHARES_CLOCK = 4,
     WT_REPLACES_USELESS_LEADERS = 8,
     WT_COMPLETES_ORDERS = 16,
-    WT_NO_LEARNERS = 32
+    WT_NO_LEARNERS = 32,
+    WT_HOLDS_UP = 64
 };
 int wavetank_traits(void);
 

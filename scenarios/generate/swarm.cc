@@ -9,6 +9,18 @@
 #include "scenarios/generate/swarm_profiles.h"
 
 namespace wavetank {
+namespace {
+
+// Some races need another message in the gap, and others a whole election.
+void draw_hold_ups(Draws& draws, Setup* setup) {
+    if (!draws.happens("hold_ups", 60)) return;
+    const Duration timeout = setup->options.election_timeout_max;
+    const Duration spans[] = {timeout / 16, timeout / 4, timeout / 4, timeout, timeout * 4};
+    setup->hold_ups = {Ratio::of(draws.between("hold_ups.places", {1, 4}), 10),
+                       draws.one_of("hold_ups.longest", spans)};
+}
+
+}  // namespace
 
 void shorten(int64_t timeouts, Setup* setup) {
     const Duration enough = setup->options.election_timeout_max * timeouts;
@@ -45,6 +57,7 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     draw_server_options(draws, &setup);
     draw_server_sessions(draws, &setup);
     draw_processor(draws, &setup);
+    if (target <= SwarmTarget::Library) draw_hold_ups(draws, &setup);
     return setup;
 }
 

@@ -140,6 +140,21 @@ void tell_interruptions(Teller& teller) {
     }
 }
 
+// The last one, and the last ones that a change of term or role has overtaken.
+void tell_held_goroutines(Teller& teller) {
+    constexpr int kToldMax = 3;
+    for (const auto& [server, all] : teller.course().held_goroutines) {
+        int told = 0;
+        for (auto held = all.rbegin(); held != all.rend() && teller.names(server); ++held) {
+            if (held->ended > teller.end() || (told > 0 && !held->outlasts_role)) continue;
+            teller.choose(told == 0 ? Teller::Main : Teller::Detail,
+                          {phrase("server {}", server), held->words, held->ended},
+                          {held->ended, server});
+            if (++told == kToldMax) break;
+        }
+    }
+}
+
 void tell_open_requests(Teller& teller) {
     if (teller.subject().servers.empty()) return;
     const Party server{teller.subject().servers.front(), {}};

@@ -74,6 +74,14 @@ struct Interruption {
     bool overtaken = false;       // another thread has run meanwhile
 };
 
+// A goroutine has gone on, after its server has done something else.
+struct HeldGoroutine {
+    std::string place;
+    std::string words;
+    uint64_t ended = 0;          // the event
+    bool outlasts_role = false;  // or the term
+};
+
 // What a state machine has really done, which may not be what the core has asked for.
 struct MachineStep {
     LogIndex index;
@@ -99,6 +107,8 @@ struct Course {
     std::map<ServerId, Fact> last_logged;               // by servers of a library
     // By server, since it started: those that last, and the last ones in which others have run.
     std::map<ServerId, std::vector<Interruption>> interruptions;
+    // By server: for each place the last one, and the last one that has outlasted a role.
+    std::map<ServerId, std::vector<HeldGoroutine>> held_goroutines;
     std::map<ServerId, std::vector<MachineStep>> machine_steps;  // since the server started
     std::optional<Fact> other_state;  // the first one that differs from that of another server
     // For each snapshot that a server has written: who wrote the same bytes first.

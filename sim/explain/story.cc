@@ -343,6 +343,7 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     const bool stands = topic == RuleTopic::Progress || finding->oracle == kProgressRule;
     stands ? tell_standstill(teller) : tell_last_changes(teller, topic);
     if (topic == RuleTopic::Commands) tell_client(teller);
+    tell_held_goroutines(teller);
     const bool waits =
         kind == RuleKind::Liveness || (finding->oracle == kTimelineRule && !tell_last_news(teller));
     waits && !dies ? tell_repeats(teller) : tell_irregularities(teller);

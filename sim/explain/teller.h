@@ -114,6 +114,7 @@ void tell_state(Teller& teller);
 void tell_state_of(Teller& teller, ServerId server);
 // Where threads of the finding's servers were stopped last while others ran.
 void tell_interruptions(Teller& teller);
+void tell_held_goroutines(Teller& teller);
 // The request that the finding names, and those of the operator that its server has not answered.
 void tell_open_requests(Teller& teller);
 

@@ -428,6 +428,7 @@ void Faults::carry_out(const HealNetwork&) {
 void Faults::end_all() {
     carry_out(HealNetwork{});
     world_.network().plan({});
+    world_.hold_ups().reset();
     const auto calm = [this](Network::Direction link) {
         world_.network().set_standing(link, without_random_faults(world_.network().standing(link)));
     };

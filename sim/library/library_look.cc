@@ -24,16 +24,21 @@ std::vector<ServerId> servers_in(uint64_t bits) {
 void LibraryServer::look() {
     if (!library_->has_started(server_)) return;
     const wt_state before = seen_;
-    seen_ = wt_state{};
+    wt_state now{};
     {
         const InsideServer inside(&host_);
-        library_->look(server_, &seen_);
+        library_->look(server_, &now);
     }
-    if (seen_.role == WT_NOT_KNOWN_YET) {
-        seen_ = before;
-        return;
-    }
-    if (seen_.role > WT_LEADER) broken(fmt::format("has the unknown role {}", seen_.role));
+    if (now.role == WT_NOT_KNOWN_YET) return;
+    const bool is_half_changed = now.role - WT_HALF_CHANGED <= WT_LEADER;
+    if (is_half_changed) now.role -= WT_HALF_CHANGED;
+    if (now.role > WT_LEADER) broken(fmt::format("has the unknown role {}", now.role));
+    latest_ = now;
+    for (auto& [number, held] : held_) held.before = held.before.value_or(now);
+    // The goroutine that would save its term may be held up, while another one sends old news.
+    if (!held_.empty()) has_sent_ = false;
+    if (is_half_changed) return look_at_log();
+    seen_ = now;
     if (seen_.first == 0) seen_.first = 1;
     const bool new_term = before.role == WT_LEADER && seen_.term != before.term;
     leaves_its_term_ =
@@ -48,8 +53,8 @@ void LibraryServer::look() {
     show(before, library_->is_behind(server_));
 }
 
-// The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
-// leader may count the entries now.
+// The server is in the middle of its work, but may have sent an acknowledgement. A leader may count
+// the entries now.
 void LibraryServer::look_at_log() {
     const wt_state before = seen_;
     wt_state now{};
@@ -64,7 +69,10 @@ void LibraryServer::look_at_log() {
 }
 
 void LibraryServer::show(const wt_state& before, bool is_behind) {
-    if (world_.tracing()) trace_changes(before);
+    if (world_.tracing()) {
+        std::string changes = changes_between(before, seen_);
+        if (!changes.empty()) trace(TraceKind::Wake, std::move(changes));
+    }
     const bool new_term = seen_.term != before.term;
     // Without a term it is only a guess.
     const bool wins =
@@ -140,9 +148,13 @@ void LibraryServer::look_at_members() {
     world_.on_library_members();
 }
 
-ServerFacts LibraryServer::facts() const {
+Role LibraryServer::role_of(const wt_state& state) {
     constexpr Role kRoles[] = {Role::Follower, Role::Candidate, Role::Leader};
-    return {.role = kRoles[seen_.role],
+    return kRoles[state.role];
+}
+
+ServerFacts LibraryServer::facts() const {
+    return {.role = role_of(seen_),
             .term = Term(seen_.term),
             .commit = LogIndex(seen_.commit),
             .applied = std::max(applied_, LogIndex(seen_.applied)),

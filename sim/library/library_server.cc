@@ -163,6 +163,7 @@ bool LibraryServer::start(const Recovered&) {
     alarm_.reset();
     disk_has_failed_ = has_ended_ = stops_ = was_left_ = leaves_its_term_ = false;
     read_disk();
+    offer_hold_ups();
     world_.begin_input(world_.given_input());
     enter([this] { server_ = library_->create(&host_); });
     if (was_left_) server_ = this;  // it runs until its acts come to the stop, and gets no call
@@ -199,6 +200,7 @@ void LibraryServer::forget() {
     waiting_.clear();
     world_.library_traffic() -= std::exchange(unread_, {});
     open_.clear();
+    held_.clear();
     syncing_.clear();
     unsynced_bytes_ = 0;
     ahead_ = {};
@@ -219,6 +221,7 @@ void LibraryServer::crash_disk() {
 
 void LibraryServer::enter(const std::function<void()>& what) {
     const InsideServer inside(&host_);
+    if (!world_.hold_ups()) cluster_->hold_ups.places = 0;
     was_left_ = !fork_at_stop_.call(what, [this] {
         if (running()) destroy();
     });
@@ -242,6 +245,7 @@ void LibraryServer::receive(const PeerMessage& message) {
         unread_ -= one;
         world_.library_traffic() -= one;
         has_received_ = true;
+        ++received_;
         library_->receive(server_, from.value(), bytes_of(bytes));
     });
 }

@@ -31,6 +31,7 @@
 #include "sim/library/transfer_claims.h"
 #include "sim/network/network.h"
 #include "sim/observe/observation.h"
+#include "sim/record/pending_notes.h"
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
 #include "sim/world/hosted_server.h"
@@ -47,6 +48,7 @@ class LibraryServer final : public HostedServer {
         Libraries libraries;
         StoreRequests store_requests;
         TransferClaims transfers = {};
+        wt_hold_ups hold_ups = {};
     };
     LibraryServer(World& world, Node& node, const Node::Setup& setup,
                   std::shared_ptr<Cluster> cluster);
@@ -157,11 +159,17 @@ class LibraryServer final : public HostedServer {
     std::optional<Order> order_for(const ClientRequest& request) const;
     void count_transfers();
     void observe(const LibraryRequest& request);
+    // library_hold_ups.cc
+    void offer_hold_ups();
+    PendingNotes::Entry& note_of_hold_ups();
+    void begin_hold_up(uint64_t number, const char* where);
+    void end_hold_up(uint64_t number);
     // library_look.cc
     void look();
     void look_at_log();
     void show(const wt_state& before, bool is_behind);
     void look_at_members();
+    static Role role_of(const wt_state& state);
     LibraryEntry entry_at(LogIndex index);
     void note_rare_states(const wt_state& before);
     // library_words.cc
@@ -169,7 +177,7 @@ class LibraryServer final : public HostedServer {
     std::string words_of_message(const std::string& bytes);
     std::string words_of_losses(const LibraryDisk::Losses& losses);
     void trace(TraceKind kind, std::string words);
-    void trace_changes(const wt_state& before);
+    std::string changes_between(const wt_state& before, const wt_state& now) const;
     // The library has broken a rule of its interface. Ends the process, as a failed CHECK does.
     [[noreturn]] void broken(const std::string& what) const;
 
@@ -202,6 +210,15 @@ class LibraryServer final : public HostedServer {
     bool has_sent_ = false;      // a message, in the present event
     bool has_received_ = false;  // the same
     bool has_written_ = false;   // since it was last shown
+    struct HoldUp {
+        std::string where;  // only with a trace
+        Instant since;
+        std::optional<wt_state> before;  // at the end of the event in which it began
+        uint64_t received;               // received_ at its beginning
+    };
+    std::map<uint64_t, HoldUp> held_;
+    wt_state latest_{};      // like seen_, but also if it is half changed
+    uint64_t received_ = 0;  // messages
     uint64_t unsynced_bytes_ = 0;
     // The last sync begins at next_sync_ and is done at disk_free_. All that are asked for before
     // it begins are done together with it.

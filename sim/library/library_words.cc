@@ -114,25 +114,25 @@ void LibraryServer::trace(TraceKind kind, std::string words) {
     world_.trace({kind, node_.id(), {}}, std::move(words));
 }
 
-void LibraryServer::trace_changes(const wt_state& before) {
+std::string LibraryServer::changes_between(const wt_state& before, const wt_state& now) const {
     std::vector<std::string> changes;
     const auto compare = [&](const char* what, uint64_t wt_state::*field) {
-        if (before.*field == seen_.*field) return;
-        changes.push_back(fmt::format("{} {} -> {}", what, before.*field, seen_.*field));
+        if (before.*field == now.*field) return;
+        changes.push_back(fmt::format("{} {} -> {}", what, before.*field, now.*field));
     };
     compare("term", &wt_state::term);
-    if (before.role != seen_.role && seen_.term > 0) {
-        changes.push_back(fmt::format("becomes {}", name_of(facts().role)));
+    if (before.role != now.role && now.term > 0) {
+        changes.push_back(fmt::format("becomes {}", name_of(role_of(now))));
     }
-    if (seen_.vote != 0 && (before.vote != seen_.vote || before.term != seen_.term)) {
-        changes.push_back(fmt::format("votes for {}", seen_.vote));
+    if (now.vote != 0 && (before.vote != now.vote || before.term != now.term)) {
+        changes.push_back(fmt::format("votes for {}", now.vote));
     }
     if (!can_.shows_only_applied) {
         compare("last index", &wt_state::last);
         compare("commit", &wt_state::commit);
     }
     compare("applied", &wt_state::applied);
-    if (!changes.empty()) trace(TraceKind::Wake, fmt::format("{}", fmt::join(changes, ", ")));
+    return fmt::format("{}", fmt::join(changes, ", "));
 }
 
 }  // namespace wavetank

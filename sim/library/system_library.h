@@ -49,6 +49,7 @@ class SystemLibrary {
     decltype(&wavetank_traits) traits = nullptr;
     decltype(&wavetank_checks) checks = nullptr;
     decltype(&wavetank_is_from_raft) is_from_raft = nullptr;
+    decltype(&wavetank_hold_ups) hold_ups = nullptr;
 
     // The functions for one start of a server. This object must outlive the result. A library with
     // threads gets new globals, and tells the trace of `world` what its threads do.
@@ -78,6 +79,7 @@ class SystemLibrary {
                 .no_machine_calls = (own & WT_NO_MACHINE_CALLS) != 0,
                 .learners = learners != nullptr && (own & WT_NO_LEARNERS) == 0,
                 .own_clocks = (own & WT_SHARES_CLOCK) == 0,
+                .hold_ups = hold_ups != nullptr && (own & WT_HOLDS_UP) != 0,
                 .replaces_leaders = (own & WT_REPLACES_USELESS_LEADERS) != 0,
                 .completes_orders = (own & WT_COMPLETES_ORDERS) != 0};
     }

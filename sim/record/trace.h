@@ -44,6 +44,9 @@ enum class TraceTopic : uint8_t {
     Storage,    // what the production storage has done with its files
     Sends,      // a library describes the message that it sends next; the gist is that text
     Device,     // a fault of the server's disk or clock; the words may have a subject of their own
+    // A goroutine goes on. The gist is its place if its server has done something meanwhile, and
+    // the fault is Stall if term or role have changed.
+    HeldUp,
 };
 
 struct TraceEvent {

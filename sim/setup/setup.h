@@ -136,6 +136,7 @@ struct Setup {
     WorkloadSetup workload;
     std::vector<Step> timeline;
     std::optional<NemesisSetup> nemesis;
+    std::optional<HoldUps> hold_ups;
 
     // The faults last for this time, and at least until the timeline is finished. Then they stop,
     // the network heals, all servers restart, and the cluster must meet `liveness`.

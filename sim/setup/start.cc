@@ -112,6 +112,7 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServe
     world.network = setup.network;
     world.client_network = setup.client_network;
     world.encoded_links = setup.encoded_links;
+    world.hold_ups = setup.hold_ups;
     const Configuration members = initial_members(setup);
     const Node::MakeServer server = servers_of(setup, libraries, real);
     std::optional<Past> past;

@@ -70,6 +70,7 @@ void leave_out_impossible_parts(Setup* setup) {
     const auto is_unmet = [&](const Needs& needs) { return first_unmet(needs, can).has_value(); };
     if (is_unmet(needs_of_first_members(*setup))) setup->members.reset();
     if (!can.own_clocks) setup->clocks.clear();
+    if (!can.hold_ups) setup->hold_ups.reset();
     // The margins of the timeouts were drawn for Wavetank's own Raft. Another one may also have
     // long timeouts of its own, such as 30 s before it sends a snapshot again.
     setup->liveness.fast_links_and_disks = true;

@@ -188,7 +188,7 @@ int64_t Questions::slowest_drift_ppm() const {
 
 bool Questions::clients_can_be_served() const {
     const Network& network = world_.network();
-    if (!network.undisturbed() || !majority_healthy()) return false;
+    if (!network.undisturbed() || !majority_healthy() || world_.hold_ups()) return false;
     if (world_.now() < disks_slow_until()) return false;
     for (uint32_t server = 0; server < world_.servers(); ++server) {
         if (world_.node(server).clock().frozen()) return false;

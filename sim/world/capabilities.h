@@ -20,6 +20,7 @@ struct LibraryExports {
     bool no_machine_calls = false;
     bool learners = false;
     bool own_clocks = true;  // not WT_SHARES_CLOCK
+    bool hold_ups = false;
     // Its promises (wavetank_traits).
     bool replaces_leaders = false;
     bool completes_orders = false;
@@ -30,20 +31,15 @@ struct LibraryExports {
         for (const auto field : kFields) both.*field = this->*field && other.*field;
         return both;
     }
-    static constexpr bool LibraryExports::*kFields[] = {&LibraryExports::order,
-                                                        &LibraryExports::entry,
-                                                        &LibraryExports::operation,
-                                                        &LibraryExports::disk_errors,
-                                                        &LibraryExports::disk_damage,
-                                                        &LibraryExports::old_ids,
-                                                        &LibraryExports::transfers,
-                                                        &LibraryExports::leader_removal,
-                                                        &LibraryExports::indexes,
-                                                        &LibraryExports::no_machine_calls,
-                                                        &LibraryExports::learners,
-                                                        &LibraryExports::own_clocks,
-                                                        &LibraryExports::replaces_leaders,
-                                                        &LibraryExports::completes_orders};
+    static constexpr bool LibraryExports::*kFields[] = {
+        &LibraryExports::order,           &LibraryExports::entry,
+        &LibraryExports::operation,       &LibraryExports::disk_errors,
+        &LibraryExports::disk_damage,     &LibraryExports::old_ids,
+        &LibraryExports::transfers,       &LibraryExports::leader_removal,
+        &LibraryExports::indexes,         &LibraryExports::no_machine_calls,
+        &LibraryExports::learners,        &LibraryExports::own_clocks,
+        &LibraryExports::hold_ups,        &LibraryExports::replaces_leaders,
+        &LibraryExports::completes_orders};
 };
 
 // All are false until a system says otherwise, so a scenario that needs a new one is refused.
@@ -53,6 +49,7 @@ struct Capabilities {
     // and a run repeats.
     bool simulated = false;
     bool own_clocks = false;  // each server reads a simulated clock of its own
+    bool hold_ups = false;    // it has goroutines that a scenario can hold up
     // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
     bool has_files = false;
     bool disk_errors = false;  // it survives a disk that fails or is full
@@ -139,6 +136,7 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
 constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
     return {.simulated = true,
             .own_clocks = has.own_clocks,
+            .hold_ups = has.hold_ups,
             .has_files = true,
             .disk_errors = has.disk_errors,
             .disk_damage = has.disk_damage,

@@ -10,6 +10,7 @@
 #include "core/base/ids.h"
 #include "core/raft/durable.h"
 #include "sim/disk/disk_quality.h"
+#include "sim/kernel/ratio.h"
 #include "sim/network/link_quality.h"
 
 namespace wavetank {
@@ -26,6 +27,14 @@ struct ProcessorQuality {
     friend bool operator==(const ProcessorQuality&, const ProcessorQuality&) = default;
 };
 WAVETANK_FIELDS(ProcessorQuality, turn, input, bytes_per_second, turn_bytes_max);
+
+// The goroutines of a library wait at some places of its code, while their server goes on.
+struct HoldUps {
+    Ratio places = Ratio::of(1, 4);
+    Duration longest = milliseconds(100);
+    friend bool operator==(const HoldUps&, const HoldUps&) = default;
+};
+WAVETANK_FIELDS(HoldUps, places, longest);
 
 // A node's own clock: local = offset + true time * (1 + drift).
 struct ClockQuality {

@@ -46,6 +46,7 @@ Configuration first_configuration(const WorldSetup& setup) {
 World::World(const WorldSetup& setup, uint64_t seed, Observer* observer, TraceSink* trace)
     : chance_(seed),
       encoded_links_(setup.encoded_links),
+      hold_ups_(setup.hold_ups),
       committed_{LogIndex(), first_configuration(setup)},
       founders_(committed_.configuration),
       observer_(observer),

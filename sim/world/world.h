@@ -56,6 +56,7 @@ struct WorldSetup {
     LinkQuality client_network;
     bool encoded_links = false;  // every message is encoded and decoded, else one of 64
     std::vector<Node::Setup> nodes;
+    std::optional<HoldUps> hold_ups = {};
 };
 
 class World {
@@ -142,6 +143,9 @@ class World {
     using LastRequests = std::map<std::pair<RequestKind, uint32_t>, uint64_t>;
     const LastRequests& last_requests() const { return last_requests_; }
     bool take_snapshot(uint32_t position);
+    // Reset when the faults end.
+    std::optional<HoldUps>& hold_ups() { return hold_ups_; }
+    const std::optional<HoldUps>& hold_ups() const { return hold_ups_; }
 
     // --- Network; endpoints are the servers' positions, then the clients' ---
     Network& network() { return network_; }
@@ -303,6 +307,7 @@ class World {
     RunCounts counts_;
     uint64_t condition_version_ = 0;
     const bool encoded_links_;
+    std::optional<HoldUps> hold_ups_;
     Configurations::Placed committed_;
     Configuration founders_;  // the first members of the present cluster
     uint32_t cluster_ = 0;    // the number of earlier clusters; the token of each message's event

@@ -235,7 +235,7 @@ void list_past_and_clients(const Fields& f) {
 }
 template <class Fields>
 void list_end(const Fields& f) {
-    WAVETANK_EACH_FIELD(Setup, nemesis, duration, liveness, linearizability, beyond_limit,
+    WAVETANK_EACH_FIELD(Setup, nemesis, hold_ups, duration, liveness, linearizability, beyond_limit,
                         events_max, oracles, conformance)
 }
 

@@ -14,6 +14,8 @@ var additions = []addition{
 	{"runtime/virtual_timers.go", since(23), timers23},
 	{"runtime/virtual_mutex.go", only(19), waitsForMutex("gp.waitreason == waitReasonSemacquire")},
 	{"runtime/virtual_mutex.go", since(22), waitsForMutex("gp.waitreason.isMutexWait()")},
+	{"runtime/virtual_hold_ups.go", only(19), holdUps("*(*uintptr)(unsafe.Pointer(getcallersp() - 16))")},
+	{"runtime/virtual_hold_ups.go", since(22), holdUps("*(*uintptr)(unsafe.Pointer(getfp()))")},
 	{"runtime/virtual_state.go", all, linked("runtime", "virtualRandState")},
 	{"sync/virtual_state.go", until(23), linked("sync", randState)},
 	{"encoding/gob/virtual_state.go", all, linked("gob", randState)},
@@ -270,6 +272,44 @@ func waitsForMutex(condition string) string {
 	return "package runtime\n\nfunc virtualWaitsForMutex(gp *g) bool { return " + condition + " }\n"
 }
 
+// See ../src/wavetank/hold_ups.go. The argument gives the frame pointer of the function's caller.
+func holdUps(callersFrame string) string {
+	return `package runtime
+
+import "unsafe"
+
+//go:linkname virtualBefore
+var virtualBefore func(deed int, stack [3]uintptr)
+
+//go:linkname virtualStarts
+var virtualStarts func(body func(), stack [3]uintptr) func()
+
+// The callers of the caller. Frame pointers are much faster than Callers, but leave out inlined functions.
+//
+//go:linkname virtualCallers
+//go:noinline
+func virtualCallers() (stack [3]uintptr) {
+	virtualForceFrame()
+	bounds, frame := getg().stack, ` + callersFrame + `
+	for i := 0; i < len(stack) && frame >= bounds.lo && frame < bounds.hi; i++ {
+		stack[i], frame = *(*uintptr)(unsafe.Pointer(frame + 8)), *(*uintptr)(unsafe.Pointer(frame))
+	}
+	return stack
+}
+
+//go:noinline
+func virtualForceFrame() {}
+
+// Timers send and start goroutines on the scheduler's stack, which has no server.
+func virtualHoldsUp() bool { return virtualBefore != nil && getg().labels != nil }
+
+func virtualStart(fn *funcval, stack [3]uintptr) *funcval {
+	body := virtualStarts(*(*func())(unsafe.Pointer(&fn)), stack)
+	return *(**funcval)(unsafe.Pointer(&body))
+}
+`
+}
+
 // time.AfterFunc starts a goroutine that has no parent.
 const timeOwned = `package time
 
@@ -310,10 +350,13 @@ var virtualExit func(code int)
 
 const syncHolder = `package sync
 
-import (
-	"runtime"
-	"unsafe"
-)
+import "unsafe"
+
+//go:linkname virtualCallers runtime.virtualCallers
+func virtualCallers() [3]uintptr
+
+//go:linkname virtualBefore runtime.virtualBefore
+var virtualBefore func(deed int, stack [3]uintptr)
 
 // Where each locked mutex was locked. Nothing is noted while this is nil.
 //
@@ -356,14 +399,16 @@ func (m *Mutex) virtualKeep(keeps bool, isShared bool) bool {
 func (m *Mutex) TryLock() bool     { m.virtualAsk(); return m.virtualKeep(m.virtualTryLock(), false) }
 func (rw *RWMutex) TryRLock() bool { rw.virtualAsk(); return rw.w.virtualKeep(rw.virtualTryRLock(), true) }
 
+//go:noinline
 func (m *Mutex) Lock() {
+	if virtualBefore != nil {
+		virtualBefore(0, virtualCallers())
+	}
 	m.virtualAsk()
 	virtualWanted = m
 	m.virtualLock()
 	if virtualHolders != nil {
-		var stack [3]uintptr
-		runtime.Callers(2, stack[:])
-		virtualHolders[m] = stack
+		virtualHolders[m] = virtualCallers()
 	}
 }
 `

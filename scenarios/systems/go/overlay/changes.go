@@ -20,7 +20,7 @@ func begin(function string, statements string) edit {
 	return edit{`(\nfunc ` + function + `\(.*\{)\n`, "$1 " + statements + "\n"}
 }
 
-var changes = join(randomNumbers, scheduler, signalsAndMemory, servers, machine)
+var changes = join(randomNumbers, scheduler, signalsAndMemory, servers, races, machine)
 
 var changesForProgram = []change{in("runtime/proc.go", only(19), edit{`\bprocs := ncpu`, "procs := int32(1)"})}
 
@@ -144,9 +144,19 @@ var servers = []change{
 		begin(`\(m \*Mutex\) Unlock`,
 			"m.virtualKeep(false, false); if virtualHolders != nil { delete(virtualHolders, m) }")),
 	in("sync/rwmutex.go", all, edit{`\) TryRLock\(`, ") virtualTryRLock("},
-		begin(`\(rw \*RWMutex\) RLock`, "rw.virtualAsk(); virtualWanted = &rw.w"),
+		begin(`\(rw \*RWMutex\) RLock`,
+			"if virtualBefore != nil { virtualBefore(0, virtualCallers()) }; rw.virtualAsk(); virtualWanted = &rw.w"),
 		begin(`\(rw \*RWMutex\) RUnlock`, "rw.w.virtualKeep(false, true)")),
 	in("os/proc.go", all, begin("Exit", "if virtualExit != nil { virtualExit(code) }")),
 	in("os/file.go", all, begin(`\(f \*File\) Write`,
 		"if (f == Stdout || f == Stderr) && virtualPrint != nil && virtualPrint(b) { return len(b), nil }")),
+}
+
+// The places at which a goroutine may be held up. Those before a lock are with the other changes of package sync.
+const beforeSend = "virtualHoldsUp() { virtualBefore(1, virtualCallers()) }"
+
+var races = []change{
+	in("runtime/chan.go", all, begin("(?:chansend1|selectnbsend)", "if "+beforeSend)),
+	in("runtime/select.go", all, begin("selectgo", "if nsends > 0 && "+beforeSend)),
+	in("runtime/proc.go", all, begin("newproc", "if virtualHoldsUp() { fn = virtualStart(fn, virtualCallers()) }")),
 }

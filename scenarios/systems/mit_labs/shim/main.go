@@ -45,6 +45,7 @@ func init() {
 	gob.RegisterName("command", checks.Command(""))
 	wavetank.Start = start
 	wavetank.ShowsOnlyApplied = true
+	wavetank.HoldUpPackages = []string{"course"}
 	// Most students take 300 ms or a little more, for a network with delays of up to 27 ms.
 	wavetank.ElectionTimeoutMin = 300 * time.Millisecond
 }

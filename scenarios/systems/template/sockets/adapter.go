@@ -15,6 +15,7 @@ type server struct {
 
 func init() {
 	wavetank.OwnSocketsAndFiles = true
+	wavetank.HoldUpPackages = []string{"main"} // where the swarm may delay goroutines, to find races
 	wavetank.Start = start
 }
 

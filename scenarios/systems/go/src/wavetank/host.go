@@ -142,6 +142,7 @@ type Host struct {
 	alarm       int64 // when Wavetank will call it, in the runtime's time
 	files       map[string]*C.char
 	machine     machine
+	holdUps     holdUps
 }
 
 func (h *Host) name(file string) *C.char {

@@ -16,6 +16,12 @@ __attribute__((weak)) int wavetank_unsupported_orders(void) {
     return wavetank_go_unsupported_orders();
 }
 
+const wt_hold_ups* wavetank_go_hold_ups;
+
+void wavetank_hold_ups(const wt_hold_ups* now) {
+    wavetank_go_hold_ups = now;
+}
+
 int wavetank_go_has_sockets;
 
 /* The first byte is the kind of the message (tcp.go). */

@@ -32,6 +32,7 @@ func wavetank_traits() C.int {
 		flagIf(ShowsOnlyApplied, C.WT_SHOWS_ONLY_APPLIED) |
 		flagIf(ReplacesUselessLeaders, C.WT_REPLACES_USELESS_LEADERS) |
 		flagIf(CompletesOrders, C.WT_COMPLETES_ORDERS) |
+		flagIf(HoldUpPackages != nil, C.WT_HOLDS_UP) |
 		flagIf(Learners == nil, C.WT_NO_LEARNERS)
 }
 

@@ -170,6 +170,7 @@ func (h *Host) call(what func()) {
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
 	current = h
+	switchHoldUps()
 	h.release()
 	h.machine.network.beginTurn()
 	syncsBefore := h.token
@@ -179,11 +180,16 @@ func (h *Host) call(what func()) {
 	settle()
 	if h.server != nil && !h.stopped {
 		h.watch()
-		term, vote := h.state.term, h.state.vote
-		if _, watches := h.server.(Watcher); watches && !h.hasWatched {
+		term, vote, role := h.state.term, h.state.vote, h.state.role&^C.WT_HALF_CHANGED
+		_, watches := h.server.(Watcher)
+		if watches && !h.hasWatched {
 			h.state.role = C.WT_NOT_KNOWN_YET
 		} else {
 			h.show(h.server.Look())
+		}
+		h.hurryHoldUps(term != h.state.term || role != h.state.role)
+		if !watches && len(h.holdUps.held) > 0 {
+			h.state.role |= C.WT_HALF_CHANGED
 		}
 		h.machine.endTurn(term != h.state.term || vote != h.state.vote, syncsBefore)
 	}
@@ -201,8 +207,9 @@ func (h *Host) watch() {
 	}
 	h.watches, virtualWanted = faketime, nil
 	h.run(func() {
+		h.holdUps.watcher = virtualGoroutine()
 		watcher.Watch()
-		h.watches, h.hasWatched = 0, true
+		h.watches, h.hasWatched, h.holdUps.watcher = 0, true, 0
 	})
 	settle()
 	h.wanted = virtualWanted

@@ -1,0 +1,58 @@
+// The goroutines that a library's kit holds up, and what their server does meanwhile.
+#include <fmt/format.h>
+
+#include "core/base/text.h"
+#include "sim/library/library_server.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+
+void LibraryServer::offer_hold_ups() {
+    if (library_->hold_ups == nullptr) return;
+    if (const std::optional<HoldUps>& asked = world_.hold_ups()) {
+        note_of_hold_ups();
+        cluster_->hold_ups = {
+            .places = asked->places.parts(),
+            .longest = asked->longest.nanos,
+            .begin =
+                [](wt_host* host, uint64_t number, const char* where) {
+                    static_cast<Host*>(host)->server->begin_hold_up(number, where);
+                },
+            .end = [](wt_host* host,
+                      uint64_t number) { static_cast<Host*>(host)->server->end_hold_up(number); }};
+    }
+    library_->hold_ups(&cluster_->hold_ups);
+}
+
+PendingNotes::Entry& LibraryServer::note_of_hold_ups() {
+    return world_.pending_notes().enter({PendingNotes::Kind::Settings, UINT64_MAX}, [] {
+        return "hold_ups: no goroutine was held up in the packages of wavetank.HoldUpPackages";
+    });
+}
+
+void LibraryServer::begin_hold_up(uint64_t number, const char* where) {
+    if (has_ended_) return;
+    note_of_hold_ups().set_done();
+    const HoldUp& held = held_[number] = {world_.tracing() ? printable(where) : "", world_.now(),
+                                          std::nullopt, received_};
+    if (world_.tracing()) trace(TraceKind::Wake, "a goroutine is held up " + held.where);
+}
+
+void LibraryServer::end_hold_up(uint64_t number) {
+    const auto ended = held_.extract(number);
+    if (ended.empty() || !world_.tracing()) return;
+    const HoldUp& held = ended.mapped();
+    const wt_state before = held.before.value_or(latest_);
+    std::string meanwhile = changes_between(before, latest_);
+    if (const uint64_t messages = received_ - held.received; meanwhile.empty() && messages > 0)
+        meanwhile = fmt::format("it receives {}", counted(messages, "message", "messages"));
+    World::TraceLine line{TraceKind::Wake, node_.id(), {}};
+    line.topic = TraceTopic::HeldUp;
+    if (!meanwhile.empty()) line.gist = held.where;
+    if (latest_.term != before.term || latest_.role != before.role) line.fault = FaultKind::Stall;
+    world_.trace(std::move(line), fmt::format("has held up a goroutine for {} {}{}{}",
+                                              rounded(world_.now() - held.since), held.where,
+                                              meanwhile.empty() ? "" : "; meanwhile: ", meanwhile));
+}
+
+}  // namespace wavetank
