@@ -142,6 +142,7 @@ void redirect_libc(void* handle) {
                 entry.name.starts_with('_'))
                 return;
             void* function = ::dlsym(handle, entry.name.data());
+            if (function == ::dlsym(RTLD_DEFAULT, entry.name.data())) return;  // dladdr is slow
             Dl_info info{};
             void* owner = nullptr;
             if (::dladdr1(function, &info, &owner, RTLD_DL_LINKMAP) == 0 || !is_own(owner)) return;

@@ -58,7 +58,10 @@ import "unsafe"
 //go:linkname virtualForgetTimers
 //go:linkname virtualGoroutine
 //go:linkname virtualGoroutines
+//go:linkname virtualHasWork
+//go:linkname virtualHeap
 //go:linkname virtualIsDead
+//go:linkname virtualIsQuick
 //go:linkname virtualLibraryRand
 //go:linkname virtualRand
 //go:linkname virtualRand64
@@ -98,6 +101,15 @@ func virtualServer() unsafe.Pointer { return getg().labels }
 func virtualSetServer(server unsafe.Pointer) { getg().labels = server }
 
 func virtualGoroutine() uint64 { return uint64(getg().goid) }
+
+// Whether another goroutine is ready.
+func virtualHasWork() bool { return !runqempty(getg().m.p.ptr()) || !sched.runq.empty() }
+
+// The field is a uint64, or an atomic one.
+func virtualHeap() uint64 { return *(*uint64)(unsafe.Pointer(&gcController.heapLive)) }
+
+// The next call of C neither blocks nor calls Go, so the scheduler need not know of it.
+var virtualIsQuick bool
 
 // Writes what the goroutines of a server wait for, as far as there is room.
 func virtualGoroutines(server unsafe.Pointer, to []byte) (written int) {
@@ -543,14 +555,12 @@ const programCalls19 = `package runtime
 import "runtime/internal/syscall"
 
 func virtualFcntl(command, argument uintptr) { syscall.Syscall6(72, 0, command, argument, 0, 0, 0) }
-func virtualHeap() uint64                    { return gcController.heapLive }
-func virtualPoll() gList                     { return netpoll(0) }
+func virtualPoll() gList { return netpoll(0) }
 `
 
 const programCalls22 = `package runtime
 
 func virtualFcntl(command, argument int32) { fcntl(0, command, argument) }
-func virtualHeap() uint64                  { return gcController.heapLive.Load() }
 
 func virtualPoll() gList {
 	list, waiters := netpoll(0)

@@ -20,7 +20,7 @@ func begin(function string, statements string) edit {
 	return edit{`(\nfunc ` + function + `\(.*\{)\n`, "$1 " + statements + "\n"}
 }
 
-var changes = join(randomNumbers, scheduler, signalsAndMemory, servers, races, machine)
+var changes = join(randomNumbers, scheduler, signalsAndMemory, servers, races, machine, speed)
 
 var changesForProgram = []change{in("runtime/proc.go", only(19), edit{`\bprocs := ncpu`, "procs := int32(1)"})}
 

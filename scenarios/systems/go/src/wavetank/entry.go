@@ -12,7 +12,7 @@ import "C"
 
 import "unsafe"
 
-var shown unsafe.Pointer // valid until the next call
+var shown []byte // memory of C, valid until the next call
 
 //export wavetank_entry
 func wavetank_entry(self unsafe.Pointer, index C.uint64_t, entry *C.wt_entry) {
@@ -27,8 +27,11 @@ func wavetank_entry(self unsafe.Pointer, index C.uint64_t, entry *C.wt_entry) {
 		defer func() { h.isInspected = false; virtualSetServer(nil) }()
 	}
 	term, data := server.Entry(uint64(index))
-	C.free(shown)
-	shown = C.CBytes(data)
+	if len(data) >= len(shown) {
+		C.free(pointer(shown))
+		shown = unsafe.Slice((*byte)(C.malloc(C.size_t(2*len(data)+1))), 2*len(data)+1)
+	}
+	copy(shown, data)
 	entry.term = C.uint64_t(term)
-	entry.data.data, entry.data.size = shown, C.size_t(len(data))
+	entry.data.data, entry.data.size = pointer(shown), C.size_t(len(data))
 }

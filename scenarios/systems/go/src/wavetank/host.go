@@ -183,7 +183,7 @@ func (h *Host) Send(to int, message []byte) {
 	if OwnSocketsAndFiles {
 		message = append([]byte{ofAdapter}, message...)
 	}
-	C.wt_send(h.host, C.uint32_t(to), pointer(message), C.size_t(len(message)))
+	C.wt_send(h.quick(), C.uint32_t(to), pointer(message), C.size_t(len(message)))
 }
 
 // Write changes a file. The change is durable after the next Sync. A crash before that may lose any

@@ -125,28 +125,52 @@ func giveUpForLock(who string) {
 // How often a turn may ask for one lock. Long computations must not be taken for polling, so the first limit is high.
 const locksBeforePolling, locksWhilePolling, differentLocksMax = 20_000, 2000, 200_000
 
+type lockCount struct {
+	lock         *sync.Mutex
+	round, count int
+}
+
 // Of this turn. Each lock has its own count, because the first run of a process takes some more locks than later ones.
 var (
-	lockCounts map[*sync.Mutex]int
-	poller     uint64 // the goroutine that has passed the limit
+	recentCounts   [1 << 10]lockCount  // by hashOf; valid if they have the present round
+	otherCounts    map[*sync.Mutex]int // that have lost their place there
+	round          int
+	differentLocks int
+	poller         uint64 // the goroutine that has passed the limit
 )
+
+func forgetLockCounts() { otherCounts, round, differentLocks, poller = nil, round+1, 0, 0 }
+
+func countLock(lock *sync.Mutex) int {
+	recent := &recentCounts[hashOf(lock)]
+	if recent.lock != lock || recent.round != round {
+		if recent.round == round && otherCounts == nil {
+			otherCounts = map[*sync.Mutex]int{}
+		}
+		if recent.round == round {
+			otherCounts[recent.lock] = recent.count
+		}
+		if *recent = (lockCount{lock, round, otherCounts[lock]}); recent.count == 0 {
+			differentLocks++
+		}
+	}
+	recent.count++
+	return recent.count
+}
 
 // Time stands still while a goroutine runs. So a loop that polls with a lock is made to sleep, if possible at a point
 // where it holds none.
 func (h *Host) restIfPolling(lock *sync.Mutex) {
-	if lockCounts == nil {
-		lockCounts = map[*sync.Mutex]int{}
-	}
-	lockCounts[lock]++
-	count, limit := lockCounts[lock], locksBeforePolling
+	count, limit := countLock(lock), locksBeforePolling
 	if h.machine.polls {
 		limit = locksWhilePolling
 	}
 	if count > limit {
 		poller = virtualGoroutine()
 	}
-	if count > 2*limit || len(lockCounts) > differentLocksMax || poller == virtualGoroutine() && !holdsLock(poller) {
-		lockCounts, poller, h.machine.polls = nil, 0, true
+	if count > 2*limit || differentLocks > differentLocksMax || poller == virtualGoroutine() && !holdsLock(poller) {
+		forgetLockCounts()
+		h.machine.polls = true
 		time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))
 	}
 }

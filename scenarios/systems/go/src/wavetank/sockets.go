@@ -337,7 +337,9 @@ func (n *network) passDeadlines() (next int64) {
 	next = never
 	rest := n.timed[:0]
 	for _, s := range n.timed {
-		s.wake()
+		if s.obstacle(reading) != 0 || s.obstacle(writing) != 0 {
+			s.wake()
+		}
 		s.isTimed = !s.isClosing && (s.deadlines[reading] > faketime || s.deadlines[writing] > faketime)
 		if s.isTimed {
 			rest = append(rest, s)

@@ -262,7 +262,7 @@ func (l *link) add(h head, data []byte) {
 
 func (l *link) send() {
 	if len(l.message) > 0 {
-		C.wt_send(l.network.host.host, C.uint32_t(l.peer), pointer(l.message), C.size_t(len(l.message)))
+		C.wt_send(l.network.host.quick(), C.uint32_t(l.peer), pointer(l.message), C.size_t(len(l.message)))
 		l.message = l.message[:0]
 	}
 }
@@ -356,7 +356,9 @@ func (l *link) probe() {
 
 func (n *network) beginTurn() {
 	n.gotAnswer = false
-	n.passDeadlines()
+	if n.due <= faketime {
+		n.passDeadlines()
+	}
 	for _, l := range n.links {
 		if l.probeAt <= faketime {
 			l.probe()

@@ -54,6 +54,15 @@ func virtualSetServer(server unsafe.Pointer)
 //go:linkname virtualStopTickers runtime.virtualStopTickers
 func virtualStopTickers()
 
+//go:linkname virtualHasWork runtime.virtualHasWork
+func virtualHasWork() bool
+
+//go:linkname virtualHeap runtime.virtualHeap
+func virtualHeap() uint64
+
+//go:linkname virtualIsQuick runtime.virtualIsQuick
+var virtualIsQuick bool
+
 //go:linkname virtualPrint os.virtualPrint
 var virtualPrint func(text []byte) bool
 
@@ -133,6 +142,12 @@ func (h *Host) wait() {
 	}
 }
 
+// For the argument of a frequent call of the host. The other arguments must call no C.
+func (h *Host) quick() *C.wt_host {
+	virtualIsQuick = true
+	return h.host
+}
+
 func (h *Host) release() {
 	for _, turn := range h.waiting {
 		close(turn)
@@ -144,7 +159,9 @@ func (h *Host) release() {
 // Gosched returns, except goroutines that call Gosched, too.
 func settle() {
 	runtime.Gosched()
-	runtime.Gosched()
+	if virtualHasWork() {
+		runtime.Gosched()
+	}
 }
 
 // Go locks the goroutine of a call from C to its thread, twice if C has made the thread. Each change
@@ -163,9 +180,10 @@ func lockThread() {
 // Every call of Wavetank comes here.
 func (h *Host) call(what func()) {
 	unlockThread()
-	faketime = epoch + times(int64(C.wt_elapsed(h.host)), 0, ownTimeout, timeout)
+	faketime = epoch + times(int64(C.wt_elapsed(h.quick())), 0, ownTimeout, timeout)
 	calls++
-	lastPrinted, lockCounts, poller = lastPrinted[:0], nil, 0
+	lastPrinted = lastPrinted[:0]
+	forgetLockCounts()
 	checkWaiters()
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
@@ -262,7 +280,8 @@ func setAlarms() {
 			continue
 		}
 		h.alarm = at
-		C.wake_after(h.host, C.int64_t(times(at-faketime, ownTimeout-1, timeout, ownTimeout)))
+		delay := times(at-faketime, ownTimeout-1, timeout, ownTimeout)
+		C.wake_after(h.quick(), C.int64_t(delay))
 	}
 }
 
@@ -277,18 +296,12 @@ func times(a, more, b, c int64) int64 {
 // Garbage is collected when no goroutine runs, because otherwise it would change their order. This
 // uses other threads, so it needs lockThread.
 func collect() {
-	if calls%256 != 0 {
-		return
-	}
-	var memory runtime.MemStats
-	runtime.ReadMemStats(&memory)
-	if memory.HeapAlloc > 2*heapAfterCollection+32<<20 {
+	if virtualHeap() > 2*heapAfterCollection+32<<20 {
 		wall := virtualWall // a collection looks at the clock
 		runtime.GC()
 		settle() // finalizers would change the order of goroutines in the next call
 		virtualWall = wall
-		runtime.ReadMemStats(&memory)
-		heapAfterCollection = memory.HeapAlloc
+		heapAfterCollection = virtualHeap()
 	}
 }
 
