@@ -103,11 +103,11 @@ endif()
 
 if(go_packages)
     set(library ${PROJECT_BINARY_DIR}/systems/maelstrom_go.so)
+    file(GLOB_RECURSE overlay CONFIGURE_DEPENDS ../go/overlay/*)
     add_custom_command(OUTPUT ${library}
         COMMAND ${with_adapter} WAVETANK_GO=${GO_PROGRAM}
                 ${CMAKE_CURRENT_SOURCE_DIR}/build_go.sh ${library} ${CMAKE_CURRENT_SOURCE_DIR}/example
-        DEPENDS build_go.sh build.sh ${maelstrom_sources} example/main.go ../go/overlay/main.go
-                ../go/overlay/changes.go ../go/overlay/added.go ../go/prepare.sh
+        DEPENDS build_go.sh build.sh ${maelstrom_sources} example/main.go ${overlay} ../go/prepare.sh
                 ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h
         COMMENT "Building maelstrom_go.so with Go" JOB_POOL go VERBATIM)
     add_custom_target(maelstrom_go_system ALL DEPENDS ${library})

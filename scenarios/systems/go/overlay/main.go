@@ -8,7 +8,7 @@
 //   - What a server prints goes to package wavetank.
 //   - Its system calls go there first, for simulated sockets and files (machine.go).
 //
-// changes.go has the changes for each version of Go, and added.go the new files. ../prepare.sh lists the versions.
+// changes.go has the changes for each version of Go, and added/ the new files. ../prepare.sh lists the versions.
 //
 // With "program", a program of its own is built, which runs as a node of Maelstrom (maelstrom/adapter.cc):
 // whenever all its goroutines wait, it tells until when, and stands still until it may go on.
@@ -46,13 +46,8 @@ func check(err error) {
 }
 
 // The new texts of the files below `source`, by their names.
-func changedFiles(source string, minor int) map[string][]byte {
-	files := map[string][]byte{}
-	for _, a := range additions {
-		if a.have(minor) {
-			files[a.file] = []byte(a.text)
-		}
-	}
+func changedFiles(source string, minor int, isProgram bool) map[string][]byte {
+	files := addedFiles(minor, isProgram)
 	for _, c := range changes {
 		if !c.have(minor) {
 			continue
@@ -85,9 +80,8 @@ func main() {
 	folder, err := filepath.Abs(os.Args[1])
 	check(err)
 	check(os.MkdirAll(folder, 0o755))
-	additions = append(additions, additionsForMachine...)
-	if len(os.Args) > 2 {
-		additions = append(additions, additionsForProgram...)
+	isProgram := len(os.Args) > 2
+	if isProgram {
 		changes = append(changes, changesForProgram...)
 	}
 	var minor int
@@ -95,7 +89,7 @@ func main() {
 	check(err)
 	source := filepath.Join(runtime.GOROOT(), "src")
 	replace := map[string]string{}
-	for name, text := range changedFiles(source, minor) {
+	for name, text := range changedFiles(source, minor, isProgram) {
 		changed := filepath.Join(folder, strings.ReplaceAll(name, "/", "_"))
 		check(os.WriteFile(changed, text, 0o644))
 		replace[filepath.Join(source, name)] = changed

@@ -16,11 +16,9 @@ var speed = []change{
 	in("encoding/gob/decode.go", all, begin(`\(dec \*Decoder\) getDecEnginePtr`,
 		"if remoteId == tWireType && ut == wireTypeUserInfo { if virtualWireEngine != nil { return virtualWireEngine, nil }; "+
 			"defer func() { virtualWireEngine = enginePtr }() }"),
-		edit{`\tdec(\.decodeStruct\(\*enginePtr)`, "\tstate.dec$1"},
-		edit{`\z`, "\nvar virtualWireEngine **decEngine\n"}),
+		edit{`\tdec(\.decodeStruct\(\*enginePtr)`, "\tstate.dec$1"}),
 	// A log has many commands of one type.
 	in("encoding/gob/type.go", all,
 		begin("lookupTypeInfo", "if rt == virtualType && virtualInfo != nil { return virtualInfo }"),
-		edit{`\n\treturn m\[rt\]\n\}`, "\n\tvirtualType, virtualInfo = rt, m[rt]; return virtualInfo\n}"},
-		edit{`\z`, "\nvar virtualType reflect.Type\nvar virtualInfo *typeInfo\n"}),
+		edit{`\n\treturn m\[rt\]\n\}`, "\n\tvirtualType, virtualInfo = rt, m[rt]; return virtualInfo\n}"}),
 }
