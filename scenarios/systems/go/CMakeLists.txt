@@ -27,7 +27,7 @@ set(go_packages /usr/share/gocode/src PARENT_SCOPE)
 function(go_system name folder)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.go
         ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.go ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.c
-        ${PROJECT_SOURCE_DIR}/scenarios/systems/go/prepare.sh)
+        ${PROJECT_SOURCE_DIR}/scenarios/systems/go/overlay/*.in ${PROJECT_SOURCE_DIR}/scenarios/systems/go/prepare.sh)
     set(library ${PROJECT_BINARY_DIR}/systems/${name}.so)
     set(build ${PROJECT_SOURCE_DIR}/scenarios/systems/go/build.sh)
     add_custom_command(OUTPUT ${library}
@@ -48,6 +48,10 @@ go_system(go_journal ${CMAKE_CURRENT_SOURCE_DIR}/journal_test)
 add_test(NAME go_journal_keeps_what_was_saved
          COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/journal_test/faults.textproto --seeds 1..20 --jobs 1
          --system ${PROJECT_BINARY_DIR}/systems/go_journal.so)
+
+go_system(go_races ${CMAKE_CURRENT_SOURCE_DIR}/races_test)
+add_test(NAME go_holds_up_goroutines COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/races_test/run.sh $<TARGET_FILE:wavetank>
+         ${PROJECT_BINARY_DIR}/systems/go_races.so)
 
 add_test(NAME go_installed_kit_repeats
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_test.sh $<TARGET_FILE:wavetank> ${CMAKE_CURRENT_BINARY_DIR})

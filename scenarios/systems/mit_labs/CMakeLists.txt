@@ -9,7 +9,8 @@ if(NOT go_packages)
     return()
 endif()
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.go
-    ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.go ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.c)
+    ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.go ${PROJECT_SOURCE_DIR}/scenarios/systems/go/*.c
+    ${PROJECT_SOURCE_DIR}/scenarios/systems/go/overlay/*.in)
 foreach(example example example_with_snapshots)
     set(library ${PROJECT_BINARY_DIR}/systems/mit_labs_${example}.so)
     add_custom_command(OUTPUT ${library}
@@ -30,6 +31,8 @@ add_test(NAME mit_labs_habits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits.sh
          ${PROJECT_BINARY_DIR}/systems/mit_labs_habits)
 add_test(NAME mit_labs_verdicts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdicts.sh $<TARGET_FILE:wavetank>)
 add_test(NAME mit_labs_mistakes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/mistakes.sh $<TARGET_FILE:wavetank>)
+add_test(NAME mit_labs_races COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/races.sh $<TARGET_FILE:wavetank>)
+set_tests_properties(mit_labs_races PROPERTIES LABELS slow ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
 add_test(NAME mit_labs_verdicts_name_missing_checks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/unchecked.sh
          $<TARGET_FILE:wavetank>)
 set_tests_properties(mit_labs_years mit_labs_habits mit_labs_verdicts mit_labs_mistakes mit_labs_verdicts_name_missing_checks

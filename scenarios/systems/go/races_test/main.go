@@ -1,0 +1,95 @@
+// Goroutines that measure whether they are held up, and one that changes the state in two steps.
+package main
+
+import (
+	"container/list"
+	"fmt"
+	"sync"
+	"time"
+	"wavetank"
+)
+
+type server struct {
+	host  *wavetank.Host
+	state wavetank.State
+	seen  map[string]bool
+}
+
+func init() {
+	wavetank.HoldUpPackages = []string{"main"}
+	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
+		s := &server{host: host, seen: map[string]bool{}}
+		s.watchAll()
+		go s.changeInTwoSteps()
+		return s
+	}
+}
+
+func main() {}
+
+func (s *server) watchAll() {
+	var inner, outer, twice, plain sync.Mutex
+	var shared sync.RWMutex
+	var ofLibrary sync.Map
+	channel, other := make(chan int, 1), make(chan int, 1)
+	s.watch("lock", func() { plain.Lock(); defer plain.Unlock() })
+	s.watch("write lock", func() { shared.Lock(); defer shared.Unlock() })
+	s.watch("read lock", func() { shared.RLock(); defer shared.RUnlock() })
+	s.watch("send", func() { channel <- 1; <-channel })
+	s.watch("select", func() {
+		select {
+		case other <- 1:
+			<-other
+		case <-make(chan int):
+		}
+	})
+	s.watch("start", func() {
+		done := make(chan int)
+		go close(done)
+		<-done
+	})
+	s.watch("another package", func() { ofLibrary.Store(list.New(), 1) })
+	s.watch("nothing", func() {
+		outer.Lock()
+		defer outer.Unlock()
+		s.measure("with a mutex", func() { inner.Lock(); defer inner.Unlock() })
+	})
+	s.watch("nothing", func() {
+		for i := 0; i < 2; i++ {
+			func() { twice.Lock(); defer twice.Unlock() }()
+		}
+	})
+}
+
+func (s *server) watch(name string, deed func()) {
+	go func() {
+		for {
+			time.Sleep(10 * time.Millisecond)
+			s.measure(name, deed)
+		}
+	}()
+}
+
+func (s *server) measure(name string, deed func()) {
+	begin := time.Now()
+	if deed(); time.Since(begin) > 0 && !s.seen[name] {
+		s.seen[name] = true
+		fmt.Printf("delayed: %s.\n", name)
+	}
+}
+
+// In between, all servers seem to lead the same term.
+func (s *server) changeInTwoSteps() {
+	var mutex sync.Mutex
+	for {
+		time.Sleep(10 * time.Millisecond)
+		s.state.Term, s.state.Role = 1, wavetank.Leader
+		mutex.Lock()
+		s.state.Role = wavetank.Follower
+		mutex.Unlock()
+	}
+}
+
+func (s *server) Receive(int, []byte)          {}
+func (s *server) Request(uint64, []byte, bool) {}
+func (s *server) Look() wavetank.State         { return s.state }

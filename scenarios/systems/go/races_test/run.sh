@@ -1,0 +1,38 @@
+#!/bin/bash
+# run.sh WAVETANK LIBRARY: where and when the goroutines of main.go are held up.
+set -euo pipefail
+program=$(realpath "$1")
+library=$(realpath "$2")
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$(realpath "$(dirname "$0")")/../../../../tools/wavetank/test/expect.sh"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+cat >calm.textproto <<'END'
+story: "Goroutines run."
+clients { count: 0 }
+duration: "2s"
+liveness { owed: false }
+END
+{ cat calm.textproto && echo 'hold_ups { places: "100%" longest: "20ms" }'; } >held.textproto
+
+ends 0 run held.textproto --system "$library" --seeds 1..3 --jobs 1 --check-determinism --strict-notes
+ends 0 replay held.textproto --system "$library" --seed 1 --narrate all
+for deed in lock 'write lock' 'read lock' send select start; do says "delayed: $deed[.]"; done
+is_silent_on 'delayed: (another package|with a mutex)'
+says 'held up before it locks a mutex in watchAll.func1 .main.go:35'
+says 'held up before it sends on a channel in watchAll.func4 .main.go:38'
+says 'held up at its start in watchAll.func6 .main.go:48'
+says 'held up between two locks in watchAll'
+
+ends 0 replay calm.textproto --system "$library" --seed 1 --narrate all
+is_silent_on 'delayed|held up'
+
+# They end with the faults. This library then elects no leader.
+sed 's/owed: false/leader_within: "1s"/' held.textproto >recovery.textproto
+ends 1 replay recovery.textproto --system "$library" --seed 1 --narrate 2.001s..
+is_silent_on 'is held up'
+
+sed 's/100%/0%/' held.textproto >none.textproto
+ends 0 run none.textproto --system "$library" --seed 1 && says 'no goroutine was held up'
+ends 64 run held.textproto --seed 1 && says HoldUpPackages

@@ -1,0 +1,39 @@
+#!/bin/bash
+# races.sh WAVETANK [FIRST_SEED]: the swarm finds races between a check and the act that relies on it within 500 seeds.
+# The races are model-written. One library has them all; the variable RACE chooses.
+set -euo pipefail
+program=$(realpath "$1")
+first=${2:-1}
+kit=$(realpath "$(dirname "$0")/..")
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$kit/../../../tools/wavetank/test/expect.sh"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+mkdir raft1
+cp "$kit"/example_with_snapshots/*.go raft1
+printf 'package raft\nimport "os"\nvar race = os.Getenv("RACE")\n' >raft1/race.go
+
+declare -A places
+# gap NAME FUNCTION STATEMENT: the mutex is released before the statement.
+gap() {
+    sed -i "/^func (rf \*Raft) $2(/,/^}/s#$3#if race == \"$1\" { rf.mu.Unlock(); rf.mu.Lock() }; &#" raft1/r*.go
+    places[$1]="between two locks in $2[.a-z0-9]* .$(grep -n "race == \"$1\"" raft1/r*.go | cut -d / -f 2 | cut -d : -f 1,2)"
+}
+gap start Start 'rf.log = append'
+gap vote RequestVote 'rf.votedFor = args'
+gap win startElection 'votes++'
+gap append AppendEntries 'for i, entry :='
+gap apply applier 'rf.lastApplied++'
+gap install InstallSnapshot 'if args.LastIncludedIndex <= rf.lastLogIndex'
+# The goroutine does not check that its server still leads.
+sed -i '/^func (rf \*Raft) replicateTo(/,/return/s#if rf.state != Leader#if race == "send" { term = rf.currentTerm } else &#' raft1/rpc.go
+places[send]='(at its start in broadcast|before it locks a mutex in replicateTo)'
+"$kit/build.sh" raft1 lib.so
+
+for name in start vote win append apply install send; do
+    RACE=$name ends 1 run --swarm --system ./lib.so --seeds "$first..$((first + 499))" --jobs 1 --stop-on-failure
+    tr -s ' \n' ' ' <out >err
+    says "has held up a goroutine for [^;]* ${places[$name]}[^;]*; meanwhile: "
+    echo "$name: $(head -n 1 out)"
+done
