@@ -314,8 +314,9 @@ size_t wavetank_checks(const wt_check** checks);
 typedef struct wt_hold_ups {
     uint64_t places; /* the share of places in the code that hold up, of 2^32. With 0, all end */
     int64_t longest; /* in nanoseconds */
-    /* `where` is a text such as "before it locks a mutex in Start (raft.go:80)". */
-    void (*begin)(wt_host*, uint64_t number, const char* where);
+    /* `where` is a text such as "before it locks a mutex in Start (raft.go:80)". is_gap: the
+     * goroutine has just unlocked that mutex, which makes this the likeliest place of a race. */
+    void (*begin)(wt_host*, uint64_t number, const char* where, int is_gap);
     void (*end)(wt_host*, uint64_t number);
 } wt_hold_ups;
 void wavetank_hold_ups(const wt_hold_ups* now);

@@ -140,19 +140,25 @@ void tell_interruptions(Teller& teller) {
     }
 }
 
-// The last one, and the last ones that a change of term or role has overtaken.
+// Most hold-ups are harmless, and no rule knows which one was not. So this names a few places, the
+// likeliest and latest first. The harm may show at another server.
 void tell_held_goroutines(Teller& teller) {
-    constexpr int kToldMax = 3;
-    for (const auto& [server, all] : teller.course().held_goroutines) {
-        int told = 0;
-        for (auto held = all.rbegin(); held != all.rend() && teller.names(server); ++held) {
-            if (held->ended > teller.end() || (told > 0 && !held->outlasts_role)) continue;
-            teller.choose(told == 0 ? Teller::Main : Teller::Detail,
-                          {phrase("server {}", server), held->words, held->ended},
-                          {held->ended, server});
-            if (++told == kToldMax) break;
+    std::set<std::string_view> told;
+    const auto tell = [&](std::size_t places_max, Teller::Weight weight, const auto& is_wanted) {
+        const std::vector<HeldGoroutine>& all = teller.course().held_goroutines;
+        for (auto each = all.rbegin(); each != all.rend(); ++each) {
+            const HeldGoroutine& held = *each;
+            if (told.size() >= places_max || held.ended > teller.end() || !is_wanted(held))
+                continue;
+            if (!told.insert(held.place).second) continue;
+            teller.choose(weight, {phrase("server {}", held.server), held.words, held.ended},
+                          {held.ended, held.server});
         }
-    }
+    };
+    tell(2, Teller::Main, [](const auto& held) { return held.is_gap && held.outlasts_role; });
+    tell(3, Teller::Main, [](const auto& held) { return held.is_gap; });
+    tell(3, Teller::Detail, [](const auto& held) { return held.outlasts_role; });
+    tell(1, Teller::Detail, [&](const auto& held) { return teller.names(held.server); });
 }
 
 void tell_open_requests(Teller& teller) {

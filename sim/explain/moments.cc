@@ -427,13 +427,15 @@ void Moments::on_event(const TraceEvent& event) {
         course_.last_logged[event.server] = {phrase("server {}", event.server), logs, event_};
         course_.inputs.add_result(event_, event.server, logs);
     }
-    if (event.topic == TraceTopic::HeldUp && !event.gist.empty()) {
-        const HeldGoroutine held{event.gist, event.words, event_, event.fault == FaultKind::Stall};
-        std::vector<HeldGoroutine>& all = course_.held_goroutines[event.server];
-        std::erase_if(all, [&](const HeldGoroutine& old) {
-            return old.place == held.place && old.outlasts_role <= held.outlasts_role;
+    const bool is_gap = event.topic == TraceTopic::HeldUpInGap;
+    if ((is_gap || event.topic == TraceTopic::HeldUp) && !event.gist.empty()) {
+        const HeldGoroutine held{event.server, event.gist, event.words,
+                                 event_,       is_gap,     event.fault == FaultKind::Stall};
+        std::erase_if(course_.held_goroutines, [&](const HeldGoroutine& old) {
+            return old.server == held.server && old.place == held.place &&
+                   old.outlasts_role <= held.outlasts_role;
         });
-        all.push_back(held);
+        course_.held_goroutines.push_back(held);
     }
     // Only the line of a thread has a gist but no topic; the gist is its name.
     if (event.kind == TraceKind::Wake && event.topic == TraceTopic::None && !event.gist.empty()) {

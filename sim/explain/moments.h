@@ -76,9 +76,11 @@ struct Interruption {
 
 // A goroutine has gone on, after its server has done something else.
 struct HeldGoroutine {
+    ServerId server;
     std::string place;
     std::string words;
     uint64_t ended = 0;          // the event
+    bool is_gap = false;         // between two locks of one mutex
     bool outlasts_role = false;  // or the term
 };
 
@@ -107,8 +109,8 @@ struct Course {
     std::map<ServerId, Fact> last_logged;               // by servers of a library
     // By server, since it started: those that last, and the last ones in which others have run.
     std::map<ServerId, std::vector<Interruption>> interruptions;
-    // By server: for each place the last one, and the last one that has outlasted a role.
-    std::map<ServerId, std::vector<HeldGoroutine>> held_goroutines;
+    // For each server and place: the last one, and the last one that has outlasted a role.
+    std::vector<HeldGoroutine> held_goroutines;
     std::map<ServerId, std::vector<MachineStep>> machine_steps;  // since the server started
     std::optional<Fact> other_state;  // the first one that differs from that of another server
     // For each snapshot that a server has written: who wrote the same bytes first.

@@ -15,8 +15,8 @@ void LibraryServer::offer_hold_ups() {
             .places = asked->places.parts(),
             .longest = asked->longest.nanos,
             .begin =
-                [](wt_host* host, uint64_t number, const char* where) {
-                    static_cast<Host*>(host)->server->begin_hold_up(number, where);
+                [](wt_host* host, uint64_t number, const char* where, int is_gap) {
+                    static_cast<Host*>(host)->server->begin_hold_up(number, where, is_gap != 0);
                 },
             .end = [](wt_host* host,
                       uint64_t number) { static_cast<Host*>(host)->server->end_hold_up(number); }};
@@ -30,11 +30,11 @@ PendingNotes::Entry& LibraryServer::note_of_hold_ups() {
     });
 }
 
-void LibraryServer::begin_hold_up(uint64_t number, const char* where) {
+void LibraryServer::begin_hold_up(uint64_t number, const char* where, bool is_gap) {
     if (has_ended_) return;
     note_of_hold_ups().set_done();
-    const HoldUp& held = held_[number] = {world_.tracing() ? printable(where) : "", world_.now(),
-                                          std::nullopt, received_};
+    const HoldUp& held = held_[number] = {world_.tracing() ? printable(where) : "", is_gap,
+                                          world_.now(), std::nullopt, received_};
     if (world_.tracing()) trace(TraceKind::Wake, "a goroutine is held up " + held.where);
 }
 
@@ -47,7 +47,7 @@ void LibraryServer::end_hold_up(uint64_t number) {
     if (const uint64_t messages = received_ - held.received; meanwhile.empty() && messages > 0)
         meanwhile = fmt::format("it receives {}", counted(messages, "message", "messages"));
     World::TraceLine line{TraceKind::Wake, node_.id(), {}};
-    line.topic = TraceTopic::HeldUp;
+    line.topic = held.is_gap ? TraceTopic::HeldUpInGap : TraceTopic::HeldUp;
     if (!meanwhile.empty()) line.gist = held.where;
     if (latest_.term != before.term || latest_.role != before.role) line.fault = FaultKind::Stall;
     world_.trace(std::move(line), fmt::format("has held up a goroutine for {} {}{}{}",

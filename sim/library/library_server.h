@@ -162,7 +162,7 @@ class LibraryServer final : public HostedServer {
     // library_hold_ups.cc
     void offer_hold_ups();
     PendingNotes::Entry& note_of_hold_ups();
-    void begin_hold_up(uint64_t number, const char* where);
+    void begin_hold_up(uint64_t number, const char* where, bool is_gap);
     void end_hold_up(uint64_t number);
     // library_look.cc
     void look();
@@ -212,6 +212,7 @@ class LibraryServer final : public HostedServer {
     bool has_written_ = false;   // since it was last shown
     struct HoldUp {
         std::string where;  // only with a trace
+        bool is_gap;
         Instant since;
         std::optional<wt_state> before;  // at the end of the event in which it began
         uint64_t received;               // received_ at its beginning

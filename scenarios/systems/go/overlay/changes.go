@@ -145,7 +145,7 @@ var servers = []change{
 			"m.virtualKeep(false, false); if virtualHolders != nil { delete(virtualHolders, m) }")),
 	in("sync/rwmutex.go", all, edit{`\) TryRLock\(`, ") virtualTryRLock("},
 		begin(`\(rw \*RWMutex\) RLock`,
-			"if virtualBefore != nil { virtualBefore(0, virtualCallers()) }; rw.virtualAsk(); virtualWanted = &rw.w"),
+			"if virtualBefore != nil { virtualBefore(rw.virtualName(), virtualCallers()) }; rw.virtualAsk(); virtualWanted = &rw.w"),
 		begin(`\(rw \*RWMutex\) RUnlock`, "rw.w.virtualKeep(false, true)")),
 	in("os/proc.go", all, begin("Exit", "if virtualExit != nil { virtualExit(code) }")),
 	in("os/file.go", all, begin(`\(f \*File\) Write`,
@@ -153,7 +153,7 @@ var servers = []change{
 }
 
 // The places at which a goroutine may be held up. Those before a lock are with the other changes of package sync.
-const beforeSend = "virtualHoldsUp() { virtualBefore(1, virtualCallers()) }"
+const beforeSend = "virtualHoldsUp() { virtualBefore(nil, virtualCallers()) }"
 
 var races = []change{
 	in("runtime/chan.go", all, begin("(?:chansend1|selectnbsend)", "if "+beforeSend)),

@@ -6,7 +6,9 @@ package wavetank
 
 extern const wt_hold_ups* wavetank_go_hold_ups;
 
-static void begin_hold_up(wt_host* h, uint64_t number, const char* where) { wavetank_go_hold_ups->begin(h, number, where); }
+static void begin_hold_up(wt_host* h, uint64_t number, const char* where, int is_gap) {
+    wavetank_go_hold_ups->begin(h, number, where, is_gap);
+}
 static void end_hold_up(wt_host* h, uint64_t number) { wavetank_go_hold_ups->end(h, number); }
 */
 import "C"
@@ -15,8 +17,9 @@ import (
 	"hash/crc32"
 	"runtime"
 	"strings"
+	"sync"
 	"time"
-	_ "unsafe" // for go:linkname
+	"unsafe"
 )
 
 // HoldUpPackages switches hold-ups on. It has the import paths of the Raft's packages, or "main". In these and in the
@@ -25,12 +28,12 @@ import (
 var HoldUpPackages []string
 
 //go:linkname virtualBefore runtime.virtualBefore
-var virtualBefore func(deed int, stack [3]uintptr)
+var virtualBefore func(lock unsafe.Pointer, stack [3]uintptr) // a send has no lock
 
 //go:linkname virtualStarts runtime.virtualStarts
 var virtualStarts func(body func(), stack [3]uintptr) func()
 
-// The numbers of the overlay's hooks.
+// What a goroutine is about to do.
 const locks, sends, starts, locksAgain = 0, 1, 2, 3
 
 var wordsOfDeeds = [...]string{locks: "before it locks a mutex in ", sends: "before it sends on a channel in ",
@@ -39,6 +42,7 @@ var wordsOfDeeds = [...]string{locks: "before it locks a mutex in ", sends: "bef
 type place struct {
 	words *C.char
 	hash  uint64 // of the words, because addresses differ between processes
+	isGap bool
 }
 
 type placeKey struct {
@@ -69,15 +73,20 @@ func switchHoldUps() {
 	}
 }
 
-func before(deed int, stack [3]uintptr) {
+func before(lock unsafe.Pointer, stack [3]uintptr) {
 	// None waits with a mutex, because Look and Entry may need it.
-	if h, goroutine := Own(), virtualGoroutine(); h.mayHoldUp() && goroutine != h.holdUps.watcher && !holdsLock(goroutine) {
-		if deed == locks && lastRelease == (release{goroutine, calls}) {
-			deed = locksAgain
-		}
-		if at := chosenPlace(deed, stack); at != nil {
-			h.holdUp(at)
-		}
+	h, goroutine := Own(), virtualGoroutine()
+	if !h.mayHoldUp() || goroutine == h.holdUps.watcher || holdsLock(goroutine) {
+		return
+	}
+	deed := locks
+	if lock == nil {
+		deed = sends
+	} else if lastRelease == (release{(*sync.Mutex)(lock), goroutine, calls}) {
+		deed = locksAgain
+	}
+	if at := chosenPlace(deed, stack); at != nil {
+		h.holdUp(at)
 	}
 }
 
@@ -116,7 +125,7 @@ func mixed(x uint64) uint64 {
 }
 
 func placeAt(deed int, stack []uintptr) *place {
-	defer func(hook func(int, [3]uintptr)) { virtualBefore = hook }(virtualBefore)
+	defer func(hook func(unsafe.Pointer, [3]uintptr)) { virtualBefore = hook }(virtualBefore)
 	virtualBefore = nil // what follows may lock
 	for ; len(stack) > 0; stack = stack[1:] {
 		f, _ := runtime.CallersFrames(stack[:1]).Next()
@@ -127,8 +136,11 @@ func placeAt(deed int, stack []uintptr) *place {
 		name := strings.ReplaceAll(f.Function, "%2e", ".")
 		for _, path := range HoldUpPackages {
 			if (strings.HasPrefix(name, path+".") || strings.HasPrefix(name, path+"/")) && isOfLibrary(name, f.File) {
+				if !strings.HasSuffix(strings.ToLower(name), "lock") { // otherwise only its caller tells the place
+					stack = stack[:1]
+				}
 				words := wordsOfDeeds[deed] + Places(stack)
-				return &place{C.CString(words), uint64(crc32.ChecksumIEEE([]byte(words)))}
+				return &place{C.CString(words), uint64(crc32.ChecksumIEEE([]byte(words))), deed == locksAgain}
 			}
 		}
 		break
@@ -155,7 +167,7 @@ func (h *Host) holdUp(at *place) {
 	own.count++
 	number, timer := C.uint64_t(own.count), time.NewTimer(time.Duration(1+bits/2%uint64(longest)))
 	own.held = append(own.held, holdUp{at, timer})
-	C.begin_hold_up(h.host, number, at.words)
+	C.begin_hold_up(h.host, number, at.words, flagIf(at.isGap, 1))
 	<-timer.C
 	h.wait()
 	for i := range own.held {

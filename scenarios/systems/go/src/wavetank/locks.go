@@ -54,14 +54,17 @@ func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
 	}
 }
 
-type release struct{ goroutine, turn uint64 }
+type release struct {
+	lock            *sync.Mutex
+	goroutine, turn uint64
+}
 
 var lastRelease release
 
 // A goroutine may unlock what another one has locked.
 func releaseLock(lock *sync.Mutex, isShared bool) {
 	found, last, goroutine := -1, len(claims)-1, virtualGoroutine()
-	lastRelease = release{goroutine, calls}
+	lastRelease = release{lock, goroutine, calls}
 	if last >= 0 && claims[last].lock == lock && claims[last].goroutine == goroutine { // the usual case
 		claims = claims[:last]
 		return
