@@ -3,8 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <span>
-
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "sim/disk/damage_ledger.h"
@@ -14,7 +12,7 @@ namespace wavetank {
 namespace {
 
 // Misplaces one block of a write. The rest is stored correctly. Returns what the block overwrites.
-SimDisk::Range misplace(std::string& content, const SimDisk::File::Change& change,
+SimDisk::Range misplace(FileContent& content, const SimDisk::File::Change& change,
                         uint64_t chance) {
     constexpr std::size_t kBlock = SimDisk::kMisplacedBytes;
     const std::string_view bytes = change.bytes;
@@ -22,20 +20,28 @@ SimDisk::Range misplace(std::string& content, const SimDisk::File::Change& chang
     const std::size_t at = kBlock * below(mix(chance, 1), (bytes.size() - 1) / kBlock + 1);
     const std::string_view astray = bytes.substr(at, kBlock);
     const std::string_view rest = bytes.substr(at + astray.size());
-    SimDisk::File::put(content, change.offset, bytes.substr(0, at));
-    if (!rest.empty()) SimDisk::File::put(content, change.offset + at + astray.size(), rest);
-    if (*change.misplaced == SimDisk::Misplaced::Nowhere || content.empty()) return {};
+    content.write(change.offset, bytes.substr(0, at));
+    if (!rest.empty()) content.write(change.offset + at + astray.size(), rest);
+    if (*change.misplaced == SimDisk::Misplaced::Nowhere || content.size() == 0) return {};
     const uint64_t sectors = content.size() / SimDisk::kSectorBytes + 1;
     const uint64_t place = below(chance, sectors) * SimDisk::kSectorBytes;
-    SimDisk::File::put(content, place, astray);
+    content.write(place, astray);
     return {place, astray.size()};
 }
 
-void fill_with_noise(std::span<char> bytes, uint64_t chance) {
+void fill_with_noise(FileContent& content, const SimDisk::Range& range, uint64_t chance) {
+    std::string bytes = content.text(range.offset, range.size);
     for (std::size_t i = 0; i < bytes.size(); ++i) {
         if (i % 8 == 0) chance = mix(chance, i);
         bytes[i] = static_cast<char>(chance >> (i % 8 * 8));
     }
+    content.write(range.offset, bytes);
+}
+
+SimDisk::Image without_holes(const SimDisk::Contents& contents) {
+    SimDisk::Image image;
+    for (const auto& [name, content] : contents) image.files[name] = content.text();
+    return image;
 }
 
 }  // namespace
@@ -45,7 +51,7 @@ void SimDisk::carry_out(File& file, std::size_t which, uint64_t chance) {
     if (change.cut) {
         file.durable.resize(change.offset);
     } else if (!change.misplaced) {
-        File::put(file.durable, change.offset, change.bytes);
+        file.durable.write(change.offset, change.bytes);
     } else {
         const Range overwritten = misplace(file.durable, change, chance);
         if (ledger_ != nullptr) ledger_->on_damage(file.name, overwritten);
@@ -109,8 +115,7 @@ SimDisk::Status SimDisk::sync_directory() {
 SimDisk::Status SimDisk::read(const File& file, const Range& range, char* out, std::size_t& got) {
     got = 0;
     if (!alive_to_read() || counted(errors_.read_fails())) return Status::Failed;
-    if (range.offset >= file.seen.size()) return Status::Ok;
-    got = file.seen.copy(out, range.size, range.offset);
+    got = file.seen.read(range.offset, out, range.size);
     return Status::Ok;
 }
 
@@ -129,15 +134,15 @@ SimDisk::Status SimDisk::write(File& file, uint64_t offset, std::string_view byt
     if (dead()) return Status::Failed;
     const bool fails = !alive() || counted(errors_.write_fails());
     // A start writes the bytes of earlier commits again. They stay theirs.
-    const bool is_new =
-        offset > file.seen.size() || file.seen.compare(offset, bytes.size(), bytes) != 0;
-    if (ledger_ != nullptr && is_new) ledger_->on_write(file.name, {offset, bytes.size()});
+    if (ledger_ != nullptr &&
+        (offset > file.seen.size() || file.seen.text(offset, bytes.size()) != bytes))
+        ledger_->on_write(file.name, {offset, bytes.size()});
     if (fails || counted(!has_room(file, offset + bytes.size()))) {
         if (hazards_.short_writes) write_short(file, offset, bytes);
         return listed(fails ? Status::Failed : Status::Full, "writes", file.name);
     }
     bytes_written_ += bytes.size();
-    File::put(file.seen, offset, bytes);
+    file.seen.write(offset, bytes);
     file.changes.push_back({offset, std::string(bytes), false, misplace_});
     if (misplace_ && ledger_ != nullptr) ledger_->on_damage(file.name, {offset, bytes.size()});
     misplace_.reset();
@@ -152,7 +157,7 @@ void SimDisk::write_short(File& file, uint64_t offset, std::string_view bytes) {
     while (end > offset && !has_room(file, end)) end = (end - 1) / kSectorBytes * kSectorBytes;
     if (end <= offset) return;
     const std::string_view part = bytes.substr(0, end - offset);
-    File::put(file.seen, offset, part);
+    file.seen.write(offset, part);
     file.changes.push_back({offset, std::string(part), false, std::nullopt});
 }
 
@@ -189,10 +194,10 @@ void SimDisk::grow_with_garbage(File& file, uint64_t size) {
     const uint64_t bits = draw(Decision::Garbage);
     const uint64_t kind = below(bits, 4);
     if (kind < 2) return;
-    if (kind == 2 && from < freed_.size()) file.durable.append(freed_, from, size - from);
+    if (kind == 2) file.durable.write(from, freed_.text(from, size - from));
     const std::size_t stale = file.durable.size();
     file.durable.resize(size);
-    fill_with_noise(std::span(file.durable).subspan(stale), bits);
+    fill_with_noise(file.durable, {stale, size - stale}, bits);
 }
 
 // The power fails while the disk writes one of the unsynced sectors, or between two of them.
@@ -230,7 +235,7 @@ void SimDisk::write_some(File& file) {
             const std::size_t size = std::min<std::size_t>(change.bytes.size() - at,
                                                            kSectorBytes - offset % kSectorBytes);
             const bool kept = (draw(Decision::Sector) & 1) != 0;
-            if (kept) File::put(file.durable, offset, change.bytes.substr(at, size));
+            if (kept) file.durable.write(offset, change.bytes.substr(at, size));
             at += size;
         }
     }
@@ -258,8 +263,7 @@ void SimDisk::crash() {
         const bool was_synced = file->changes.empty();
         write_some(*file);
         if (file.get() == destroyed.file && destroyed.offset < file->durable.size()) {
-            const std::span<char> rest = std::span(file->durable).subspan(destroyed.offset);
-            fill_with_noise(rest.first(std::min<std::size_t>(rest.size(), kPhysicalSectorBytes)),
+            fill_with_noise(file->durable, {destroyed.offset, kPhysicalSectorBytes},
                             draw(Decision::Destroy));
         }
         if (calls_ != nullptr && file->seen != file->durable) {
@@ -282,10 +286,9 @@ void SimDisk::end_process() {
 }
 
 void SimDisk::flip(File& file, uint64_t place, uint8_t bits) {
-    const auto flipped = [bits](char byte) { return static_cast<char>(byte ^ bits); };
     if (ledger_ != nullptr) ledger_->on_damage(file.name, {place, 1});
-    file.durable[place] = flipped(file.durable[place]);
-    if (place < file.seen.size()) file.seen[place] = flipped(file.seen[place]);
+    file.durable.flip(place, bits);
+    if (place < file.seen.size()) file.seen.flip(place, bits);
 }
 
 uint64_t SimDisk::durable_bytes(const std::string& name) const {
@@ -325,21 +328,33 @@ std::optional<std::string> SimDisk::rot(const std::string& only) {
 }
 
 SimDisk::Image SimDisk::image() const {
-    Image image;
-    for (const auto& [name, file] : durable_names_) image.files[name] = file->durable;
-    return image;
+    return without_holes(contents());
 }
 
 SimDisk::Image SimDisk::cached_image() const {
-    Image image;
-    for (const auto& [name, file] : names_) image.files[name] = file->seen;
-    return image;
+    return without_holes(cached_contents());
 }
 
 void SimDisk::replace(const Image& image) {
+    replace_contents({image.files.begin(), image.files.end()});
+}
+
+SimDisk::Contents SimDisk::contents() const {
+    Contents all;
+    for (const auto& [name, file] : durable_names_) all[name] = file->durable;
+    return all;
+}
+
+SimDisk::Contents SimDisk::cached_contents() const {
+    Contents all;
+    for (const auto& [name, file] : names_) all[name] = file->seen;
+    return all;
+}
+
+void SimDisk::replace_contents(const Contents& contents) {
     for (auto& [name, file] : names_) CHECK(file.use_count() <= 2);
     names_.clear();
-    for (const auto& [name, bytes] : image.files) {
+    for (const auto& [name, bytes] : contents) {
         const FileRef file = std::make_shared<File>();
         file->name = name;
         file->seen = bytes;

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "sim/disk/failing_calls.h"
+#include "sim/disk/file_content.h"
 
 namespace wavetank {
 
@@ -124,6 +125,11 @@ class SimDisk {
     // What a process reads, durable or not.
     Image cached_image() const;
     void replace(const Image& image);
+    // The same three for files that may have large holes.
+    using Contents = std::map<std::string, FileContent>;
+    Contents contents() const;
+    Contents cached_contents() const;
+    void replace_contents(const Contents& contents);
 
     // Each call that changes a file or a name is added to `calls` in words, until this is null.
     void list_calls_in(std::vector<std::string>* calls) { calls_ = calls; }
@@ -174,7 +180,7 @@ class SimDisk {
 
     uint64_t seed_;
     DiskHazards hazards_;
-    std::string freed_;  // the content of the file that was deleted last
+    FileContent freed_;  // the content of the file that was deleted last
     uint64_t draws_ = 0;
     std::map<std::string, FileRef> names_;
     std::map<std::string, FileRef> durable_names_;

@@ -3,11 +3,11 @@
 // end with the host.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "sim/disk/file_content.h"
 #include "sim/disk/sim_disk.h"
 
 namespace wavetank {
@@ -23,15 +23,9 @@ class SimDisk::File {
     };
 
     std::string name;
-    std::string seen;
-    std::string durable;
+    FileContent seen;
+    FileContent durable;
     std::vector<Change> changes;
-
-    static void put(std::string& content, uint64_t offset, std::string_view bytes) {
-        if (content.size() < offset + bytes.size()) content.resize(offset + bytes.size());
-        std::copy(bytes.begin(), bytes.end(),
-                  content.begin() + static_cast<std::ptrdiff_t>(offset));
-    }
 };
 
 }  // namespace wavetank

@@ -105,9 +105,9 @@ std::vector<std::string> LibraryDisk::lose_and_name_unsynced(CrashRule rule) {
         lose_unsynced(rule);
         return {};
     }
-    std::map<std::string, std::string> before = disk_.cached_image().files;
+    SimDisk::Contents before = disk_.cached_contents();
     lose_unsynced(rule);
-    std::map<std::string, std::string> after = disk_.image().files;
+    SimDisk::Contents after = disk_.contents();
     std::vector<std::string> names;
     for (const auto& [name, inode] : directory_.visible()) {
         if (before[inode] != after[inode]) names.push_back(name);
@@ -141,21 +141,21 @@ void LibraryDisk::lose_unsynced(CrashRule rule) {
     if (rule == CrashRule::Torn) {
         disk_.crash();
     } else {
-        disk_.replace(disk_.image());
+        disk_.replace_contents(disk_.contents());
     }
 }
 
 // A failed sync may have lost an inode whose name a later sync has stored. That file is empty.
-std::map<std::string, std::string> LibraryDisk::durable_files() const {
-    std::map<std::string, std::string> inodes = disk_.image().files;
-    std::map<std::string, std::string> files;
+SimDisk::Contents LibraryDisk::durable_files() const {
+    SimDisk::Contents inodes = disk_.contents();
+    SimDisk::Contents files;
     for (const auto& [name, inode] : directory_.durable()) files[name] = std::move(inodes[inode]);
     return files;
 }
 
-std::map<std::string, std::string> LibraryDisk::damaged_files(uint64_t chance) const {
-    std::map<std::string, std::string> files = durable_files();
-    const auto older_part = [this](const std::string& file, const std::string& bytes) {
+SimDisk::Contents LibraryDisk::damaged_files(uint64_t chance) const {
+    SimDisk::Contents files = durable_files();
+    const auto older_part = [this](const std::string& file, const FileContent& bytes) {
         const auto writes = writes_.find(directory_.durable().at(file));
         return writes == writes_.end() ? bytes.size()
                                        : std::min(*writes->second.rbegin(), bytes.size());
@@ -167,7 +167,7 @@ std::map<std::string, std::string> LibraryDisk::damaged_files(uint64_t chance) c
     for (auto& [file, bytes] : files) {
         const uint64_t size = older_part(file, bytes);
         if (place < size) {
-            bytes[place] = static_cast<char>(bytes[place] ^ (1 << (chance % 8)));
+            bytes.flip(place, static_cast<uint8_t>(1 << (chance % 8)));
             break;
         }
         place -= size;

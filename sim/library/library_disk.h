@@ -52,10 +52,10 @@ class LibraryDisk {
     // `losses` may be null.
     void crash(CrashRule rule, Losses* losses = nullptr);
     // After a crash, nothing else is left.
-    std::map<std::string, std::string> durable_files() const;
+    SimDisk::Contents durable_files() const;
     // The same, as a disk returns it that changes one byte. That is never in the last data of a
     // file, because nobody could tell it from a write that a crash has interrupted.
-    std::map<std::string, std::string> damaged_files(uint64_t chance) const;
+    SimDisk::Contents damaged_files(uint64_t chance) const;
 
  private:
     // The changes of a file since the last sync.

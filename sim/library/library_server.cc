@@ -10,7 +10,6 @@
 #include "core/base/check.h"
 #include "core/base/text.h"
 #include "core/env/administration.h"
-#include "sim/disk/sim_file.h"
 #include "sim/library/library_command.h"
 #include "sim/library/library_libc.h"
 #include "sim/world/world.h"
@@ -423,7 +422,7 @@ bool LibraryServer::fails(bool by_fault, DiskError error) {
 
 int LibraryServer::write(const char* file, uint64_t offset, std::string_view bytes) {
     if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
-    SimDisk::File::put(files_[file], offset, bytes);
+    files_[file].write(offset, bytes);
     unsynced_bytes_ += bytes.size();
     has_written_ = true;
     acts_.emplace_back(LibraryDisk::Change{file, offset, std::string(bytes)});
@@ -444,8 +443,7 @@ std::size_t LibraryServer::read(const char* file, uint64_t offset, void* to, std
         return static_cast<std::size_t>(WT_FAILED);
     }
     const auto found = files_.find(file);
-    if (found == files_.end() || found->second.size() <= offset) return 0;
-    return found->second.copy(static_cast<char*>(to), size, offset);
+    return found == files_.end() ? 0 : found->second.read(offset, static_cast<char*>(to), size);
 }
 
 int LibraryServer::rename(const LibraryDisk::Rename& rename) {
@@ -462,7 +460,7 @@ int LibraryServer::rename(const LibraryDisk::Rename& rename) {
 int64_t LibraryServer::file_size(const char* file) {
     if (fails(errors_.read_fails(), DiskError::Read)) return WT_FAILED;
     const auto found = files_.find(file);
-    return found == files_.end() ? WT_NO_FILE : std::ssize(found->second);
+    return found == files_.end() ? WT_NO_FILE : static_cast<int64_t>(found->second.size());
 }
 
 int LibraryServer::list_files(wt_bytes* names) {

@@ -199,8 +199,8 @@ class LibraryServer final : public HostedServer {
     Host host_;
     void* server_ = nullptr;  // null while it is down
 
-    std::map<std::string, std::string> files_;  // as the library sees them
-    std::string names_;                         // returned by list_files
+    SimDisk::Contents files_;  // as the library sees them
+    std::string names_;        // returned by list_files
     std::optional<ReplicatedState> state_;
     LogIndex applied_;
     LogIndex loaded_;     // see LibraryStep

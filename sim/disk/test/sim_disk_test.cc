@@ -8,6 +8,8 @@
 #include <set>
 #include <string>
 
+#include "core/base/hash.h"
+
 namespace wavetank {
 namespace {
 
@@ -75,6 +77,34 @@ TEST(SimDisk, OnlyTheSectorThatIsWrittenMayBeDestroyed) {
     EXPECT_THAT(contents, testing::Each(testing::StartsWith(first_sector)));
     EXPECT_THAT(contents,
                 testing::Contains(testing::Not(testing::StartsWith(std::string(kSynced, 'o')))));
+}
+
+TEST(FileContent, BehavesLikeAString) {
+    uint64_t draws = 0;
+    const auto near_a_border = [&] {
+        const uint64_t border = below(mix(++draws, 1), 4) * FileContent::kBlockBytes;
+        return std::max<uint64_t>(border + below(mix(draws, 2), 7), 3) - 3;
+    };
+    FileContent content;
+    std::string model;
+    for (uint64_t step = 0; step < 600; ++step) {
+        const FileContent before = content;
+        const std::string model_before = model;
+        const uint64_t place = near_a_border();
+        if (below(mix(step, 3), 3) == 0) {
+            content.resize(place);
+            model.resize(place);
+        } else {
+            const std::string bytes(near_a_border() / (1 + step % 2 * 50'000), "\0ab"[step % 3]);
+            content.write(place, bytes);
+            model.resize(std::max(model.size(), place + bytes.size()));
+            model.replace(place, bytes.size(), bytes);
+        }
+        const uint64_t from = std::min(near_a_border(), model.size());
+        ASSERT_TRUE(content.text(from, place) == model.substr(from, place)) << step;
+        ASSERT_TRUE(content == FileContent(model)) << step;
+        ASSERT_EQ(content == before, model == model_before) << step;
+    }
 }
 
 }  // namespace

@@ -486,7 +486,8 @@ Outcomes after_a_crash(void (*act)(DiskWithAFile&), CrashRule rule = CrashRule::
         act(disk);
         disk.crash(rule);
         std::string text;
-        for (const auto& [name, bytes] : disk.durable_files()) text += name + "=" + bytes + ";";
+        for (const auto& [name, bytes] : disk.durable_files())
+            text += name + "=" + bytes.text() + ";";
         std::erase(text, '\0');
         all.insert(text);
     }
@@ -576,13 +577,31 @@ TEST(LibraryDiskTest, FailedSyncLosesDataButNoRename) {
     EXPECT_EQ(after_a_crash(act), (Outcomes{"a=;", "a=new;"}));
 }
 
+// No machine has the memory for these zeros.
+TEST(LibraryDiskTest, AHoleNeedsNoMemory) {
+    constexpr uint64_t kFar = uint64_t{1} << 50;
+    for (const CrashRule rule : {CrashRule::Torn, CrashRule::LoseAll}) {
+        DiskWithAFile disk(1);
+        disk.write("a", "end", kFar);
+        disk.sync();
+        EXPECT_NE(disk.damaged_files(mix(1, 1)), disk.durable_files());
+        disk.write("a", "unsynced", kFar / 2);
+        LibraryDisk::Losses losses;
+        disk.crash(rule, &losses);
+        const FileContent file = disk.durable_files().at("a");
+        EXPECT_EQ(file.text(0, 4), std::string("old\0", 4));
+        EXPECT_EQ(file.text(kFar - 1), std::string("\0end", 4));
+        EXPECT_EQ(losses.written.empty(), file.text(kFar / 2, 8) == "unsynced");
+    }
+}
+
 TEST(LibraryDiskTest, EndOfARenamedFileIsNotDamaged) {
     DiskWithAFile disk(1);
     disk.write("a", "end", 3);
     disk.rename("a", "b");
     disk.sync();
     for (uint64_t i = 0; i < 50; ++i) {
-        const std::string found = disk.damaged_files(mix(i, 1)).at("b");
+        const std::string found = disk.damaged_files(mix(i, 1)).at("b").text();
         EXPECT_NE(found.substr(0, 3), "old");
         EXPECT_EQ(found.substr(3), "end");
     }
