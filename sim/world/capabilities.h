@@ -140,7 +140,7 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
             .has_files = true,
             .disk_errors = has.disk_errors,
             .disk_damage = has.disk_damage,
-            .shows_state = !has.operation,
+            .shows_state = !has.operation || (has.entry && has.order),
             .shows_log = has.entry,
             .shows_only_applied = !has.indexes,
             .uses_our_machine = !has.operation,

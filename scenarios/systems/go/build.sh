@@ -25,6 +25,14 @@ prepare_build "$overlay" "$folder"
 tags=faketime,netgo,wavetank
 if grep -q '^func (.*) Entry(' ./*.go; then tags=$tags,entry; fi
 if grep -q '^func (.*) Order(' ./*.go; then tags=$tags,order; fi
-go build -buildmode=c-shared -tags "$tags" -overlay "$overlay/overlay.json" -ldflags=-w \
-    -o "$library" "$@" . 2>"$overlay/errors" || build_failed "$overlay/errors"
+if grep -q '^func (.*) Operate(.*wavetank\.Operation)' ./*.go; then tags=$tags,operation; fi
+# Go uses only the last option -tags, so that one also has the user's.
+previous=
+for option in "$@"; do
+    case $previous$option in -tags=* | --tags=*) tags=$tags,$(echo "${option#*=}" | tr ' ' ,) ;; esac
+    previous=
+    case $option in -tags | --tags) previous=-tags= ;; esac
+done
+go build -buildmode=c-shared -overlay "$overlay/overlay.json" -ldflags=-w \
+    -o "$library" "$@" -tags "$tags" . 2>"$overlay/errors" || build_failed "$overlay/errors"
 cat "$overlay/errors" >&2

@@ -117,7 +117,7 @@ func callForPath(folder string, random *rand.Rand, file **os.File) string {
 }
 
 func callForFile(file *os.File, other *os.File, random *rand.Rand) string {
-	data, place, kind := someBytes(random), random.Int63n(40)-1, random.Intn(16)
+	data, place, kind := someBytes(random), random.Int63n(40)-1, random.Intn(17)
 	// The offsets of a folder differ between file systems.
 	if info, err := file.Stat(); err == nil && info.IsDir() && kind > 4 {
 		return "a folder"
@@ -145,6 +145,11 @@ func callForFile(file *os.File, other *os.File, random *rand.Rand) string {
 	case 11:
 		if open := int(file.Fd()); open >= 0 {
 			return fmt.Sprint("Fallocate ", syscall.Fallocate(open, uint32(random.Intn(2)), place, int64(len(data))))
+		}
+	case 12:
+		if open := int(file.Fd()); open >= 0 {
+			how := []int{syscall.LOCK_SH, syscall.LOCK_EX, syscall.LOCK_EX, syscall.LOCK_UN}[random.Intn(4)]
+			return fmt.Sprint("Flock ", syscall.Flock(open, how|syscall.LOCK_NB))
 		}
 	}
 	return fmt.Sprint(file.Write(data))

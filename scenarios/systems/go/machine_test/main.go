@@ -24,6 +24,7 @@ var cases = map[string]func(host *wavetank.Host){
 	"conn": testConn, "streams": testStreams, "reset": testReset, "http": testHTTP, "files": testFiles, "crashes": testCrashes,
 	"program_habits": testHabits, "process": testProcess, "storage": testStorage, "listing": testListing,
 	"real_log": testRealLog, "polling": testPolling, "own_locks": testOwnLocks, "moves": testMoves,
+	"mapping": testMapping, "holes": testHoles, "file_locks": testFileLocks,
 	"options": testOptions, "entry": func(*wavetank.Host) {}, "entry_writes": func(*wavetank.Host) {},
 
 	"udp":     func(*wavetank.Host) { _, _ = net.Dial("udp", "127.0.0.1:9") },
@@ -32,8 +33,9 @@ var cases = map[string]func(host *wavetank.Host){
 	"times":   func(*wavetank.Host) { _ = syscall.Utimes("out", make([]syscall.Timeval, 2)) },
 	"parent":  func(*wavetank.Host) { _, _ = os.ReadFile("/usr/../missing") },
 	"mmap": func(*wavetank.Host) {
-		_, _ = syscall.Mmap(int(get(os.Create("file")).Fd()), 0, 4096, syscall.PROT_READ, syscall.MAP_SHARED)
+		_, _ = unix.Mmap(int(get(os.Create("file")).Fd()), 0, 4096, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	},
+	"mprotect": func(*wavetank.Host) { _ = unix.Mprotect(mapped(get(os.Create("file")), 0, 4096), unix.PROT_WRITE) },
 	// Linux has no such signal, mode or user. So these change nothing, even if the kit passes them on.
 	"signal":   func(*wavetank.Host) { _ = get(os.FindProcess(os.Getpid())).Signal(syscall.Signal(999)) },
 	"raw":      func(*wavetank.Host) { _, _, _ = unix.RawSyscall6(unix.SYS_UNSHARE, 1, 0, 0, 0, 0, 0) },

@@ -33,6 +33,9 @@ gives real_log 0 1
 [[ ! -s real_log ]] || fail "a server has written to a real file"
 gives files 0 1
 gives storage 0 2 "$crash"
+gives mapping 0 4 "$crash"
+gives holes 0 2 "$crash"
+gives file_locks 0 1
 gives listing 0 1
 gives polling 0 1
 gives own_locks 0 1 "$crash"
@@ -48,7 +51,8 @@ gives name 2 1 && says 'looks up the name "nobody.invalid"'
 gives program 2 1 && says 'exec...Cmd..Run in .* starts a program'
 gives times 2 1 && says "syscall.Utimes in .* makes Linux's system call"
 gives parent 2 1 && says 'uses /usr/../missing of the real machine'
-gives mmap 2 1 && says 'syscall.Mmap in .* maps a file into memory'
+gives mmap 2 1 && says 'unix.Mmap in .*main.go:[0-9]+.* maps a file into memory for writing'
+gives mprotect 2 1 && says 'unix.Mprotect in .*main.go:[0-9]+.* maps a file into memory for writing'
 gives signal 2 1 && says 'os...Process..Signal in .*main.go:[0-9]+.* sends a signal'
 gives raw 2 1 && says "main.go:[0-9]+.* makes Linux's system call 272 .unshare"
 gives user 2 1 && says 'syscall.Setuid in .*main.go:[0-9]+'

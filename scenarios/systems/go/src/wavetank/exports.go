@@ -89,13 +89,6 @@ func (h *Host) endSync(token uint64, succeeded bool) {
 //export wavetank_disk_faults
 func wavetank_disk_faults() C.int { return C.WT_DISK_ERRORS }
 
-//export wavetank_request
-func wavetank_request(self unsafe.Pointer, request C.uint64_t, command C.wt_bytes, isQuestion C.int) {
-	h := hosts[self]
-	bytes := copied(command)
-	h.call(func() { h.server.Request(uint64(request), bytes, isQuestion != 0) })
-}
-
 //export wavetank_destroy
 func wavetank_destroy(self unsafe.Pointer) {
 	h := hosts[self]
@@ -108,6 +101,7 @@ func wavetank_destroy(self unsafe.Pointer) {
 	h.dead = true
 	virtualStopTickers()
 	h.abandonLocks()
+	h.machine.freeMappedFiles()
 	for _, name := range h.files {
 		C.free(unsafe.Pointer(name))
 	}

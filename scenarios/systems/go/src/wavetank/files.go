@@ -186,8 +186,8 @@ func (f *folders) move(n *inode, c *systemCall) int {
 func (f *folders) describe(n *inode, to *syscall.Stat_t) {
 	f.load(n)
 	changed := syscall.NsecToTimespec(n.changedAt)
-	*to = syscall.Stat_t{Ino: uint64(n.number), Nlink: 1, Mode: syscall.S_IFREG | n.mode, Size: int64(len(n.data)),
-		Blksize: 4096, Blocks: int64(len(n.data)+511) / 512, Atim: changed, Mtim: changed, Ctim: changed}
+	*to = syscall.Stat_t{Ino: uint64(n.number), Nlink: 1, Mode: syscall.S_IFREG | n.mode, Size: n.size,
+		Blksize: 4096, Blocks: (n.size + 511) / 512, Atim: changed, Mtim: changed, Ctim: changed}
 	if n.children != nil {
 		to.Mode, to.Size = syscall.S_IFDIR|n.mode, 4096
 	}
@@ -251,13 +251,25 @@ func (f *file) carryOut(c *systemCall) int {
 		f.folders.describe(f.inode, (*syscall.Stat_t)(c.pointer(1)))
 	case syscall.SYS_GETDENTS64:
 		return f.list(c.bytes(1))
+	case syscall.SYS_MMAP:
+		return f.mapIntoMemory(c)
 	case syscall.SYS_FALLOCATE:
 		return f.allocate(c)
 	case sysSyncfs:
 		f.folders.syncAll()
 	case syscall.SYS_FCHMOD:
 		f.inode.mode = uint32(c.args[1] & 0o7777)
-	case syscall.SYS_CLOSE, syscall.SYS_FLOCK, syscall.SYS_FCHOWN:
+	case syscall.SYS_FLOCK:
+		return f.flock(c.integer(1))
+	case syscall.SYS_FCNTL:
+		if c.integer(1) != lockOpen && c.integer(1) != awaitOpen {
+			return c.isNotSimulated()
+		}
+		return f.lockByFcntl(c)
+	case syscall.SYS_CLOSE:
+		f.inode.flock.change(f, syscall.LOCK_UN)
+		f.inode.fcntlLock.change(f, syscall.LOCK_UN)
+	case syscall.SYS_FCHOWN:
 	case syscall.SYS_FADVISE64, syscall.SYS_READAHEAD, syscall.SYS_SYNC_FILE_RANGE: // they promise nothing
 	default:
 		return c.isNotSimulated()
@@ -275,7 +287,7 @@ func (f *file) allocate(c *systemCall) int {
 	case mode&^keepSize != 0:
 		c.doubt()
 		return failure(syscall.EOPNOTSUPP)
-	case mode == 0 && place+size > int64(len(f.inode.data)):
+	case mode == 0 && place+size > f.inode.size:
 		f.folders.resize(f.inode, place+size)
 	}
 	return 0
@@ -288,7 +300,7 @@ func (f *file) read(to []byte, place *int64) int {
 	case f.inode.children != nil:
 		return failure(syscall.EISDIR)
 	}
-	size := copy(to, f.inode.data[least(*place, int64(len(f.inode.data))):])
+	size := f.inode.read(*place, to)
 	*place += int64(size)
 	return size
 }
@@ -301,7 +313,7 @@ func (f *file) write(data []byte, place *int64) int {
 		return 0
 	}
 	if f.flags&syscall.O_APPEND != 0 {
-		*place = int64(len(f.inode.data))
+		*place = f.inode.size
 	}
 	f.folders.write(f.inode, *place, data)
 	*place += int64(len(data))
@@ -315,7 +327,7 @@ func (f *file) seek(place int64, from int) int {
 	if from == io.SeekCurrent {
 		place += f.place
 	} else if from == io.SeekEnd {
-		place += int64(len(f.inode.data))
+		place += f.inode.size
 	}
 	if place < 0 || from > io.SeekEnd {
 		return failure(syscall.EINVAL)

@@ -58,10 +58,12 @@ type inode struct {
 
 	placed, movedOut int // of a folder: the change that gave it its name, and the last one that moved something out
 
-	data      []byte
-	isOnDisk  bool // `data` is not read yet
+	content
+	isOnDisk  bool // the content is not read yet
 	holdsBack bool
 	held      []change
+
+	flock, fcntlLock fileLock
 }
 
 // A write, or without data the new size.
@@ -264,24 +266,25 @@ func (f *folders) load(n *inode) {
 		if size < 0 {
 			f.host.Stop()
 		}
-		n.data, n.isOnDisk = f.host.Read(n.nameOnDisk(), 0, int(size)), false
+		block := make([]byte, blockBytes)
+		for place := int64(0); place < int64(size); place += blockBytes {
+			n.write(place, f.host.readInto(block, n.nameOnDisk(), place))
+		}
+		n.isOnDisk = false
 	}
 }
 
 func (f *folders) write(n *inode, place int64, data []byte) {
-	if more := int(place) + len(data) - len(n.data); more > 0 {
-		n.data = append(n.data, make([]byte, more)...)
-	}
-	copy(n.data[place:], data)
 	f.record(n, change{place, append([]byte(nil), data...)})
+	n.write(place, data)
 }
 
 func (f *folders) resize(n *inode, size int64) {
-	if size > int64(len(n.data)) {
-		f.write(n, size-1, []byte{0})
-	} else if size < int64(len(n.data)) {
-		n.data = n.data[:size]
+	if size > n.size {
+		f.write(n, size-1, []byte{0}) // the disk leaves a hole before it
+	} else if size < n.size {
 		f.record(n, change{place: size})
+		n.shorten(size)
 	}
 }
 

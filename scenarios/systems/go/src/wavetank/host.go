@@ -46,15 +46,13 @@ var ElectionTimeoutMin time.Duration
 // index in their place, and results do not speak of them.
 var ShowsOnlyApplied bool
 
-// A Server is a running server. Each call of Receive and Request has a goroutine of its own, and
+// A Server is a running server. Each call of Receive, Request and Operate has a goroutine of its own, and
 // may block.
 type Server interface {
 	// Receive handles a message that another server has sent.
 	Receive(from int, message []byte)
-	// Request handles a command of a client. Answer it with Host.Reply or Host.Refuse. A question
-	// changes nothing, so it needs no entry in the log, but its answer must contain every write
-	// that was answered before.
-	Request(request uint64, command []byte, isQuestion bool)
+	// This is the method Request of a Replicator, or Operate of a Store.
+	forClients
 	// Look tells the present state. It must not block or call the host.
 	Look() State
 }
@@ -205,9 +203,12 @@ func (h *Host) truncate(file string, size int64) C.int {
 
 // Read returns fewer bytes than `size` if the file ends before.
 func (h *Host) Read(file string, offset int64, size int) []byte {
+	return h.readInto(make([]byte, size), file, offset)
+}
+
+func (h *Host) readInto(b []byte, file string, offset int64) []byte {
 	h.wait()
-	b := make([]byte, size)
-	got := C.wt_read(h.host, h.name(file), C.uint64_t(offset), pointer(b), C.size_t(size))
+	got := C.wt_read(h.host, h.name(file), C.uint64_t(offset), pointer(b), C.size_t(len(b)))
 	if got == ^C.size_t(0) { // WT_FAILED
 		h.check(C.WT_FAILED)
 	}

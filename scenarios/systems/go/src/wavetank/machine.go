@@ -48,6 +48,7 @@ type machine struct {
 	network     network
 	folders     *folders // nil before the first call for a file
 	descriptors map[int]descriptor
+	mappedFiles []*mappedFile
 	copies      map[interface{}]interface{}
 	pid, umask  int
 	polls       bool // one of its loops was made to sleep
@@ -197,7 +198,13 @@ func (h *Host) carryOut(c *systemCall) int {
 		return c.refuse(syscall.EXDEV)
 	case syscall.SYS_MMAP:
 		if isSimulated(c.args[4]) {
-			notSimulated("maps a file into memory (mmap)")
+			d := h.descriptor(c.args[4])
+			h.waitForFiles()
+			return d.carryOut(c)
+		}
+	case syscall.SYS_MPROTECT:
+		if h != nil && len(h.machine.mappedFiles) > 0 {
+			return protectMemory(c)
 		}
 	case syscall.SYS_CLOSE:
 		if h == nil && isSimulated(c.args[0]) { // by a finalizer, whose time is not reproducible
@@ -235,14 +242,14 @@ func (h *Host) carryOut(c *systemCall) int {
 		return failure(syscall.ENOTTY)
 	case syscall.SYS_FCNTL:
 		switch c.integer(1) {
-		case syscall.F_GETFD, syscall.F_SETFD, syscall.F_SETFL, syscall.F_SETLK, syscall.F_SETLKW, lockOpen, awaitOpen:
+		case syscall.F_GETFD, syscall.F_SETFD, syscall.F_SETFL, syscall.F_SETLK, syscall.F_SETLKW:
 			return 0
 		case syscall.F_GETFL:
 			if open, isFile := d.(*file); isFile {
 				return open.flags & (syscall.O_ACCMODE | syscall.O_APPEND | syscall.O_SYNC)
 			}
 			return syscall.O_RDWR | syscall.O_NONBLOCK
-		case syscall.F_DUPFD, syscall.F_DUPFD_CLOEXEC:
+		case syscall.F_DUPFD, syscall.F_DUPFD_CLOEXEC, lockOpen, awaitOpen:
 		default:
 			c.doubt()
 			return 0
@@ -250,8 +257,6 @@ func (h *Host) carryOut(c *systemCall) int {
 	}
 	return d.carryOut(c)
 }
-
-const lockOpen, awaitOpen = 37, 38 // F_OFD_SETLK and F_OFD_SETLKW
 
 func (c *systemCall) asksAboutTerminal() bool {
 	return c.args[1] == syscall.TCGETS || c.args[1] == syscall.TIOCGWINSZ
