@@ -33,6 +33,11 @@ ClientSession::Options session_options(const World& world, const WorkloadSetup& 
     return options;
 }
 
+bool is_store_that_promises_service(World& world) {
+    const Capabilities can = world.node(0).capabilities();
+    return !can.uses_our_machine && can.replaces_leaders;
+}
+
 PendingNotes::Entry& entry_of_watches(World& world) {
     return world.pending_notes().enter({PendingNotes::Kind::Watches, 0},
                                        [] { return "clients: no watch was told of a change"; });
@@ -294,6 +299,10 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, PendingNotes
 
     const std::optional<std::string> reply = talk(call);
     if (reply && text_) text_->heard(*reply);
+    // A store gets a write only once, and a server whose disk hangs may keep it. The repetitions
+    // may go round all servers, so each write would begin at that one again.
+    if (!reply && !call.read_only() && is_store_that_promises_service(owner_.world_))
+        session_.prefer(ServerId(1 + static_cast<uint32_t>(invoked_ % owner_.world_.servers())));
 
     open_ = false;
     --owner_.counts_.open;
