@@ -86,7 +86,8 @@ step_tsan() {
 # The slow test `mutants` is the step mutants-quick.
 step_slow() {
     local results=$PWD/build/release/ctest-slow.xml
-    install_packages_of tools/packages tools/packages_for_tests tools/packages_for_hosts tools/slurm/packages
+    install_packages_of tools/packages tools/packages_for_tests tools/packages_for_hosts tools/slurm/packages \
+        scenarios/systems/packages
     build release
     ctest --test-dir build/release -j "$(jobs_number)" -L slow -E '^mutants$' --no-tests=error \
         --output-on-failure --output-junit "$results"

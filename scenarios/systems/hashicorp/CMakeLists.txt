@@ -8,6 +8,9 @@ go_system(hashicorp_slow_heartbeats ${CMAKE_CURRENT_SOURCE_DIR}
           -ldflags "-w -X main.variant=slow_heartbeats")
 go_system(hashicorp_tcp ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.variant=tcp")
 go_system(hashicorp_thorough ${CMAKE_CURRENT_SOURCE_DIR} -ldflags "-w -X main.variant=thorough")
+# Built only on demand; ../stacks.sh tests it.
+go_system(hashicorp_bolt ${CMAKE_CURRENT_SOURCE_DIR} -tags bolt -ldflags "-w -X main.variant=bolt")
+set_target_properties(hashicorp_bolt_system PROPERTIES EXCLUDE_FROM_ALL TRUE)
 
 # Version 1.1.2 has the bug that docs/bugs-found.md describes.
 set(systems ${PROJECT_BINARY_DIR}/systems)

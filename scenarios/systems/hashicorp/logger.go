@@ -16,6 +16,7 @@ import (
 //   - "slow_heartbeats": heartbeats take the same way as all other requests.
 //   - "tcp": the same, with the library's own TCP transport.
 //   - "thorough": see thorough.go.
+//   - "bolt": the same, with the library's TCP transport and its stores; see bolt.go.
 var variant string
 
 // The delays alone can depose leaders, so they end with the faults of late_messages.textproto.

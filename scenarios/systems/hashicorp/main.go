@@ -14,12 +14,26 @@ import (
 type server struct {
 	host      *wavetank.Host
 	raft      *raft.Raft
-	store     *store
+	store     *store // what Wavetank sees
+	disk      disk   // what the library uses; the same, except with Bolt
 	transport *transport
 	applied   uint64 // index of the last command
 }
 
-func init() { wavetank.Start, wavetank.OwnSocketsAndFiles = start, variant == "tcp" }
+type disk interface {
+	raft.LogStore
+	raft.StableStore
+	raft.SnapshotStore
+}
+
+var openDisk = func(host *wavetank.Host) (*store, disk) {
+	s := openStore(host)
+	return s, s
+}
+
+func init() {
+	wavetank.Start, wavetank.OwnSocketsAndFiles = start, variant == "tcp" || variant == "bolt"
+}
 
 func main() {}
 
@@ -35,7 +49,7 @@ func idOf(address raft.ServerAddress) int {
 	return id
 }
 func addressOf(id int) raft.ServerAddress {
-	if variant == "tcp" {
+	if wavetank.OwnSocketsAndFiles {
 		return raft.ServerAddress("10.0.0." + strconv.Itoa(id) + ":7000")
 	}
 	return raft.ServerAddress(strconv.Itoa(id))
@@ -52,7 +66,8 @@ func atLeast(limit, duration time.Duration) time.Duration {
 }
 
 func start(host *wavetank.Host) wavetank.Server {
-	s := &server{host: host, store: openStore(host), transport: newTransport(host)}
+	s := &server{host: host, transport: newTransport(host)}
+	s.store, s.disk = openDisk(host)
 	config := raft.DefaultConfig()
 	config.LocalID = serverOf(host.ID).ID
 	config.Logger = newLogger(s)
@@ -73,7 +88,7 @@ func start(host *wavetank.Host) wavetank.Server {
 	if s.store.last == 0 && len(s.store.snapshots) == 0 && host.ID <= host.Servers {
 		s.bootstrap()
 	}
-	if variant == "thorough" {
+	if isThorough() {
 		return startThorough(s, config)
 	}
 	var err error
@@ -92,9 +107,9 @@ func (s *server) bootstrap() {
 	for id := 1; id <= s.host.Servers; id++ {
 		members.Servers = append(members.Servers, serverOf(id))
 	}
-	err := s.store.SetUint64([]byte("CurrentTerm"), 1)
+	err := s.disk.SetUint64([]byte("CurrentTerm"), 1)
 	if err == nil {
-		err = s.store.StoreLog(&raft.Log{
+		err = s.disk.StoreLog(&raft.Log{
 			Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members),
 		})
 	}

@@ -20,6 +20,8 @@ type snapshot struct {
 	Own   bool // not from a leader
 }
 
+func (s *snapshot) markAsOwn() { s.Own = true }
+
 // A sink receives a snapshot. Closing it writes it to the journal.
 type sink struct {
 	snapshot
@@ -100,7 +102,7 @@ func (s *server) Snapshot() (raft.FSMSnapshot, error) {
 }
 
 func (state savedState) Persist(to raft.SnapshotSink) error {
-	to.(*sink).Own = true
+	to.(interface{ markAsOwn() }).markAsOwn()
 	_, _ = to.Write(state)
 	return to.Close()
 }

@@ -57,8 +57,12 @@ type change struct {
 	Snapshot *snapshot `codec:",omitempty"`
 }
 
+func newStore(host *wavetank.Host) *store {
+	return &store{InmemStore: raft.NewInmemStore(), log: map[uint64]*raft.Log{}, host: host}
+}
+
 func openStore(host *wavetank.Host) *store {
-	s := &store{InmemStore: raft.NewInmemStore(), log: map[uint64]*raft.Log{}, host: host}
+	s := newStore(host)
 	s.journal = wavetank.OpenJournal(host, "journal", func(record []byte) {
 		var c change
 		unpack(record, &c)

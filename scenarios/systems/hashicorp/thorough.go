@@ -36,8 +36,10 @@ const (
 // The library keeps these reads in maps with pointers as keys. The order of a larger map depends on addresses.
 const verifyingMax = 8
 
+func isThorough() bool { return variant == "thorough" || variant == "bolt" }
+
 func init() {
-	if variant == "thorough" {
+	if isThorough() {
 		wavetank.ReplacesUselessLeaders, wavetank.CompletesOrders = true, true
 		wavetank.Learners = func(s wavetank.Server) []int { return s.(*thorough).members().learners }
 	}
@@ -67,17 +69,21 @@ func startThorough(s *server, config *raft.Config) wavetank.Server {
 	}
 	changes := make(chan bool, oneOf(0, 1, 10))
 	config.NotifyCh = changes
-	var logs raft.LogStore = s.store
+	var logs raft.LogStore = s.disk
 	if size := oneOf(0, 0, 1, 3, 512); size != 0 {
-		logs, _ = raft.NewLogCache(size, s.store)
+		logs, _ = raft.NewLogCache(size, s.disk)
 	}
 	s.transport.timeout = oneOf(timeout, 2*timeout)
-	transport := pipelined{s.transport, oneOf(0, 0, 1, 2, 8, pipelineMax), oneOf(false, true)}
+	pipeline := pipelined{s.transport, oneOf(0, 0, 1, 2, 8, pipelineMax), oneOf(false, true)}
+	var transport raft.Transport = pipeline
+	if wavetank.OwnSocketsAndFiles { // its pipeline cannot be set
+		transport, pipeline.window = newTCP(s.host), pipelineMax
+	}
 	machine := oneOf[raft.FSM](t, batching{t}, storesMembers{t})
 	s.host.Log("settings " + wavetank.Fields(struct{ Entries, Trailing, Pipeline, Reads, PausesOneIn int }{
-		config.MaxAppendEntries, int(config.TrailingLogs), transport.window, t.reads, t.pausesOneIn}))
+		config.MaxAppendEntries, int(config.TrailingLogs), pipeline.window, t.reads, t.pausesOneIn}))
 	var err error
-	if s.raft, err = raft.NewRaft(config, machine, logs, s.store, s.store, transport); err != nil {
+	if s.raft, err = raft.NewRaft(config, machine, logs, s.disk, s.disk, transport); err != nil {
 		s.host.Log(err.Error())
 		s.host.Stop() // this fails the run unless the disk has failed
 	}
@@ -90,8 +96,9 @@ func startThorough(s *server, config *raft.Config) wavetank.Server {
 }
 
 func (t *thorough) restoreNewest() {
-	if len(t.store.snapshots) > 0 {
-		_, state, _ := t.store.Open(t.store.snapshots[0].Meta.ID)
+	if snapshots, _ := t.disk.List(); len(snapshots) > 0 {
+		_, state, err := t.disk.Open(snapshots[0].ID)
+		check(err)
 		check(t.server.Restore(state))
 	}
 }

@@ -45,7 +45,8 @@ func testMapping(*wavetank.Host) {
 	}
 	must(file.Sync())
 	writeAndSync("model", model)
-	_, err := syscall.Mmap(int(get(os.OpenFile("mapped", os.O_WRONLY, 0)).Fd()), 0, 1, syscall.PROT_READ, syscall.MAP_SHARED)
+	writer := get(os.OpenFile("mapped", os.O_WRONLY, 0))
+	_, err := syscall.Mmap(int(writer.Fd()), 0, 1, syscall.PROT_READ, syscall.MAP_SHARED)
 	expectError(err, syscall.EACCES)
 	must(file.Close())
 	must(syscall.Munmap(rest))
