@@ -228,17 +228,17 @@ std::optional<Error> BackupWriter::add(const std::string& name, std::string_view
 }
 
 // An interrupted call may have given the file its second name already.
-std::optional<std::string> BackupWriter::keep_earlier(const std::string& stem) {
-    for (int number = 1; number <= kKeptMax; ++number) {
+// A name that cannot be looked at is taken for free, and `finish` then reports the reason.
+BackupWriter::Kept BackupWriter::keep_earlier(const std::string& stem) {
+    for (int number = 1;; ++number) {
         const std::string name = number == 1 ? stem : stem + std::to_string(number);
         std::error_code failure;
         const fs::file_status found = fs::symlink_status(name, failure);
         const bool is_second_name = fs::is_regular_file(found) &&
                                     fs::equivalent(name, path_, failure) &&
                                     fs::canonical(name, failure) != fs::canonical(path_, failure);
-        if (found.type() == fs::file_type::not_found || is_second_name) return kept_ = name;
+        if (!fs::exists(found) || is_second_name) return {kept_ = name, number};
     }
-    return std::nullopt;
 }
 
 Result<uint64_t> BackupWriter::finish(const Backup& backup) {

@@ -44,9 +44,11 @@ class BackupWriter {
     std::optional<Error> add(const std::string& name, std::string_view content);
     bool has(const std::string& name) const { return names_.contains(name); }
     // Lets `finish` keep the file that it replaces, as `stem`, or with a number from 2 on after it.
-    // Returns that name; nothing if kKeptMax names are taken.
-    static constexpr int kKeptMax = 10;
-    std::optional<std::string> keep_earlier(const std::string& stem);
+    struct Kept {
+        std::string name;
+        int number = 0;  // all names before it are taken
+    };
+    Kept keep_earlier(const std::string& stem);
     // Makes the file durable, reads it back, and gives it its name. Returns its size.
     Result<uint64_t> finish(const Backup& backup);
 

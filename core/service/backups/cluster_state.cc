@@ -13,35 +13,33 @@ namespace {
 
 using Folders = std::vector<ServerHistory>;
 
-// `server` is zero for the one that confirms the index.
-Result<SavedState> download_from(ServerId server, const Deployed& cluster, Duration patience) {
-    Download download = server ? Download(LogIndex()) : Download();
+struct Attempt {
+    ServerId server;  // that was asked last
+    bool has_piece = false;
     std::optional<Error> problem;
-    bool silent = false;
+};
+
+// Asks one server for pieces, until it has not answered for `patience`. `server` is zero for the
+// one that confirms the index.
+Attempt download_from(ServerId server, const Deployed& cluster, Duration patience,
+                      Download& download) {
+    Attempt attempt;
     talk_to(cluster, {.request = std::min(patience, seconds(2)), .operation = patience},
             [&](ClientSession& session) {
                 session.prefer(server);
-                while (!download.done() && !problem && !silent) {
+                while (!download.done() && !attempt.problem) {
                     const Download::Request request = download.next();
-                    // A snapshot may end its server, for lack of memory. It would end the next one,
-                    // too.
-                    session.stick(request.kind == RequestKind::ReadSnapshot);
+                    const bool is_piece = request.kind == RequestKind::ReadSnapshot;
+                    session.stick(is_piece);
+                    attempt.server = session.preferred();
                     const auto reply = session.administer(request.kind, request.body);
-                    silent = !reply;
-                    if (silent) return;
+                    if (!reply) return;
                     const bool ok = reply->status == ReplyStatus::Ok;
-                    problem = ok ? download.take(reply->body) : Error{reply->body};
+                    attempt.problem = ok ? download.take(reply->body) : Error{reply->body};
+                    attempt.has_piece |= is_piece;
                 }
             });
-    if (problem) return *problem;
-    if (!silent) return std::move(download.state());
-    const char* why =
-        download.next().kind == RequestKind::ReadSnapshot
-            ? "No other server is asked for a snapshot, because that request may have ended this "
-              "one"
-            : "A backup needs a leader, and servers of a release that has this command";
-    return Error{fmt::format("no answer within {}. {}\n{}", to_string(patience), why,
-                             complaints_about(cluster))};
+    return attempt;
 }
 
 Folders folders_of(const Deployed& cluster, const ChainsRequest& wanted) {
@@ -82,12 +80,14 @@ std::optional<ClusterState> rescue(const Deployed& cluster, const Folders& folde
     for (const ServerHistory& server : folders) {
         const FolderReply& folder = server.folder;
         if (!folder.is_lost) continue;
-        Result<SavedState> saved = download_from(folder.status.server, cluster, patience);
-        if (!saved.ok()) continue;
-        if (folder.status.joined && saved.value().last.index == folder.status.last)
+        Download download{LogIndex()};
+        download_from(folder.status.server, cluster, patience, download);
+        if (!download.done()) continue;
+        SavedState& saved = download.state();
+        if (folder.status.joined && saved.last.index == folder.status.last)
             whole.push_back(folder.status.server);
-        if (best && rank(saved.value()) <= rank(best->state)) continue;
-        best = ClusterState{std::move(saved.value()), folder.status.server};
+        if (best && rank(saved) <= rank(best->state)) continue;
+        best = ClusterState{std::move(saved), folder.status.server};
         members = folder.status.configuration;
     }
     if (best) best->is_complete = !members.joint() && is_in_each_majority(whole, members);
@@ -114,7 +114,37 @@ void add_origin(const Folders& folders, ClusterState* found) {
 }  // namespace
 
 Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
-    return download_from(ServerId(), cluster, patience);
+    Download download;
+    std::vector<ServerId> asked;
+    const auto no_answer = [&](const char* why) {
+        return Error{fmt::format("no answer within {}. {}\n{}", to_string(patience), why,
+                                 complaints_about(cluster))};
+    };
+    for (ServerId server;;) {
+        const Attempt attempt = download_from(server, cluster, patience, download);
+        if (attempt.problem) return *attempt.problem;
+        if (download.done()) return std::move(download.state());
+        if (download.next().kind != RequestKind::ReadSnapshot)
+            return no_answer(
+                "A backup needs a leader, and servers of a release that has this command");
+        asked.push_back(attempt.server);
+        bool has_survived = attempt.has_piece;
+        ServerStatus next;  // the one that has applied most, so not one that still catches up
+        for (const ServerHistory& each : folders_of(cluster, {})) {
+            const ServerStatus& status = each.folder.status;
+            if (each.folder.is_lost) continue;
+            has_survived |= status.server == attempt.server;
+            if (status.applied > next.applied && std::ranges::count(asked, status.server) == 0)
+                next = status;
+        }
+        // A snapshot may end its server, for lack of memory. It would end the next one, too.
+        if (!has_survived)
+            return no_answer(
+                "No other server is asked for a snapshot, because that request may have ended this "
+                "one");
+        if (!next.server) return no_answer("Each server that runs was asked for a snapshot");
+        server = next.server;
+    }
 }
 
 Result<ClusterState> state_for_backup(const Deployed& cluster, Duration patience,

@@ -29,7 +29,7 @@ if(wavetank_IS_TOP_LEVEL)
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:job_queue>)
         set_tests_properties(operator_${part} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
     endforeach()
-    foreach(part short whole_log compacted_log kept_files walks)
+    foreach(part short whole_log compacted_log kept_files maintenance walks)
         add_test(NAME between_backups_${part}
                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/between_backups_test.sh ${part} $<TARGET_FILE:wavetank>)
         set_tests_properties(between_backups_${part} PROPERTIES TIMEOUT 400 SKIP_RETURN_CODE 77)

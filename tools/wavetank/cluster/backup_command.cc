@@ -51,17 +51,14 @@ Result<std::string> protect_earlier(const std::string& target, const Result<Back
     }
     const std::string why = earlier.ok() ? "the servers cannot prove that they continue " + target
                                          : earlier.error().message;
-    if (const auto kept = writer.keep_earlier(target + ".earlier")) {
-        return fmt::format(
-            "{}, so it is kept as {}. At most {} such files are kept; remove those that you do not "
-            "need\n",
-            why, *kept, BackupWriter::kKeptMax);
-    }
-    return Error{fmt::format(
-        "{0}, and {1} such files are kept already. Move or remove some of {2}.earlier*, "
-        "name another file, or add --yes to replace {2}, "
-        "which may be the only copy of some writes",
-        why, BackupWriter::kKeptMax, target)};
+    constexpr int kManyKept = 10;
+    const BackupWriter::Kept kept = writer.keep_earlier(target + ".earlier");
+    const std::string notice = fmt::format("{}, so it is kept as {}\n", why, kept.name);
+    if (kept.number <= kManyKept) return notice;
+    return notice + fmt::format(
+                        "warning: more than {} such files are kept; remove those of "
+                        "{}.earlier* that you do not need\n",
+                        kManyKept, target);
 }
 
 }  // namespace
@@ -156,7 +153,7 @@ Saves the state of a running cluster in the file TARGET. Clients keep running.
 The backup contains every command acknowledged before it began. It is written to
 a temporary file, synced, verified, and then renamed. An existing TARGET is kept
 until then. If the servers cannot prove that they continue its history, it stays
-as TARGET.earlier; at most 10 such files are kept.
+as TARGET.earlier, TARGET.earlier2, and so on.
 
 )"),
     row::option(option::kCluster, "FILE", "the cluster file"),

@@ -207,15 +207,35 @@ kept_files() {
     for _ in $(seq 10); do echo >>saved/nightly && saves && says 'is kept as'; done
     saves
     echo >>saved/nightly
-    cksum saved/* >sums
-    ends 1 "${backup[@]}"
-    says '10 such files are kept already'
-    cksum saved/* | cmp sums
-    mv saved/nightly.earlier4 saved/aside
+    cp saved/nightly eleventh
     saves
+    says 'warning: more than 10 such files'
+    cmp eleventh saved/nightly.earlier11
+    mv saved/nightly.earlier4 saved/aside
+    echo >>saved/nightly
+    saves
+    says 'is kept as saved/nightly.earlier4'
     echo >>saved/nightly
     ends 0 "${backup[@]}" --yes
-    (($(count_kept) == 10)) || fail "$(count_kept) files are kept"
+    (($(count_kept) == 11)) || fail "$(count_kept) files are kept"
+}
+
+# On this slow network, a download takes seconds.
+maintenance() {
+    begin compacted
+    printf '%0500000d' 0 >large
+    for key in 1 2; do curl -sf -X PUT --data-binary @large -o out "http://127.0.0.1:7101/v1/kv/large$key"; done
+    saves
+    leader=$(try client --cluster file status && awk '$2 == "leader" { print $1 }' out)
+    ip link set lo mtu 1500
+    tc qdisc add dev lo root tbf rate 3mbit burst 4k latency 20ms
+    sent() { tc -s qdisc show dev lo | awk '$1 == "Sent" { print $2 }'; }
+    has_first_piece() { (($(sent) > 500000)); }
+    "$program" "${backup[@]}" --timeout 4s >said 2>&1 &
+    eventually has_first_piece
+    end KILL "$leader"
+    wait $! || fail "$(<said)"
+    (($(sent) > 1400000)) || fail "the first server has sent everything"
 }
 
 "$part"
