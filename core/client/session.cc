@@ -187,7 +187,9 @@ std::optional<ClientReply> ClientSession::await_reply(Instant deadline) {
 
 // The reply to `request`, which must be the newest one; nothing if there is none until `give_up`.
 std::optional<ClientReply> ClientSession::ask(ClientRequest request, Instant give_up) {
+    in_doubt_ = false;
     std::optional<ClientReply> reply = ask_until_decided(std::move(request), give_up);
+    ended_in_vain_ = reply && reply->status == ReplyStatus::SessionExpired && !in_doubt_;
     if (reply) in_vain_.clear();
     const auto words = [&](ReplyStatus status) {
         return reply && reply->status == status ? reply->body : std::string();
@@ -212,6 +214,7 @@ std::optional<ClientReply> ClientSession::ask_until_decided(ClientRequest reques
         transport_.send(asked, request);
         const Instant patience = std::min(give_up, transport_.now() + options_.request_timeout);
         std::optional<ClientReply> reply = await_reply(patience);
+        in_doubt_ |= !reply || reply->status == ReplyStatus::Unknown;
         if (!reply || reply->status == ReplyStatus::NotLeader || reply->leader != asked)
             in_vain_.push_back(asked);
         if (!reply) {

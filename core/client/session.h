@@ -86,12 +86,16 @@ class ClientSession {
     const std::string& refused() const { return refused_; }
     // The number of times that this lane was told that the session has expired.
     uint64_t expired() const { return expired_; }
+    // True if the last request was told so, and if none of its copies went without an answer. Then
+    // it has had no effect, unless the network repeats messages.
+    bool ended_in_vain() const { return ended_in_vain_; }
     // Lets this time pass. Suspends.
     void rest(Duration time) {
         for (const Instant end = transport_.now() + time; transport_.receive(end);) continue;
     }
     // Selects the server that the next call asks first.
     void prefer(ServerId server);
+    ServerId preferred() const { return options_.servers[current_]; }
     void stick(bool on) { options_.stick = on; }
 
  private:
@@ -113,6 +117,8 @@ class ClientSession {
     uint64_t request_ = 0;  // number of the newest request
     CommandName name_;
     uint64_t expired_ = 0;
+    bool in_doubt_ = false;  // a copy of the newest request may have had an effect
+    bool ended_in_vain_ = false;
     std::string forbidden_;
     std::string refused_;
     std::size_t current_ = 0;  // position in options_.servers

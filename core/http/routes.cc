@@ -281,6 +281,9 @@ void Routes::no_reply(ClientSession& session, bool reads, const std::string& req
     } else if (session.name().sequence == 0) {
         refuse(fmt::format("Nothing was done: no session could be opened within {}", patience),
                done);
+    } else if (session.ended_in_vain()) {
+        done(unavailable(
+            "Nothing was done: the cluster had ended the gateway's session; ask again"));
     } else {
         done(refusal(
             504,

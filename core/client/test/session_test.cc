@@ -354,8 +354,10 @@ TEST_F(SessionTest, AnExpiredSessionLeavesTheOutcomeUnknown) {
     EXPECT_EQ(transport_.asked.size(), 1U) << "it is not repeated in another session";
     EXPECT_EQ(session_.name(), (CommandName{SessionId(9), 1}));
     EXPECT_EQ(session_.expired(), 1U);
+    EXPECT_TRUE(session_.ended_in_vain());
     EXPECT_FALSE(shared_.id());
     EXPECT_EQ(call(), "done") << "the next one opens another";
+    EXPECT_FALSE(session_.ended_in_vain());
     EXPECT_EQ(session_.name(), (CommandName{SessionId(100), 1}));
     EXPECT_EQ(session_.expired(), 1U);
 }
@@ -370,6 +372,7 @@ TEST_F(SessionTest, ExpiryMayBeToldDuringThePause) {
     transport_.servers[2] = says(ReplyStatus::Busy);
     EXPECT_EQ(call(), std::nullopt);
     EXPECT_EQ(transport_.clock, Instant{} + milliseconds(310));
+    EXPECT_FALSE(session_.ended_in_vain()) << "one copy had no answer in time";
 }
 
 TEST_F(SessionTest, LanesNumberTheirCommandsTogether) {
