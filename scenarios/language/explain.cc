@@ -232,7 +232,7 @@ std::string words_of_cluster(const Setup& setup) {
 
 std::string words_of_priorities(const Setup& setup) {
     std::vector<ServerId> never_lead = initial_members(setup).voters();
-    std::erase_if(never_lead, [&](ServerId id) { return priority_of(setup, id) > 0; });
+    std::erase_if(never_lead, [&](ServerId id) { return !never_leads(setup, id); });
     if (never_lead.empty()) return "";
     return fmt::format(
         "A majority elects no leader while only voters with priority 0 ({}) have its newest "

@@ -188,15 +188,6 @@ void warn_of_clients(const WorkloadSetup& clients, Duration operation,
         rounded(operation), most));
 }
 
-void warn_of_queue(const char* field, const LinkQuality& link, uint64_t value_bytes,
-                   std::vector<std::string>* warnings) {
-    if (link.bytes_per_second == 0 || value_bytes + kMessageHeadBytes <= link.queue_bytes_max)
-        return;
-    warnings->push_back(fmt::format(
-        "every write is lost: its message has more than {} bytes, and {}.queue_bytes_max is {}",
-        value_bytes + kMessageHeadBytes - 1, field, link.queue_bytes_max));
-}
-
 }  // namespace
 
 std::vector<std::string> setup_warnings(const Setup& setup) {
@@ -209,8 +200,6 @@ std::vector<std::string> setup_warnings(const Setup& setup) {
     const WorkloadSetup& clients = setup.workload;
     if (clients.clients + clients.readers == 0) return warnings;
     warn_of_clients(clients, fastest_operation(setup, leaders, times), &warnings);
-    if (setup.servers > 1) warn_of_queue("network", setup.network, clients.value_bytes, &warnings);
-    warn_of_queue("client_network", setup.client_network, clients.value_bytes, &warnings);
     return warnings;
 }
 

@@ -60,14 +60,15 @@ struct ClockSetup {
 struct LivenessSetup {
     bool owed = true;
     std::optional<Duration> leader_within;
-    std::optional<Duration> commit_within;     // a new client operation is answered
-    std::optional<Duration> caught_up_within;  // all servers have applied the same entries
-    bool fast_links_and_disks = false;         // see in_recovery
-    bool bare_majority_first = false;          // it must serve before the others are repaired
-    std::optional<Duration> stuck_after = {};  // replaces the default of each limit
+    std::optional<Duration> commit_within;           // a new client operation is answered
+    std::optional<Duration> caught_up_within;        // all servers have applied the same entries
+    bool fast_links_and_disks = false;               // see in_recovery
+    bool bare_majority_first = false;                // it must serve before the others are repaired
+    std::optional<Duration> stuck_after = {};        // replaces the default of each limit
+    std::optional<Duration> throughput_period = {};  // see sim/run/throughput_check.h
 };
 WAVETANK_FIELDS(LivenessSetup, owed, leader_within, commit_within, caught_up_within,
-                fast_links_and_disks, bare_majority_first, stuck_after);
+                fast_links_and_disks, bare_majority_first, stuck_after, throughput_period);
 
 // What a Raft must have declared to be judged by a scenario (core/system/wavetank_system.h).
 enum class Declaration : uint8_t {
@@ -175,7 +176,9 @@ struct Setup {
     bool is_from_file = false;
     // The seeds that are always run, for example because they once failed. Without effect on a run.
     std::vector<uint64_t> seeds;
-    bool timers = false;  // the engine takes a TimedStore as the `machine`
+    bool timers = false;                     // the engine takes a TimedStore as the `machine`
+    uint32_t sizes_divided_by = 1;           // see Sizes
+    std::optional<Duration> operator_pause;  // between the requests of its long work
     // Their findings do not make a run fail.
     std::vector<KnownFailure> known_failures;
 

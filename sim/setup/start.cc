@@ -66,6 +66,12 @@ uint32_t priority_of(const Setup& setup, ServerId server) {
     return is_witness(setup, server) ? 0 : own_priority(setup, server);
 }
 
+bool never_leads(const Setup& setup, ServerId server) {
+    const auto own = std::ranges::find(setup.server_options, server, &OptionsSetup::server);
+    const Options& options = own == setup.server_options.end() ? setup.options : own->options;
+    return priority_of(setup, server) == 0 && !options.interim_leader;
+}
+
 bool has_witnesses(const Setup& setup) {
     if (!setup.witnesses.empty() || (setup.nemesis && setup.nemesis->witnesses_max > 0))
         return true;
@@ -126,6 +132,7 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServe
         }
         node.options.id = ServerId(i + 1);
         node.options.priority = own_priority(setup, node.options.id);
+        node.options.sizes = Sizes().divided_by(setup.sizes_divided_by);
         node.witness = is_witness(setup, node.options.id);
         node.disk = setup.disk;
         node.processor = setup.processor;

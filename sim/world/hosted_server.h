@@ -25,7 +25,7 @@ class Replica;
 
 // From another server of the same kind, which fills in the field that it knows.
 struct PeerMessage {
-    const Input* input = nullptr;  // a Recv
+    const Input* input = nullptr;  // a Recv or Receiving
     ServerId from;
     std::string_view bytes;
 };

@@ -45,7 +45,8 @@ OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
                               .initial = setup.initial,
                               .snapshot = setup.snapshot,
                               .report = tell_observer(world, setup.options.id),
-                              .trace = tell_trace(world, setup.options.id)})),
+                              .trace = tell_trace(world, setup.options.id),
+                              .sizes = setup.options.sizes})),
       groups_writes_(setup.processor.has_value()) {}
 
 Capabilities OwnServer::capabilities() const {

@@ -7,6 +7,7 @@
 #include "core/base/sometimes.h"
 #include "core/base/visit.h"
 #include "core/wire/newer_fields.h"
+#include "sim/kernel/bandwidth.h"
 #include "sim/network/message_digest.h"
 #include "sim/network/payloads.h"
 #include "sim/network/round_trip.h"
@@ -76,6 +77,9 @@ inline void World::handle(const QueuedEvent& event) {
         case EventKind::PeerBytes:
             arrive({bytes_flights_[event.subject].from, bytes_flights_[event.subject].to}, event);
             return;
+        case EventKind::PeerPart:
+            part_arrives(event);
+            return;
         case EventKind::ClientRequest: {
             const RequestFlight& flight = request_flights_[event.subject];
             arrive({endpoint_of_client(flight.client), flight.to}, event);
@@ -134,6 +138,8 @@ ServerId World::server_of_next_event() {
             return nodes_[peer_flights_[next.subject].to]->id();
         case EventKind::PeerBytes:
             return nodes_[bytes_flights_[next.subject].to]->id();
+        case EventKind::PeerPart:
+            return nodes_[slow_flights_[next.subject].direction.to]->id();
         case EventKind::ClientRequest:
             return nodes_[request_flights_[next.subject].to]->id();
         case EventKind::Deadline:
@@ -173,6 +179,39 @@ inline void World::arrive(Network::Direction direction, const QueuedEvent& event
         ++counts_.deliveries;
         offer(node, {event.kind, event.subject});
     }
+}
+
+void World::announce_parts(Network::Direction direction, uint64_t bytes, Instant arrives) {
+    const Duration takes =
+        transfer_time(bytes, network_.present(direction).quality.bytes_per_second);
+    const Duration interval = nodes_[direction.to]->options().heartbeat_interval;
+    if (takes <= interval) return;
+    const uint32_t number = slow_flights_.take();
+    slow_flights_[number] = {direction, arrives};
+    push(arrives - (takes - interval), {EventKind::PeerPart, number, cluster_});
+}
+
+void World::part_arrives(const QueuedEvent& event) {
+    const auto [direction, arrives] = slow_flights_[event.subject];
+    Node& node = *nodes_[direction.to];
+    const Instant next = now_ + node.options().heartbeat_interval;
+    if (next < arrives) {
+        push(next, {event.kind, event.subject, event.token});
+    } else {
+        slow_flights_.give_back(event.subject);
+    }
+    if (network_.is_cut(direction) || network_.is_clogged(direction)) return;
+    if (node.running() && !node.paused() && event.token == cluster_)
+        offer(node, {EventKind::PeerPart, direction.from});
+}
+
+void World::deliver_part(Node& node, uint32_t from) {
+    const ServerId sender = nodes_[from]->id();
+    give(node, TraceKind::Deliver, sender, [&] {
+        return fmt::format("receives a part of a large message from server {}", sender.value());
+    });
+    const Input input = Receiving{sender};
+    node.on_message({.input = &input});
 }
 
 void World::hold(Network::Direction direction, const QueuedEvent& event) {
@@ -248,6 +287,8 @@ void World::deliver(Node& node, const EventQueue::What& input) {
         request_flights_.give_back(input.subject);
     } else if (input.kind == EventKind::PeerBytes) {
         deliver_bytes(node, input.subject);
+    } else if (input.kind == EventKind::PeerPart) {
+        deliver_part(node, input.subject);
     } else {
         CHECK(input.kind == EventKind::AdminRequest);
         deliver_request(node, admin_request_);
@@ -328,12 +369,14 @@ void World::send(uint32_t from, Send& send) {
     }
     if (!network_.greeted({from, to})) clear_newer_fields(send.message);
     if (!held_.empty()) release_held(from, &send.message);
+    uint64_t bytes = 0;  // only on a link with a limited bandwidth
     const auto arrivals =
-        network_.transit({from, to}, now_, [&] { return wire_bytes(send.message); });
+        network_.transit({from, to}, now_, [&] { return bytes = wire_bytes(send.message); });
     if (arrivals.count == 0) {
         note_lost({from, to}, name_of(send.message));
         return;
     }
+    if (bytes > kMessageHeadBytes) announce_parts({from, to}, bytes, arrivals.at[0]);
     for (uint32_t copy = arrivals.count; copy-- > 0;) {
         const uint32_t number = peer_flights_.take();
         PeerFlight& flight = peer_flights_[number];

@@ -236,6 +236,11 @@ class World {
         Instant sent;
         Input input;  // always a Recv
     };
+    // A message between our own servers that takes long on its link.
+    struct SlowFlight {
+        Network::Direction direction;
+        Instant arrives;
+    };
     // From a server of a library.
     struct BytesFlight {
         uint32_t from = 0;
@@ -270,6 +275,11 @@ class World {
     WAVETANK_RARE void defer(uint32_t position, const QueuedEvent& event);
     // A message has come to the end of its link. Its server takes it now or later, or it is lost.
     void arrive(Network::Direction direction, const QueuedEvent& event);
+    // The receiver sees the bytes of a large message arrive, as from a socket (Receiving).
+    WAVETANK_RARE void announce_parts(Network::Direction direction, uint64_t bytes,
+                                      Instant arrives);
+    WAVETANK_RARE void part_arrives(const QueuedEvent& event);
+    WAVETANK_RARE void deliver_part(Node& node, uint32_t from);
     // See HeldMessages.
     WAVETANK_RARE void hold(Network::Direction direction, const QueuedEvent& event);
     WAVETANK_RARE void release_held(uint32_t sender, const Message* message);
@@ -328,6 +338,7 @@ class World {
     std::vector<std::vector<EventQueue::What>> deferred_;  // of paused nodes, by position
     HeldMessages held_;
     Slab<PeerFlight> peer_flights_;
+    Slab<SlowFlight> slow_flights_;
     Slab<BytesFlight> bytes_flights_;
     Slab<RequestFlight> request_flights_;
     Slab<ReplyFlight> reply_flights_;

@@ -1,8 +1,6 @@
 // Messages and steps of servers that do not show their core: libraries and real processes.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "sim/observe/words.h"
 #include "sim/world/world.h"
 
@@ -23,9 +21,7 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message, std
     }
     if (observer_ != nullptr) observer_->on_library_send(nodes_[from]->id(), to, name);
     if (!held_.empty()) release_held(from, nullptr);
-    // A transport sends a large message in pieces. So its size alone must not make it get lost.
-    const uint64_t bytes = std::min<uint64_t>(kMessageHeadBytes + message.size(),
-                                              network_.standing(direction).queue_bytes_max);
+    const uint64_t bytes = kMessageHeadBytes + message.size();
     const auto arrivals = network_.transit(direction, now_, [bytes] { return bytes; });
     if (arrivals.count == 0) note_lost(direction, "a message");
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {

@@ -112,6 +112,7 @@ void list_fields(const Fields& f, const ChangeDisk& of) {
         f("write", error(&SimDisk::Errors::write));
         f("sync", error(&SimDisk::Errors::sync));
         f("only_call", error(&SimDisk::Errors::only_call));
+        f("in_one_commit", change(&DiskChange::in_one_commit));
     } else {
         f("write", change(&DiskChange::write));
     }

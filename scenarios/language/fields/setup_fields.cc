@@ -223,7 +223,7 @@ void list_cluster(const Fields& f) {
     WAVETANK_EACH_FIELD(Setup, network, client_network)
     f.each("link", &Setup::links, LinkSetup{{}, {}, f.now().network});
     f.each("message_fault", &Setup::message_faults, MessageFault{});
-    WAVETANK_EACH_FIELD(Setup, encoded_links, timers, disk)
+    WAVETANK_EACH_FIELD(Setup, encoded_links, timers, sizes_divided_by, operator_pause, disk)
     f.each("server_disk", &Setup::disks, DiskSetup{{}, f.now().disk});
     f("processor", &Setup::processor);
 }

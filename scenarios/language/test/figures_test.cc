@@ -171,8 +171,6 @@ TEST(Warnings, NameSettingsThatCannotWork) {
         {R"(client_network { latency { constant: "3s" } })", "clients get no answer"},
         {R"(client_network { latency { constant: "200ms" } })", "repeat every request"},
         {R"(clients { rate: 100000 })", "cannot reach their rate"},
-        {R"(network { bytes_per_second: 1000 queue_bytes_max: 100 } clients { value_bytes: 100 })",
-         "every write is lost"},
     };
     for (const auto& [text, part] : cases) {
         EXPECT_THAT(setup_warnings(setup_of_text(text)),

@@ -78,7 +78,7 @@ TEST(Notes, NameWhatNoSeedHasTested) {
         {kBusy + "change_members { add { servers: 3 } }", "members already"},
         {kBusy + "transfer { to { servers: 2 } }; transfer { to { servers: 3 } }", "not finished"},
         {"clients { count: 1 readers: 1 mix { put: 1 } value_bytes: 9000 } client_network { "
-         "bytes_per_second: 1000000 queue_bytes_max: 5000 }" +
+         "bytes_per_second: 3000 }" +
              kBusy + "wait {}",
          "no put was answered"},
         {"clients { mix { get: 1 } watches: '50%' }" + kBusy + "wait {}", "no watch was told"},
