@@ -52,8 +52,9 @@ struct Deployment {
 
 // The notice for a file that names a witness.
 inline constexpr const char* kWitnessNotice =
-    "a witness is a voter with priority 0: it keeps all data and never leads. While only it has "
-    "the newest entries, there is no leader; a voter with priority 1 avoids that";
+    "a witness is a voter with priority 0: it keeps all data and never leads, unless the options "
+    "have `interim_leader: true`. Without that, there is no leader while only it has the newest "
+    "entries";
 
 // An error has a line for each mistake. `file_name` is used in messages.
 Result<Deployment> parse_deployment(std::string_view text, std::string_view file_name);

@@ -76,7 +76,7 @@ struct ServerStatus {
     // False: its disk was empty or was replaced by an older copy, and it has no vote until it has
     // caught up (HardState::joined).
     bool joined = true;
-    bool never_leads = false;  // it has joined, and its priority is zero
+    bool never_leads = false;  // it has joined, and never campaigns
     struct Peer {
         ServerId server;
         LogIndex match;

@@ -33,7 +33,6 @@ struct SnapshotPieceRequest {
 std::string encode(const SnapshotPieceRequest& request);
 std::optional<SnapshotPieceRequest> decode_snapshot_piece_request(std::string_view bytes);
 
-inline constexpr uint64_t kBackupPieceBytesMax = 1 << 20;
 struct SnapshotPieceReply {
     std::string application;  // Machine::chosen_name
     LogBase last;

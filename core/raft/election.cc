@@ -35,11 +35,22 @@ void Raft::heard_leader() {
     reset_election_deadline();
 }
 
-// Voters may campaign, unless their priority is zero. A server that its newest configuration
+// Data is a sign of life. The leader hears nothing from us until its message is complete, so we
+// answer now. That answer has only our term: it acknowledges no entry and confirms no read, so no
+// commit and no lease depends on it. Leaders of all releases count it as contact.
+void Raft::on(const Receiving& receiving) {
+    if (Progress* const peer = progress_of(receiving.from)) peer->last_contact = now_;
+    if (role_ != Role::Follower || !leader_ || leader_ != receiving.from) return;
+    SOMETIMES("a follower answers before a large message has arrived");
+    heard_leader();
+    send(leader_, AppendEntriesReply{.term = current_term()});
+}
+
+// Voters may campaign, unless they never lead. A server that its newest configuration
 // removes may also campaign until that configuration is committed: perhaps no other server has that
 // configuration yet, and then no other server can win (thesis 4.2.2).
 bool Raft::may_campaign() const {
-    if (options_.priority == 0 || !hard_state_.joined) return false;
+    if (options_.never_leads() || !hard_state_.joined) return false;
     if (is_voter()) return true;
     if (configuration_index() <= commit_index_ || configurations_.all().size() < 2) return false;
     return configurations_.all().rbegin()[1].configuration.is_voter(options_.id);

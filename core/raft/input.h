@@ -17,6 +17,13 @@ struct Recv {
     Message message;
 };
 
+// More bytes of a message from `from` have arrived, but not all of it. On a slow link, one message
+// can take longer than an election timeout, and all others wait behind it. The host reports this
+// about once in a heartbeat interval, and only while bytes really arrive.
+struct Receiving {
+    ServerId from;
+};
+
 // The deadline of the last Output was reached. Harmless at any other time.
 struct Wake {};
 
@@ -85,6 +92,6 @@ struct WriteFailed {
 };
 
 using Input = std::variant<Recv, Wake, Propose, Read, Written, WriteFailed, ChangeMembers, Transfer,
-                           BeginSnapshot, SnapshotSlice, SnapshotRead>;
+                           BeginSnapshot, SnapshotSlice, SnapshotRead, Receiving>;
 
 }  // namespace wavetank

@@ -11,6 +11,7 @@
 #include "core/base/time.h"
 #include "core/quorum/configuration.h"
 #include "core/quorum/progress.h"
+#include "core/raft/backlog.h"
 
 namespace wavetank {
 
@@ -41,6 +42,7 @@ struct TransferUnderWay {
     ServerId target;
     Instant give_up;
     bool asked = false;  // TimeoutNow was sent
+    bool own = false;    // of an interim leader; nobody waits for its result
     friend bool operator==(const TransferUnderWay&, const TransferUnderWay&) = default;
 };
 
@@ -67,6 +69,7 @@ struct LeaderState {
     std::optional<std::size_t> moved_slot;
 
     uint64_t uncommitted_bytes = 0;  // payload bytes of the entries in (commit, last]
+    RecentBytes committed_lately;
     std::optional<ChangeUnderWay> change;
     std::optional<TransferUnderWay> transfer;
 

@@ -81,7 +81,7 @@ struct AppendEntries {
 // exactly prev + n of the answered AppendEntries, never more. The reply to an AppendEntries or
 // InstallSnapshot of an earlier term contains only the term: when the reply arrives, its receiver
 // may be the leader again, in the current term. Then it must not take the reply for an answer to a
-// request of this term.
+// request of this term. The reply to a message that is still arriving has only the term, too.
 struct AppendEntriesReply {
     Term term;
     bool success = false;

@@ -6,6 +6,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/ids.h"
+#include "core/base/sizes.h"
 #include "core/base/time.h"
 #include "core/quorum/progress.h"
 
@@ -59,9 +60,14 @@ struct Options {
 
     // Preference for leadership. A server waits (kPriorityMax - priority) minimum election timeouts
     // longer before it starts an election. This delay halves with every timeout without a leader,
-    // so that a server with a lower priority leads in the end. Zero: never campaigns.
+    // so that a server with a lower priority leads in the end. Zero: serves no client, and
+    // never campaigns unless `interim_leader` is set.
     static constexpr uint32_t kPriorityMax = 4;
     uint32_t priority = kPriorityMax;
+    // With priority zero, a server campaigns last, because it may be the only one that can win. It
+    // leads only until another voter has its log (transfer.cc).
+    bool interim_leader = false;
+    bool never_leads() const { return priority == 0 && !interim_leader; }
 
     // A snapshot is taken when this many entries, or bytes of payloads, were applied since the last
     // one; zero: never for this reason. `snapshot_trailing_entries` entries before it stay in the
@@ -98,6 +104,7 @@ struct Options {
     // The servers that the host can reach, members or not. A server whose disk was made for a new
     // cluster asks them all before its first campaign (no_vote.cc). Like `id`, it is no setting.
     std::vector<ServerId> known_servers = {};
+    Sizes sizes = {};  // no settings either
 
     // True if the options are valid together; otherwise `why` gives the reason.
     bool valid(const char** why) const;
@@ -109,6 +116,6 @@ WAVETANK_FIELDS(Options, election_timeout_min, election_timeout_max, heartbeat_i
                 open_proposals_max, forward_proposals, follower_reads, lease_duration, priority,
                 snapshot_entries, snapshot_bytes, snapshot_bytes_min, snapshot_trailing_entries,
                 snapshot_piece_bytes, snapshot_transfers_max, apply_entries_max, log_memory_entries,
-                catch_up_rounds_max, snapshot_trailing_bytes, log_memory_bytes);
+                catch_up_rounds_max, snapshot_trailing_bytes, log_memory_bytes, interim_leader);
 
 }  // namespace wavetank

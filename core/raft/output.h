@@ -39,8 +39,7 @@ struct Send {
 enum class ProposeStatus : uint8_t {
     Accepted,   // appended by this leader; it is not known yet whether it will be committed
     NotLeader,  // certainly not appended
-    Busy,       // certainly not appended: too much is uncommitted, or a leadership transfer is in
-                // progress
+    Busy,       // certainly not appended: too much is uncommitted, or the leader hands over
     Forwarded,  // sent to the leader
     Invalid,    // it contains no commands
 };

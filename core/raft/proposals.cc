@@ -14,7 +14,7 @@ namespace wavetank {
 ProposeStatus Raft::admit(uint64_t bytes) const {
     if (role_ != Role::Leader) return ProposeStatus::NotLeader;
     // An entry appended now would have to reach the transfer target before it may campaign.
-    if (lead_->transfer) return ProposeStatus::Busy;
+    if (lead_->transfer || options_.priority == 0) return ProposeStatus::Busy;
     // Entries without payload need memory as well.
     if (log_.last_index().value() - commit_index_.value() > options_.open_proposals_max) {
         SOMETIMES("a leader refuses a proposal because too many entries are uncommitted");
@@ -26,7 +26,21 @@ ProposeStatus Raft::admit(uint64_t bytes) const {
         SOMETIMES("a leader refuses a proposal because too many bytes are uncommitted");
         return ProposeStatus::Busy;
     }
+    if (lead_->uncommitted_bytes > options_.sizes.burst_bytes / kBurstsOfOldBacklog &&
+        has_backlog()) {
+        SOMETIMES("a leader refuses a proposal because it commits too slowly");
+        return ProposeStatus::Busy;
+    }
     return ProposeStatus::Accepted;
+}
+
+// See backlog.h. Requires that we lead, and that an entry is uncommitted.
+bool Raft::has_backlog() const {
+    const Duration period = options_.election_timeout_min;
+    const Instant oldest = log_.entry_at(commit_index_.next()).time;
+    const bool is_old = saturated_difference(log_clock_.now(), oldest) > period;
+    const uint64_t burst = options_.sizes.burst_bytes / (is_old ? kBurstsOfOldBacklog : 1);
+    return lead_->uncommitted_bytes > lead_->committed_lately.sum(now_, period) + burst;
 }
 
 void Raft::on(const Propose& propose) {

@@ -111,7 +111,8 @@ void Raft::step(ClockReading now, const Input& input) {
     read_clock(now);
     if (ended() &&
         (std::holds_alternative<Recv>(input) || std::holds_alternative<Wake>(input) ||
-         std::holds_alternative<Written>(input) || std::holds_alternative<SnapshotSlice>(input))) {
+         std::holds_alternative<Written>(input) || std::holds_alternative<SnapshotSlice>(input) ||
+         std::holds_alternative<Receiving>(input))) {
         return;  // requests are answered with a refusal, everything else is ignored
     }
     visit_inline([this](const auto& what) { on(what); }, input);
@@ -182,6 +183,7 @@ void Raft::wake_leader() {
     drop_departed();
     continue_change();
     continue_transfer(true);
+    if (options_.priority == 0) hand_over();
 }
 
 void Raft::on(const Written& written) {
@@ -345,7 +347,8 @@ void Raft::drain(Output& output) {
     if (!ended()) {
         if (writes_.anything_unissued(log_.last_index())) {
             if (!writes_.any_in_flight()) disk_moved_at_ = now_;
-            writes_.issue({hard_state_, log_}, options_.writes_in_flight_max, output.write);
+            writes_.issue({hard_state_, log_, options_.sizes.write_bytes},
+                          options_.writes_in_flight_max, output.write);
         }
         if (role_ == Role::Leader) {
             if (!lead_->pending_reads.empty()) confirm_reads();

@@ -214,6 +214,7 @@ class Raft {
     // proposals.cc
     WAVETANK_OUTLINE WAVETANK_FLATTEN void on(const Propose& propose);
     ProposeStatus admit(uint64_t bytes) const;
+    WAVETANK_OUTLINE bool has_backlog() const;
     bool may_forward(const Propose& propose) const;
     WAVETANK_OUTLINE void forward(const Propose& propose);
     void on_message(ServerId from, const ForwardProposal& request);
@@ -240,6 +241,7 @@ class Raft {
     bool up_to_date(LogIndex last_index, Term last_term) const;
     bool leader_is_alive(ServerId candidate) const;
     void heard_leader();
+    WAVETANK_RARE void on(const Receiving& receiving);
     void reset_election_deadline();
     void check_quorum();
 
@@ -352,6 +354,7 @@ class Raft {
     bool may_take_over(ServerId id) const;
     ServerId best_target() const;
     WAVETANK_RARE void continue_transfer(bool ask);
+    WAVETANK_RARE void hand_over();
     void end_transfer(TransferStatus status);
     void on_message(ServerId from, const TimeoutNow& request);
 

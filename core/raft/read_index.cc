@@ -54,7 +54,7 @@ void Raft::on_message(ServerId, const ReadIndexReply& reply) {
 }
 
 void Raft::start_read(WaitingRead read) {
-    if (role_ != Role::Leader ||
+    if (role_ != Role::Leader || options_.priority == 0 ||
         lead_->pending_reads.size() + lead_->early_reads.size() >= options_.pending_reads_max) {
         finish_read(read, false, false);
         return;

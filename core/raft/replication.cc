@@ -73,6 +73,7 @@ void Raft::on_message(ServerId from, const AppendEntriesReply& reply) {
     if ((news || gets_vote) && progress.match_index > commit_index_) maybe_commit();
     if ((news || gets_vote || confirms) && lead_->change) continue_change();
     if (news && lead_->transfer) continue_transfer(from == lead_->transfer->target);
+    if (news && options_.priority == 0) hand_over();
 }
 
 // While a peer catches up, the log keeps the entries that it needs next. Otherwise it would need a
@@ -272,7 +273,9 @@ void Raft::maybe_commit() {
         SOMETIMES("a new leader waits for the lease of the old one");
         return;
     }
-    lead_->uncommitted_bytes -= log_.bytes_between(commit_index_.next(), held_by_majority.next());
+    const uint64_t bytes = log_.bytes_between(commit_index_.next(), held_by_majority.next());
+    lead_->uncommitted_bytes -= bytes;
+    lead_->committed_lately.add(bytes, now_, options_.election_timeout_min);
     const LogIndex before = commit_index_;
     advance_commit(held_by_majority);
     // These followers answer clients themselves, or wait for their vote, so tell them about the

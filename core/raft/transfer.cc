@@ -71,9 +71,21 @@ void Raft::continue_transfer(bool ask) {
     send(lead_->transfer->target, TimeoutNow{current_term()});
 }
 
+// Requires that we lead with priority zero. We accept no commands, so the log stays as it is, and
+// the first voter that has all of it can take over.
+void Raft::hand_over() {
+    const ServerId target = lead_->transfer ? ServerId() : best_target();
+    if (!target || progress(target)->match_index < log_.last_index()) return;
+    if (!is_heard(*progress(target))) return;
+    SOMETIMES("an interim leader hands over");
+    lead_->transfer = {
+        .target = target, .give_up = now_ + options_.election_timeout_max, .own = true};
+    continue_transfer(true);
+}
+
 void Raft::end_transfer(TransferStatus status) {
     if (!lead_->transfer) return;
-    news_.add(TransferDone{lead_->transfer->ticket, status});
+    if (!lead_->transfer->own) news_.add(TransferDone{lead_->transfer->ticket, status});
     lead_->transfer.reset();
 }
 
@@ -81,7 +93,7 @@ void Raft::end_transfer(TransferStatus status) {
 // campaign is like any other: its term, vote and log are durable before RequestVote is sent.
 void Raft::on_message(ServerId from, const TimeoutNow& request) {
     if (request.term != current_term() || role_ != Role::Follower || leader_ != from) return;
-    if (!may_campaign()) return;
+    if (!may_campaign() || options_.priority == 0) return;
     SOMETIMES("a server campaigns because its leader requests it");
     start_campaign(true);
 }

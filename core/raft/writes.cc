@@ -5,13 +5,6 @@
 #include <utility>
 
 namespace wavetank {
-namespace {
-
-// The limit for entries in one write; a single larger entry is written alone. So a working disk
-// finishes writes regularly, and a disk that finishes none for a long time has stalled.
-constexpr uint64_t kEntryBytesMax = 1 << 20;
-
-}  // namespace
 
 void WriteLedger::truncated(LogIndex from) {
     if (from >= unissued_from_) return;  // storage has never received the removed entries
@@ -61,7 +54,7 @@ void WriteLedger::issue(const Source& source, uint32_t in_flight_max, Write& wri
     }
     if (entries) {
         record.first = std::min(record.first, unissued_from_);
-        for (uint64_t room = kEntryBytesMax; unissued_from_ <= last && room > 0;) {
+        for (uint64_t room = source.entry_bytes_max; unissued_from_ <= last && room > 0;) {
             write.append.push_back(source.log.range(unissued_from_, {UINT32_MAX, room}));
             unissued_from_ = write.append.back().last_index().next();
             room -= std::min(room, write.append.back().payload_bytes());

@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/sizes.h"
 #include "core/raft/durable.h"
 #include "core/raft/log.h"
 
@@ -45,6 +46,7 @@ class WriteLedger {
     struct Source {
         const HardState& hard_state;
         const Log& log;
+        uint64_t entry_bytes_max = Sizes().write_bytes;
     };
     void issue(const Source& source, uint32_t in_flight_max, Write& write);
     // True if issue() has something to write, for a log up to `last`.

@@ -55,6 +55,7 @@ enum class RecordingTag : uint8_t {
     Written = 7,      // number upto
     WriteFailed = 8,  // number id
     Transfer = 9,     // number ticket, target
+    Receiving = 10,   // number from
 
     Clock = 16,    // clock
     Later = 17,    // signed time since the last reading; error and jumps are the same

@@ -162,6 +162,9 @@ void ItemWriter::input(const Input& input) {
         tag(RecordingTag::Transfer);
         file_.number(transfer->ticket);
         file_.number(transfer->target.value());
+    } else if (const auto* receiving = std::get_if<Receiving>(&input)) {
+        tag(RecordingTag::Receiving);
+        file_.number(receiving->from.value());
     } else {
         file_.give_up(RecordingEnd::Failed, "the format has no place for one of its inputs");
     }

@@ -282,6 +282,9 @@ void RecordingReader::read_input(RecordedCall& call) {
         case RecordingTag::Transfer:
             call.input = Transfer{number(), ServerId(small_number())};
             return;
+        case RecordingTag::Receiving:
+            call.input = Receiving{ServerId(small_number())};
+            return;
         default:
             refuse();
     }

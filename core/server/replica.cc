@@ -23,6 +23,13 @@ void Replica::start() {
 void Replica::handle(const Input& input) {
     if (stuck_) return;
     if (std::holds_alternative<Written>(input)) ++commits_;
+    const auto* recv = std::get_if<Recv>(&input);
+    const auto* forwarded = recv ? std::get_if<ForwardProposal>(&recv->message) : nullptr;
+    if (forwarded != nullptr && is_pending(*forwarded)) {
+        // The core refuses it without its command. The client learns that the outcome is unknown.
+        SOMETIMES("a leader refuses a forwarded copy of a command in its log");
+        return step(Recv{recv->from, ForwardProposal{forwarded->term, forwarded->context, {}}});
+    }
     step(input);
 }
 
@@ -100,6 +107,7 @@ void Replica::drain(const Input& input) {
     }
     if (output_.apply_from <= output_.apply_upto) apply_committed();
     if (stuck_) return;
+    if (copies_.size() > 0) answer_copies();
     if (!output_.reads.empty()) take_reads();
     if (!raft_.leader()) give_up_reads();
     if (output_.any) answer_operators();
@@ -185,7 +193,6 @@ inline void Replica::apply(const Entry& entry) {
 }
 
 void Replica::apply_committed() {
-    constexpr uint64_t kAppliedFromDiskBytes = 1 << 20;  // at a time
     CHECK(output_.apply_from == applied_.next());
     while (applied_ < output_.apply_upto) {
         const LogIndex next = applied_.next();
@@ -195,7 +202,7 @@ void Replica::apply_committed() {
             continue;
         }
         const auto left = static_cast<uint32_t>(output_.apply_upto.value() - applied_.value());
-        EntryRange entries = raft_.log().range(next, {left, kAppliedFromDiskBytes});
+        EntryRange entries = raft_.log().range(next, {left, raft_.options().sizes.slice_bytes});
         stuck_ = !read_absent_payloads(environment_, entries);
         if (stuck_) return;
         SOMETIMES("entries are applied from the disk");

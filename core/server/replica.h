@@ -6,7 +6,8 @@
 // reply when the core reports that the command is committed, and its entry is applied *here*. The
 // core also reports if a write can have no effect any more, or if its outcome will remain unknown.
 // The replica reports nothing else to clients; in particular, the loss of leadership alone does not
-// mean that a write has failed. Reads: answered from the state machine when the index given by the
+// mean that a write has failed. A copy of a command that waits in the leader's log gets no entry,
+// but waits for that one. Reads: answered from the state machine when the index given by the
 // core is applied.
 //
 // A snapshot contains the state at one entry, while later entries are applied: the state is marked,
@@ -24,6 +25,7 @@
 #include "core/env/administration.h"
 #include "core/env/environment.h"
 #include "core/raft/raft.h"
+#include "core/server/pending_commands.h"
 #include "core/server/replicated_state.h"
 #include "core/server/session_limits.h"
 #include "core/server/waiting.h"
@@ -135,6 +137,9 @@ class Replica {
     void read(const ClientRequest& request);
     WAVETANK_FLATTEN void write(const ClientRequest& request);
     void propose(const ClientRequest& request, SessionCommandKind kind);
+    LogIndex pending_index(CommandName name);
+    WAVETANK_OUTLINE bool is_pending(const ForwardProposal& forwarded);
+    WAVETANK_RARE void answer_copies();
     WAVETANK_OUTLINE void take_proposed();
     WAVETANK_OUTLINE void take_outcomes();
     WAVETANK_OUTLINE void take_reads();
@@ -194,6 +199,8 @@ class Replica {
     uint64_t next_ticket_ = 1;
     uint64_t proposing_ = 0;  // our proposals whose ProposeDone must come with the next drain
     Waiting<WaitingWrite> writes_;
+    PendingCommands pending_;
+    Waiting<WaitingWrite> copies_;  // of pending commands; only while this server leads
     Waiting<WaitingRead> reads_;
     std::deque<WaitingRead> watches_;  // the client already has their present answer
     Waiting<WaitingOperator>

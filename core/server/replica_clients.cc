@@ -10,7 +10,6 @@ namespace {
 
 constexpr const char* kOtherCommand =
     "this request id was used for another command; a new command needs a new id";
-constexpr std::size_t kWatchesMax = 1024;
 
 }  // namespace
 
@@ -100,9 +99,16 @@ void Replica::propose(const ClientRequest& request, SessionCommandKind kind) {
         reply(request, ReplyStatus::SessionExpired);  // zero is never the id of a session
         return;
     }
-    if (writes_.size() >= raft_.options().open_proposals_max) {
+    if (writes_.size() + copies_.size() >= raft_.options().open_proposals_max) {
         reply(request, ReplyStatus::Busy);
         return;
+    }
+    if (kind == SessionCommandKind::Command) {
+        if (const LogIndex index = pending_index({request.session, request.sequence})) {
+            SOMETIMES("a repeated command waits for the entry that it already has");
+            return copies_.wait_for(
+                index, {request.client, request.request, kind, request.session, request.sequence});
+        }
     }
     SessionCommand command;
     command.kind = kind;
@@ -118,6 +124,35 @@ void Replica::propose(const ClientRequest& request, SessionCommandKind kind) {
     writes_.begin(ticket,
                   {request.client, request.request, kind, command.session, command.sequence});
     handle(Propose{ticket, {&payload, 1}});
+}
+
+// A server that has just installed a snapshot may lead before it has loaded it.
+LogIndex Replica::pending_index(CommandName name) {
+    if (raft_.role() != Role::Leader || !raft_.log().in_memory(applied_.next())) return {};
+    return pending_.find(raft_, applied_, name);
+}
+
+bool Replica::is_pending(const ForwardProposal& forwarded) {
+    if (forwarded.entries.size() != 1) return false;
+    const auto command = decode_session_command(forwarded.entries[0].payload.bytes());
+    return command && command->sequence > 0 && pending_index({command->session, command->sequence});
+}
+
+// A copy has no effect itself. So unless the sessions have a reply, its client may ask again, and
+// then gets an entry.
+void Replica::answer_copies() {
+    while (const auto due = copies_.take_due(applied_)) {
+        const WaitingWrite& copy = due->request;
+        const auto known = state_.sessions().find(copy.session, copy.sequence);
+        if (known.verdict == SessionTable::Lookup::Verdict::Repeated) {
+            reply(copy, ReplyStatus::Ok, *known.reply);
+        } else if (known.verdict != SessionTable::Lookup::Verdict::Stale) {
+            reply(copy, ReplyStatus::Busy);
+        }
+    }
+    if (raft_.role() == Role::Leader) return;
+    copies_.give_up_after(
+        applied_, [this](const WaitingWrite& copy) { reply(copy, ReplyStatus::NotLeader); });
 }
 
 void Replica::take_proposed() {
@@ -259,7 +294,7 @@ void Replica::answer_due_reads() {
 void Replica::watch(WaitingRead read) {
     const auto same_client = [&](const WaitingRead& other) { return other.client == read.client; };
     std::erase_if(watches_, same_client);
-    if (watches_.size() == kWatchesMax) {
+    if (watches_.size() == raft_.options().sizes.watches) {
         const WaitingRead& oldest = watches_.front();
         reply(oldest, ReplyStatus::Ok, query(oldest));
         watches_.pop_front();

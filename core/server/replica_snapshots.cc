@@ -13,8 +13,6 @@
 namespace wavetank {
 namespace {
 
-constexpr std::size_t kSizedAtOnce = 1 << 20;
-
 // The database adds to the bytes, they pass through its write-ahead log, and the Raft log must
 // still be able to grow.
 uint64_t room_for(uint64_t snapshot_bytes) {
@@ -62,7 +60,7 @@ void Replica::ask_for_snapshot(const ClientRequest& request) {
 
 void Replica::size_slice() {
     std::string slice;
-    const bool done = state_.save_some(slice, kSizedAtOnce);
+    const bool done = state_.save_some(slice, raft_.options().sizes.slice_bytes);
     sizing_->bytes += slice.size();
     if (!done) return;
     const std::unique_ptr<Sizing> sized = std::move(sizing_);
@@ -143,7 +141,7 @@ void Replica::read_for_backup(const ClientRequest& request) {
     const uint64_t offset = std::min(wanted->offset, meta->bytes);
     const uint64_t size =
         std::min({meta->bytes - offset, uint64_t{raft_.options().snapshot_piece_bytes},
-                  kBackupPieceBytesMax});
+                  raft_.options().sizes.backup_piece_bytes});
     // A snapshot that is being taken would replace this one too soon, and it may not be durable
     // yet.
     std::optional<Payload> piece;
@@ -171,14 +169,14 @@ std::optional<LogBase> Replica::save_all(std::string& out) {
     if (snapshot_) give_up_snapshot();
     const Log& log = raft_.log();
     while (log.in_memory(applied_.next())) {
-        EntryRange next = log.range(applied_.next(), {1, kSizedAtOnce});
+        EntryRange next = log.range(applied_.next(), {1, raft_.options().sizes.slice_bytes});
         if (!read_absent_payloads(environment_, next)) break;
         applied_ = applied_.next();
         state_.apply(applied_, next[0]);
     }
     if (!applied_ || !log.knows_chain(applied_)) return std::nullopt;
     state_.freeze();
-    while (!state_.save_some(out, kSizedAtOnce)) continue;
+    while (!state_.save_some(out, raft_.options().sizes.slice_bytes)) continue;
     return log.base_at(applied_);
 }
 

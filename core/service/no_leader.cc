@@ -115,8 +115,9 @@ std::string why_no_leader(const std::vector<ServerStatus>& answers) {
     if (!newest.never_leads || std::ranges::any_of(answers, can_win)) return "";
     return fmt::format(
         "No leader: server {0} has the newest entries, but has priority 0 and never leads. Start "
-        "another server that has them. Or set the priority of server {0} to 1 in the cluster's "
-        "file, and restart it.\n",
+        "another server that has them. Or set `interim_leader: true` in the options of the "
+        "cluster's file, "
+        "or the priority of server {0} to 1, and restart it.\n",
         newest.server.value());
 }
 

@@ -22,9 +22,6 @@
 
 namespace wavetank {
 
-// A run ends early at this size, because it is always read as a whole.
-inline constexpr std::size_t kRunBytes = 128 << 10;
-
 struct RunHeader {
     LogIndex first;      // the row's key
     uint64_t seal = 0;   // number of the state record that was current when the run was written

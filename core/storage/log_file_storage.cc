@@ -64,7 +64,8 @@ Result<std::unique_ptr<LogFileStorage>> LogFileStorage::open(const Setup& setup)
     if (!opened.ok()) return opened.error();
     if (auto error = check_marked(*opened.value(), *setup.directory)) return *std::move(error);
     return std::unique_ptr<LogFileStorage>(new LogFileStorage(
-        std::move(opened.value()), {.directory = setup.directory, .file_bytes = setup.file_bytes}));
+        std::move(opened.value()),
+        {.directory = setup.directory, .file_bytes = setup.file_bytes, .sizes = database.sizes}));
 }
 
 Result<std::unique_ptr<SqliteStorage>> LogFileStorage::open_database(const Setup& setup) {

@@ -14,13 +14,8 @@
 namespace wavetank {
 namespace {
 
-// A new file costs its zeros, or a change of metadata with each sync; a used one costs nothing. So
-// keep what one compaction frees, if the state is not large.
-constexpr std::size_t kSparesMax = 16;
 // The entries of a log that is copied are written in batches of this number of ranges.
 constexpr std::size_t kRangesCopied = 16;
-// For batches of this size, zeros take as long to write as they save.
-constexpr uint64_t kLargeBatch = 24 << 10;
 constexpr uint64_t kZerosAhead = 256 << 10;
 
 uint64_t number_in(const std::string& name) {
@@ -145,7 +140,7 @@ void LogFiles::add(const EntryRange& range) {
     for (uint32_t i = 0; i < range.size(); ++i) {
         CHECK(range.first_index().plus(i) == state_.log_end.next());
         const bool new_chunk = state_.log_end.value() % LogChunk::kEntries == 0;
-        if (new_chunk || run_.bytes().size() >= kRunBytes) end_run();
+        if (new_chunk || run_.bytes().size() >= setup_.sizes.run_bytes) end_run();
         // The batches are chained, so the runs need not be.
         if (run_.empty()) run_.begin({.first = state_.log_end.next()});
         run_.append(range[i]);
@@ -200,7 +195,7 @@ std::optional<Error> LogFiles::write_zeros_after(uint64_t batch_bytes) {
     static constexpr std::array<char, 32 << 10> kPart{};
     const File& file = files_.back();
     uint64_t at = file.end + batch_bytes;
-    if (at <= used_upto_ || batch_bytes >= kLargeBatch) return std::nullopt;
+    if (at <= used_upto_ || batch_bytes >= setup_.sizes.large_batch_bytes) return std::nullopt;
     used_upto_ = std::min(file.size, (at + kZerosAhead) / kPart.size() * kPart.size());
     while (at < used_upto_) {
         const uint64_t count = std::min(kPart.size() - at % kPart.size(), used_upto_ - at);
@@ -276,7 +271,7 @@ void LogFiles::make(const std::string& name, uint64_t file_bytes) {
 
 // If the file cannot be removed now, the next start tries it again.
 void LogFiles::release(const std::string& name, uint64_t bytes) {
-    if (bytes == setup_.file_bytes && spares_.size() < kSparesMax) {
+    if (bytes == setup_.file_bytes && spares_.size() < setup_.sizes.spare_files) {
         spares_.push_back(name);
     } else {
         (void)setup_.directory->remove(name);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "core/base/sizes.h"
 #include "core/raft/durable.h"
 #include "core/storage/files/file_directory.h"
 #include "core/storage/log_batch.h"
@@ -29,6 +30,7 @@ class LogFiles {
         std::shared_ptr<FileDirectory> directory;
         uint64_t key = 0;                // see read_header
         uint64_t file_bytes = 16 << 20;  // of each file, except the first few
+        Sizes sizes = {};
     };
     // Continues a log without damage. Everything in it is durable afterwards, and sealed.
     static Result<std::unique_ptr<LogFiles>> open(const Setup& setup, LogContent content);

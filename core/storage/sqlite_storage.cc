@@ -148,8 +148,8 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open(const Setup& setup) {
     if (!log.ok()) return refusal(setup, log.error());
     Result<SqliteDatabase> database = open_writer(setup, place);
     if (!database.ok()) return refusal(setup, database.error());
-    auto writer =
-        StorageWriter::open(std::move(database.value()), place, setup.server, setup.log_bytes);
+    auto writer = StorageWriter::open(std::move(database.value()), place, setup.server,
+                                      setup.log_bytes, setup.sizes);
     if (!writer.ok()) return refusal(setup, writer.error());
     storage->writer_ = std::move(writer.value());
     Result<SqliteDatabase> second = open_reader(place);

@@ -65,6 +65,7 @@ class SqliteStorage final : public Store {
                                 // error message
         Conversion conversion;  // for a database of version 1; if it is empty, that is refused
         bool unproven = false;  // only for a new database: see HardState
+        Sizes sizes = {};
     };
     // Creates the database or opens the existing one. Returns an error, and changes nothing, if the
     // database belongs to another server, cluster or program, has a newer version, is damaged or in

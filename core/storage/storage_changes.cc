@@ -156,7 +156,7 @@ bool StorageWriter::append(const EntryRange& range) {
     for (uint32_t i = 0; i < range.size(); ++i) {
         CHECK(range.first_index().plus(i) == last_.next());
         const bool new_chunk = last_.value() % LogChunk::kEntries == 0;
-        if ((new_chunk || run_.bytes().size() >= kRunBytes) && !flush_run()) return false;
+        if ((new_chunk || run_.bytes().size() >= sizes_.run_bytes) && !flush_run()) return false;
         if (run_.empty()) run_.begin({last_.next(), state_.seal, chain_});
         run_.append(range[i]);
         chain_ = run_.chain();

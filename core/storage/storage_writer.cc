@@ -15,8 +15,10 @@ namespace wavetank {
 
 Result<std::unique_ptr<StorageWriter>> StorageWriter::open(SqliteDatabase database,
                                                            const SqliteDatabase::Place& place,
-                                                           ServerId server, uint32_t log_bytes) {
+                                                           ServerId server, uint32_t log_bytes,
+                                                           const Sizes& sizes) {
     std::unique_ptr<StorageWriter> writer(new StorageWriter(std::move(database), place));
+    writer->sizes_ = sizes;
     writer->prepare();
     if (auto error = writer->plan_checkpoints(server, log_bytes)) return *std::move(error);
     return writer;

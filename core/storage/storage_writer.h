@@ -18,6 +18,7 @@
 #include <span>
 
 #include "core/base/result.h"
+#include "core/base/sizes.h"
 #include "core/raft/durable.h"
 #include "core/storage/entry_run.h"
 #include "core/storage/sqlite/sqlite.h"
@@ -33,7 +34,8 @@ class StorageWriter {
     // id, and the length at which SQLite's log is copied into the database.
     static Result<std::unique_ptr<StorageWriter>> open(SqliteDatabase database,
                                                        const SqliteDatabase::Place& place,
-                                                       ServerId server, uint32_t log_bytes);
+                                                       ServerId server, uint32_t log_bytes,
+                                                       const Sizes& sizes = {});
 
     // See SqliteStorage.
     Result<Recovered> recover(uint64_t payload_bytes_max);
@@ -99,6 +101,7 @@ class StorageWriter {
 
     SqliteDatabase database_;
     SqliteDatabase::Place place_;
+    Sizes sizes_;
     SqliteStatement begin_, commit_, rollback_;
     SqliteStatement put_record_, put_seal_, put_run_, put_piece_;
     SqliteStatement run_before_, run_from_, delete_runs_from_, delete_runs_before_, delete_pieces_;

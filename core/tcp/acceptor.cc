@@ -102,6 +102,9 @@ class Acceptor::Incoming final : public Connection::User {
         acceptor_.note_held(*this);
         acceptor_.limit_held();
     }
+    void on_part() override {
+        if (is_server()) acceptor_.user_.on_part(who->server);
+    }
     void on_room() override { acceptor_.note_held(*this); }
     void on_end(const std::string& why) override { acceptor_.end(*this, why); }
 

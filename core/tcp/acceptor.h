@@ -33,6 +33,8 @@ class Acceptor {
         // False if the cluster has no such server.
         virtual bool knows(ServerId server) = 0;
         virtual void on_message(ServerId from, Message&& message) = 0;
+        // More bytes of an incomplete message have arrived.
+        virtual void on_part(ServerId /*from*/) {}
         virtual void on_request(const ClientRequest& request) = 0;
         // See roster_messages.h. The certificate is null without TLS; it may be that of a server.
         virtual void on_roster_request(const ClientRequest& request, const CertificateName*) {

@@ -33,12 +33,13 @@ void Connection::on_read(const boost::system::error_code& error) {
         end(broken->message);
         return;
     }
-    while (true) {
+    for (bool is_first = true;; is_first = false) {
         const Result<std::optional<Frame>> frame = reader_.next();
         if (!frame.ok()) {
             end(is_tls_unawares() ? kSpeaksTls : frame.error().message);
             return;
         }
+        if (!frame.value() && is_first) user_->on_part();
         if (!frame.value()) break;
         understood_ = true;
         const std::optional<Error> refused = user_->on_frame(*frame.value());

@@ -40,6 +40,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
         // Bytes were read, and all complete frames in them were passed to on_frame. `held` may have
         // changed.
         virtual void on_read() {}
+        // Before on_read: these bytes have completed no frame.
+        virtual void on_part() {}
         // The kernel has accepted all of `out`, after the last flush could not send everything.
         virtual void on_room() = 0;
         // The connection has ended, but not because of `close`. This is the last event.

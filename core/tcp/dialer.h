@@ -31,6 +31,8 @@ class Dialer final : private Connection::User {
         virtual void on_open() = 0;
         // A frame has arrived. If this returns an error, the connection ends with that reason.
         virtual std::optional<Error> on_frame(const Frame& frame) = 0;
+        // More bytes of an incomplete frame have arrived.
+        virtual void on_part() {}
         // The kernel has accepted all bytes again.
         virtual void on_room() = 0;
         // There is no connection (any more). Bytes in `out` may be lost.
@@ -76,6 +78,9 @@ class Dialer final : private Connection::User {
     enum class Problem : uint8_t { None, Name, Connection };
 
     std::optional<Error> on_frame(const Frame& frame) override;
+    void on_part() override {
+        if (open()) user_.on_part();
+    }
     void on_room() override;
     void on_end(const std::string& why) override;
 

@@ -31,12 +31,12 @@ std::optional<std::string> LastCopy::piece_for(const ClientRequest& request) {
     }
     if (!last_ || last_->index < wanted->at_least) return std::nullopt;
     const uint64_t offset = std::min<uint64_t>(wanted->offset, saved_.size());
-    return encode(
-        SnapshotPieceReply{.application = replica_.replica().machine().chosen_name(),
-                           .last = *last_,
-                           .bytes = saved_.size(),
-                           .digest = digest_,
-                           .data = std::string_view(saved_).substr(offset, kBackupPieceBytesMax)});
+    return encode(SnapshotPieceReply{
+        .application = replica_.replica().machine().chosen_name(),
+        .last = *last_,
+        .bytes = saved_.size(),
+        .digest = digest_,
+        .data = std::string_view(saved_).substr(offset, Sizes().backup_piece_bytes)});
 }
 
 }  // namespace wavetank

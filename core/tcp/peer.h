@@ -30,6 +30,8 @@ class Peer final : private Dialer::User {
     void connect() { dialer_.want(); }
     // The first message on each connection that we open.
     void greet_with(std::vector<Message> greeting) { greeting_ = std::move(greeting); }
+    // Called when that connection has received a part of a message.
+    void report_parts_to(std::function<void()> on_part) { on_part_ = std::move(on_part); }
     // The server has moved to this address.
     void move_to(const Address& address);
     void send(Message message);
@@ -44,6 +46,7 @@ class Peer final : private Dialer::User {
  private:
     void on_open() override;
     std::optional<Error> on_frame(const Frame& frame) override;
+    void on_part() override { on_part_(); }
     void on_room() override {}
     void on_lost() override;
     void tell_too_large(const std::string& complaint);
@@ -51,6 +54,7 @@ class Peer final : private Dialer::User {
     const ServerId server_;
     SendQueue queue_{SendQueue::Limits{}};
     const OnMessage on_message_;
+    std::function<void()> on_part_ = [] {};
     const OperatorLog log_;
     // Before this time, messages that are too large are not logged again.
     std::chrono::steady_clock::time_point silent_until_;

@@ -46,7 +46,7 @@ std::string words_of(const PeerLostEntries& lost) {
 void RoleLog::stepped(const Raft& raft, const Output& output) {
     for (const Event& event : output.events) tell(raft, event);
     tell_snapshots(raft);
-    if (raft.options().priority == 0) tell_refused_votes(raft, output);
+    if (raft.options().never_leads()) tell_refused_votes(raft, output);
     const bool follows = raft.leader() && raft.role() == Role::Follower;
     if (!follows || (followed_ == raft.leader() && followed_term_ == raft.current_term())) return;
     followed_ = raft.leader();
@@ -88,7 +88,8 @@ void RoleLog::tell_refused_votes(const Raft& raft, const Output& output) {
             "no leader: this server has newer entries than server {}, so it cannot vote for it, "
             "and "
             "with priority 0 it never leads. Start another server that has these entries, or set "
-            "its priority to 1 in the cluster's file and restart it",
+            "`interim_leader: true` in the options of the cluster's file, or its priority to 1, "
+            "and restart it",
             send.to.value()));
     }
 }

@@ -110,6 +110,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
         if (is_for_core) return handle(Recv{from, std::move(message)});
         if (const auto theirs = claim_in(from, message)) look_for_split(*theirs);
     }
+    void on_part(ServerId from) override;
     void on_request(const ClientRequest& request) override;
     void on_roster_request(const ClientRequest& request, const CertificateName* caller) override {
         if (!roster_service_ || last_copy_) return on_request(request);
@@ -171,6 +172,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Counts counts_;
     Acceptor acceptor_;
     std::map<ServerId, std::unique_ptr<Peer>> peers_;  // all servers except this one
+    std::map<ServerId, Instant> last_part_;            // that the replica was told of
     quick::EncodedRanges encoded_;
     std::atomic<bool> isolated_ = false;
 
@@ -291,6 +293,7 @@ void RealServer::move_peers(const std::map<ServerId, Address>& addresses) {
         };
         auto peer = std::make_unique<Peer>(*io_, std::move(dialer), on_message, log_);
         peer->greet_with(greetings_.ours());
+        peer->report_parts_to([this, from = server] { on_part(from); });
         // Connect at once: the other servers may not know our new address.
         peer->connect();
         peers_[server] = std::move(peer);
@@ -450,6 +453,14 @@ void RealServer::take_turn(std::optional<WriteId> written) {
 void RealServer::handle(const Input& input) {
     ++counts_.steps;
     if (!last_copy_) recorded_->handle(input);
+}
+
+void RealServer::on_part(ServerId from) {
+    const Instant now = clock_.now().local;
+    Instant& last = last_part_[from];
+    if (isolated_ || magnitude(now - last) < replica_->raft().options().heartbeat_interval) return;
+    last = now;
+    handle(Receiving{from});
 }
 
 void RealServer::on_request(const ClientRequest& request) {

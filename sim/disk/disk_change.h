@@ -137,6 +137,7 @@ struct DiskChange {
     uint64_t bytes_per_second = 0;  // 0: not given
     uint32_t from = 0;              // Clone: the position of the other server
     bool loses_nothing = false;     // Restore: other servers have everything that is lost
+    bool in_one_commit = false;     // Fail: each commit counts DiskErrors::only_call anew
 };
 
 // Whether a server may start from its disk. All states except Sound are permanent: the operator

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 
+#include "core/base/sizes.h"
 #include "sim/disk/disk_change.h"
 #include "sim/disk/disk_quality.h"
 #include "sim/kernel/chance.h"
@@ -26,6 +27,7 @@ class NodeDisk {
         const Payload& snapshot;   // content of the initial snapshot, if there is one
         StorageDefectSink report;  // also called while the disk is created
         StorageTrace trace = {};
+        Sizes sizes = {};
     };
     // With the storage that `setup.quality` names.
     static std::unique_ptr<NodeDisk> create(const Setup& setup);

@@ -31,7 +31,8 @@ ProductionDisk::ProductionDisk(const Setup& setup)
              .log_files = setup.quality.storage == StorageKind::LogFiles,
              .powersafe_overwrite = setup.quality.powersafe_overwrite,
              .report = setup.report,
-             .trace = setup.trace},
+             .trace = setup.trace,
+             .sizes = setup.sizes},
             setup.initial, setup.snapshot) {}
 
 std::optional<Recovered> ProductionDisk::open() {

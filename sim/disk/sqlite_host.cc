@@ -2,6 +2,7 @@
 #include "sim/disk/sqlite_host.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <span>
@@ -101,6 +102,7 @@ SqliteHost::Opened SqliteHost::open_at(const Place& place,
     setup.vfs = place.vfs;
     setup.page_bytes = 1024;
     setup.log_bytes = kLogBytes;
+    setup.sizes = setup_.sizes;
     if (!setup_.log_files) return as_store(SqliteStorage::open(setup));
     // Small files, so that the log often continues in another one.
     return as_store(LogFileStorage::open(
@@ -218,12 +220,24 @@ SqliteHost::Found SqliteHost::recover(const MemoryStorage& shadow) {
     return {found, judge(in_doubt ? look() : found, shadow)};
 }
 
+Result<WriteId> SqliteHost::commit(std::span<const Write> writes) {
+    if (!aimed_) return storage_->commit(writes);
+    DiskErrors anew = *aimed_;
+    anew.fault = 0;
+    const uint64_t before = disk_.failures();
+    disk_.fail(anew);
+    Result<WriteId> done = storage_->commit(writes);
+    disk_.fail({});
+    if (disk_.failures() != before) struck_fault_ = std::exchange(aimed_, std::nullopt)->fault;
+    return done;
+}
+
 bool SqliteHost::sync(std::size_t count) {
     CHECK(count > 0 && count <= queue_.size());
     const std::span<Write> writes(queue_.data(), count);
     const TracedCalls traced(setup_.trace, disk_, "stores", writes);
     if (!commit_failed_) ledger_.begin_commit(writes);
-    if (const Result<WriteId> done = storage_->commit(writes); !done.ok()) {
+    if (const Result<WriteId> done = commit(writes); !done.ok()) {
         blame("commit", done.error());
         if (!commit_failed_) failed_writes_ = count;
         commit_failed_ = true;
@@ -298,6 +312,26 @@ void SqliteHost::lose_power() {
     disk_.crash();
 }
 
+// Appends an entry after `last`, and replaces the log by a snapshot. Requires a term above zero.
+bool SqliteHost::compact_all(const Recovered& state, LogIndex* last) {
+    const Payload data = Payload::copy_of("x");
+    const std::vector<Entry> entries = {{.term = state.hard_state.current_term}};
+    *last = last->next();
+    const SnapshotMeta meta{{*last, entries[0].term},
+                            Configuration::of_voters({setup_.server}),
+                            data.size(),
+                            data.digest()};
+    Write writes[2];
+    writes[0].append.push_back(EntryRange::of(*last, entries));
+    writes[1].pieces.push_back({meta, 0, data});
+    writes[1].snapshot = meta;
+    writes[1].compaction = Compaction{meta.last, false};
+    return std::ranges::all_of(writes, [&](Write& write) {
+        write.id = WriteId(1);
+        return storage_->commit(std::span(&write, 1)).ok();
+    });
+}
+
 // Another policy may remove unused rows only with a later snapshot, or when there are many. So rows
 // stay for good only if their number never falls during many further snapshots.
 bool SqliteHost::keeps_for_good(uint64_t rows) {
@@ -305,23 +339,9 @@ bool SqliteHost::keeps_for_good(uint64_t rows) {
     constexpr uint64_t kFewRows = 4;  // the last snapshots may leave these
     const Result<Recovered> found = look();
     if (!found.ok() || !found.value().snapshot) return false;
-    const Recovered& state = found.value();
-    const Payload data = Payload::copy_of("x");
-    const std::vector<Entry> entries = {{.term = state.hard_state.current_term}};
-    LogBase last{state.base.index.plus(state.entries.size()), entries[0].term};
+    LogIndex last = found.value().base.index.plus(found.value().entries.size());
     for (int i = 0; i < kSnapshots; ++i) {
-        last.index = last.index.next();
-        Write writes[2];
-        writes[0].append.push_back(EntryRange::of(last.index, entries));
-        const SnapshotMeta meta{last, state.snapshot.value().configuration, data.size(),
-                                data.digest()};
-        writes[1].pieces.push_back({meta, 0, data});
-        writes[1].snapshot = meta;
-        writes[1].compaction = Compaction{last, false};
-        for (Write& write : writes) {
-            write.id = WriteId(1);
-            if (!storage_->commit(std::span(&write, 1)).ok()) return false;
-        }
+        if (!compact_all(found.value(), &last)) return false;
         const Result<LeftoverRows> left = leftover_rows(disk_.image(), vfs_.name() + "_copy");
         if (!left.ok() || left.value().all() < rows) return false;
         rows = left.value().all();
@@ -330,7 +350,38 @@ bool SqliteHost::keeps_for_good(uint64_t rows) {
 }
 
 void SqliteHost::check_leftovers() {
-    if (!storage_ || !is_sound()) return;
+    if (storage_ && is_sound() && check_rows()) check_folder();
+}
+
+// A server whose snapshot covers its whole log needs two files each for its lock, its database and
+// its log, and may keep spare ones. Whatever else a start leaves, under any name, stays for good.
+void SqliteHost::check_folder() {
+    const uint64_t files_max = 6 + setup_.sizes.spare_files;
+    const auto restart = [this] {
+        storage_.reset();
+        Opened opened = open_at({disk_, vfs_.name()}, {});
+        if (!opened.ok()) return Result<Recovered>(opened.error());
+        storage_ = std::move(opened.value());
+        return storage_->recover();
+    };
+    const Result<Recovered> found = restart();
+    if (!found.ok()) return blame("start again", found.error());
+    if (!found.value().hard_state.current_term) return;
+    LogIndex last = found.value().base.index.plus(found.value().entries.size());
+    if (!compact_all(found.value(), &last) || !restart().ok())
+        return report({.what = "cannot compact its log and start again on a disk without faults"});
+    const std::vector<std::string> names = disk_.names();
+    if (names.size() <= files_max) return;
+    report(
+        {.kind = StorageDefect::Kind::Growth,
+         .what = fmt::format("keeps {} files with {} bytes, although its log is empty and it has "
+                             "started again; it needs at most {}",
+                             names.size(), disk_.bytes_used(), files_max),
+         .found = fmt::format("{}", fmt::join(names, ", "))});
+}
+
+// The storage removes unused rows step by step. Returns false if they stay.
+bool SqliteHost::check_rows() {
     SnapshotMeta draft;
     draft.last.index = LogIndex(1);
     uint64_t pieces = 0;
@@ -343,21 +394,28 @@ void SqliteHost::check_leftovers() {
             write.id = WriteId(1);
             write.pieces.push_back({draft, pieces, Payload::copy_of("x")});
             const Result<WriteId> done = storage_->commit(std::span(&write, 1));
-            if (!done.ok()) return blame("commit", done.error());
+            if (done.ok()) continue;
+            blame("commit", done.error());
+            return false;
         }
         const Result<LeftoverRows> rows = leftover_rows(disk_.image(), vfs_.name() + "_copy");
-        if (!rows.ok()) return blame("read its database", rows.error());
+        if (!rows.ok()) {
+            blame("read its database", rows.error());
+            return false;
+        }
         const LeftoverRows& unused = rows.value();
         if (unused.all() >= left) {
-            return report(
+            report(
                 {.kind = keeps_for_good(unused.all()) ? StorageDefect::Kind::Growth
                                                       : StorageDefect::Kind::Space,
                  .what = fmt::format("never removes {} unused rows of its database: {} in the "
                                      "table runs (log entries), {} in the table pieces (snapshots)",
                                      unused.all(), unused.runs, unused.pieces)});
+            return false;
         }
         left = unused.all();
     }
+    return true;
 }
 
 bool SqliteHost::seal() {
@@ -434,6 +492,7 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
 void SqliteHost::wipe(const Recovered& initial, const Payload& snapshot) {
     CHECK(queue_.empty());
     storage_.reset();
+    aimed_.reset();
     disk_.fail({});
     disk_.limit(std::nullopt);
     disk_.replace({});
@@ -510,12 +569,18 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
                                      const SqliteHost* other) {
     switch (change.kind) {
         case DiskChangeKind::Fail:
-            disk_.fail(change.errors);
+            aimed_.reset();
+            if (!change.in_one_commit || change.errors.only_call == 0) {
+                disk_.fail(change.errors);
+            } else if (change.errors.fault == 0 || change.errors.fault != struck_fault_) {
+                aimed_ = change.errors;
+            }
             return DiskState::Sound;
         case DiskChangeKind::Fill:
             disk_.limit(disk_.bytes_used());
             return DiskState::Sound;
         case DiskChangeKind::Mend:
+            aimed_.reset();
             disk_.fail({});
             disk_.limit(std::nullopt);
             return DiskState::Sound;

@@ -16,9 +16,11 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
+#include "core/base/sizes.h"
 #include "core/storage/store.h"
 #include "sim/disk/damage_ledger.h"
 #include "sim/disk/disk_change.h"
@@ -38,6 +40,7 @@ class SqliteHost {
         bool powersafe_overwrite = true;
         StorageDefectSink report;  // is told of the first defect of the storage
         StorageTrace trace = {};
+        Sizes sizes = {};
     };
     // Starts with `initial`, all of it durable, and with the content of its snapshot, if it has
     // one. Requires that `initial` has no unfinished snapshot.
@@ -65,8 +68,8 @@ class SqliteHost {
     void compare(const MemoryStorage& shadow);
     // Reads the whole log, and compares it with `shadow`.
     void read_back(const MemoryStorage& shadow);
-    // The storage removes unused rows step by step. This checks that at most one is left in the
-    // end. It must be the last call to this host.
+    // Checks that the storage removes what it no longer uses, from its database and from its
+    // folder. It must be the last call to this host.
     void check_leftovers();
     // See SqliteStorage. Returns false in the same case as sync_one.
     bool seal_due() const { return storage_ && storage_->seal_due_after(); }
@@ -126,7 +129,11 @@ class SqliteHost {
         return !damaged_ && !disk_.failing() && !calls_failed() && !commit_failed_;
     }
     void check_log();
+    Result<WriteId> commit(std::span<const Write> writes);
+    bool compact_all(const Recovered& state, LogIndex* last);
     bool keeps_for_good(uint64_t rows);
+    bool check_rows();
+    void check_folder();
     void lose_power();
     void check_end_of_log(std::string_view salts_before);
     void check_read();
@@ -168,8 +175,10 @@ class SqliteHost {
     bool may_be_older_ = false;             // the damage may look like an older, intact state
     uint64_t failures_before_opening_ = 0;  // these two: see SimDisk::failures
     uint64_t failures_at_comparison_ = 0;
-    bool commit_failed_ = false;     // since the storage was opened
-    std::size_t failed_writes_ = 0;  // in that commit, until the crash
+    std::optional<DiskErrors> aimed_;  // see DiskChange::in_one_commit; until its call has failed
+    uint64_t struck_fault_ = 0;        // DiskErrors::fault of the last one that has
+    bool commit_failed_ = false;       // since the storage was opened
+    std::size_t failed_writes_ = 0;    // in that commit, until the crash
     // A process has ended, and no other one has started since. So the system's cache may hold what
     // is not durable, and the next start finds that.
     bool cached_ = false;

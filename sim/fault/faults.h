@@ -100,6 +100,7 @@ class Faults {
     // damaged, the operator replaces the server. Does nothing while another crash keeps the server
     // down.
     void try_disk(uint32_t position);
+    void set_operator_pause(Duration pause) { replacements_.set_pause(pause); }
     // True while the operator replaces a server.
     bool replacing() const { return replacements_.under_way(); }
     bool can_replace(uint32_t position) const { return replacements_.possible(position); }

@@ -59,7 +59,7 @@ DiskChange Nemesis::some_errors() {
 }
 
 // A plain commit has two calls; a snapshot or a new file of the log has dozens, and a start of our
-// storage even more.
+// storage even more. A call that a plain commit does not have can wait for a rare commit.
 std::function<void()> Nemesis::begin_failing_call(uint32_t target, bool in_write) {
     constexpr uint64_t kCalls[] = {2, 2, 8, 32};
     if (world_.node(target).lost_for_good()) return {};
@@ -69,6 +69,11 @@ std::function<void()> Nemesis::begin_failing_call(uint32_t target, bool in_write
     const bool in_start = !in_write && may_stop({target}) && below(detail(), 3) == 0;
     if (in_start && world_.node(target).capabilities().shows_core) calls *= 2;
     change.errors.only_call = 1 + below(bits, calls);
+    const Capabilities& can = world_.node(target).capabilities();
+    if (!in_start && can.shows_core && can.has_files && below(detail(), 2) == 0) {
+        change.errors = {.write = true, .sync = true, .only_call = 3 + below(bits, calls + 4)};
+        change.in_one_commit = true;
+    }
     std::function<void()> end = begin_failing_disk(target, change);
     if (end && in_start) restart_at_once(target);
     return end;
@@ -82,7 +87,11 @@ std::function<void()> Nemesis::begin_failing_disk(uint32_t target, const DiskCha
         --stopping_[target];
         faults_.ongoing().end(disturbance);
         // The server of a library may go on. Then the operator restarts it, or notices nothing.
-        if (world_.node(target).goes_on_after_error() && (detail() & 1) != 0)
+        // Our own server stops soon after a failed write, and then nobody would start it again.
+        const Node& node = world_.node(target);
+        const bool stops_soon = node.running() && node.capabilities().shows_core &&
+                                node.replica().raft().write_failed();
+        if (stops_soon || (node.goes_on_after_error() && (detail() & 1) != 0))
             restart_at_once(target);
         faults_.try_disk(target);
     };

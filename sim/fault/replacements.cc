@@ -10,7 +10,6 @@
 namespace wavetank {
 namespace {
 
-constexpr Duration kPoll = milliseconds(20);
 // A library may not say that it is still busy with the last request.
 constexpr Duration kPatienceWithLibrary = seconds(1);
 
@@ -39,7 +38,7 @@ void Replacements::look_after_all() {
 void Replacements::poll_soon() {
     if (polling_) return;
     polling_ = true;
-    agenda_.at(world_.now() + kPoll, [this] {
+    agenda_.at(world_.now() + pause_, [this] {
         polling_ = false;
         poll();
     });

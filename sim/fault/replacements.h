@@ -34,6 +34,7 @@ class Replacements {
     // From now on, members that are down are started, and replaced if their disk prevents the
     // start.
     void look_after_all();
+    void set_pause(Duration pause) { pause_ = pause; }
     // Gives up all replacements.
     void forget() { jobs_.clear(); }
     bool under_way() const { return !jobs_.empty(); }
@@ -63,6 +64,7 @@ class Replacements {
     const DiskHealth& health_;
     Faults& faults_;
     std::vector<Job> jobs_;
+    Duration pause_ = milliseconds(20);  // between two looks at the jobs
     bool looks_after_all_ = false;
     bool polling_ = false;
 };

@@ -38,6 +38,7 @@ enum class EventKind : uint8_t {
     PeerBytes,      // subject: number of the message in flight, from a server of a library
     TurnEnd,        // subject: node position; token: number of the turn
     AdminRequest,   // subject: number of the request; is never queued, but waits for a turn
+    PeerPart,       // subject: number of the slow message, of which more has arrived
 };
 
 // 16 bytes, because events are moved several times.

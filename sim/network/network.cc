@@ -122,14 +122,15 @@ inline bool Network::happens(MessageFate fate, bool by_chance, uint32_t place, u
 }
 
 // A link with a limited bandwidth sends one message after another. Messages that do not fit into
-// its queue are lost.
+// its queue are lost. A transport sends a large message in pieces, so one that is larger than the
+// whole queue is lost only if the queue is full.
 bool Network::pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves) {
     __extension__ using WideRate = unsigned __int128;
     const LinkQuality& quality = link.profile->quality;
     const Instant start = std::max(now, link.busy_until);
     const WideRate waiting =
         static_cast<WideRate>((start - now).nanos) * quality.bytes_per_second / 1'000'000'000;
-    if (waiting + bytes > quality.queue_bytes_max) {
+    if (waiting + (bytes > quality.queue_bytes_max ? 1 : bytes) > quality.queue_bytes_max) {
         ++congestion_.overflows;
         return false;
     }

@@ -179,6 +179,7 @@ struct EventWords {
 
 struct InputWords {
     std::string operator()(const Recv& recv) { return wavetank::words_of(recv.message); }
+    std::string operator()(const Receiving&) { return "a part of a large message"; }
     std::string operator()(const Wake&) { return "timer"; }
     std::string operator()(const Propose& propose) {
         return "proposal of " + number_of(propose.commands.size(), "command");

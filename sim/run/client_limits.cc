@@ -72,11 +72,23 @@ std::optional<Duration> unlucky_wait(const Setup& setup, Duration usual) {
     return std::max(usual, recovery_time(setup) + attempt * attempts);
 }
 
+template <class Action>
+bool has_step(const Setup& setup) {
+    return std::ranges::any_of(setup.timeline, [](const Step& step) {
+        return step.action && std::holds_alternative<Action>(*step.action);
+    });
+}
+
+// An interim leader needs a successor in each majority. The first members have one if
+// leaders_can_win, but later members may not.
 bool all_may_lead(const Setup& setup) {
+    const bool members_change =
+        (setup.nemesis && setup.nemesis->change_members > 0) || has_step<ChangeMembership>(setup);
     for (uint32_t i = 1; i <= setup.servers; ++i) {
-        if (priority_of(setup, ServerId(i)) == 0) return false;
+        const ServerId id(i);
+        if (members_change ? priority_of(setup, id) == 0 : never_leads(setup, id)) return false;
     }
-    return !has_witnesses(setup);
+    return !members_change || !has_witnesses(setup);
 }
 
 uint32_t streams(const WorkloadSetup& workload) {
@@ -93,7 +105,11 @@ bool room_for_all(const Setup& setup) {
         return options.open_proposals_max > clients && options.pending_reads_max > clients &&
                options.uncommitted_bytes_max >= 1 << 20;
     };
-    return has_room(setup.sessions) && has_places(setup.options) &&
+    // A command has up to two values.
+    const uint64_t burst = clients * (2 * uint64_t{setup.workload.value_bytes} + kMessageHeadBytes);
+    const bool fits =
+        !setup.system.empty() || burst <= Sizes().divided_by(setup.sizes_divided_by).burst_bytes;
+    return fits && has_room(setup.sessions) && has_places(setup.options) &&
            std::all_of(setup.server_sessions.begin(), setup.server_sessions.end(),
                        [&](const SessionsSetup& own) { return has_room(own.sessions); }) &&
            std::all_of(setup.server_options.begin(), setup.server_options.end(),
@@ -107,10 +123,7 @@ bool has_past(const Setup& setup) {
 }
 
 bool swaps_disks(const Setup& setup) {
-    return (setup.nemesis && setup.nemesis->swap_disk > 0) ||
-           std::any_of(setup.timeline.begin(), setup.timeline.end(), [](const Step& step) {
-               return step.action && std::holds_alternative<SwapDisk>(*step.action);
-           });
+    return (setup.nemesis && setup.nemesis->swap_disk > 0) || has_step<SwapDisk>(setup);
 }
 
 // Servers that time out before the first RequestVote reaches them become candidates, too. If the
@@ -184,11 +197,8 @@ ServiceJudge::Setup service_of(const Setup& setup) {
 // Real clients are never exactly in time, and stopped ones keep no session.
 ClientDuties::Setup client_duties_of(const Setup& setup) {
     const WorkloadSetup& workload = setup.workload;
-    const bool stops = std::ranges::any_of(setup.timeline, [](const Step& step) {
-        return step.action && (std::holds_alternative<RunClients>(*step.action) ||
-                               std::holds_alternative<Recover>(*step.action) ||
-                               std::holds_alternative<RestoreBackup>(*step.action));
-    });
+    const bool stops =
+        has_step<RunClients>(setup) || has_step<Recover>(setup) || has_step<RestoreBackup>(setup);
     return {.clients = setup.system.can().simulated ? workload.clients : 0,
             .lanes = workload.lanes,
             .request_timeout = workload.request_timeout,

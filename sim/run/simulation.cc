@@ -28,6 +28,7 @@
 #include "sim/run/run_limits.h"
 #include "sim/run/slow_work.h"
 #include "sim/run/standstill.h"
+#include "sim/run/throughput_check.h"
 #include "sim/setup/limits.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/start.h"
@@ -210,6 +211,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     judge_.attach(world_, clients_.history());
     world_.set_answer_filter(options.answers);
     reset_sometimes();
+    if (setup.operator_pause) faults_.set_operator_pause(*setup.operator_pause);
     apply_link_setups();
     set_distances(setup_, &world_.network());
     clients_.warm_up_until(Instant{} + setup_.measure.warmup);
@@ -381,7 +383,12 @@ void Simulation::Impl::heal() {
     timeline_.end_of_faults();
     const bool can_serve = questions_.clients_can_be_served();
     if (!can_serve) clients_.stop_counting_answers();
-    effects_.end_of_faults(can_serve && faults_.ongoing().begun_after(0).empty());
+    const bool is_calm = can_serve && faults_.ongoing().begun_after(0).empty();
+    effects_.end_of_faults(is_calm);
+    if (const auto period = setup_.liveness.throughput_period; period && setup_.oracles) {
+        judge_throughput(clients_.history(), setup_.workload.rate, *period, world_.now(), is_calm,
+                         findings_);
+    }
     meter_.stop(can_serve ? nullptr : effects_.cut_short());
     faults_are_over_ = true;
     if (nemesis_) nemesis_->stop();
@@ -548,6 +555,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
         checks.skipped("values of the full size in the recovery",
                        "a link, disk or processor may be too slow for them");
     }
+    if (setup_.liveness.throughput_period) checks.made("the return to the earlier throughput");
     recovery_.list_checks(checks);
 }
 

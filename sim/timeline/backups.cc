@@ -110,7 +110,8 @@ void Backups::download(const Done& done) {
         making.request = leader ? world.ask(*leader, request.kind, request.body) : 0;
         making.asked_at = world.now();
     }
-    parts_.agenda.at(world.now() + kBackupPoll, [this, done] { download(done); });
+    parts_.agenda.at(world.now() + parts_.setup.operator_pause.value_or(kBackupPoll),
+                     [this, done] { download(done); });
 }
 
 void Backups::begin(const RestoreBackup& restore, const Done& done) {

@@ -631,13 +631,73 @@ TEST(CheckQuorum, ASingleServerLeadsForEver) {
     EXPECT_EQ(core.term(), 1U);
 }
 
+TEST(SignsOfLife, AFollowerAnswersAPartOfItsLeadersMessageWithItsTermAlone) {
+    OneCore core({.term = 1});
+    core.recv(2, append_entries({.term = 1, .terms = {1}, .round = 7}));
+    for (int i = 0; i < 20; ++i) {
+        core.wake_after(milliseconds(100));
+        core.step(Receiving{ServerId(2)});
+        EXPECT_EQ(core.sent_to<AppendEntriesReply>(2),
+                  std::vector{AppendEntriesReply{.term = Term(1)}});
+    }
+    core.recv(3, PreVote{Term(2), LogIndex(1), Term(1)});
+    EXPECT_FALSE(core.sent_to<PreVoteReply>(3).at(0).granted);
+    core.wake_after(milliseconds(300));
+    EXPECT_EQ(core.raft.role(), Role::PreCandidate) << "no more bytes arrive";
+}
+
+TEST(SignsOfLife, PartsFromAnotherServerDoNotDelayAnElection) {
+    OneCore core({.term = 1});
+    core.recv(2, append_entries({.term = 1}));
+    const Instant deadline = core.deadline;
+    core.now = core.now + milliseconds(100);
+    core.step(Receiving{ServerId(3)});
+    EXPECT_TRUE(core.sends.empty());
+    EXPECT_EQ(core.deadline, deadline);
+}
+
+TEST(SignsOfLife, TheyKeepALeaderInOfficeButCommitAndConfirmNothing) {
+    for (const Input& sign : {Input(Receiving{ServerId(2)}),
+                              Input(Recv{ServerId(2), AppendEntriesReply{.term = Term(1)}})}) {
+        OneCore core({});
+        core.become_leader();
+        core.acknowledge_all(2);
+        core.propose({"x"});
+        core.read(1);
+        for (int i = 0; i < 20; ++i) {
+            core.wake();
+            core.step(sign);
+            EXPECT_TRUE(core.reads.empty());
+        }
+        EXPECT_EQ(core.raft.role(), Role::Leader);
+        EXPECT_EQ(core.commit(), 1U);
+    }
+}
+
+TEST(InterimLeader, ServesNobodyAndHandsOverToTheFirstVoterWithItsLog) {
+    OneCore core({.options = {.priority = 0, .interim_leader = true}});
+    EXPECT_GE(core.deadline - core.now, Options().election_timeout_min * 5) << "it goes last";
+    core.become_leader();
+    EXPECT_EQ(core.propose({"x"}).status, ProposeStatus::Busy);
+    AppendEntriesReply witness = acknowledges(1, 1);
+    witness.never_leads = true;
+    core.recv(2, witness);
+    EXPECT_TRUE(core.sent<TimeoutNow>().empty());
+    core.read(1);
+    EXPECT_FALSE(core.reads.at(0).ok);
+    core.acknowledge_all(3);
+    EXPECT_EQ(core.sent_to<TimeoutNow>(3).size(), 1U);
+}
+
 // The server may have restarted with this priority since it last answered its leader.
 TEST(Election, PriorityZeroIgnoresTimeoutNow) {
-    OneCore core({.term = 1, .options = {.priority = 0}});
-    core.recv(2, append_entries({.term = 1}));
-    core.recv(2, TimeoutNow{Term(1)});
-    EXPECT_EQ(core.raft.role(), Role::Follower);
-    EXPECT_EQ(core.term(), 1U);
+    for (const bool interim : {false, true}) {
+        OneCore core({.term = 1, .options = {.priority = 0, .interim_leader = interim}});
+        core.recv(2, append_entries({.term = 1}));
+        core.recv(2, TimeoutNow{Term(1)});
+        EXPECT_EQ(core.raft.role(), Role::Follower);
+        EXPECT_EQ(core.term(), 1U);
+    }
 }
 
 }  // namespace

@@ -277,22 +277,96 @@ TEST_F(ReplicaTest, ARepeatedRequestIsAnsweredFromTheSession) {
 // Thesis 6.3: both copies are in the log; "the state machine ... if it receives a command whose
 // serial number has already been executed, it responds immediately without re-executing".
 TEST_F(ReplicaTest, TwoCopiesInTheLogAreCarriedOutOnce) {
-    lead();
-    write(1, 1, append("k", "x"));
-    write(1, 1, append("k", "x"));
-    EXPECT_EQ(last(), 4U);
+    const Entry copy = entry(Term(1), command(1, 1, append("k", "x")));
+    another_leads(0, {entry(Term(1), opening()), copy, copy}, 3);
+    sync();
+    ASSERT_EQ(environment_.applications.size(), 3U);
+    EXPECT_TRUE(environment_.applications[1].executed);
+    EXPECT_FALSE(environment_.applications[2].executed);
+    win();
     commit();
-    ASSERT_EQ(environment_.replies.size(), 2U);
-    EXPECT_EQ(environment_.replies[0].status, ReplyStatus::Ok);
-    EXPECT_EQ(environment_.replies[0].body, environment_.replies[1].body);
-    ASSERT_GE(environment_.applications.size(), 2U);
-    EXPECT_TRUE(environment_.applications.end()[-2].executed);
-    EXPECT_FALSE(environment_.applications.end()[-1].executed);
-    environment_.replies.clear();
     environment_.sends.clear();
     read(2, get("k"));
     acknowledge();
     EXPECT_EQ(value_in(reply()), "x");
+}
+
+TEST_F(ReplicaTest, ACopyWaitsForTheEntryOfTheFirstRequest) {
+    lead();
+    for (uint64_t sequence = 1; sequence <= 3; ++sequence) write(1, sequence, append("k", "x"));
+    write(2, 1, append("k", "x"));
+    EXPECT_EQ(last(), 5U);
+    sync();
+    acknowledge(LogIndex(3));
+    ASSERT_EQ(environment_.replies.size(), 2U);
+    EXPECT_EQ(environment_.replies[1].client, ClientId(2));
+    EXPECT_EQ(environment_.replies[1].status, ReplyStatus::Ok);
+    EXPECT_EQ(environment_.replies[1].body, environment_.replies[0].body);
+}
+
+TEST_F(ReplicaTest, ACopyWaitsForTheEntryOfAnEarlierLeader) {
+    const Entry first = entry(Term(1), command(1, 1, put("k", "v")));
+    another_leads(0, {entry(Term(1), opening()), first}, 1);
+    sync();
+    win();
+    session_ = SessionId(1);
+    write(1, 1, put("k", "v"));
+    EXPECT_EQ(last(), 3U);
+    EXPECT_TRUE(environment_.replies.empty());
+    commit();
+    EXPECT_EQ(reply().status, ReplyStatus::Ok);
+}
+
+TEST_F(ReplicaTest, ACopyIsSentOnWhenTheLeadershipEnds) {
+    lead();
+    write(1, 1, put("k", "v"));
+    write(2, 1, put("k", "v"));
+    another_leads(2, {}, 2);
+    const ClientReply hint = reply();
+    EXPECT_EQ(hint.client, ClientId(2));
+    EXPECT_EQ(hint.status, ReplyStatus::NotLeader);
+    // Its entry is replaced, so the same server must append the command again in a later term.
+    another_leads(2, {entry(term().next(), opening())}, 2);
+    sync();
+    win();
+    write(2, 1, put("k", "v"));
+    EXPECT_EQ(last(), 5U);
+}
+
+TEST_F(ReplicaTest, AForwardedCopyIsRefused) {
+    lead();
+    const Entry forwarded = entry(term(), command(session_.value(), 1, put("k", "v")));
+    for (const bool is_first : {true, false}) {
+        recv(2, ForwardProposal{term(), 1, EntryRange::of(LogIndex(1), std::vector{forwarded})});
+        const auto answer = std::ranges::find_if(environment_.sends, [](const Send& send) {
+            return std::holds_alternative<ForwardProposalReply>(send.message);
+        });
+        ASSERT_NE(answer, environment_.sends.end());
+        EXPECT_EQ(std::get<ForwardProposalReply>(answer->message).accepted, is_first);
+        EXPECT_EQ(last(), 3U);
+        environment_.sends.clear();
+    }
+}
+
+TEST_F(ReplicaTest, EachOfManyPendingCommandsIsFound) {
+    Replica::Setup roomy = setup();
+    roomy.options.uncommitted_bytes_max = 1 << 20;
+    use(std::move(roomy));
+    lead();
+    const uint64_t before = last();
+    const auto send = [&](uint64_t number) {
+        const CommandName name = name_by_request_id(std::to_string(number), "");
+        request(number, RequestKind::Command, name.session, name.sequence, 0, put("k", "v"));
+    };
+    for (uint64_t number = 1; number <= 600; ++number) {
+        send(number);
+        send(number / 2 + 1);
+        sync();
+        if (number % 7 == 0) acknowledge(LogIndex(before + number / 3));
+    }
+    EXPECT_EQ(last(), before + 600);
+    commit();
+    EXPECT_EQ(environment_.replies.size(), 1200U);
 }
 
 TEST_F(ReplicaTest, AFollowerThatHasAppliedItKnowsTheReplyToo) {

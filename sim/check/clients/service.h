@@ -5,7 +5,7 @@
 // the speed, clients may wait twice as long.
 //
 // Raft does not promise this if an answer can take longer than an election timeout, if a server
-// with priority zero may have the longest log, or if a server may lose its vote with its disk. Then
+// that never leads may have the longest log, or if a server may lose its vote with its disk. Then
 // nothing is checked, and neither for a library that does not promise it. If limits are so small
 // that clients displace each other, it is enough that some client is served.
 //

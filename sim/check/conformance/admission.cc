@@ -83,8 +83,8 @@ void AdmissionOracle::judge_read_of_follower(const ServerStep& step, std::size_t
     const auto refuses = [&](const ReadIndexReply& r) {
         return r.context == asked.context && !r.ok;
     };
-    if (!step.leads_on || asked.term != step.now.current_term ||
-        waiting >= step.server.options.pending_reads_max ||
+    if (!step.leads_on || step.server.options.priority == 0 ||
+        asked.term != step.now.current_term || waiting >= step.server.options.pending_reads_max ||
         step.sent<ReadIndexReply>(step.recv->from, refuses) == nullptr) {
         return;
     }
@@ -179,12 +179,18 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
                          server.id, step.now.current_term, done.ticket);
     }
     const Options& options = server.options;
+    if (done.status == ProposeStatus::Accepted && options.priority == 0) {
+        findings_.report(kRefusals, "server {}, interim leader of term {}, accepts proposal {}",
+                         server.id, step.now.current_term, done.ticket);
+    }
     std::string facts;
     if (done.status == ProposeStatus::Busy) {
         uint64_t bytes = 0;
         for (const Payload& command : propose->commands) bytes += command.size();
         if (open >= options.open_proposals_max) return;
-        if (step.leads_on && leaders_.may_refuse_commands(step, bytes)) return;
+        if (step.leads_on &&
+            (leaders_.may_refuse_commands(step, bytes) || may_turn_work_away(step)))
+            return;
         facts = phrase("{} proposals are open, and the limit is {}", uint64_t{open},
                        uint64_t{options.open_proposals_max});
         if (step.leads_on) {
@@ -221,7 +227,9 @@ void AdmissionOracle::judge_read(const ServerStep& step, const ReadDone& done,
                          "server {} (term {}) refuses read {} instead of asking its leader",
                          server.id, step.now.current_term, done.ticket);
     }
-    if (done.ok || !step.leads_on || waiting >= step.server.options.pending_reads_max) return;
+    if (done.ok || !step.leads_on || server.options.priority == 0 ||
+        waiting >= step.server.options.pending_reads_max)
+        return;
     findings_.report(kRefusals,
                      "server {}, leader of term {}, refuses read {}, although only {} reads wait",
                      step.server.id, step.now.current_term, done.ticket, uint64_t{waiting});

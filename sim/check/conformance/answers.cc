@@ -69,6 +69,17 @@ bool AnswerOracle::stands_by_leader(const ServerStep& step, ServerId candidate) 
     return on_time && hears_leader(step, candidate);
 }
 
+// Otherwise the leader would hear nothing for as long as its message takes.
+void AnswerOracle::hear_part(const ServerStep& step, ServerId from) {
+    const bool is_leader = step.before.role == Role::Follower && hears_leader(step, ServerId()) &&
+                           !hears_leader(step, from);
+    if (!is_leader || step.sent<AppendEntriesReply>(from) != nullptr) return;
+    findings_.report(kAnswers,
+                     "server {} (term {}) does not tell its leader, server {}, that a part of a "
+                     "large message has arrived",
+                     step.server.id, step.now.current_term, from);
+}
+
 // Called for a pre-vote that was granted.
 void AnswerOracle::judge_pre_vote(const ServerStep& step, ServerId from, const PreVote& asked) {
     const Campaign campaign{asked.last_log_index, asked.last_log_term, 0, asked.two_voters};
@@ -277,6 +288,7 @@ void AnswerOracle::hear(const ServerStep& step, ServerId from, const ForwardProp
         return;
     }
     if (leaders_.may_refuse_commands(step, request.entries.payload_bytes())) return;
+    if (may_turn_work_away(step)) return;
     findings_.report(kRefusals,
                      "server {}, leader of term {}, refuses a proposal that server {} forwards, "
                      "although there is room for it and no transfer is in progress",
@@ -430,6 +442,7 @@ void AnswerOracle::on_step(const ServerStep& step) {
         visit_inline(hear_it, step.recv->message);
     }
     if (step.recv != nullptr && step.refused) judge_refused(step);
+    if (const ServerId from = step.part_from()) hear_part(step, from);
     if (!step.leads_on) {
         for (const Send& send : step.now.output->sends) judge_claims(step, send);
     }

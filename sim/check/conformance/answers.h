@@ -74,6 +74,7 @@ class AnswerOracle {
     template <class Other>
     void hear(const ServerStep&, ServerId, const Other&) {}
 
+    WAVETANK_RARE void hear_part(const ServerStep& step, ServerId from);
     WAVETANK_RARE void judge_refused(const ServerStep& step);
     void judge_claims(const ServerStep& step, const Send& send);
     void judge_pre_vote(const ServerStep& step, ServerId from, const PreVote& asked);

@@ -108,8 +108,46 @@ void RequestOracle::unanswered(const ServerShadow& server, const Request& reques
                      why);
 }
 
+// Requires a request that is neither answered nor passed to the core.
+bool RequestOracle::takes_as_copy(Requests& requests) {
+    const Request& request = requests.handled.value();
+    const bool is_copy = request.kind == RequestKind::Command && request.request != 0 &&
+                         request.sequence != 0 && request.leads && request.log_end;
+    if (is_copy) requests.copies.push_back(*std::exchange(requests.handled, std::nullopt));
+    return is_copy;
+}
+
+bool RequestOracle::answers_copy(const ServerShadow& server, Requests& requests,
+                                 const ClientReply& reply) {
+    const auto copy = std::ranges::find_if(requests.copies, [&](const Request& request) {
+        return request.client == reply.client && request.request == reply.request;
+    });
+    if (copy == requests.copies.end()) return false;
+    const bool fits = reply.status == ReplyStatus::NotLeader
+                          ? server.memory.role != Role::Leader
+                          : reply.status == ReplyStatus::Ok || reply.status == ReplyStatus::Busy;
+    if (fits) requests.copies.erase(copy);
+    return fits;
+}
+
+// Looks only at the newest requests, because each one passes here.
+void RequestOracle::judge_repeated(const ServerShadow& server, const Requests& requests,
+                                   const Request& request) {
+    const auto newest =
+        static_cast<std::ptrdiff_t>(std::min<std::size_t>(requests.waiting.size(), 64));
+    const auto is_pending = [&](const Request& other) {
+        return other.sequence == request.sequence && other.session == request.session &&
+               other.kind == request.kind && other.leads == request.leads &&
+               (!other.due || other.index > server.memory.applied);
+    };
+    if (std::none_of(requests.waiting.end() - newest, requests.waiting.end(), is_pending)) return;
+    findings_.report(kRequests,
+                     "server {} proposes command {} again, although it waits for its entry",
+                     server.id, CommandName{request.session, request.sequence});
+}
+
 void RequestOracle::judge_handled(const ServerShadow& server, Requests& requests) {
-    if (!requests.handled) return;
+    if (!requests.handled || takes_as_copy(requests)) return;
     const Request request = *std::exchange(requests.handled, std::nullopt);
     if (asks_for_snapshot(request.kind)) {
         const std::optional<Request> before = std::exchange(requests.sized, request);
@@ -122,6 +160,11 @@ void RequestOracle::judge_handled(const ServerShadow& server, Requests& requests
 }
 
 void RequestOracle::judge_overdue(const ServerShadow& server, Requests& requests) {
+    std::erase_if(requests.copies, [&](const Request& copy) {
+        const bool is_over = copy.log_end <= server.memory.applied || requests.led != copy.leads;
+        if (is_over) unanswered(server, copy);
+        return is_over;
+    });
     if (requests.due == 0) return;
     std::erase_if(requests.waiting, [&](const Request& request) {
         if (!request.due || request.latest > server.memory.applied) return false;
@@ -145,6 +188,7 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
     if (!server.memory.in_turn) judge_overdue(server, requests);
     const bool leads = server.memory.role == Role::Leader;
     const ConfigurationId members = shadow_.tree[server.memory.log.last()].configuration;
+    const LogIndex last = server.memory.log.last_index();
     requests.handled = Request{.client = request.client,
                                .request = request.request,
                                .kind = request.kind,
@@ -157,7 +201,9 @@ void RequestOracle::on_request(ServerId id, const ClientRequest& request) {
                                .watches = request.known_answer != 0,
                                .begins_snapshot = false,
                                .due = {},
-                               .index = {}};
+                               .index = {},
+                               .leads = leads ? server.memory.term : Term(),
+                               .log_end = last > server.memory.applied ? last : LogIndex()};
 }
 
 void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
@@ -171,6 +217,8 @@ void RequestOracle::pass_on(const ServerShadow& server, Requests& requests,
     if (const auto* transfer = std::get_if<Transfer>(&input)) ticket = transfer->ticket;
     if (ticket == 0 || asks_for_snapshot(requests.handled->kind)) return;
     judge_passed_on(server, *requests.handled, now);
+    if (requests.handled->kind == RequestKind::Command && requests.handled->leads)
+        judge_repeated(server, requests, *requests.handled);
     requests.waiting.push_back(*std::exchange(requests.handled, std::nullopt));
     requests.waiting.back().ticket = ticket;
     const RequestKind kind = requests.waiting.back().kind;
@@ -246,7 +294,7 @@ void RequestOracle::follow(const ServerShadow& server, Requests& requests, const
     }
     if (requests.handled) pass_on(server, requests, now);
     // The server may process a slice of a snapshot first.
-    if (requests.handled && requests.handled->arrived < shadow_.now) {
+    if (requests.handled && !takes_as_copy(requests) && requests.handled->arrived < shadow_.now) {
         judge_handled(server, requests);
     }
     if (!server.memory.before.in_turn) judge_overdue(server, requests);
@@ -423,6 +471,7 @@ void RequestOracle::on_reply(ServerId id, const ClientReply& reply) {
     });
     if (found == requests.waiting.end()) found = std::ranges::find_if(requests.waiting, fits);
     if (found == requests.waiting.end()) {
+        if (answers_copy(server, requests, reply)) return;
         found = std::find_if(requests.waiting.begin(), requests.waiting.end(), is_due);
     }
     if (found == requests.waiting.end()) return report_early(server, requests, reply);
@@ -464,7 +513,7 @@ std::string RequestOracle::no_reason(const ServerShadow& server, const Requests&
             }));
         const uint64_t limit = is_read(kind) ? server.options.pending_reads_max + uint64_t{1}
                                              : server.options.open_proposals_max;
-        if (waiting >= limit) return "";
+        if (waiting + (is_read(kind) ? 0 : requests.copies.size()) >= limit) return "";
         return phrase("{} such requests wait, and the limit is {}", waiting, limit);
     }
     bool has_reason = true;

@@ -6,9 +6,9 @@
 // stay without an answer only if its client no longer waits for it, as a later request of the
 // session says. NotLeader names the leader that the server hears from. A client that opens a
 // session gets the id of that session. A client is not told that its session is open when the
-// session has ended. A repeated command whose reply is stored gets no new entry. At a leader, a
-// query that can see the time waits for a new entry if the last one is half an election timeout
-// old.
+// session has ended. A repeated command gets no new entry if its reply is stored, or if it waits at
+// this leader. At a leader, a query that can see the time waits for a new entry if the last one is
+// half an election timeout old.
 //
 // Requests of operators reach the core unchanged. The exception is a membership change that was
 // based on an older configuration than the one in force. The operator gets the result that the core
@@ -54,9 +54,11 @@ class RequestOracle {
             requests.applied = server.memory.applied;
             requests.applied_at = std::max(requests.stepped_at, now.clock.local);
         }
-        if (requests.handled || requests.sized || !requests.waiting.empty())
+        if (requests.handled || requests.sized || !requests.waiting.empty() ||
+            !requests.copies.empty())
             follow(server, requests, now);
         requests.stepped_at = now.clock.local;
+        requests.led = now.role == Role::Leader ? now.current_term : Term();
     }
     void on_reply(ServerId server, const ClientReply& reply);
 
@@ -84,14 +86,18 @@ class RequestOracle {
         LogIndex confirmed = {};    // its read index, while it must wait for that entry
         bool has_waited = false;    // for the size of its snapshot, during a step of the core
         bool target_asked = false;  // of a transfer: TimeoutNow was sent since it came
+        Term leads = {};            // the server's term when it came, if it was the leader
+        LogIndex log_end = {};      // the end of the server's log then, if that was not applied
     };
     struct Requests {
         std::optional<Request> sized;    // waits until the size of its snapshot is known
         std::optional<Request> handled;  // received, but neither answered nor passed to the core
         std::vector<Request> waiting;    // passed to the core
+        std::vector<Request> copies;     // commands that wait for an entry of an earlier request
         std::size_t due = 0;             // the number of them whose outcome is known
         bool dying = false;
         bool had_transfer = false;
+        Term led;            // the term that it led after the step before; or zero
         LogIndex applied;    // these two: only if queries see the time
         Instant applied_at;  // by the server's clock
         // The step before. The server may have used its time, and the clock may have jumped since.
@@ -112,6 +118,11 @@ class RequestOracle {
     void pass_on(const ServerShadow& server, Requests& requests, const Observation& now);
     void judge_passed_on(const ServerShadow& server, const Request& request,
                          const Observation& now);
+    bool takes_as_copy(Requests& requests);
+    WAVETANK_RARE bool answers_copy(const ServerShadow& server, Requests& requests,
+                                    const ClientReply& reply);
+    void judge_repeated(const ServerShadow& server, const Requests& requests,
+                        const Request& request);
     void judge_handled(const ServerShadow& server, Requests& requests);
     void become_due(Requests& requests, uint64_t ticket, ReplyStatus status, LogIndex index);
     void judge_overdue(const ServerShadow& server, Requests& requests);

@@ -135,7 +135,7 @@ void LeaderOracle::judge_answer(const ServerStep& step, const Leader& leader,
     if (status == TransferStatus::NotLeader) {
         has_reason = false;
     } else if (status == TransferStatus::Busy) {
-        has_reason = open.ticket != 0 || !has_committed(step, leader);
+        has_reason = open.ticket != 0 || leader.has_handed_over || !has_committed(step, leader);
     } else if (status == TransferStatus::Invalid && input != nullptr) {
         has_reason = input->target ? !could_take_over(input->target)
                                    : std::none_of(members.voters().begin(), members.voters().end(),
@@ -198,6 +198,27 @@ void LeaderOracle::judge_choice(const ServerStep& step, const Leader& leader) {
                          "does not answer, although server {} does",
                          server.id, leader.term, send.to, *better);
     }
+}
+
+// An interim leader asks a voter to campaign as soon as one has its whole log.
+void LeaderOracle::judge_interim(const ServerStep& step, Leader& leader) {
+    const ServerShadow& server = step.server;
+    const auto is_ready = [&](ServerId id) {
+        const Peer& known = peer(leader, id);
+        return can_succeed(server, leader, id) && known.match == server.memory.log.last_index() &&
+               server.memory.local_time - known.heard < server.options.election_timeout_min;
+    };
+    leader.has_handed_over |= leader.transfer.ticket != 0;
+    for (const Send& send : step.now.output->sends)
+        leader.has_handed_over |= std::holds_alternative<TimeoutNow>(send.message);
+    const auto& voters = shadow_.configuration_of(server).voters();
+    const auto ready = std::ranges::find_if(voters, is_ready);
+    if (!step.leads_on || !leader.news || leader.has_handed_over || ready == voters.end()) return;
+    if (step.received<AppendEntriesReply>() == nullptr || step.recv->from != *ready) return;
+    findings_.report(kLeaderWork,
+                     "server {}, interim leader of term {}, does not hand over to server {}, which "
+                     "has its whole log",
+                     server.id, leader.term, *ready);
 }
 
 void LeaderOracle::judge_asked_target(const ServerStep& step, Leader& leader) {
@@ -396,7 +417,7 @@ bool LeaderOracle::has_committed(const ServerStep& step, const Leader& leader) c
 bool LeaderOracle::may_refuse_change(const ServerStep& step, const Leader& leader) const {
     const ServerShadow& server = step.server;
     const ConfigurationId in_force = shadow_.tree[server.memory.log.last()].configuration;
-    return leader.change.ticket != 0 || leader.transfer.ticket != 0 ||
+    return leader.change.ticket != 0 || leader.transfer.ticket != 0 || leader.has_handed_over ||
            shadow_.tree.index_of(in_force) > step.now.commit_index ||
            shadow_.tree[in_force].configuration.joint() || !has_committed(step, leader);
 }

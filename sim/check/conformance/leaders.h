@@ -44,7 +44,11 @@ class LeaderOracle {
 
     void on_step(const ServerStep& step) {
         Leader& leader = leaders_[step.server];
-        if (leader.term || step.now.role == Role::Leader) follow(step, leader);
+        if (!leader.term && step.now.role != Role::Leader) return;
+        if (const ServerId from = step.part_from(); from && leader.term)
+            leader.peers[shadow_.server(from).position].heard = step.server.memory.local_time;
+        follow(step, leader);
+        if (step.server.options.priority == 0) judge_interim(step, leader);
     }
     // Requires that `from` leads.
     void on_send(const ServerShadow& from, const ServerShadow& to, const Send& send);
@@ -135,10 +139,11 @@ class LeaderOracle {
         // answered, or all. Checked and emptied at the beginning of the next step.
         Positions may_be_idle;
         std::optional<Match> match;
-        bool committed = false;      // since its last drain
-        bool news = false;           // this step may allow a new commit
-        bool hears_of_loss = false;  // in this step a peer first says that it has no vote
-        bool lacks_votes = false;    // some peer has said in this term that it has no vote
+        bool committed = false;        // since its last drain
+        bool news = false;             // this step may allow a new commit
+        bool hears_of_loss = false;    // in this step a peer first says that it has no vote
+        bool lacks_votes = false;      // some peer has said in this term that it has no vote
+        bool has_handed_over = false;  // an interim leader has asked a voter to campaign
         Request transfer;
         Request change;
     };
@@ -198,6 +203,7 @@ class LeaderOracle {
     void judge_answer(const ServerStep& step, const Leader& leader, ChangeStatus status);
     void judge_second(const ServerStep& step, const Leader& leader);
     void judge_asked_target(const ServerStep& step, Leader& leader);
+    WAVETANK_RARE void judge_interim(const ServerStep& step, Leader& leader);
     void judge_choice(const ServerStep& step, const Leader& leader);
     WAVETANK_RARE void judge_change(const ServerStep& step, Leader& leader);
     void judge_patience(const ServerStep& step, Leader& leader);

@@ -8,13 +8,11 @@
 namespace wavetank {
 namespace {
 
-// A write with this many bytes of entries leaves the rest to the next one (core/raft/writes.cc).
-constexpr uint64_t kFullWriteBytes = 1 << 20;
-
-bool is_full(const Write& write) {
+// A full write leaves the other entries to the next one.
+bool is_full(const Write& write, const Sizes& sizes) {
     uint64_t bytes = 0;
     for (const EntryRange& range : write.append) bytes += range.payload_bytes();
-    return bytes >= kFullWriteBytes;
+    return bytes >= sizes.write_bytes;
 }
 
 // False if it may hold back a change. After a drain it does so only for lack of room.
@@ -55,7 +53,8 @@ void LocalWorkOracle::judge_unwritten(const ServerStep& step, Server& known) {
     const LogIndex last = server.memory.log.last_index();
     const bool has_state = known.written.current_term == step.now.current_term &&
                            known.written.voted_for == step.now.voted_for;
-    const bool has_log = (known.issued == last && !known.has_removed) || is_full(write);
+    const bool has_log =
+        (known.issued == last && !known.has_removed) || is_full(write, server.options.sizes);
     if (has_state && has_log && server.disk.issued_snapshot() == step.now.snapshot) return;
     const HardState& written = known.written;
     Described missing;

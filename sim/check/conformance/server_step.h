@@ -8,6 +8,7 @@
 #include <functional>
 #include <variant>
 
+#include "core/raft/backlog.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/observation.h"
 
@@ -32,6 +33,11 @@ struct ServerStep {
         before.role == Role::Leader && now.role == Role::Leader && before.term == now.current_term;
 
     bool woken() const { return handled && std::holds_alternative<Wake>(*now.input); }
+    // The sender of a message of which a part has arrived; zero for other inputs.
+    ServerId part_from() const {
+        const auto* part = handled ? std::get_if<Receiving>(now.input) : nullptr;
+        return part != nullptr ? part->from : ServerId();
+    }
     // The received message of type `What`; null if there was none.
     template <class What>
     const What* received() const {
@@ -79,6 +85,19 @@ inline LogIndex durable_end(const ServerShadow& server) {
         if (!write.entries.empty()) end = std::min(end, write.first.previous());
     }
     return disk.log.has(end, server.memory.log.at(end)) ? end : LogIndex();
+}
+
+// True if a leader takes no commands because it only leads in the interim, or may refuse them
+// because of its backlog (core/raft/backlog.h).
+inline bool may_turn_work_away(const ServerStep& step) {
+    const Observation& now = step.now;
+    const Options& options = step.server.options;
+    if (options.priority == 0) return true;
+    if (now.uncommitted_bytes > options.sizes.burst_bytes) return true;
+    if (now.uncommitted_bytes <= options.sizes.burst_bytes / kBurstsOfOldBacklog) return false;
+    const Instant oldest = now.log->entry_at(now.commit_index.next()).time;
+    return saturated_difference(saturated(now.clock.local, now.log_clock_ahead), oldest) >
+           options.election_timeout_min;
 }
 
 // True if the server can vote. After it has lost its disk, it cannot vote until it has caught up.

@@ -29,7 +29,7 @@ WAVETANK_RARE std::string timer_of(const ServerStep& step) {
 }  // namespace
 
 bool TimerOracle::must_campaign(const ServerShadow& server) const {
-    return server.options.priority > 0 && may_vote(server) && shadow_.may_win(server);
+    return !server.options.never_leads() && may_vote(server) && shadow_.may_win(server);
 }
 
 void TimerOracle::begin_timeout(const ServerStep& step, Timers& timers, const char* with) {
@@ -168,10 +168,10 @@ void TimerOracle::judge_without_leader(const ServerStep& step) {
 inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, bool forwards) {
     const ServerShadow& server = step.server;
     const auto& heard = server.memory.heard_leader;
-    const bool hears =
-        step.handled && heard.term == step.now.current_term &&
-        heard.at == server.memory.local_time &&
-        (step.received<AppendEntries>() != nullptr || step.received<InstallSnapshot>() != nullptr);
+    const bool hears = step.handled && heard.term == step.now.current_term &&
+                       heard.at == server.memory.local_time &&
+                       (step.received<AppendEntries>() != nullptr ||
+                        step.received<InstallSnapshot>() != nullptr || step.part_from());
     if (hears) {
         timers.fruitless = 0;
         timers.leader_is_silent = false;

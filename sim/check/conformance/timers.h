@@ -2,7 +2,7 @@
 //
 // --- Election timeouts (paper 5.2, 9.3; Options::priority) ---
 //
-// The timeout begins when the server last heard from its leader, voted, or campaigned. It is a
+// The timeout begins when the server last got data from its leader, voted, or campaigned. It is a
 // random time between the minimum and the maximum, plus an extra time for a low priority. The
 // server does not campaign earlier, and a voter that may lead does not wait longer. The times must
 // be random over their whole range: servers with equal timeouts would split the votes again and

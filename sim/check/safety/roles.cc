@@ -183,7 +183,7 @@ class RoleWalk {
 };
 
 void RoleWalk::may_campaign() {
-    if (server_.options.priority == 0) {
+    if (server_.options.never_leads()) {
         findings_.report(kCandidacy, "server {} is {} (term {}), but its priority is zero",
                          server_.id, name_of(role_), now_.current_term);
     }
@@ -314,6 +314,25 @@ void leader_stickiness(Shadow& shadow, Findings& findings, ServerShadow& server,
         if (std::holds_alternative<Refused>(event)) return;
     }
     server.memory.heard_leader = {term, server.memory.local_time};
+}
+
+void part_received(const Shadow& shadow, Findings& findings, ServerShadow& server,
+                   const Observation& now) {
+    const ServerId from = std::get<Receiving>(*now.input).from;
+    const auto answers = [](const Send& send) {
+        return std::holds_alternative<AppendEntriesReply>(send.message);
+    };
+    if (std::ranges::none_of(now.output->sends, answers)) return;
+    const LeadershipRecord* leadership = shadow.leaderships.find(now.current_term);
+    if (leadership != nullptr && leadership->server == from && now.role == Role::Follower) {
+        server.memory.heard_leader = {now.current_term, server.memory.local_time};
+        return;
+    }
+    findings.report(
+        kMessageTruth,
+        "server {} (term {}) answers a part of a message of server {}, which is not its "
+        "leader",
+        server.id, now.current_term, from);
 }
 
 void later_terms_count(Findings& findings, const ServerShadow& server, const Observation& now) {

@@ -36,6 +36,11 @@ namespace wavetank::oracles {
 WAVETANK_RARE void role_edges(Shadow& shadow, Findings& findings, ServerShadow& server,
                               const Observation& now);
 
+// A part of a message counts as contact only if it comes from the server's leader. Requires that
+// the input is Receiving.
+void part_received(const Shadow& shadow, Findings& findings, ServerShadow& server,
+                   const Observation& now);
+
 // --- Later term (paper figure 2: "if RPC request or response contains term T > currentTerm") ---
 //
 // A server that receives an answer of a later term adopts that term, also from a refused pre-vote.

@@ -162,7 +162,11 @@ bool SafetyOracles::follow(ServerShadow& server, const Observation& now) {
     const bool answer =
         recv != nullptr && std::holds_alternative<AppendEntriesReply>(recv->message);
     if (recv != nullptr && !answer) oracles::leader_stickiness(shadow_, findings_, server, now);
-    if (recv != nullptr) oracles::later_terms_count(findings_, server, now);
+    if (recv != nullptr) {
+        oracles::later_terms_count(findings_, server, now);
+    } else if (std::holds_alternative<Receiving>(*now.input) && now.part != StepPart::Drain) {
+        oracles::part_received(shadow_, findings_, server, now);
+    }
 
     if (changed && (scanned || !oracles::is_unchanged(memory, *now.log))) {
         oracles::follow_log(shadow_, findings_, server, now);

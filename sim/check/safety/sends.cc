@@ -288,7 +288,7 @@ void SendJudge::refuses_again(const AppendEntriesReply& message) {
     // A deposed leader is only told the new term, for each of its messages that still arrives. It
     // does not search any more.
     const LeadershipRecord* leadership = shadow_.leaderships.find(message.term);
-    if (leadership == nullptr || leadership->server != to_) return;
+    if (leadership == nullptr || leadership->server != to_ || message.only_term()) return;
     MemoryShadow::Refusals& refusals = from_.memory.refusals;
     const bool same = refusals.term == message.term && refusals.index == message.rejected_index &&
                       refusals.log_end == from_.memory.log.last();

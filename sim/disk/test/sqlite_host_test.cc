@@ -93,6 +93,28 @@ TEST_P(EachHost, KeepsWhatTheShadowKeeps) {
     }
 }
 
+TEST(SqliteHost, AFailingCallWaitsForACommitThatHasIt) {
+    SqliteHost host(host_setup(1, 3, true), beginning());
+    const MemoryStorage shadow(beginning());
+    const DiskChange fifth_call{.kind = DiskChangeKind::Fail,
+                                .errors = {.write = true, .sync = true, .only_call = 5},
+                                .in_one_commit = true};
+    const std::vector<Entry> entries = {{.term = Term(1)}};
+    uint64_t commits = 0;
+    const auto commit = [&] {
+        Write write;
+        write.id = WriteId(++commits);
+        write.append.push_back(EntryRange::of(LogIndex(300 + commits), entries));
+        host.submit(write);
+        return host.sync_one();
+    };
+    while (commits < 100) ASSERT_TRUE(commit());
+    ASSERT_TRUE(host.change(fifth_call, shadow, nullptr).ok());
+    while (commits < 200 && commit()) continue;
+    EXPECT_GT(commits, 103U) << "a plain commit has two calls";
+    EXPECT_LE(commits, 164U) << "the file is full by then";
+}
+
 // A host that has restarted several times, for faults of its disk.
 class DamagedHost : public EachHost {
  protected:

@@ -163,6 +163,17 @@ TEST_F(NetworkTest, BandwidthQueueIsBounded) {
     EXPECT_EQ(send(net, Instant{} + milliseconds(100), 100).count, 1U);
 }
 
+TEST_F(NetworkTest, AMessageLargerThanTheQueueIsLostOnlyIfThatIsFull) {
+    LinkQuality quality = fixed({});
+    quality.bytes_per_second = 1000;
+    quality.queue_bytes_max = 250;
+    Network net = network(quality);
+    EXPECT_EQ(send(net, Instant{}, 100).count, 1U);
+    EXPECT_EQ(send(net, Instant{}, 900).at[0], Instant{} + seconds(1));
+    EXPECT_EQ(send(net, Instant{}, 900).count, 0U);
+    EXPECT_EQ(send(net, Instant{} + milliseconds(800), 900).count, 1U);
+}
+
 TEST_F(NetworkTest, BytesAreCountedOnlyWhereBandwidthIsLimited) {
     Network net = network(fixed({}));
     bool asked = false;
