@@ -50,12 +50,15 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
         shorten(profile.timeouts_max, &setup);
     }
     draw_additions(draws, target, &setup);
-    draw_priorities(draws, &setup);
+    draw_priorities(draws, target, &setup);
     draw_late_single_messages(draws, &setup);
     setup.timers = target == SwarmTarget::KeyValue && draws.happens("timers", 12);
     draw_clocks(draws, &setup);
-    draw_server_options(draws, &setup);
-    draw_server_sessions(draws, &setup);
+    // The throughput must not depend on which server leads.
+    if (!setup.liveness.throughput_period) {
+        draw_server_options(draws, &setup);
+        draw_server_sessions(draws, &setup);
+    }
     draw_processor(draws, &setup);
     if (target <= SwarmTarget::Library) draw_hold_ups(draws, &setup);
     return setup;

@@ -52,44 +52,23 @@ void draw_returning_leaders(Draws& draws, Setup* setup) {
     workload.request_timeout = std::min(workload.request_timeout, std::max(timeout, round * 2));
 }
 
-// Measuring the state takes three slices of 1 MiB, and saving it several. After one large write of
-// each client, keeping the sessions alive makes the entries. Such a seed costs ten times as much as
-// others, so it is short and dense: with long turns, much happens between two slices.
-void draw_large_state(Draws& draws, Setup* setup) {
-    Options& options = setup->options;
-    const Options timing = std::exchange(options, Options());
-    options.election_timeout_min = timing.election_timeout_min;
-    options.election_timeout_max = timing.election_timeout_max;
-    options.heartbeat_interval = timing.heartbeat_interval;
-    options.snapshot_entries = draws.scaled("large_state.snapshot_entries", {3, 9});
-    options.snapshot_trailing_entries = 0;
-    setup->sessions = SessionLimits();
-    setup->network.bytes_per_second = 0;
-    setup->links.clear();
-    shorten(6, setup);
-    const Duration request_timeout = setup->workload.request_timeout;
-    WorkloadSetup& workload = setup->workload = WorkloadSetup();
-    workload.request_timeout = request_timeout;
-    workload.operation_timeout = std::max(workload.operation_timeout, request_timeout * 2);
-    workload.clients = 5;
-    workload.keys = 1000;
-    workload.operations_max = 1;
-    workload.mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0};
-    workload.value_bytes = 530'000;
-    workload.keep_alive = options.heartbeat_interval;
-    workload.think = workload.backoff = uniform({}, options.heartbeat_interval);
-    workload.may_be_unanswered = true;
-    setup->processor = processor_with_turns(*setup, 1);
-    NemesisSetup& nemesis = setup->nemesis.value();
-    nemesis.snapshot = 4 * draw_weight(draws, "large_state.snapshot", nemesis);
-    nemesis.interval = uniform({}, options.heartbeat_interval);
+// Most states have a few hundred bytes, and most sizes are 1 MiB. An operator that is as slow as a
+// heartbeat lets the cluster change between two requests.
+void draw_sizes_and_pace(Draws& draws, Setup* setup) {
+    if (setup->sizes_divided_by == 1 && draws.happens("small_sizes", 25))
+        setup->sizes_divided_by = 1U << draws.between("small_sizes.bits", {9, 17});
+    if (!draws.happens("slow_operator", 60)) return;
+    const auto quarters = static_cast<int64_t>(draws.between("slow_operator.quarters", {1, 4}));
+    setup->operator_pause =
+        std::min(setup->options.heartbeat_interval, milliseconds(200)) * quarters / 4;
 }
 
 // Backups of many pieces follow each other while the faults last, and other operators ask for
-// snapshots, transfers or new members meanwhile.
-void draw_long_work(Draws& draws, int64_t backups, Setup* setup) {
+// snapshots, transfers or new members meanwhile. A slow operator makes fewer, with more patience.
+void draw_long_work(Draws& draws, Setup* setup) {
+    const int64_t backups = setup->operator_pause ? 2 : 8;
     const Duration span = microseconds(setup->duration.nanos / 1000 / (2 * backups));
-    const Duration within = std::max(span, setup->options.election_timeout_max * 2);
+    const Duration within = std::max(span, setup->options.election_timeout_max * (16 / backups));
     for (int64_t i = 1; i <= backups; ++i) {
         setup->timeline.push_back({.after = span,
                                    .action = MakeBackup{.within = within, .may_fail = true},
@@ -131,10 +110,11 @@ void draw_interrupted_requests(Draws& draws, Setup* setup) {
 }  // namespace
 
 void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
+    const bool is_library = target <= SwarmTarget::Library;
+    if (!is_library) draw_sizes_and_pace(draws, setup);
     // A fault that stays, or hours of rest, are the point of some profiles.
     if (!setup->nemesis || largest_latency(setup->nemesis->duration) > seconds(600)) return;
     NemesisSetup& nemesis = *setup->nemesis;
-    const bool is_library = target <= SwarmTarget::Library;
     const bool has_files = setup->disk.storage != StorageKind::Memory;
     if (draws.happens("added.fail_disk_call", has_files ? 40 : is_library ? 15 : 3))
         nemesis.fail_disk_call = draw_weight(draws, "added.fail_disk_call", nemesis);
@@ -148,12 +128,8 @@ void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
     const bool is_small = setup->workload.value_bytes < 10'000;
     if (setup->servers >= 3 && is_small && draws.happens("added.leader_returns", returns))
         return draw_returning_leaders(draws, setup);
-    if (is_library || !setup->timeline.empty()) return;
-    const bool is_large = target == SwarmTarget::KeyValue && !has_files && setup->servers <= 3 &&
-                          draws.happens("added.large_state", 1);
-    if (is_large) draw_large_state(draws, setup);
-    if (is_large || draws.happens("added.long_work", 8))
-        draw_long_work(draws, is_large ? 2 : 8, setup);
+    if (!is_library && setup->timeline.empty() && draws.happens("added.long_work", 8))
+        draw_long_work(draws, setup);
 }
 
 }  // namespace wavetank

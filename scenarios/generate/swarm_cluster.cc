@@ -165,8 +165,7 @@ void draw_server_options(Draws& draws, Setup* setup) {
 }
 
 void draw_server_sessions(Draws& draws, Setup* setup) {
-    // A client with one operation cannot make up for a lost session.
-    if (setup->workload.operations_max == 1 || !draws.happens("server_sessions", 20)) return;
+    if (!draws.happens("server_sessions", 20)) return;
     for (uint32_t server = 1; server <= setup->servers; ++server) {
         Draws own(draws.bits("server_sessions.seed", server));
         SessionLimits limits = setup->sessions;
@@ -200,16 +199,18 @@ void draw_members(Draws& draws, std::span<const uint32_t> sizes, Setup* setup) {
 // Servers that may not lead are always a minority. Otherwise all servers that may lead could lack
 // entries that only the others have, and nobody could win an election. If the members change, every
 // server may lead.
-void draw_priorities(Draws& draws, Setup* setup) {
+void draw_priorities(Draws& draws, SwarmTarget target, Setup* setup) {
     if (!draws.happens("priorities", 30)) return;
     const bool members_change = setup->nemesis && setup->nemesis->change_members > 0;
     const std::size_t voters = setup->members ? setup->members->voters.size() : setup->servers;
+    const bool interim = target > SwarmTarget::Library && draws.happens("interim_leader", 40);
+    setup->options.interim_leader = interim;
     std::size_t may_not_lead = 0;
     for (uint32_t server = 1; server <= setup->servers; ++server) {
         auto priority =
             static_cast<uint32_t>(draws.between("priority", {1, Options::kPriorityMax}, server));
         const bool spares = !members_change && may_not_lead < (voters - 1) / 2;
-        if (spares && draws.happens("priority.none", 15, server)) {
+        if (spares && draws.happens("priority.none", interim ? 50 : 15, server)) {
             priority = 0;
             ++may_not_lead;
         }

@@ -201,18 +201,14 @@ void draw_conditions(Draws& draws, std::optional<StorageKind> storage, Setup* se
     draw_disks(draws, storage, setup);
 }
 
-ProcessorQuality processor_with_turns(const Setup& setup, int64_t shorter) {
+void draw_processor(Draws& draws, Setup* setup) {
+    if (!draws.happens("processor", kPercentWithTurns)) return;
+    const auto shorter = static_cast<int64_t>(draws.scaled("processor.turn", {1, 16}));
     // An exchange takes up to eight turns. The long ones have the most inputs.
     const Duration longest =
-        std::min(setup.options.election_timeout_min, setup.workload.request_timeout) / 14;
+        std::min(setup->options.election_timeout_min, setup->workload.request_timeout) / 14;
     const Duration turn = microseconds(longest.nanos / shorter / 1000);
-    return {.turn = uniform({}, turn), .input = microseconds(turn.nanos / 500'000)};
-}
-
-void draw_processor(Draws& draws, Setup* setup) {
-    if (setup->processor || !draws.happens("processor", kPercentWithTurns)) return;
-    const auto shorter = static_cast<int64_t>(draws.scaled("processor.turn", {1, 16}));
-    setup->processor = processor_with_turns(*setup, shorter);
+    setup->processor = {.turn = uniform({}, turn), .input = microseconds(turn.nanos / 500'000)};
     if (draws.happens("processor.bytes", 20)) setup->processor->bytes_per_second = 1'000'000'000;
 }
 

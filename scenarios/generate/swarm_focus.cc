@@ -150,6 +150,30 @@ void draw_changes_behind_disk(Draws& draws, Setup* setup) {
     setup->nemesis = nemesis;
 }
 
+void draw_changes_behind_entries(Draws& draws, Setup* setup) {
+    setup->options = Options();
+    setup->sessions = SessionLimits();
+    WorkloadSetup& workload = setup->workload = WorkloadSetup();
+    draw_short_timeouts(draws, setup);
+    setup->options.entries_per_message_max =
+        static_cast<uint32_t>(draws.between("behind.entries_per_message_max", {1, 2}));
+    setup->options.window_messages_max = 1;
+    workload.clients = static_cast<uint32_t>(draws.between("behind.clients", {4, 10}));
+    workload.mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0};
+    workload.keys = 100;
+    workload.think = workload.backoff = uniform({}, milliseconds(10));
+    NemesisSetup nemesis;
+    nemesis.change_members = 8;
+    nemesis.crash_leader = 2;
+    nemesis.*draws.one_of("behind.interruption", kInterruptions) += 1;
+    nemesis.interval = uniform({}, milliseconds(120));
+    nemesis.duration = uniform({}, milliseconds(200));
+    nemesis.voters_min = 3;
+    nemesis.active_max = 4;
+    setup->nemesis = nemesis;
+    setup->duration = std::min(setup->duration, seconds(2));
+}
+
 void draw_lasting_fault(Draws& draws, Setup* setup) {
     constexpr Weight kLasting[] = {&NemesisSetup::stall_disk,  &NemesisSetup::stall_disk,
                                    &NemesisSetup::lag_disk,    &NemesisSetup::pause,

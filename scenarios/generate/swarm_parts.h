@@ -29,7 +29,7 @@ void draw_options(Draws& draws, Setup* setup);
 // Requires the options and the duration of the run.
 void draw_clients(Draws& draws, Setup* setup);
 // What the seeds of every profile may have besides its faults: single disk calls that fail,
-// messages from the past, an operator's long work, and a large state. Requires the profile's shape.
+// messages from the past, an operator's long work, and small sizes. Requires the profile's shape.
 void draw_additions(Draws& draws, SwarmTarget target, Setup* setup);
 // In some seeds, one early message of each server is seconds late. Requires the nemesis.
 void draw_late_single_messages(Draws& draws, Setup* setup);
@@ -40,11 +40,9 @@ void draw_server_sessions(Draws& draws, Setup* setup);
 // Initial terms, votes and logs of the members. Requires the members.
 void draw_past(Draws& draws, Setup* setup);
 // Which servers should lead. Requires members and nemesis.
-void draw_priorities(Draws& draws, Setup* setup);
+void draw_priorities(Draws& draws, SwarmTarget target, Setup* setup);
 // Clocks, and whether there are leases. Requires everything else that affects clocks.
 void draw_clocks(Draws& draws, Setup* setup);
-// Its turns are `shorter` times shorter than the timeouts of servers and clients allow.
-ProcessorQuality processor_with_turns(const Setup& setup, int64_t shorter);
 // Last, because a turn must be short beside the timeouts of servers and clients.
 void draw_processor(Draws& draws, Setup* setup);
 
@@ -71,6 +69,12 @@ void draw_created_again(Draws& draws, Setup* setup);
 void draw_leaders_of_minorities(Draws& draws, Setup* setup);
 // More entries wait for a stalled disk than one write takes.
 void draw_large_backlog(Draws& draws, Setup* setup);
+// A change of members waits behind many entries at each stage, and leaderships end meanwhile.
+void draw_changes_behind_entries(Draws& draws, Setup* setup);
+// A short fault leaves more work than slow links can carry before the clients ask again.
+void draw_overload(Draws& draws, Setup* setup);
+// One message takes longer than an election timeout.
+void draw_large_messages(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);
 // Disks that are slower than elections.
 void draw_slow_elections(Draws& draws, Setup* setup);

@@ -1,4 +1,5 @@
-// Profiles with much of one thing: servers, entries or time. They have little of everything else.
+// Profiles with much of one thing: servers, entries, bytes or time. They have little of everything
+// else.
 #include <algorithm>
 
 #include "scenarios/generate/swarm_parts.h"
@@ -12,7 +13,67 @@ void spread_operations(int64_t count, Setup* setup) {
     workload.think = uniform({}, setup->duration * streams * 2 / count);
 }
 
+// Writes of `value_bytes`, of which a link between servers carries `per_second`. Nothing else slows
+// the cluster down.
+void slow_links(uint32_t value_bytes, uint64_t per_second, Setup* setup) {
+    setup->options = Options();
+    setup->sessions = SessionLimits();
+    setup->network = setup->client_network = LinkQuality();
+    setup->network.bytes_per_second = (value_bytes + 128) * per_second;
+    setup->links.clear();
+    setup->disk.write = DiskQuality().write;
+    setup->disks.clear();
+    setup->initial.clear();
+    setup->workload = {.mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0},
+                       .keys = 1000,
+                       .value_bytes = value_bytes};
+}
+
 }  // namespace
+
+// The clients use about half of the links. Together they have several seconds of work in flight.
+void draw_overload(Draws& draws, Setup* setup) {
+    constexpr uint64_t kCapacity = 60;
+    slow_links(static_cast<uint32_t>(draws.scaled("overload.value_bytes", {500, 2000})), kCapacity,
+               setup);
+    setup->sizes_divided_by = 256;
+    setup->options.forward_proposals = draws.happens("overload.forward_proposals", 30);
+    WorkloadSetup& workload = setup->workload;
+    workload.clients = 2;
+    workload.lanes = static_cast<uint32_t>(draws.between("overload.lanes", {15, 30}));
+    workload.rate = kCapacity * draws.between("overload.percent", {45, 60}) / 100;
+    workload.request_timeout =
+        draws.scaled_time("overload.request_timeout", {milliseconds(50), {3, 6}});
+    workload.operation_timeout =
+        workload.request_timeout * static_cast<int64_t>(draws.scaled("overload.attempts", {2, 16}));
+    workload.backoff = uniform({}, milliseconds(200));
+    const Target all{.kind = TargetKind::All};
+    const Duration lasts = draws.scaled_time("overload.lasts", {milliseconds(100), {8, 15}});
+    setup->timeline.push_back(
+        {.after = seconds(2),
+         .action = ChangeLinks{.change = LinkChange::Clog, .from = all, .to = all, .lasts = lasts},
+         .label = "step 1"});
+    setup->duration = seconds(8) + lasts * 2;
+    setup->liveness.throughput_period = seconds(1);
+}
+
+void draw_large_messages(Draws& draws, Setup* setup) {
+    const auto bytes = static_cast<uint32_t>(draws.scaled("large_messages.bytes", {2000, 8000}));
+    slow_links(bytes, draws.between("large_messages.per_second", {2, 5}), setup);
+    setup->network.queue_bytes_max = draws.scaled("large_messages.queue", {bytes / 2, bytes * 8});
+    setup->options.forward_proposals = draws.happens("large_messages.forward_proposals", 50);
+    setup->options.snapshot_entries = draws.between("large_messages.snapshot_entries", {0, 6});
+    setup->options.snapshot_trailing_entries = 0;
+    setup->options.snapshot_piece_bytes = bytes;
+    setup->workload.keys = 2;
+    setup->workload.mix.get = 1;
+    setup->workload.think = uniform({}, seconds(1));
+    NemesisSetup nemesis;
+    nemesis.crash = nemesis.pause = nemesis.isolate_leader = nemesis.one_way = 1;
+    nemesis.clog = nemesis.transfer = 1;
+    setup->nemesis = nemesis;
+    setup->duration = seconds(5);
+}
 
 // Partitions and crashes leave groups of every size, also of exactly one half.
 void draw_large_cluster(Draws& draws, Setup* setup) {

@@ -65,10 +65,8 @@ TEST(Swarm, AdditionsMeetManyProfiles) {
         count("leader_returns", setup.nemesis->leader_returns > 0);
         count("backups", !setup.timeline.empty());
         count("backups and transfers", !setup.timeline.empty() && setup.nemesis->transfer > 0);
-        const bool is_large = setup.workload.value_bytes > 500'000;
-        count("large state", is_large);
-        // A client with one write cannot make up for a session that a small limit has ended.
-        EXPECT_TRUE(!is_large || setup.server_sessions.empty()) << seed;
+        count("small sizes", setup.sizes_divided_by > 1);
+        count("slow backups", !setup.timeline.empty() && setup.operator_pause);
     }
     for (const auto& [addition, met] : profiles) EXPECT_GE(met.size(), 5U) << addition;
     // This profile has no requests of its own.
