@@ -191,10 +191,11 @@ func carryOut(etcd *etcdserver.EtcdServer, operation wavetank.Operation) (value 
 	return nil, result.GetSucceeded(), err
 }
 
-// etcd has no request for a snapshot.
+// etcd has no request for a snapshot. A leader that leaves only one voter may end before that one knows of it.
 func (s *server) Order(request uint64, order wavetank.Order, who int) {
 	etcd := s.etcd
-	if etcd == nil || etcd.Leader() != etcd.ID() || order == wavetank.TakeSnapshot {
+	leavesOne := etcd != nil && order == wavetank.Remove && who == s.host.ID && len(s.changes[0].voters) == 2
+	if etcd == nil || etcd.Leader() != etcd.ID() || order == wavetank.TakeSnapshot || leavesOne {
 		s.host.Refuse(request, 0)
 		return
 	}
