@@ -239,7 +239,7 @@ func (s *socket) close() {
 		waiting.abort()
 	}
 	s.isClosed = true
-	if len(s.inbox) > 0 || s.theirs == 0 || s.resetsAtClose {
+	if len(s.receiveBuffer) > 0 || s.theirs == 0 || s.resetsAtClose {
 		s.abort()
 	} else {
 		s.endStream()
@@ -317,9 +317,9 @@ func (s *socket) obstacle(direction int) int {
 
 func (s *socket) isReady(direction int) bool {
 	if direction == writing {
-		return s.isBroken || s.hasEnded || s.theirs != 0 && len(s.outbox) < bufferBytes
+		return s.isBroken || s.hasEnded || s.theirs != 0 && len(s.sendBuffer) < bufferBytes
 	}
-	return s.isBroken || len(s.inbox) > 0 || len(s.backlog) > 0 || s.isAtEnd() || s.stopsReading
+	return s.isBroken || len(s.receiveBuffer) > 0 || len(s.backlog) > 0 || s.isAtEnd() || s.stopsReading
 }
 
 func (s *socket) wake() {

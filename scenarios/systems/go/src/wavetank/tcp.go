@@ -2,7 +2,7 @@
 // timing: there is no congestion control, and its timers follow the scenario, so a healed network works at once.
 //
 // What a server writes in one turn leaves at the end of that turn. A message is one byte for its kind, and then
-// segments. A segment is the numbers of `head` and the size of its data, each as a varint, and then the data.
+// segments. A segment is the numbers of `header` and the size of its data, each as a varint, and then the data.
 package wavetank
 
 // #include <wavetank_system.h>
@@ -34,29 +34,29 @@ const (
 
 // The flags of a segment.
 const (
-	opens   = 1 << iota // its data is the addresses of both sockets
-	resets              // the sender has no such connection
-	ends                // no data follows
-	repeats             // it was sent before
-	lacks               // the answer to `repeats`: still more is missing
+	flagSYN           = 1 << iota // its data is the addresses of both sockets
+	flagRST                       // the sender has no such connection
+	flagFIN                       // no data follows
+	flagRetransmitted             // it was sent before
+	flagHasGap                    // the answer to a retransmission: still more is missing
 )
 
-// Places count the bytes of a stream. Its end counts as one more.
-type head struct {
-	flags    int64
-	to, from int64 // the numbers of the sockets
-	place    int64 // of its data
-	sent     int64 // the sender has sent all before this place,
-	received int64 // has received all before this one,
-	room     int64 // and takes data up to here
+// Sequence numbers count the bytes of a stream from 0. FIN counts as one more.
+type header struct {
+	flags     int64
+	to, from  int64 // the numbers of the sockets
+	sequence  int64 // of its data
+	sent      int64 // the sender has sent all before this number,
+	received  int64 // has received all before this one,
+	windowEnd int64 // and takes data up to here
 }
 
-func (h *head) fields() [7]*int64 {
-	return [...]*int64{&h.flags, &h.to, &h.from, &h.place, &h.sent, &h.received, &h.room}
+func (h *header) fields() [7]*int64 {
+	return [...]*int64{&h.flags, &h.to, &h.from, &h.sequence, &h.sent, &h.received, &h.windowEnd}
 }
 
 type segment struct {
-	head
+	header
 	data []byte
 }
 
@@ -92,16 +92,16 @@ type network struct {
 
 // The connections to one server.
 type link struct {
-	network  *network
-	peer     int
-	sockets  []*socket
-	touched  []*socket // they send a segment at the end of this turn
-	message  []byte
-	awaited  int   // sockets that wait for an acknowledgement
-	resendAt int64 // not later than that of any of these, unless the peer is silent
-	timeouts int   // since the last acknowledgement
-	probeAt  int64
-	heardAt  int64
+	network      *network
+	peer         int
+	sockets      []*socket
+	touched      []*socket // they send a segment at the end of this turn
+	message      []byte
+	awaited      int   // sockets that wait for an acknowledgement
+	retransmitAt int64 // not later than that of any of these, unless the peer is silent
+	timeouts     int   // since the last acknowledgement
+	probeAt      int64
+	heardAt      int64
 }
 
 type connection struct {
@@ -117,19 +117,19 @@ type connection struct {
 	bornAt       int64
 	spokeAt      int64
 
-	outbox            []byte // from `acked` on
-	acked, sent, room int64
-	hasEnded          bool  // nothing more is written
-	resendAt          int64 // 0: all that was sent is acknowledged
-	patience          int64
+	sendBuffer             []byte // from `acked` on
+	acked, sent, windowEnd int64
+	hasEnded               bool  // nothing more is written
+	retransmitAt           int64 // 0: all that was sent is acknowledged
+	rto                    int64 // retransmission timeout
 
-	inbox        []byte // up to `received`
-	early        []segment
-	received     int64
-	end          int64 // the place behind the end; 0 if it is not known
-	toldRoom     int64
-	stopsReading bool
-	lacks        bool
+	receiveBuffer []byte // up to `received`
+	outOfOrder    []segment
+	received      int64
+	end           int64 // the sequence number behind FIN; 0 if it is not known
+	advertisedEnd int64
+	stopsReading  bool
+	hasGap        bool
 }
 
 func least(a, b int64) int64 {
@@ -148,13 +148,13 @@ func (n *network) linkTo(peer int) *link {
 			return l
 		}
 	}
-	n.links = append(n.links, &link{network: n, peer: peer, resendAt: never, probeAt: never})
+	n.links = append(n.links, &link{network: n, peer: peer, retransmitAt: never, probeAt: never})
 	return n.links[len(n.links)-1]
 }
 
 func (s *socket) join(l *link) {
 	directory.sockets++
-	s.link, s.ours, s.bornAt, s.room = l, directory.sockets, faketime, bufferBytes
+	s.link, s.ours, s.bornAt, s.windowEnd = l, directory.sockets, faketime, bufferBytes
 	s.network.sockets[s.ours] = s
 	l.sockets = append(l.sockets, s)
 	l.probeAt = least(l.probeAt, faketime+scaled(s.network.host.ElectionTimeoutMax))
@@ -183,7 +183,7 @@ func (s *socket) leave(problem syscall.Errno) {
 func (s *socket) abort() {
 	if s.link != nil && s.theirs != 0 {
 		s.sendNew(false)
-		s.link.add(head{flags: resets, to: s.theirs, from: s.ours}, nil)
+		s.link.add(header{flags: flagRST, to: s.theirs, from: s.ours}, nil)
 	}
 	s.leave(0)
 }
@@ -204,9 +204,9 @@ func (s *socket) takeProblem() int {
 
 func (s *socket) read(to []byte) int {
 	switch {
-	case len(s.inbox) > 0:
-		size := copy(to, s.inbox)
-		if s.inbox = s.inbox[size:]; s.ownRoom() >= s.toldRoom+bufferBytes/2 {
+	case len(s.receiveBuffer) > 0:
+		size := copy(to, s.receiveBuffer)
+		if s.receiveBuffer = s.receiveBuffer[size:]; s.ownWindowEnd() >= s.advertisedEnd+bufferBytes/2 {
 			s.touch()
 		}
 		return size
@@ -218,10 +218,10 @@ func (s *socket) read(to []byte) int {
 	return failure(syscall.EAGAIN)
 }
 
-func (s *socket) ownRoom() int64 { return s.received - int64(len(s.inbox)) + bufferBytes }
+func (s *socket) ownWindowEnd() int64 { return s.received - int64(len(s.receiveBuffer)) + bufferBytes }
 
 func (s *socket) write(data []byte) int {
-	size := int(least(int64(len(data)), bufferBytes-int64(len(s.outbox))))
+	size := int(least(int64(len(data)), bufferBytes-int64(len(s.sendBuffer))))
 	switch {
 	case s.problem != 0 && !s.isAtEnd():
 		return s.takeProblem()
@@ -230,24 +230,24 @@ func (s *socket) write(data []byte) int {
 	case size == 0 && len(data) > 0:
 		return failure(syscall.EAGAIN)
 	}
-	s.outbox = append(s.outbox, data[:size]...)
+	s.sendBuffer = append(s.sendBuffer, data[:size]...)
 	s.touch()
 	return size
 }
 
 func (s *socket) endStream() {
 	if !s.hasEnded {
-		s.hasEnded, s.outbox = true, append(s.outbox, 0) // stands for the end
+		s.hasEnded, s.sendBuffer = true, append(s.sendBuffer, 0) // stands for the end
 		s.touch()
 	}
-	if s.isClosed && len(s.outbox) == 0 {
+	if s.isClosed && len(s.sendBuffer) == 0 {
 		s.leave(0)
 	}
 }
 
 // ---- Sending ----
 
-func (l *link) add(h head, data []byte) {
+func (l *link) add(h header, data []byte) {
 	if len(l.message) >= segmentBytes {
 		l.send()
 	}
@@ -267,75 +267,75 @@ func (l *link) send() {
 	}
 }
 
-// Sends the stream from `place` to `until`.
-func (s *socket) put(flags int64, place, until int64) {
-	data := s.outbox[place-s.acked : until-s.acked]
+// Sends the stream from `sequence` to `until`.
+func (s *socket) put(flags int64, sequence, until int64) {
+	data := s.sendBuffer[sequence-s.acked : until-s.acked]
 	if s.theirs == 0 {
-		flags, data = opens, append(append(data, s.local.ip[:]...), s.remote.ip[:]...)
+		flags, data = flagSYN, append(append(data, s.local.ip[:]...), s.remote.ip[:]...)
 		data = binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(data, s.local.port), s.remote.port)
-	} else if s.hasEnded && len(data) > 0 && until == s.acked+int64(len(s.outbox)) {
-		flags, data = flags|ends, data[:len(data)-1]
+	} else if s.hasEnded && len(data) > 0 && until == s.acked+int64(len(s.sendBuffer)) {
+		flags, data = flags|flagFIN, data[:len(data)-1]
 	}
 	received := s.received
 	if s.isAtEnd() {
 		received++
 	}
-	if s.lacks {
-		flags |= lacks
+	if s.hasGap {
+		flags |= flagHasGap
 	}
-	s.lacks, s.toldRoom, s.spokeAt = false, s.ownRoom(), faketime
-	s.link.add(head{flags, s.theirs, s.ours, place, s.sent, received, s.toldRoom}, data)
+	s.hasGap, s.advertisedEnd, s.spokeAt = false, s.ownWindowEnd(), faketime
+	s.link.add(header{flags, s.theirs, s.ours, sequence, s.sent, received, s.advertisedEnd}, data)
 }
 
 // Sends at least an acknowledgement.
 func (s *socket) sendNew(isPromise bool) {
-	stop := least(s.acked+int64(len(s.outbox)), s.room)
+	stop := least(s.acked+int64(len(s.sendBuffer)), s.windowEnd)
 	for isFirst := true; isFirst || s.sent < stop; isFirst = false {
-		place := s.sent
-		s.sent = least(stop, place+segmentBytes)
-		s.put(0, place, s.sent)
-		if isPromise && s.sent > place {
+		sequence := s.sent
+		s.sent = least(stop, sequence+segmentBytes)
+		s.put(0, sequence, s.sent)
+		if isPromise && s.sent > sequence {
 			s.link.message[0] = withReply
 		}
 	}
-	if s.resendAt == 0 && (s.sent > s.acked || s.theirs == 0) {
+	if s.retransmitAt == 0 && (s.sent > s.acked || s.theirs == 0) {
 		s.link.awaited++
-		s.patience = scaled(s.network.host.HeartbeatInterval)
-		s.resendAt = faketime + s.patience
-		s.link.resendAt = least(s.link.resendAt, s.resendAt)
+		s.rto = scaled(s.network.host.HeartbeatInterval)
+		s.retransmitAt = faketime + s.rto
+		s.link.retransmitAt = least(s.link.retransmitAt, s.retransmitAt)
 	}
 }
 
 func (s *socket) expectNothing() {
-	if s.resendAt != 0 {
-		s.resendAt = 0
+	if s.retransmitAt != 0 {
+		s.retransmitAt = 0
 		if s.link.awaited--; s.link.awaited == 0 {
-			s.link.resendAt = never
+			s.link.retransmitAt = never
 		}
 	}
 }
 
 // A silent peer gets the segments of one socket only. Some libraries open a connection for each heartbeat.
-func (l *link) resend() {
-	patienceMax, isSilent := scaled(l.network.host.ElectionTimeoutMin/2), l.timeouts >= 4
-	l.resendAt = never
-	hasResent := false
+func (l *link) retransmit() {
+	rtoMax, isSilent := scaled(l.network.host.ElectionTimeoutMin/2), l.timeouts >= 4
+	l.retransmitAt = never
+	hasRetransmitted := false
 	for _, s := range l.sockets {
-		if s.resendAt != 0 && s.resendAt <= faketime && !(isSilent && hasResent) {
-			s.put(repeats, s.acked, least(s.sent, s.acked+trialBytes))
-			s.patience = least(2*s.patience, patienceMax)
-			s.resendAt, hasResent = faketime+s.patience, true
+		if s.retransmitAt != 0 && s.retransmitAt <= faketime && !(isSilent && hasRetransmitted) {
+			s.put(flagRetransmitted, s.acked, least(s.sent, s.acked+trialBytes))
+			s.rto = least(2*s.rto, rtoMax)
+			s.retransmitAt, hasRetransmitted = faketime+s.rto, true
 		}
-		if s.resendAt > faketime {
-			l.resendAt = least(l.resendAt, s.resendAt)
+		if s.retransmitAt > faketime {
+			l.retransmitAt = least(l.retransmitAt, s.retransmitAt)
 		}
 	}
-	if hasResent {
+	if hasRetransmitted {
 		l.timeouts++
 	}
 }
 
-// An idle socket repeats its acknowledgement. So it learns of the peer's restart, and the peer of room for data.
+// An idle socket repeats its acknowledgement. So it learns of the peer's restart, and the peer of an open window.
 func (l *link) probe() {
 	interval := scaled(l.network.host.ElectionTimeoutMax)
 	l.probeAt = faketime + interval
@@ -345,7 +345,7 @@ func (l *link) probe() {
 	for _, s := range turn {
 		if faketime-l.heardAt > silenceMax && faketime-s.bornAt > silenceMax {
 			s.leave(syscall.ETIMEDOUT)
-		} else if s.resendAt == 0 && faketime-s.spokeAt >= interval/2 {
+		} else if s.retransmitAt == 0 && faketime-s.spokeAt >= interval/2 {
 			s.touch()
 		}
 	}
@@ -370,8 +370,8 @@ func (n *network) beginTurn() {
 func (n *network) endTurn(promptPromise, allPromise bool) {
 	n.due = n.passDeadlines()
 	for _, l := range n.links {
-		if l.resendAt <= faketime {
-			l.resend()
+		if l.retransmitAt <= faketime {
+			l.retransmit()
 		}
 		for _, s := range l.touched {
 			if s.isTouched = false; s.link != nil {
@@ -380,7 +380,7 @@ func (n *network) endTurn(promptPromise, allPromise bool) {
 		}
 		l.touched = l.touched[:0]
 		l.send()
-		n.due = least(n.due, least(l.resendAt, l.probeAt))
+		n.due = least(n.due, least(l.retransmitAt, l.probeAt))
 	}
 }
 
@@ -393,11 +393,11 @@ func (n *network) receive(from int, message []byte) {
 		s := n.sockets[got.to]
 		isKnown := s != nil && (s.theirs == got.from || s.theirs == 0)
 		switch {
-		case got.flags&opens != 0 && n.accept(l, got):
-		case got.flags&resets == 0 && isKnown:
+		case got.flags&flagSYN != 0 && n.accept(l, got):
+		case got.flags&flagRST == 0 && isKnown:
 			s.receive(got)
-		case got.flags&resets == 0:
-			l.add(head{flags: resets, to: got.from, from: got.to}, nil)
+		case got.flags&flagRST == 0:
+			l.add(header{flags: flagRST, to: got.from, from: got.to}, nil)
 		case isKnown && s.theirs == 0:
 			l.onAnswer()
 			s.leave(syscall.ECONNREFUSED)
@@ -410,7 +410,7 @@ func (n *network) receive(from int, message []byte) {
 
 func (l *link) onAnswer() {
 	if l.timeouts > 0 {
-		l.timeouts, l.resendAt = 0, faketime
+		l.timeouts, l.retransmitAt = 0, faketime
 	}
 }
 
@@ -434,7 +434,7 @@ func (n *network) accept(l *link, got segment) bool {
 
 func (s *socket) receive(got segment) {
 	listener := s.network.listeners[s.local.port]
-	if s.isHalfOpen && listener == nil || s.isClosed && got.place+int64(len(got.data)) > s.received && len(got.data) > 0 {
+	if s.isHalfOpen && listener == nil || s.isClosed && got.sequence+int64(len(got.data)) > s.received && len(got.data) > 0 {
 		s.abort()
 		return
 	}
@@ -442,20 +442,20 @@ func (s *socket) receive(got segment) {
 		s.isHalfOpen, listener.backlog = false, append(listener.backlog, s)
 		listener.wake()
 	}
-	if got.room > s.room {
-		if s.sent == s.room {
+	if got.windowEnd > s.windowEnd {
+		if s.sent == s.windowEnd {
 			s.touch()
 		}
-		s.room = got.room
+		s.windowEnd = got.windowEnd
 	}
 	if s.theirs == 0 || got.received > s.acked {
 		s.takeAcknowledgement(got)
 	}
-	if len(got.data) > 0 || got.flags&ends != 0 {
+	if len(got.data) > 0 || got.flags&flagFIN != 0 {
 		s.takeData(got)
 	}
 	s.wake()
-	if s.isClosed && len(s.outbox) == 0 {
+	if s.isClosed && len(s.sendBuffer) == 0 {
 		if s.isTouched {
 			s.sendNew(false)
 		}
@@ -465,12 +465,12 @@ func (s *socket) receive(got segment) {
 
 func (s *socket) takeAcknowledgement(got segment) {
 	isNew := s.theirs == 0
-	s.theirs, s.outbox, s.acked = got.from, s.outbox[got.received-s.acked:], got.received
+	s.theirs, s.sendBuffer, s.acked = got.from, s.sendBuffer[got.received-s.acked:], got.received
 	s.link.onAnswer()
 	if s.acked == s.sent {
 		s.expectNothing()
-	} else if s.resendAt = faketime + s.patience; got.flags&lacks != 0 {
-		s.put(repeats, s.acked, least(s.sent, s.acked+segmentBytes))
+	} else if s.retransmitAt = faketime + s.rto; got.flags&flagHasGap != 0 {
+		s.put(flagRetransmitted, s.acked, least(s.sent, s.acked+segmentBytes))
 	}
 	if isNew {
 		s.touch()
@@ -479,20 +479,20 @@ func (s *socket) takeAcknowledgement(got segment) {
 
 func (s *socket) takeData(got segment) {
 	s.askedIn, s.network.gotAnswer = calls, s.network.gotAnswer || !s.isAccepted
-	if got.flags&ends != 0 {
-		s.end = got.place + int64(len(got.data)) + 1
+	if got.flags&flagFIN != 0 {
+		s.end = got.sequence + int64(len(got.data)) + 1
 	}
-	at := len(s.early)
-	for s.early = append(s.early, got); at > 0 && s.early[at-1].place > got.place; at-- {
-		s.early[at], s.early[at-1] = s.early[at-1], got
+	at := len(s.outOfOrder)
+	for s.outOfOrder = append(s.outOfOrder, got); at > 0 && s.outOfOrder[at-1].sequence > got.sequence; at-- {
+		s.outOfOrder[at], s.outOfOrder[at-1] = s.outOfOrder[at-1], got
 	}
-	for ; len(s.early) > 0 && s.early[0].place <= s.received; s.early = s.early[1:] {
-		if data, known := s.early[0].data, s.received-s.early[0].place; known < int64(len(data)) {
-			s.inbox = append(s.inbox, data[known:]...)
+	for ; len(s.outOfOrder) > 0 && s.outOfOrder[0].sequence <= s.received; s.outOfOrder = s.outOfOrder[1:] {
+		if data, known := s.outOfOrder[0].data, s.received-s.outOfOrder[0].sequence; known < int64(len(data)) {
+			s.receiveBuffer = append(s.receiveBuffer, data[known:]...)
 			s.received += int64(len(data)) - known
 		}
 	}
-	s.lacks = got.flags&repeats != 0 && s.received < got.sent && !s.isAtEnd()
+	s.hasGap = got.flags&flagRetransmitted != 0 && s.received < got.sent && !s.isAtEnd()
 	s.touch()
 }
 
@@ -508,14 +508,14 @@ func describeSegments(message []byte) string {
 			part = strings.TrimSpace(fmt.Sprintf("data:%d %.40s", len(s.data), word.Find(s.data)))
 		}
 		switch {
-		case s.flags&opens != 0:
+		case s.flags&flagSYN != 0:
 			part = fmt.Sprint("connect:", binary.BigEndian.Uint16(s.data[10:]))
-		case s.flags&resets != 0:
+		case s.flags&flagRST != 0:
 			part = "reset"
-		case s.flags&ends != 0:
+		case s.flags&flagFIN != 0:
 			part += " end"
 		}
-		if s.flags&repeats != 0 {
+		if s.flags&flagRetransmitted != 0 {
 			part += " again"
 		}
 		parts = append(parts, part)
