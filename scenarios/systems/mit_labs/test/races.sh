@@ -1,6 +1,6 @@
 #!/bin/bash
-# races.sh WAVETANK [FIRST_SEED]: the swarm finds races between a check and the act that relies on it within 500 seeds.
-# The races are model-written. One library has them all; the variable RACE chooses.
+# races.sh WAVETANK [FIRST_SEED]: the swarm finds races between a check and the act that relies on it within 500 seeds,
+# and names their lines. The races are model-written. One library has them all; the variable RACE chooses.
 set -euo pipefail
 program=$(realpath "$1")
 first=${2:-1}
@@ -31,9 +31,13 @@ sed -i '/^func (rf \*Raft) replicateTo(/,/return/s#if rf.state != Leader#if race
 places[send]='(at its start in broadcast|before it locks a mutex in replicateTo)'
 "$kit/build.sh" raft1 lib.so
 
+# A goroutine may also get into a gap by waiting for the mutex. The story of such a seed has no hold-up to name.
 for name in start vote win append apply install send; do
-    RACE=$name ends 1 run --swarm --system ./lib.so --seeds "$first..$((first + 499))" --jobs 1 --stop-on-failure
-    tr -s ' \n' ' ' <out >err
-    says "has held up a goroutine for [^;]* ${places[$name]}[^;]*; meanwhile: "
-    echo "$name: $(head -n 1 out)"
+    for ((seed = first; ; seed++)); do
+        RACE=$name ends 1 run --swarm --system ./lib.so --seeds "$seed..$((first + 499))" --jobs 1 --stop-on-failure
+        seed=$(sed -n 's/^FAILED swarm, seed \([0-9]*\).*/\1/p' out err)
+        echo "$name: seed $seed fails"
+        sed 's/ event [0-9]*$//' out | tr -s ' \n' ' ' >story
+        ! grep -qE "has held up a goroutine for [^;]* ${places[$name]}[^;]*; meanwhile: " story || break
+    done
 done
