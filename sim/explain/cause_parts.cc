@@ -157,7 +157,8 @@ void tell_held_goroutines(Teller& teller) {
     };
     tell(2, Teller::Main, [](const auto& held) { return held.is_gap && held.outlasts_role; });
     tell(3, Teller::Main, [](const auto& held) { return held.is_gap; });
-    tell(3, Teller::Detail, [](const auto& held) { return held.outlasts_role; });
+    tell(3, Teller::Detail,
+         [&](const auto& held) { return held.outlasts_role && teller.names(held.server); });
     tell(1, Teller::Detail, [&](const auto& held) { return teller.names(held.server); });
 }
 

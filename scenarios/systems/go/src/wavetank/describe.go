@@ -39,7 +39,11 @@ func inWords(value reflect.Value, depth int) string {
 		}
 		return "{" + strings.Join(parts, " ") + "}"
 	case reflect.String:
-		return fmt.Sprintf("%.24q", value.String())
+		text := fmt.Sprintf("%.24q", value.String())
+		if len(text) > 40 { // binary data
+			return fmt.Sprintf("[%d]", value.Len())
+		}
+		return text
 	case reflect.Chan, reflect.Func, reflect.UnsafePointer:
 		return `""`
 	}
