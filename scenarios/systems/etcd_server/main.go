@@ -41,11 +41,14 @@ type server struct {
 // What `etcdctl member list` would tell the operator.
 var newestMembers members
 
+// The servers that have ever saved a term in this run.
+var hasSaved map[int]bool
+
 const serversMax = 64
 
 func init() {
 	wavetank.Start = start
-	wavetank.BeginRun = func() { newestMembers, wal.SegmentSizeBytes = members{}, 0 }
+	wavetank.BeginRun = func() { newestMembers, hasSaved, wal.SegmentSizeBytes = members{}, map[int]bool{}, 0 }
 	wavetank.OwnSocketsAndFiles, wavetank.ElectionTimeoutMin = true, electionTimeout
 	wavetank.ReplacesUselessLeaders, wavetank.CompletesOrders = true, true
 	wavetank.NoOldIDs = true // etcd remembers a removed member for ever
@@ -136,6 +139,10 @@ func (s *server) newEtcd(config etcdserver.ServerConfig) *etcdserver.EtcdServer 
 
 func (s *server) run() {
 	config := s.settings()
+	// After a crash in its first start, etcd may find a log without members. The operator then begins anew.
+	if !hasSaved[s.host.ID] && wal.Exist(config.WALDir()) {
+		must(0, os.RemoveAll(config.DataDir))
+	}
 	etcd := s.newEtcd(config)
 	s.follow(etcd, s.host)
 	etcd.Start()

@@ -71,18 +71,19 @@ func (v *view) follow(etcd *etcdserver.EtcdServer, host *wavetank.Host) {
 		saved: *field[raftpb.HardState](memory, "hardState"),
 	}
 	v.commit = v.saved.Commit
-	*node, *storage = followedNode{*node, v, uint64(host.Servers)}, followedStorage{*storage, v}
+	*node, *storage = followedNode{*node, v, uint64(host.Servers)}, followedStorage{*storage, v, host.ID}
 }
 
 type followedStorage struct {
 	etcdserver.Storage
 	view *view
+	id   int
 }
 
 func (s followedStorage) Save(state raftpb.HardState, entries []raftpb.Entry) error {
 	err := s.Storage.Save(state, entries)
 	if err == nil && !raft.IsEmptyHardState(state) {
-		s.view.saved = state
+		s.view.saved, hasSaved[s.id] = state, true
 	}
 	return err
 }
