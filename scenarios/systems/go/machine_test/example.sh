@@ -14,6 +14,15 @@ ends 0 new system --language go mine && says test-sockets
 make -s -C mine libsockets.so BUILD_GO="$kit/build.sh"
 ends 0 run --swarm --system mine/libsockets.so --seeds "1..$2" --jobs 1
 ends 0 run --swarm --system mine/libsockets.so --seeds 1..2 --jobs 1 --check-determinism
+cat >narrow.textproto <<'END'
+story: "A restarted follower catches up, although a large batch would take longer than its election timeout."
+network { bytes_per_second: 20000 }
+clients { count: 2 think { constant: "20ms" } }
+step { at: "1s" crash { target { random_followers: 1 } } }
+duration: "20s"
+liveness { caught_up_within: "120s" }
+END
+ends 0 run narrow.textproto --system mine/libsockets.so --seed 2
 
 sed -i '/s.file.Sync()/d' mine/sockets/storage.go
 "$kit/build.sh" mine/sockets unsynced.so

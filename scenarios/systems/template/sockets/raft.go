@@ -65,6 +65,7 @@ type peer struct {
 	connection         net.Conn
 	client             *rpc.Client // nil without a connection
 	wake               chan bool
+	batchBytes         int // falls if calls take long, because the peer hears no heartbeat meanwhile
 	next, match, voted int // `voted`: the last term in which it has answered RequestVote
 }
 
@@ -85,7 +86,7 @@ func StartRaft(config Config) *Raft {
 	go rpc.Accept(listener)
 	for i, address := range config.Addresses {
 		if i+1 != config.ID {
-			r.peers = append(r.peers, &peer{address: address, wake: make(chan bool, 1)})
+			r.peers = append(r.peers, &peer{address: address, wake: make(chan bool, 1), batchBytes: 1 << 10})
 		}
 	}
 	r.waitForLeader()
@@ -171,7 +172,14 @@ func (r *Raft) talkTo(p *peer) {
 		pause := time.NewTimer(r.config.Heartbeat)
 		if method, request := r.nextCall(p); method != "" {
 			var reply Reply
-			if p.call(method, request, &reply, 10*r.config.ElectionMax) != nil {
+			began := time.Now()
+			err := p.call(method, request, &reply, 10*r.config.ElectionMax)
+			if time.Since(began) > r.config.ElectionMin/2 {
+				p.batchBytes /= 2
+			} else if len(request.Entries) > 0 && p.batchBytes < 16<<10 {
+				p.batchBytes += 64
+			}
+			if err != nil {
 				<-pause.C
 				continue
 			}
@@ -215,7 +223,7 @@ func (r *Raft) nextCall(p *peer) (string, Request) {
 		return "", request
 	}
 	request.Index, request.IndexTerm = p.next-1, r.log[p.next-1].Term
-	for at, bytes := p.next, 0; at <= r.last() && bytes < 16<<10; at++ {
+	for at, bytes := p.next, 0; at <= r.last() && bytes <= p.batchBytes; at++ {
 		request.Entries = append(request.Entries, r.log[at])
 		bytes += len(r.log[at].Command)
 	}
