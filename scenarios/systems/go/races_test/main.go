@@ -65,9 +65,23 @@ func (s *server) watch(name string, deed func()) {
 	go func() {
 		for {
 			time.Sleep(10 * time.Millisecond)
+			fillCache(name)
 			s.measure(name, deed)
 		}
 	}()
+}
+
+var cache = map[string]int{"": 0}
+
+// Like many libraries, this walks over a map only in the first run of a process.
+func fillCache(name string) {
+	if cache[name] == 0 {
+		size := 0
+		for range cache {
+			size++
+		}
+		cache[name] = size
+	}
 }
 
 func (s *server) measure(name string, deed func()) {

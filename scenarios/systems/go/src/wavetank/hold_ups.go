@@ -59,10 +59,36 @@ type holdUp struct {
 
 // The hold-ups of one server.
 type holdUps struct {
-	held    []holdUp
-	count   uint64
-	calmAt  int64  // none begins from then on until all have ended, so that Wavetank sees the whole state again
-	watcher uint64 // the goroutine that is in Watch, which is never held
+	held         []holdUp
+	count, draws uint64
+	calmAt       int64  // none begins from then on until all have ended, so that Wavetank sees the whole state again
+	watcher      uint64 // the goroutine that is in Watch, which is never held
+}
+
+// The mutexes that the running goroutine has unlocked since it last waited.
+var released struct {
+	goroutine, turn uint64
+	locks           []*sync.Mutex
+}
+
+const releasedMax = 256
+
+func hasJustReleased(goroutine uint64, lock *sync.Mutex) bool {
+	if released.goroutine != goroutine || released.turn != calls {
+		released.goroutine, released.turn, released.locks = goroutine, calls, released.locks[:0]
+	}
+	for _, each := range released.locks {
+		if each == lock {
+			return true
+		}
+	}
+	return false
+}
+
+func noteRelease(goroutine uint64, lock *sync.Mutex) {
+	if !hasJustReleased(goroutine, lock) && len(released.locks) < releasedMax {
+		released.locks = append(released.locks, lock)
+	}
 }
 
 // Called at the beginning of each turn.
@@ -82,7 +108,7 @@ func before(lock unsafe.Pointer, stack [3]uintptr) {
 	deed := locks
 	if lock == nil {
 		deed = sends
-	} else if lastRelease == (release{(*sync.Mutex)(lock), goroutine, calls}) {
+	} else if hasJustReleased(goroutine, (*sync.Mutex)(lock)) {
 		deed = locksAgain
 	}
 	if at := chosenPlace(deed, stack); at != nil {
@@ -116,6 +142,12 @@ func chosenPlace(deed int, stack [3]uintptr) *place {
 		return nil
 	}
 	return at
+}
+
+// Not from the numbers for select and maps, of which the first run of a process may draw more than later ones.
+func (h *Host) drawForHoldUp() uint64 {
+	h.holdUps.draws++
+	return mixed(mixed(runSeed+uint64(h.machine.pid))+h.holdUps.draws) >> 8
 }
 
 func mixed(x uint64) uint64 {
@@ -160,7 +192,7 @@ func (h *Host) holdUp(at *place) {
 			return
 		}
 	}
-	bits := virtualRand64()
+	bits := h.drawForHoldUp()
 	if bits%2 == 0 || faketime >= own.calmAt || asked.places == 0 || h.dead {
 		return
 	}
@@ -182,7 +214,7 @@ func (h *Host) holdUp(at *place) {
 // After a change of term or role, what a held goroutine has checked is false. So half of them go on at once.
 func (h *Host) hurryHoldUps(hasChanged bool) {
 	for _, each := range h.holdUps.held {
-		if (virtualBefore == nil || hasChanged && virtualRand64()%2 == 0) && each.timer.Stop() {
+		if (virtualBefore == nil || hasChanged && h.drawForHoldUp()%2 == 0) && each.timer.Stop() {
 			each.timer.Reset(1)
 		}
 	}

@@ -54,17 +54,12 @@ func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
 	}
 }
 
-type release struct {
-	lock            *sync.Mutex
-	goroutine, turn uint64
-}
-
-var lastRelease release
-
 // A goroutine may unlock what another one has locked.
 func releaseLock(lock *sync.Mutex, isShared bool) {
 	found, last, goroutine := -1, len(claims)-1, virtualGoroutine()
-	lastRelease = release{lock, goroutine, calls}
+	if virtualBefore != nil {
+		noteRelease(goroutine, lock)
+	}
 	if last >= 0 && claims[last].lock == lock && claims[last].goroutine == goroutine { // the usual case
 		claims = claims[:last]
 		return
