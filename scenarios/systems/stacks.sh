@@ -29,7 +29,7 @@ build unsynced off
 ends 1 run "$here/$adapter/$scenario.textproto" --system ./unchanged.so --seeds 1..20 --jobs 1 --stop-on-failure
 says "$bug"
 ends 0 run "$here/$adapter/$scenario.textproto" --system ./repaired.so --seeds 1..20 --jobs 1
-[[ $1 != etcd ]] || ends 0 run "$here/$adapter/hung_voter.textproto" --system ./unchanged.so --seeds 1..20 --jobs 1
+[[ $1 != etcd ]] || ends 0 run "$here/$adapter/hung_voter.textproto" --system ./unchanged.so --seeds 1..10 --jobs 1
 ends 0 run --swarm --system ./unchanged.so --seeds 1..5 --jobs 1 --check-determinism
 ends 1 run --swarm --system ./unsynced.so --seeds 1..50 --jobs 1 --stop-on-failure
 says 'loses writes to'

@@ -232,7 +232,9 @@ func (s *server) add(inTime context.Context, etcd *etcdserver.EtcdServer, member
 	voters, term := s.changes[0].voters, s.saved.Term
 	_, err := etcd.AddMember(inTime, member)
 	if err == membership.ErrTooManyLearners {
-		member.IsLearner = false
+		// With this check, etcd adds a voter only while all others are connected.
+		member.IsLearner, etcd.Cfg.StrictReconfigCheck = false, true
+		defer func() { etcd.Cfg.StrictReconfigCheck = false }()
 		_, err = etcd.AddMember(inTime, member)
 		return err
 	}
