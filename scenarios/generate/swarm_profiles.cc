@@ -11,9 +11,9 @@ std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 255, 236, 8, draw_nemesis},
+        {"mixed faults", 263, 236, 8, draw_nemesis},
         {"changes behind entries",
-         20,
+         12,
          0,
          0,
          draw_changes_behind_entries,

@@ -53,7 +53,7 @@ void draw_overload(Draws& draws, Setup* setup) {
         {.after = seconds(2),
          .action = ChangeLinks{.change = LinkChange::Clog, .from = all, .to = all, .lasts = lasts},
          .label = "step 1"});
-    setup->duration = seconds(8) + lasts * 2;
+    setup->duration = std::min(seconds(8) + lasts * 2, seconds(10));
     setup->liveness.throughput_period = seconds(1);
 }
 
