@@ -140,6 +140,10 @@ struct DiskChange {
     bool in_one_commit = false;     // Fail: each commit counts DiskErrors::only_call anew
 };
 
+inline bool needs_sqlite(const DiskChange& change) {
+    return facts_of(change.kind).needs_sqlite || change.errors.open || change.errors.remove;
+}
+
 // Whether a server may start from its disk. All states except Sound are permanent: the operator
 // must replace the server, because acknowledged data may be missing.
 enum class DiskState : uint8_t {

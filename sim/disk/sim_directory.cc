@@ -40,7 +40,7 @@ class SimulatedFile final : public FileDirectory::File {
 }  // namespace
 
 Result<FileDirectory::FileRef> SimDirectory::open(const std::string& name) {
-    SimDisk::FileRef file = disk_.open(prefix_ + name, false);
+    SimDisk::FileRef file = disk_.open_fails() ? nullptr : disk_.open(prefix_ + name, false);
     if (!file) return *error_of(Status::Failed, "open", name);
     return FileRef(std::make_shared<SimulatedFile>(disk_, std::move(file), name));
 }
@@ -48,7 +48,7 @@ Result<FileDirectory::FileRef> SimDirectory::open(const std::string& name) {
 // Both kinds of zeros are the same here. They are not synced, so a crash can remove or truncate the
 // file until the caller has synced it and the directory.
 void SimDirectory::fill(const std::string& name, uint64_t bytes, Zeros) {
-    if (disk_.exists(prefix_ + name)) return;
+    if (disk_.exists(prefix_ + name) || disk_.open_fails()) return;
     const SimDisk::FileRef file = disk_.open(prefix_ + name, true);
     if (file) (void)disk_.write(*file, 0, std::string(bytes, '\0'));
 }

@@ -91,7 +91,7 @@ SimDisk::FileRef SimDisk::open(const std::string& name, bool create) {
 }
 
 SimDisk::Status SimDisk::remove(const std::string& name) {
-    if (!alive()) return Status::Failed;
+    if (!alive() || counted(errors_.remove_fails())) return Status::Failed;
     return names_.erase(name) > 0 ? listed(Status::Ok, "removes", name) : Status::NotFound;
 }
 

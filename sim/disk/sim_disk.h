@@ -87,6 +87,8 @@ class SimDisk {
     // Calls of these kinds fail until fail() is called with other values.
     using Errors = DiskErrors;
     void fail(const Errors& errors) { errors_.set(errors); }
+    // For a storage, before it opens a file. Those who only look at the disk are not affected.
+    bool open_fails() { return counted(errors_.open_fails()); }
     // The maximum size of all files together. Nothing: no limit.
     void limit(std::optional<uint64_t> bytes_max) { bytes_max_ = bytes_max; }
     bool is_limited() const { return bytes_max_.has_value(); }

@@ -190,7 +190,7 @@ struct SimVfsCalls {
         if (name == nullptr) return SQLITE_CANTOPEN;  // temporary files are kept in memory
         SimVfs::Registered& self = registered(vfs);
         const bool creates = (flags & SQLITE_OPEN_CREATE) != 0;
-        SimDisk::FileRef file = self.disk->open(name, creates);
+        SimDisk::FileRef file = self.disk->open_fails() ? nullptr : self.disk->open(name, creates);
         if (!file) return SQLITE_CANTOPEN;
         std::weak_ptr<SimLocks>& known = self.locks[file.get()];
         std::shared_ptr<SimLocks> locks = known.lock();

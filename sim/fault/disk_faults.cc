@@ -81,7 +81,7 @@ bool Faults::can_change(uint32_t position, const DiskChange& change) const {
     if (clone && (change.from == position || !world_.node(change.from).capabilities().has_files)) {
         return false;
     }
-    return world_.node(position).capabilities().has_files || !facts_of(change.kind).needs_sqlite;
+    return world_.node(position).capabilities().has_files || !needs_sqlite(change);
 }
 
 OngoingFaults::Fault Faults::disturb_disk(uint32_t position, const DiskChange& change) {

@@ -59,26 +59,6 @@ bool OngoingFaults::end_all(const Place& place) {
     return true;
 }
 
-// A disk has one set of errors. So those that last are added up, and they hide a single one.
-void OngoingFaults::settle_disk(uint32_t position, const std::vector<Ongoing>& left) {
-    (void)world_.change_disk(position, {.kind = DiskChangeKind::Mend});
-    std::optional<DiskErrors> lasting;
-    for (const Ongoing& each : left) {
-        DiskChange change = std::get<DiskChange>(each.effect);
-        if (change.kind == DiskChangeKind::Fail) {
-            DiskErrors& errors = change.errors;
-            if (lasting && errors.only_call > 0) continue;
-            if (lasting) {
-                errors.read |= lasting->read;
-                errors.write |= lasting->write;
-                errors.sync |= lasting->sync;
-            }
-            if (errors.only_call == 0) lasting = errors;
-        }
-        (void)world_.change_disk(position, change);
-    }
-}
-
 void OngoingFaults::settle(const Place& place, const std::vector<Ongoing>& left) {
     const bool any = !left.empty();
     const Network::Direction link{place.from, place.to};
@@ -95,7 +75,10 @@ void OngoingFaults::settle(const Place& place, const std::vector<Ongoing>& left)
             any ? world_.stall_disk(position) : world_.release_disk(position);
             return;
         case Kind::DiskDisturbed:
-            return settle_disk(position, left);
+            (void)world_.change_disk(position, {.kind = DiskChangeKind::Mend});
+            for (const Ongoing& each : left)
+                (void)world_.change_disk(position, std::get<DiskChange>(each.effect));
+            return;
         case Kind::ClockFrozen:
             if (any == world_.node(position).clock().frozen()) return;
             any ? world_.freeze_clock(position) : world_.unfreeze_clock(position);

@@ -136,7 +136,8 @@ std::optional<Recovered> LibraryServer::recover() {
 
 std::optional<Error> LibraryServer::change_disk(const DiskChange& change, HostedServer*) {
     if (change.kind == DiskChangeKind::Fail) errors_.set(change.errors);
-    if (change.kind == DiskChangeKind::Fill) errors_.set({.write = true});
+    if (change.kind == DiskChangeKind::Fill)
+        errors_.set({.write = true, .fault = change.errors.fault});
     if (change.kind == DiskChangeKind::Rot) changes_bits_ = true;
     if (change.kind == DiskChangeKind::Mend) {
         errors_.set({});

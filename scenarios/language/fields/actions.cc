@@ -111,6 +111,8 @@ void list_fields(const Fields& f, const ChangeDisk& of) {
         f("read", error(&SimDisk::Errors::read));
         f("write", error(&SimDisk::Errors::write));
         f("sync", error(&SimDisk::Errors::sync));
+        f("open", error(&SimDisk::Errors::open));
+        f("remove", error(&SimDisk::Errors::remove));
         f("only_call", error(&SimDisk::Errors::only_call));
         f("in_one_commit", change(&DiskChange::in_one_commit));
     } else {
@@ -184,8 +186,7 @@ inline void check_fields(const Block& block, ChangeMembership* change) {
 
 inline void check_fields(const Block& block, ChangeDisk* change) {
     const DiskChange& what = change->change;
-    const SimDisk::Errors& errors = what.errors;
-    if (what.kind == DiskChangeKind::Fail && !errors.read && !errors.write && !errors.sync) {
+    if (what.kind == DiskChangeKind::Fail && !what.errors.any()) {
         block.error("fail_disk fails nothing; give read: true, write: true or sync: true");
     }
     if (what.kind == DiskChangeKind::Slow && !what.write && what.bytes_per_second == 0) {
@@ -263,7 +264,7 @@ void check_setup(const Block& block, const Action& action, const Setup& setup) {
                     "survive; say beyond_limit: true, or remove them first");
     }
     const auto* change = std::get_if<ChangeDisk>(&action);
-    if (change == nullptr || !facts_of(change->change.kind).needs_sqlite) return;
+    if (change == nullptr || !needs_sqlite(change->change)) return;
     const bool of_log = change->change.kind == DiskChangeKind::LoseLog;
     const NeededStorage& needed = of_log ? kNeedsLogFiles : kNeedsSqlite;
     const std::set<ServerId> suitable = servers_with(needed, setup);

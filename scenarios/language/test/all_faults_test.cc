@@ -74,6 +74,7 @@ const Case kCases[] = {
     {kWriters + "stall_disk { @* }; ", "release_disk { @* }", kThirdGoesOn, kCalm},
     {kBusy, "fail_disk { @3 write: true }", kThirdStops, kCalm},
     {kFiles, "fail_disk { @3 read: true }", kThirdIsRefused, kBusy},
+    {kFiles, "fail_disk { @3 open: true }", kThirdIsRefused},
     {"disk { storage: SQLITE }" + kBusy, "fill_disk { @3 }", kThirdStops,
      "disk { storage: SQLITE }" + kCalm},
     {kWriters, "slow_disk { @* write { constant: '400ms' } }", kNoAnswers, kCalm},

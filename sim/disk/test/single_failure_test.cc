@@ -20,6 +20,17 @@ TEST(FailingCalls, OnlyTheChosenOneFailsEvenIfTheFaultIsSetAgain) {
     EXPECT_FALSE(calls.armed() || calls.write_fails() || calls.sync_fails());
 }
 
+TEST(FailingCalls, NoFaultHidesAnother) {
+    FailingCalls calls;
+    calls.set({.write = true, .only_call = 1, .fault = 1});
+    calls.set({.read = true, .fault = 2});
+    calls.set({.write = true, .only_call = 3, .fault = 3});
+    for (const bool fails : {true, false, true, false}) {
+        EXPECT_EQ(calls.write_fails(), fails);
+        EXPECT_TRUE(calls.read_fails());
+    }
+}
+
 template <class Kind>
 class SingleFailure : public testing::Test {
  protected:
