@@ -68,6 +68,7 @@ constexpr std::pair<std::string_view, std::string_view> kEarlyFindings[] = {
     {kLeaderCompleteness, ", but lacks the committed entry "},
     {kLogMatching, "two logs differ before an entry that both have"},
     {kReadIndex, " answers a read without the acknowledged write "},
+    {kRequestScope, ", which no request has asked for"},
     {kTruncation, " removes the committed entry "},
 };
 

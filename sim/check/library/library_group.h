@@ -31,6 +31,9 @@ class LibraryGroup final : public OracleGroup {
         state_.on_start(options.id);
     }
     void on_apply(ServerId server, const AppliedEntry& application) override;
+    void on_request(ServerId, const ClientRequest& request) override {
+        if (members_) members_->on_request(request);
+    }
     void on_library_request(ServerId server, const LibraryRequest& request) override {
         outside_.on_request(server, request);
     }

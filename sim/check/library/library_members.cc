@@ -2,18 +2,27 @@
 
 #include <algorithm>
 
+#include "core/env/administration.h"
 #include "core/quorum/configuration.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
 
+void LibraryMembers::on_request(const ClientRequest& request) {
+    if (request.kind != RequestKind::ChangeMembers) return;
+    if (const auto wanted = decode_members_request(request.body.bytes()))
+        wanted_.insert(wanted->members.voters);
+}
+
 void LibraryMembers::on_step(const LibraryStep& now) {
     commit_ = std::max(commit_, now.commit_index);
+    if (wanted_.empty()) before_requests_ = std::max(before_requests_, now.last_index);
     Shown& server = servers_[now.server];
     const Term led = now.role == Role::Leader ? now.current_term : Term();
     if (now.voters != server.voters) {
         const bool is_own_change = led && led == server.led;
         if (is_own_change) judge_change(now, server);
+        if (is_own_change) judge_scope(now, server);
         server.event = findings_.event();
         server.changed_at = !has_learners_  ? now.voters_index
                             : is_own_change ? std::min(now.voters_index, server.last.next())
@@ -39,6 +48,27 @@ void LibraryMembers::judge_change(const LibraryStep& now, const Shown& before) {
          fact(now.server, "leads term {}, and changes them again by entry {}", now.current_term,
               now.voters_index)},
         "server {} begins a membership change before the previous one is committed", now.server);
+}
+
+// A successor may finish a request, so all of them count. An entry from before the first request,
+// such as one that founds the cluster, may be applied late.
+void LibraryMembers::judge_scope(const LibraryStep& now, const Shown& before) {
+    if (wanted_.empty() || now.voters_index <= before_requests_) return;
+    for (const std::vector<ServerId>* voters : {&before.voters, &now.voters}) {
+        for (const ServerId id : *voters) {
+            const auto is_as_now = [&](const std::vector<ServerId>& others) {
+                return std::ranges::count(others, id) == std::ranges::count(now.voters, id);
+            };
+            if (is_as_now(before.voters) || std::ranges::any_of(wanted_, is_as_now)) continue;
+            return findings_.report(
+                kRequestScope,
+                {fact(now.server, "changes its voters from {} to {}",
+                      Configuration::of_voters(before.voters).to_string(),
+                      Configuration::of_voters(now.voters).to_string())},
+                "server {} changes the vote of server {}, which no request has asked for",
+                now.server, id);
+        }
+    }
 }
 
 void LibraryMembers::judge_voters(const LibraryStep& now) {

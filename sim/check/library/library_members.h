@@ -3,10 +3,12 @@
 //   - A leader changes the voters only when their previous change is committed (thesis 4.1).
 //   - A voter that has applied the leader's whole log has the leader's voters. It may have lost
 //     them in a restart, a snapshot or a truncation.
+//   - A leader adds or removes only a voter for which some request has asked that.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "sim/observe/findings.h"
@@ -19,6 +21,7 @@ class LibraryMembers {
     LibraryMembers(Findings& findings, bool has_learners)
         : findings_(findings), has_learners_(has_learners) {}
 
+    void on_request(const ClientRequest& request);
     void on_step(const LibraryStep& now);
 
  private:
@@ -31,6 +34,7 @@ class LibraryMembers {
         LogIndex changed_at;  // no later than the entry that made them the voters
     };
     void judge_change(const LibraryStep& now, const Shown& before);
+    void judge_scope(const LibraryStep& now, const Shown& before);
     void judge_voters(const LibraryStep& now);
 
     Findings& findings_;
@@ -38,6 +42,8 @@ class LibraryMembers {
     std::map<ServerId, Shown> servers_;  // after their last steps
     Shown leader_;     // the newest state of a leader that had applied its whole log
     LogIndex commit_;  // the highest of all servers
+    std::set<std::vector<ServerId>> wanted_;  // the voters of each request so far
+    LogIndex before_requests_;                // the end of the longest log until the first one
 };
 
 }  // namespace wavetank

@@ -73,6 +73,28 @@ ConfigurationId counting_configuration(Shadow& shadow, const ServerShadow& leade
     return turn < commit && held_up_to(turn) ? after : before;
 }
 
+// A server that has lost its disk may follow a deposed leader, until it has its vote back.
+void judge_votes_of_holders(Shadow& shadow, Findings& findings, const ServerShadow& leader,
+                            const Configuration& configuration, Term term, LogIndex commit) {
+    LogIndex held = commit;
+    const auto counts = [&](const ServerShadow& server) {
+        const HardState& state = server.disk.hard_state;
+        const Reached& acknowledged = server.acknowledged_with_vote;
+        const bool has_vote = (state.joined && !state.unproven) || server.id == leader.id;
+        return server.lost_acknowledged(term, held) ||
+               (server.disk.log.has(held, leader.memory.log.at(held)) &&
+                (has_vote || acknowledged.term > term ||
+                 (acknowledged.term == term && acknowledged.end >= held)));
+    };
+    while (held > leader.memory.before.commit && !shadow.majority(configuration, counts))
+        held = held.previous();
+    if (held == commit) return;
+    findings.report(kCommitRule,
+                    "server {}, leader of term {}, commits its log up to index {}, but a "
+                    "majority of servers that have a vote holds it only up to index {}",
+                    leader.id, term, commit, held);
+}
+
 void leader_commits(Shadow& shadow, Findings& findings, const ServerShadow& leader, Term term,
                     LogIndex commit) {
     const EntryId last = leader.memory.log.at(commit);
@@ -97,6 +119,8 @@ void leader_commits(Shadow& shadow, Findings& findings, const ServerShadow& lead
                               shadow.tree.describe(last)),
                          cluster_fact("has it on disk at {}", shadow.who(configuration, holds))},
                         "server {} commits an entry that no majority has on disk", leader.id);
+    } else {
+        judge_votes_of_holders(shadow, findings, leader, configuration, term, commit);
     }
     if (!agrees_with_chosen(shadow, findings, leader, term, commit)) return;
     later_winners_have(shadow, findings, term, last);

@@ -139,7 +139,8 @@ class RoleWalk {
         if (what == nullptr) return;
         findings_.report(kRefusedMessage,
                          "server {} (term {}, {}) refused a message of server {}: {}; no correct "
-                         "server sends that, even if the network delays or repeats it",
+                         "server sends that, even if the network delays or repeats it\n"
+                         "so either the sender is wrong, or the receiver has misjudged the message",
                          server_.id, server_.memory.term, name_of(role_), event.from, what);
     }
     void operator()(const HistoryForked& event) {

@@ -237,6 +237,7 @@ void SendJudge::operator()(const AppendEntriesReply& message) {
         return;
     }
     from_.memory.refusals = {};
+    if (message.no_vote == 0) from_.acknowledged_with_vote.raise(message.term, message.match_index);
     const LogIndex match = message.match_index;
     if (from_.disk.hard_state.current_term < message.term) {
         findings_.report(

@@ -151,6 +151,7 @@ struct ServerShadow {
     ByTerm<std::vector<ServerId>> pre_votes;  // the servers that granted it a pre-vote
     ByTerm<uint64_t> rounds_seen;             // the newest ReadIndex round that it answered
     ByTerm<uint64_t> rounds_answered;         // the same, as a server with a vote
+    Reached acknowledged_with_vote;           // the highest match_index as such a server
     // The highest match_index that it sent to the leader of the term before its disk was wiped. The
     // leader counts on it until it hears of the loss.
     ByTerm<LogIndex> acknowledged_before;

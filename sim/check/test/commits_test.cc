@@ -25,6 +25,23 @@ TEST(Commits, ALegalSequenceIsAccepted) {
     story.expect_clean();
 }
 
+TEST(Commits, AServerWithoutAVoteDoesNotCount) {  // known bug W09
+    Story story(3);
+    begin(story);
+    story.append(1, Story::entry(1, "a"));
+    story.take(1, 2, 2, 2);
+    story.sync(2);
+    AppendEntriesReply reply;
+    reply.term = Term(1);
+    reply.success = true;
+    reply.match_index = LogIndex(2);
+    reply.no_vote = 5;
+    story.send(2, 1, reply);
+    story.believe(1, 2, 2);
+    story.commit(1, 2);
+    story.expect("commit rule", "a majority of servers that have a vote");
+}
+
 TEST(Monotonic, CommitIndexNeverFalls) {  // known bug C05
     Story story(3);
     begin(story);

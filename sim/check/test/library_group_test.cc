@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/env/administration.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -249,6 +250,22 @@ TEST_F(LibraryGroupTest, AChangeWaitsUntilThePreviousOneIsCommitted) {
             {.term = 1, .role = Role::Leader, .log = std::vector<uint64_t>(index, 1), .commit = 1});
     }
     EXPECT_THAT(found(), ElementsAre(testing::StartsWith("configuration safety: server 1 begins")));
+}
+
+TEST_F(LibraryGroupTest, ALeaderRemovesOnlyAVoterThatARequestLacks) {
+    commit(1, {1});
+    const MembersRequest without_third{.members = {.voters = {ServerId(1), ServerId(2)}}};
+    group_.on_request(ServerId(1),
+                      {.kind = RequestKind::ChangeMembers, .body = encode(without_third)});
+    voters_.pop_back();
+    voters_index_ = LogIndex(2);
+    show(1, {.term = 1, .role = Role::Leader, .log = {1, 1}, .commit = 1});
+    commit(1, {1, 1});
+    EXPECT_THAT(found(), IsEmpty());
+    voters_.pop_back();
+    voters_index_ = LogIndex(3);
+    show(1, {.term = 1, .role = Role::Leader, .log = {1, 1, 1}, .commit = 2});
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("request scope: server 1 changes")));
 }
 
 TEST_F(LibraryGroupTest, AChangeOfLearnersNeedNotBeCommittedFirst) {
