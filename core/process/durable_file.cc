@@ -3,11 +3,13 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <tuple>
 
 #include "core/process/descriptor.h"
 
@@ -68,6 +70,13 @@ std::optional<Error> publish_draft(const Draft& file) {
 std::optional<Error> replace_durably(const Draft& file, std::string_view content) {
     const OwnedDescriptor draft(
         ::open(file.draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+    struct stat old {};
+    if (::lstat(file.draft.c_str(), &old) == 0 && S_ISREG(old.st_mode) &&
+        ::stat(file.path.c_str(), &old) == 0) {
+        // Only root may give a file away. Others keep at least its mode.
+        std::ignore = ::fchown(draft.number(), old.st_uid, old.st_gid);
+        ::fchmod(draft.number(), old.st_mode & ACCESSPERMS);
+    }
     const bool is_written = draft.number() >= 0 && write_all(draft.number(), content);
     std::optional<Error> error =
         is_written ? sync_and_rename(draft, file) : cannot_write(file.path);

@@ -3,6 +3,11 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
+
+#include "core/backup/claim.h"
+#include "core/process/ownership.h"
+#include "core/service/backups/data_copy.h"
 #include "core/service/deployed.h"
 #include "core/service/joining/announced.h"
 #include "core/service/joining/join.h"
@@ -138,6 +143,21 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
     return service;
 }
 
+// If the data is of another application, and not only of another name, this one destroys it.
+static std::optional<Error> keep_data_before_adoption(const std::string& data,
+                                                      const OperatorLog& log) {
+    std::string name = "before-adopt";
+    std::error_code unknown;
+    for (int number = 2; std::filesystem::exists(data + "/" + name, unknown); ++number)
+        name = fmt::format("before-adopt.{}", number);
+    const OwnerKeeper owner(data);
+    const DataCopy copy(data, name);
+    if (auto error = copy.make()) return error;
+    if (auto error = copy.keep()) return error;
+    log(fmt::format("--adopt keeps the data as it was in {}", copy.path()));
+    return std::nullopt;
+}
+
 std::optional<Error> Service::load(MembersGuard guard) {
     if (auto error = keeper_->prepare()) return error;
     const std::shared_ptr<Outside> outside = std::move(outside_);
@@ -147,6 +167,13 @@ std::optional<Error> Service::load(MembersGuard guard) {
     wanted.payload_bytes_max = deployment_.options_of(request_.id).log_memory_bytes;
     Result<OpenedStore> opened = open_store(wanted, deployment_, log_);
     if (!opened.ok()) return opened.error();
+    if (request_.adopt &&
+        refuse_foreign_data(*opened.value().store, opened.value().recovered, *request_.machine())) {
+        opened.value().store.reset();
+        if (auto error = keep_data_before_adoption(request_.data, log_)) return error;
+        opened = open_store(wanted, deployment_, log_);
+        if (!opened.ok()) return opened.error();
+    }
     OpenedStore& storage = opened.value();
     const bool had_log = !storage.recovered.entries.empty() || storage.recovered.snapshot;
     deployment_ = keeper_->current();

@@ -32,6 +32,21 @@ sqlite3_file* file_of(const SqliteDatabase& database) {
     return code == SQLITE_OK && file->pMethods != nullptr ? file : nullptr;
 }
 
+bool lacks_wal(const InspectionTarget& target) {
+    std::error_code unknown;
+    return target.vfs.empty() && std::filesystem::exists(target.path, unknown) &&
+           !std::filesystem::exists(std::filesystem::canonical(target.path, unknown) += "-wal",
+                                    unknown);
+}
+
+// With this name SQLite creates no file, as it otherwise does even for a reader.
+std::string immutable_uri(const std::string& path) {
+    std::string uri = "file://";
+    for (const char c : std::filesystem::absolute(path).string())
+        uri += c == '%' || c == '?' || c == '#' ? fmt::format("%{:x}", int{c}) : std::string(1, c);
+    return uri + "?immutable=1";
+}
+
 class Inspector {
  public:
     explicit Inspector(const InspectionTarget& target) : target_(target) {}
@@ -233,7 +248,10 @@ void Inspector::count(LogIndex index, const Entry& entry) {
 Result<Inspection> Inspector::run() {
     found_.path = target_.path;
     if (auto error = look_at_wal()) return *std::move(error);
-    auto opened = SqliteDatabase::open({target_.path, target_.vfs}, SQLITE_OPEN_READONLY);
+    auto opened = lacks_wal(target_)
+                      ? SqliteDatabase::open({immutable_uri(target_.path), target_.vfs},
+                                             SQLITE_OPEN_READONLY | SQLITE_OPEN_URI)
+                      : SqliteDatabase::open({target_.path, target_.vfs}, SQLITE_OPEN_READONLY);
     if (!opened.ok()) return opened.error();
     SqliteDatabase& database = opened.value();
     if (auto error =
@@ -269,7 +287,13 @@ Result<Inspection> Inspector::run() {
 }  // namespace
 
 Result<Inspection> inspect_storage(const InspectionTarget& target) {
-    return Inspector(target).run();
+    Result<Inspection> found = Inspector(target).run();
+    if ((found.ok() && found.value().damage.empty()) || !lacks_wal(target)) return found;
+    const std::string lack = fmt::format(
+        "{}-wal is missing; if it was moved away, move it back and inspect again", target.path);
+    if (!found.ok()) return Error{found.error().message + "; " + lack};
+    found.value().damage.insert(found.value().damage.begin(), lack);
+    return found;
 }
 
 }  // namespace wavetank

@@ -9,6 +9,7 @@
 //
 //   1.textproto, ...    the cluster's file for each server: it has the relay's addresses for the
 //                       other servers, 127.1.FROM.TO with the port of the server TO
+//   1.born, ...         when these processes began, to find them after the folder was renamed
 //   relay.log, .pid, .sock
 //
 // If the servers run on other hosts (host_group.h), each host has such a folder for its own

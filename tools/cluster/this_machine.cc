@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -38,6 +39,7 @@ Error file_failure(const char* verb, const std::string& path) {
 struct Stat {
     char state = 0;  // zero: it has ended
     uint32_t flags = 0;
+    uint64_t started = 0;  // in ticks since the boot
 };
 Stat stat_of(const std::string& folder) {
     const std::string text = content_of(folder + "/stat");
@@ -46,6 +48,8 @@ Stat stat_of(const std::string& folder) {
     std::istringstream rest(text.substr(std::min(text.rfind(')'), text.size() - 1) + 1));
     int64_t other = 0;
     rest >> stat.state >> other >> other >> other >> other >> other >> stat.flags;
+    for (int field = 10; field < 22; ++field) rest >> other;
+    rest >> stat.started;
     return stat;
 }
 
@@ -60,7 +64,20 @@ bool all_threads_stopped(const std::string& folder) {
     return true;
 }
 
-// Unlike a path on the command line, this follows a folder that was renamed.
+// Names a process for good, together with the file that has its id. Unlike a path on the command
+// line, this follows a folder that is renamed, but not one that is copied.
+std::string birth_of(pid_t process, const std::string& pid_file) {
+    struct stat file {};
+    ::stat(pid_file.c_str(), &file);
+    return fmt::format("{} {} {} {}", process, stat_of(fmt::format("/proc/{}", process)).started,
+                       file.st_ino, content_of("/proc/sys/kernel/random/boot_id"));
+}
+
+std::string birth_file_of(const KeptProcess& process) {
+    return std::filesystem::path(process.pid_file).replace_extension(".born");
+}
+
+// For processes that an earlier release has started.
 bool writes_to(const std::string& folder, const std::filesystem::path& log) {
     std::error_code unknown;
     const auto output = std::filesystem::read_symlink(folder + "/fd/1", unknown);
@@ -91,7 +108,9 @@ Result<ProcessState> ThisMachine::look(const KeptProcess& process) {
     // Each word of its command line is followed by a zero byte.
     const std::string words = content_of(folder + "/cmdline");
     if (words.find(process.mark + '\0') != std::string::npos ||
-        (!words.empty() && writes_to(folder, process.log))) {
+        (!words.empty() &&
+         (content_of(birth_file_of(process)) == birth_of(noted, process.pid_file) ||
+          writes_to(folder, process.log)))) {
         const ProcessUsage usage = usage_of(noted);
         state = {.id = noted,
                  .gone = false,
@@ -126,6 +145,7 @@ std::optional<Error> ThisMachine::start(const KeptProcess& process,
     const auto problem = write_file(process.pid_file, std::to_string(started.value().id()) + "\n");
     if (problem) return Error{*problem};
     started.value().await_word(process.mark);
+    (void)write_file(birth_file_of(process), birth_of(started.value().id(), process.pid_file));
     started.value().release();
     return std::nullopt;
 }

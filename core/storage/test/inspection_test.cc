@@ -145,6 +145,16 @@ TEST_F(InspectionTest, ChangesNothing) {
     EXPECT_EQ(directory_.read("raft.db-wal"), log);
 }
 
+TEST_F(InspectionTest, NamesAMissingWriteAheadLogAndCreatesNone) {
+    ASSERT_NO_FATAL_FAILURE(run_server());
+    storage_.reset();
+    std::filesystem::rename(directory_.file("raft.db-wal"), directory_.file("away"));
+    const Result<Inspection> found = inspect();
+    EXPECT_THAT(found.ok() ? found.value().damage.at(0) : found.error().message,
+                HasSubstr("raft.db-wal is missing"));
+    EXPECT_FALSE(std::filesystem::exists(directory_.file("raft.db-wal")));
+}
+
 TEST_F(InspectionTest, NamesAllDamagedEntries) {
     ASSERT_NO_FATAL_FAILURE(run_server());
     storage_.reset();

@@ -21,6 +21,7 @@ TEST(KeptProcess, ItsStartWaitsUntilItShowsItsOwnWords) {
     EXPECT_TRUE(process.await_end(seconds(60)));
     std::filesystem::remove(process.pid_file);
     std::filesystem::remove(process.log);
+    std::filesystem::remove(mark + ".born");
 }
 
 }  // namespace

@@ -231,7 +231,7 @@ example:
                 "gives them full access. With TLS: do so for HTTP"),
     row::option(option::kAdopt, "",
                 "once, after the application was renamed: use the data even though it has the old "
-                "name. With the data of another application, this destroys it"),
+                "name. A copy of the old data stays in DIR/before-adopt"),
     row::option(option::kRecordLimit, "SIZE",
                 "the maximum total size of the --record files; default 1GiB"),
     row::option(option::kWhileLeading, "COMMAND",

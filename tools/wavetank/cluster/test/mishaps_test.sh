@@ -101,7 +101,7 @@ new_folder() {
 moved_cluster() {
     ends 0 cluster start --dir disk/old --port 7001 --cuttable
     cat disk/old/*.pid >processes
-    mkdir disk/copy && cp disk/old/*.{pid,log,textproto} disk/copy
+    mkdir disk/copy && cp disk/old/*.{pid,born,log,textproto} disk/copy
     ends 0 cluster kill --dir disk/copy
     mv disk/old disk/new
     eventually all_have_lost
@@ -110,6 +110,7 @@ moved_cluster() {
         says 'deleted or renamed'
     done
     cat disk/new/*.pid | cmp processes
+    mv disk/new/1.log disk/new/1.log.1
     ends 0 cluster kill --dir disk/new
     ! pgrep -af disk/old || fail "these processes still run"
     ends 0 cluster start --dir disk/new

@@ -322,6 +322,11 @@ adopt() {
     says 'belongs to the application'
     up 1 --adopt && client put key1 precious && down 1
     up 1 --adopt && is_whole
+    down 1
+    mv disk/1 disk/adopted && mv disk/adopted/before-adopt disk/1
+    [[ ! -e disk/adopted/before-adopt.2 ]] || fail "its own data was copied, too"
+    program=$queue up 1
+    eventually status_says leader
 }
 
 members() {
