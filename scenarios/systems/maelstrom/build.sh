@@ -30,7 +30,14 @@ program=$(realpath -s "$program")
 shift 2
 # Quotes a word for a shell.
 quoted() { printf "'%s' " "$(printf %s "$1" | sed "s/'/'\\\\''/g")"; }
-node=$(quoted "$program"; for word in "$@"; do quoted "$word"; done)
+node=$(quoted "$program"; for word in "$@"; do
+    # The threads of Java's G1 collector may never come to rest, so no event would end.
+    if [ "$word" = -XX:+UseG1GC ]; then
+        word=-XX:+UseSerialGC
+        echo "notice: $word takes the place of -XX:+UseG1GC" >&2
+    fi
+    quoted "$word"
+done)
 # Quotes a text for C.
 text() { printf '"%s"' "$(printf %s "$1" | sed 's/[\\"]/\\&/g')"; }
 
