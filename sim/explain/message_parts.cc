@@ -1,5 +1,7 @@
 // The parts of a story about messages between servers, and about the requests of clients.
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <utility>
 
 #include "sim/explain/teller.h"
@@ -188,6 +190,30 @@ void tell_read(Teller& teller) {
         }
     }
     tell_leaderships(teller, server);
+}
+
+// A client's entries follow each other in the log, unless it has several lanes.
+void tell_repeated_command(Teller& teller) {
+    const auto is_committed = [&](LogIndex index) {
+        const auto covers = [&](const Moment& m) { return m.from <= index && index <= m.to; };
+        return !teller.find(Moment::Kind::Commits, covers).empty();
+    };
+    std::map<ClientId, std::pair<LogIndex, const KnownEntry*>> last;
+    std::optional<Fact> newest;
+    for (const auto& [place, entry] : teller.course().entries) {
+        if (!entry.client || entry.command.sequence == 0 || entry.event == 0) continue;
+        const auto [index, before] = std::exchange(last[entry.client], {place.first, &entry});
+        if (before == nullptr || index == place.first || before->words != entry.words ||
+            before->command == entry.command || !is_committed(place.first) ||
+            teller.course().messages.acknowledgement(before->command) != nullptr)
+            continue;
+        newest = {phrase("client {}", entry.client),
+                  phrase("repeats an unanswered command under a new number, so entries {} and {} "
+                         "both execute it: {}",
+                         index, place.first, entry.words),
+                  entry.event};
+    }
+    if (newest) teller.choose(Teller::Cause, *newest, {newest->event, {}});
 }
 
 void tell_waiting(Teller& teller) {

@@ -258,6 +258,7 @@ void tell_origins(Teller& teller, std::string_view oracle) {
     if (oracle == kEqualsPrefix || oracle == kSnapshotTruth) tell_snapshot_origins(teller);
     if (oracle == kLeaderCompleteness) tell_deciding_votes(teller);
     if (oracle == kRequests || oracle == kStateMachineSafety) tell_machine_steps(teller);
+    if (oracle == kLinearizabilityRule) tell_repeated_command(teller);
     if (oracle != kBackupTruth) return;
     for (const TraceEvent& line : teller.course().faults_and_steps) {
         if (line.number != teller.end() || line.fault != FaultKind::Request) continue;

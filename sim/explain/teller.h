@@ -102,6 +102,8 @@ void tell_snapshot_origins(Teller& teller);
 void tell_machine_steps(Teller& teller);
 // The last writes that have made rows of the finding's server unused.
 void tell_freeing_writes(Teller& teller);
+// The last command that the log has twice, under two numbers.
+void tell_repeated_command(Teller& teller);
 // What the client of the finding has asked and heard last.
 void tell_client(Teller& teller);
 // The files, commits and syncs of the finding's server. False if it has no files.

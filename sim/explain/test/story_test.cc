@@ -48,6 +48,28 @@ TEST(Story, FollowsTheVotesOfATerm) {
     EXPECT_NE(story.find("leads term 2, elected by"), std::string::npos) << story;
 }
 
+TEST(Story, NamesACommandThatTheLogHasUnderTwoNumbers) {
+    for (const uint64_t second : {7U, 8U}) {
+        Course course;
+        course.moments = {{.kind = Moment::Kind::Commits,
+                           .event = 30,
+                           .server = ServerId(1),
+                           .from = LogIndex(1),
+                           .to = LogIndex(5)}};
+        for (const auto& [index, number] :
+             {std::pair{LogIndex(4), uint64_t{7}}, {LogIndex(5), second}}) {
+            KnownEntry& entry = course.entries[{index, Term(1)}];
+            entry = {.event = index.value(), .words = "append k1 x", .client = ClientId(2)};
+            entry.command.sequence = number;
+        }
+        const Finding finding{.oracle = std::string(kLinearizabilityRule), .event = 40};
+        const auto names_both = [](const StoryStep& step) {
+            return step.fact.what.find("entries 4 and 5 both") != std::string::npos;
+        };
+        EXPECT_EQ(std::ranges::any_of(steps_of(course, &finding), names_both), second == 8);
+    }
+}
+
 std::string told(const std::vector<Moment>& moments, const Finding& finding) {
     std::string text;
     Course course;
