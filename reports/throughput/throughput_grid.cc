@@ -365,14 +365,14 @@ ThroughputGrid change_grid(const std::vector<ThroughputChange>& changes,
     return grid;
 }
 
-std::vector<ThroughputGrid> grids_of(const ThroughputSession& session) {
+std::vector<ThroughputGrid> grids_of(const ThroughputSession& session, bool with_ratios) {
     std::vector<ThroughputGrid> grids;
     for (const std::string& table : tables_of(session)) grids.push_back(table_grid(session, table));
     if (ThroughputGrid predicted = prediction_grid(session); !predicted.lines.empty()) {
         grids.push_back(std::move(predicted));
         return grids;
     }
-    if (!comparisons_of(session).empty()) grids.push_back(comparison_grid(session));
+    if (with_ratios && !comparisons_of(session).empty()) grids.push_back(comparison_grid(session));
     return grids;
 }
 

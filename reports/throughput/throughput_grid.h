@@ -20,7 +20,7 @@ struct ThroughputGrid {
 };
 
 // One grid per table. If there are several systems, a last grid compares them.
-std::vector<ThroughputGrid> grids_of(const ThroughputSession& session);
+std::vector<ThroughputGrid> grids_of(const ThroughputSession& session, bool with_ratios = true);
 // One grid per table, with a line for each load and a column for each size of cluster. It has
 // messages/s, or with a rate p99.
 std::vector<ThroughputGrid> grids_by_servers(const ThroughputSession& session);

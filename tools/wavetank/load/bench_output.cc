@@ -6,6 +6,7 @@
 #include <set>
 #include <sstream>
 
+#include "core/base/text.h"
 #include "reports/session.h"
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_plot.h"
@@ -113,11 +114,13 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
     Shown shown{session,
                 changes,
                 output.by_servers,
-                output.by_servers ? grids_by_servers(session) : grids_of(session),
+                output.by_servers ? grids_by_servers(session) : grids_of(session, changes.empty()),
                 text_columns(program),
                 verdict};
     if (!changes.empty()) shown.grids.push_back(change_grid(changes, output.loss_max));
     program.out << kFormats.at(output.format)(shown);
+    if (output.format == "markdown" && output.loss_max)
+        program.out << "\n### Verdict\n\n" << indented(losses.str(), "    ");
     if (output.json != nullptr) *output.json = kFormats.at("json")(shown);
     if (!output.plot.empty()) {
         const PlotSource source{.script =

@@ -114,7 +114,11 @@ TEST(BenchCommand, ComparesAndDrawsResultFiles) {
     arguments.insert(arguments.end(), {"--plot", folder + "/page.html"});
     const Called called = bench_with(arguments);
     EXPECT_EQ(called.code, kExitPassed) << called.err;
-    EXPECT_THAT(called.out, HasSubstr("monday compared with the others"));
+    EXPECT_THAT(called.out, HasSubstr("Change from the first file to the second"));
+    EXPECT_THAT(called.out, testing::Not(HasSubstr("compared with the others")));
+    EXPECT_THAT(
+        bench_with({"show", arguments[1], arguments[2], "--loss-max=5", "--format=markdown"}).out,
+        HasSubstr("UNKNOWN  2 of 2 cells"));
     EXPECT_THAT(called.out, HasSubstr("friday, build: friday\n"));
     EXPECT_THAT(called.out, HasSubstr("\ndisk: the same\n"));
     EXPECT_THAT(start_of(folder + "/page.html", 100'000), HasSubstr("<svg"));
