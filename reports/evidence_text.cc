@@ -4,14 +4,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/text.h"
 
 namespace wavetank {
 namespace {
 
-constexpr std::size_t kEvidenceLinesOnScreen = 10;
-constexpr std::size_t kAsksColumnsMax = 56;  // longer ones are not aligned
+constexpr std::size_t kChecksOnScreen = 10;
+constexpr std::size_t kEvidenceColumns = 94;  // and 100 with their indentation
 
 std::string number_words(uint64_t number) {
     std::string digits = std::to_string(number);
@@ -40,25 +41,57 @@ std::string count_words(ValueRange range, CauseWords words) {
     return fmt::format("{} {}", span_words(range), range.max == 1 ? words.one : words.many);
 }
 
+// "a, b and c"
+std::string joined_words(std::vector<std::string> parts) {
+    if (parts.size() < 2) return parts.empty() ? "" : parts.front();
+    const std::string last = parts.back();
+    parts.pop_back();
+    return fmt::format("{} and {}", fmt::join(parts, ", "), last);
+}
+
+bool has_cause(const CheckEvidence& check, CauseKind first, CauseKind last) {
+    return std::any_of(check.causes.begin() + static_cast<int>(first),
+                       check.causes.begin() + static_cast<int>(last) + 1,
+                       [](ValueRange count) { return count.max > 0; });
+}
+
+bool has_fault(const CheckEvidence& check) {
+    return check.ever_in_force.any() || has_cause(check, CauseKind::Crash, CauseKind::RandomFault);
+}
+
 std::string causes_words(const CheckEvidence& check) {
     std::vector<std::string> kinds;
     for (std::size_t kind = 0; kind < kCauseKinds; ++kind) {
         if (check.causes[kind].max > 0)
             kinds.push_back(count_words(check.causes[kind], kCauseWords[kind]));
     }
-    if (kinds.empty()) return check.form == CheckForm::When && !check.margin ? "" : "with no fault";
-    std::string all = kinds.back();
-    kinds.pop_back();
-    if (!kinds.empty()) all = fmt::format("{} and {}", fmt::join(kinds, ", "), all);
-    if (check.form == CheckForm::Always) return "with " + all;
+    if (kinds.empty()) return "";
+    if (check.form == CheckForm::Always) return "with " + joined_words(kinds);
     // The age is that of the last step, so it says nothing of random faults.
     const bool is_random =
-        kinds.size() == 1 && check.causes[static_cast<std::size_t>(CauseKind::RandomFault)].max > 0;
-    const ValueRange spent = check.form == CheckForm::When ? check.time : check.last;
-    const bool is_told = check.age == spent && check.form != CheckForm::Expect;
-    if (is_random || is_told) return "after " + all;
-    return fmt::format("{}{} after {}", check.form == CheckForm::When ? "until " : "",
-                       span_words(check.age, CheckUnit::Nanos), all);
+        kinds.size() == 1 && has_cause(check, CauseKind::RandomFault, CauseKind::RandomFault);
+    const bool has_age = check.form == CheckForm::Expect && !is_random;
+    return (has_age ? span_words(check.age, CheckUnit::Nanos) + " " : "") + "after " +
+           joined_words(kinds);
+}
+
+// That nothing was in force is news only if the check seems to be about a fault that lasts.
+std::string in_force_words(const CheckEvidence& check) {
+    std::vector<std::string> always;
+    std::vector<std::string> at_times;
+    for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
+        const bool is_told = kind == static_cast<std::size_t>(InForce::Down) && check.down.max > 0;
+        if (check.ever_in_force[kind] && !is_told)
+            (check.in_force[kind] ? always : at_times).emplace_back(kInForceWords[kind]);
+    }
+    std::string words = always.empty() ? "" : "under " + joined_words(always);
+    if (!at_times.empty())
+        words += (words.empty() ? "at times under " : ", at times ") + joined_words(at_times);
+    if (check.ever_in_force.any() || check.down.max > 0) return words;
+    const bool expects_fault = check.form == CheckForm::Always
+                                   ? !has_cause(check, CauseKind::Crash, CauseKind::Switch)
+                                   : has_cause(check, CauseKind::Crash, CauseKind::LinkFault);
+    return expects_fault ? "no fault in force" : "";
 }
 
 std::string servers_words(ValueRange range) {
@@ -97,51 +130,54 @@ std::string result_words(const CheckEvidence& check) {
 }
 
 std::string activity_words(const CheckEvidence& check) {
-    if (check.topic == CheckTopic::Elections)
-        return count_words(check.elections, {"election", "elections"});
     const bool of_writes = check.topic == CheckTopic::Writes;
     const ValueRange work = of_writes ? check.writes : check.operations;
     const CauseWords words =
         of_writes ? CauseWords{"write", "writes"} : CauseWords{"operation", "operations"};
-    if (check.topic == CheckTopic::None) return "";
+    if (check.topic == CheckTopic::None || check.topic == CheckTopic::Elections) return "";
     if (work.max > 0 && check.writes.max == 0) return "only reads";
     // A count of operations is its own evidence, unless some runs had no write among them.
     if (check.topic == CheckTopic::Operations && check.unit == CheckUnit::Count && work.max > 0)
         return check.writes.min > 0 ? "" : "at times no write";
     if (work.min == 0) return count_words(work, words) + " answered";
-    return fmt::format("over {}{}", count_words(ValueRange::of(work.min), words),
-                       work.min < work.max ? " or more" : "");
+    return (work.min < work.max ? "at least " : "") + count_words(ValueRange::of(work.min), words);
 }
 
-struct EvidenceRow {
-    std::string place;
-    std::string asks;
-    std::string seen;
-};
+EvidenceRow row_of(const CheckEvidence& check) {
+    std::string asks = printable(check.asks);
+    std::ranges::replace(asks, '\n', ' ');
+    return {fmt::format("line {}", check.line), asks, seen_by(check)};
+}
 
-std::vector<EvidenceRow> aligned_rows(const std::vector<const CheckEvidence*>& checks) {
-    std::vector<EvidenceRow> rows;
+// A row that is wider than `columns` has what it saw below what it asks.
+std::vector<std::string> lines_within(const std::vector<EvidenceRow>& rows, std::size_t columns) {
     std::size_t place = 0;
+    for (const EvidenceRow& row : rows) place = std::max(place, row.place.size() + 2);
+    const auto fits = [&](const EvidenceRow& row, std::size_t asks) {
+        return place + std::max(asks, row.asks.size()) + 2 + row.seen.size() <= columns;
+    };
+    // The rows that fit are aligned as far as all of them still fit.
     std::size_t asks = 0;
-    for (const CheckEvidence* check : checks) {
-        std::string words = printable(check->asks);
-        std::ranges::replace(words, '\n', ' ');
-        rows.push_back({fmt::format("line {}", check->line), words, seen_by(*check)});
-        place = std::max(place, rows.back().place.size());
-        if (words.size() <= kAsksColumnsMax) asks = std::max(asks, words.size());
+    std::size_t room = columns;
+    for (const EvidenceRow& row : rows) {
+        if (!fits(row, 0)) continue;
+        asks = std::max(asks, row.asks.size());
+        room = std::min(room, columns - place - 2 - row.seen.size());
     }
-    for (EvidenceRow& row : rows) {
-        row.place.resize(place + 2, ' ');
-        row.asks.resize(std::max(asks, row.asks.size()) + 2, ' ');
+    std::vector<std::string> lines;
+    for (const EvidenceRow& row : rows) {
+        std::string left = fmt::format("{:<{}}", row.place, place);
+        if (fits(row, 0)) {
+            lines.push_back(
+                fmt::format("{}{:<{}}  {}", left, row.asks, std::min(asks, room), row.seen));
+            continue;
+        }
+        for (const std::string& line : wrapped(row.asks, columns - place))
+            lines.push_back(std::exchange(left, std::string(place, ' ')) + line);
+        for (const std::string& line : wrapped(row.seen, columns - place - 2))
+            lines.push_back(std::string(place + 2, ' ') + line);
     }
-    return rows;
-}
-
-std::vector<const CheckEvidence*> all_checks(const TimelineEvidence& evidence) {
-    std::vector<const CheckEvidence*> checks;
-    checks.reserve(evidence.checks.size());
-    for (const CheckEvidence& check : evidence.checks) checks.push_back(&check);
-    return checks;
+    return lines;
 }
 
 }  // namespace
@@ -159,7 +195,13 @@ SessionEvidence evidence_of(const Session& session) {
 std::string seen_by(const CheckEvidence& check) {
     if (check.rounds == 0) return "not checked";
     std::vector<std::string> parts = {
-        result_words(check), causes_words(check), activity_words(check),
+        result_words(check),
+        causes_words(check),
+        in_force_words(check),
+        check.topic == CheckTopic::Elections || has_fault(check)
+            ? count_words(check.elections, {"election", "elections"})
+            : "",
+        activity_words(check),
         check.down.max > 0 ? count_words(check.down, {"member", "members"}) + " down" : "",
         printable(check.remark)};
     std::erase(parts, "");
@@ -168,48 +210,40 @@ std::string seen_by(const CheckEvidence& check) {
     return words;
 }
 
-std::vector<std::string> evidence_lines(const TimelineEvidence& evidence) {
-    std::vector<std::string> lines;
-    for (const EvidenceRow& row : aligned_rows(all_checks(evidence))) {
-        const CheckEvidence& check = evidence.checks[lines.size()];
+std::vector<EvidenceRow> evidence_rows(const TimelineEvidence& evidence) {
+    std::vector<EvidenceRow> rows;
+    for (const CheckEvidence& check : evidence.checks) {
+        rows.push_back(row_of(check));
         const ValueRange bounded = check.form == CheckForm::When ? check.time : check.nearest;
-        const bool names_seed = check.margin && bounded.min < bounded.max;
-        lines.push_back(
-            row.place + row.asks + row.seen +
-            (names_seed ? fmt::format("; nearest to the bound: seed {}", check.nearest_seed) : ""));
+        if (check.margin && bounded.min < bounded.max)
+            rows.back().seen += fmt::format("; nearest to the bound: seed {}", check.nearest_seed);
     }
-    return lines;
+    return rows;
 }
 
-std::vector<std::string> evidence_lines(const SessionEvidence& all, const Suite& suite) {
+std::vector<EvidenceRow> evidence_rows(const SessionEvidence& all, const Suite& suite) {
     const auto found = all.find({suite.scenario, suite.file});
-    return found == all.end() ? std::vector<std::string>() : evidence_lines(found->second);
+    return found == all.end() ? std::vector<EvidenceRow>() : evidence_rows(found->second);
+}
+
+std::vector<std::string> evidence_lines(const std::vector<EvidenceRow>& rows) {
+    return lines_within(rows, kEvidenceColumns);
 }
 
 std::vector<std::string> evidence_on_screen(const TimelineEvidence& evidence, std::size_t columns) {
-    std::vector<const CheckEvidence*> shown = all_checks(evidence);
-    const bool is_cut = shown.size() > kEvidenceLinesOnScreen;
-    if (is_cut) {
+    std::vector<CheckEvidence> shown = evidence.checks;
+    if (shown.size() > kChecksOnScreen) {
         // Waits without a bound only prepare the other checks, so they are left out first.
-        std::stable_partition(shown.begin(), shown.end(), [](const CheckEvidence* check) {
-            return check->form != CheckForm::When || check->margin;
+        std::ranges::stable_partition(shown, [](const CheckEvidence& check) {
+            return check.form != CheckForm::When || check.margin;
         });
-        shown.resize(kEvidenceLinesOnScreen - 1);
+        shown.resize(kChecksOnScreen - 1);
         std::ranges::sort(shown, {}, &CheckEvidence::number);
     }
-    const std::vector<EvidenceRow> rows = aligned_rows(shown);
-    std::vector<std::string> lines;
-    std::vector<std::string> folded;
-    for (const EvidenceRow& row : rows) {
-        lines.push_back(row.place + row.asks + row.seen);
-        folded.push_back(row.place + row.asks.substr(0, row.asks.find_last_not_of(' ') + 1));
-        for (const std::string& line : wrapped(row.seen, columns - row.place.size() - 2))
-            folded.push_back(std::string(row.place.size() + 2, ' ') + line);
-    }
-    const bool fits =
-        std::ranges::all_of(lines, [&](const auto& line) { return line.size() <= columns; });
-    if (!fits && folded.size() <= kEvidenceLinesOnScreen) return folded;
-    if (is_cut) {
+    std::vector<EvidenceRow> rows(shown.size());
+    std::ranges::transform(shown, rows.begin(), row_of);
+    std::vector<std::string> lines = lines_within(rows, std::min(columns, kEvidenceColumns));
+    if (shown.size() < evidence.checks.size()) {
         lines.push_back(fmt::format("and {} more checks (--details shows all)",
                                     evidence.checks.size() - shown.size()));
     }

@@ -20,11 +20,17 @@ SessionEvidence evidence_of(const Session& session);
 // "waited 161 to 420 ms, after 1 crash"
 std::string seen_by(const CheckEvidence& check);
 
+struct EvidenceRow {
+    std::string place;  // "line 8"
+    std::string asks;
+    std::string seen;
+};
 // For reports: all checks, each with the seed that came nearest to its bound.
-std::vector<std::string> evidence_lines(const TimelineEvidence& evidence);
-std::vector<std::string> evidence_lines(const SessionEvidence& all, const Suite& suite);
-// For a screen: at most ten lines. A check gets two lines if one would be wider than `columns`, and
-// there is room.
+std::vector<EvidenceRow> evidence_rows(const TimelineEvidence& evidence);
+std::vector<EvidenceRow> evidence_rows(const SessionEvidence& all, const Suite& suite);
+// A check gets further lines if one would be too wide.
+std::vector<std::string> evidence_lines(const std::vector<EvidenceRow>& rows);
+// For a screen: at most ten checks.
 std::vector<std::string> evidence_on_screen(const TimelineEvidence& evidence, std::size_t columns);
 
 }  // namespace wavetank

@@ -172,7 +172,8 @@ std::string scenario_lines(const Session& session) {
             out += fmt::format(", steps with a missing target: {}", suite.missed_targets);
         }
         out += "\n";
-        for (const std::string& line : evidence_lines(evidence, suite)) out += "  " + line + "\n";
+        for (const std::string& line : evidence_lines(evidence_rows(evidence, suite)))
+            out += "  " + line + "\n";
     }
     return out;
 }
@@ -207,7 +208,8 @@ std::string run_summary(const Session& session, const RunEntry& entry) {
         out = session.real_runs.empty() ? figures(entry) : figures_of_real_run(entry);
     if (record.verdict != Verdict::Pass) out += problem_text(session, entry);
     if (record.verdict == Verdict::Pass && record.evidence) {
-        for (const std::string& line : evidence_lines(*record.evidence)) out += line + "\n";
+        for (const std::string& line : evidence_lines(evidence_rows(*record.evidence)))
+            out += line + "\n";
     }
     for (const std::string& line : checks_in_words(record.checks)) out += line + "\n";
     out += fmt::format("verdict {}\n", name_of(record.verdict));

@@ -260,7 +260,7 @@ void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor) 
     const SessionEvidence evidence = evidence_of(session);
     auto unchecked = checks_never_made_by_scenario(session);
     for (const Suite& suite : suites) {
-        std::vector<std::string> lines = evidence_lines(evidence, suite);
+        std::vector<std::string> lines = evidence_lines(evidence_rows(evidence, suite));
         for (const std::string& line : unchecked[suite.scenario]) lines.push_back(line);
         add_suite(root, session, suite, lines);
     }

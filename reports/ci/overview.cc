@@ -70,7 +70,7 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
             const Suite& suite = suites[rows.size()];
             rows.push_back({suite.scenario, suite.file, suite.counts, suite.known});
             rows.back().notes = suite.notes;
-            rows.back().evidence = evidence_lines(evidence, suite);
+            rows.back().evidence = evidence_rows(evidence, suite);
             left = suite.runs;
             of_block = is_calm(suite) ? suite.runs : (suite.runs + blocks - 1) / blocks;
         }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/evidence_text.h"
 #include "reports/seed_set.h"
 #include "reports/session.h"
 
@@ -71,7 +72,7 @@ struct Overview {
         std::vector<Block> blocks = {};  // none for a hunt, whose seeds are random
         std::vector<FailedSeeds> failed = {};
         ScenarioNotes notes = {};
-        std::vector<std::string> evidence = {};  // a line for each check
+        std::vector<EvidenceRow> evidence = {};
     };
 
     Verdict verdict = Verdict::Pass;

@@ -38,6 +38,9 @@ section{border-left:4px solid #8886;padding-left:10px;margin:12px 0}
 section a{display:inline-block;margin-right:14px}
 code{font:12px ui-monospace,monospace;background:var(--wash);padding:3px 8px;border-radius:4px}
 pre{margin:0 0 0 16px;white-space:pre-wrap}
+.evidence{font-size:13px}.evidence td{border:0;padding:1px 12px 1px 0}
+.evidence td:first-child{width:72px;padding-left:16px;color:var(--soft)}
+.evidence td:nth-child(2){width:36%}
 .minor{color:var(--soft);font-size:13px}
 table{border-collapse:collapse;width:100%;table-layout:fixed}th{text-align:left}
 th:first-child{width:42%}th:nth-child(2){width:14%}
@@ -209,7 +212,12 @@ class OverviewPage {
         if (!row.evidence.empty()) {
             pugi::xml_node whole = add(add(lines, "tr"), "td");
             whole.append_attribute("colspan") = 3;
-            add(whole, "pre", fmt::to_string(fmt::join(row.evidence, "\n")), "minor");
+            const pugi::xml_node table = add(whole, "table", {}, "evidence");
+            for (const EvidenceRow& check : row.evidence) {
+                const pugi::xml_node cells = add(table, "tr");
+                for (const std::string& words : {check.place, check.asks, check.seen})
+                    add(cells, "td", words);
+            }
         }
         for (const FailedSeeds& failed : row.failed) {
             const pugi::xml_node words = add(cell, "p", {}, "minor");

@@ -62,6 +62,11 @@ void fill(format::CheckEvidence& out, const CheckEvidence& check) {
         causes.set_kind(kCauseWords[kind].one);
         fill_range(causes.mutable_count(), check.causes[kind]);
     }
+    for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
+        if (!check.ever_in_force[kind]) continue;
+        *(check.in_force[kind] ? out.add_in_force() : out.add_at_times_in_force()) =
+            kInForceWords[kind];
+    }
     if (!check.remark.empty()) out.set_remark(printable(check.remark));
     if (check.margin) out.set_margin(*check.margin);
     for (const uint32_t round : check.idle_rounds) out.add_idle_rounds(round);
@@ -101,6 +106,13 @@ std::shared_ptr<const TimelineEvidence> evidence_from(const format::RunRecord& i
                 if (causes.kind() == kCauseWords[kind].one)
                     check.causes[kind] = range_from(causes.count());
             }
+        }
+        for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
+            const auto is_in = [&](const auto& words) {
+                return std::find(words.begin(), words.end(), kInForceWords[kind]) != words.end();
+            };
+            check.in_force[kind] = is_in(stored.in_force());
+            check.ever_in_force[kind] = check.in_force[kind] || is_in(stored.at_times_in_force());
         }
         if (stored.has_margin()) check.margin = stored.margin();
     }

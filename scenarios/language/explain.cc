@@ -155,6 +155,7 @@ std::string words_of(const Action& action, const LinkQuality& network) {
 std::string timed(const Step& step, const std::string& what) {
     std::vector<std::string> times;
     if (step.at) times.push_back(fmt::format("at {}", to_string(*step.at)));
+    if (step.independent) times.emplace_back("whatever the other steps do");
     if (step.after) times.push_back(fmt::format("{} later", to_string(*step.after)));
     if (step.jitter > Duration{}) {
         times.push_back(fmt::format("after a random time below {}", to_string(step.jitter)));

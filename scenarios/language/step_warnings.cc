@@ -21,6 +21,7 @@ class StepWalk {
 
     std::vector<StepWarning> warnings() {
         for (const Step& step : setup_.timeline) {
+            if (step.independent) continue;
             step_ = &step;
             pass_time();
             for (const Expect* question : questions_of(step)) check(*question);
@@ -61,7 +62,7 @@ class StepWalk {
         const Servers servers = servers_of(target);
         const bool any =
             std::ranges::any_of(servers, [&](ServerId id) { return struck->contains(id); });
-        if (!any && !setup_.nemesis && !target.may_be_nobody)
+        if (!any && !has_other_faults_ && !target.may_be_nobody)
             warn(fmt::format(
                 "{} cannot work: nothing has {} {} at this point", action, fault,
                 target.kind == TargetKind::Servers ? target_words(target) : "a server"));
@@ -91,7 +92,7 @@ class StepWalk {
         const bool has_clients =
             setup_.workload.clients + setup_.workload.readers > 0 || has_invoked_;
         never(Metric::OperationsOk, has_clients, "there are no clients, and no earlier invoke");
-        const bool may_be_asked = setup_.nemesis || has_requests_;
+        const bool may_be_asked = has_other_faults_ || has_requests_;
         never(Metric::ChangesDone, may_be_asked, "no earlier step changes the members");
         never(Metric::TransfersDone, may_be_asked, "no earlier step transfers the leadership");
         never(Metric::LeaseReads, setup_.options.lease_duration > Duration(),
@@ -145,14 +146,14 @@ class StepWalk {
         Servers own = servers_of(links.from);
         if (links.both_ways) own.merge(servers_of(links.to));
         if (links.change == Cut || links.change == Clog) return senders.merge(own);
-        if (setup_.nemesis || links.from.may_be_nobody || links.to.may_be_nobody) return;
+        if (has_other_faults_ || links.from.may_be_nobody || links.to.may_be_nobody) return;
         if (std::ranges::any_of(own, [&](ServerId id) { return senders.contains(id); })) return;
         warn(of_cuts ? "restore cannot work: nothing has cut these links at this point"
                      : "release cannot work: nothing has clogged these links at this point");
     }
     void take(const RunNemesis&) {
         has_waited_ = true;
-        if (!setup_.nemesis) warn("the step does nothing: the scenario has no nemesis");
+        if (!has_other_faults_) warn("the step does nothing: the scenario has no nemesis");
     }
     void take(const Invoke&) { has_invoked_ = true; }
     void take(const ChangeMembership& change) { take_request(change.may_be_nobody); }
@@ -172,6 +173,8 @@ class StepWalk {
     void take(const auto&) {}
 
     const Setup& setup_;
+    const bool has_other_faults_ =
+        setup_.nemesis || std::ranges::any_of(setup_.timeline, &Step::independent);
     const Step* step_ = nullptr;
     Duration earliest_;  // time of this step
     Servers down_, paused_, stalled_, disturbed_;

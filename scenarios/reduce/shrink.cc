@@ -238,11 +238,15 @@ FailingScenario without_unseen_options(Trials& trials, Setup setup, uint64_t see
 
 std::optional<FailingScenario> with_steps(Trials& trials, const FailingScenario& scenario) {
     const Setup random = trials.engine().parse(scenario.text, "shrink").value();
-    if (!random.nemesis || !random.timeline.empty()) return std::nullopt;
+    if (!random.nemesis) return std::nullopt;
     return rewritten(trials, scenario.seed, random, [](const MakeRun& run, Setup* setup) {
         std::vector<Step> steps;
         run({.faults = &steps});
-        setup->timeline = std::move(steps);
+        const bool has_own_steps = !setup->timeline.empty();
+        for (Step& step : steps) {
+            step.independent = has_own_steps;
+            setup->timeline.push_back(std::move(step));
+        }
         setup->nemesis.reset();
     });
 }

@@ -132,6 +132,7 @@ ProvedFaults::Fault proved_fault(const Setup& setup, std::size_t place, bool was
     ProvedFaults::Fault fault{.words = explain_action(setup, place),
                               .label = step.written && !was_random ? step.label : ""};
     for (const Step& each : std::span(setup.timeline).first(place + 1)) {
+        if (&each != &step && (each.independent || step.independent)) continue;
         fault.at = std::max(fault.at + each.after.value_or(Duration()),
                             Instant() + each.at.value_or(Duration()));
         if (&each != &step && each.label == fault.label) ++fault.round;
@@ -172,19 +173,15 @@ std::optional<Needs::LostMessage> without_last_message(Setup setup, const RunRec
         std::find_if(failure.story.begin(), failure.story.end(), [&](const Fact& fact) {
             return fact.event == finding.event && fact.subject.servers.size() == 2;
         });
-    const bool has_times = std::all_of(setup.timeline.begin(), setup.timeline.end(),
-                                       [](const Step& step) { return step.at && !step.when; });
-    if (last == failure.story.end() || !has_times || finding.at == Instant()) return std::nullopt;
+    if (last == failure.story.end() || finding.at == Instant()) return std::nullopt;
     Needs::LostMessage lost{.from = last->subject.servers[1], .to = last->subject.servers[0]};
-    const Duration before = finding.at - Instant() - nanoseconds(1);
-    const auto next = std::find_if(setup.timeline.begin(), setup.timeline.end(),
-                                   [&](const Step& step) { return *step.at > before; });
-    setup.timeline.insert(next, Step{.at = before,
-                                     .action = ChangeLinks{.change = LinkChange::Cut,
-                                                           .from = {.servers = {lost.from}},
-                                                           .to = {.servers = {lost.to}},
-                                                           .quality = {},
-                                                           .lasts = nanoseconds(2)}});
+    setup.timeline.push_back({.at = finding.at - Instant() - nanoseconds(1),
+                              .action = ChangeLinks{.change = LinkChange::Cut,
+                                                    .from = {.servers = {lost.from}},
+                                                    .to = {.servers = {lost.to}},
+                                                    .quality = {},
+                                                    .lasts = nanoseconds(2)},
+                              .independent = true});
     const RunRecord record = trials.record_of(setup, failure.seed);
     if (trials.time_is_over()) return std::nullopt;
     lost.fails_again = record.verdict == Verdict::Fail;
@@ -205,8 +202,10 @@ Needs needs_of(Runner& runner, const Setup& setup, const RunRecord& failure,
     if (steps) scenario = *steps;
     const Setup tried = steps ? trials.engine().parse(steps->text, "what if").value() : setup;
     for (const std::size_t place : find_faults(failure, trials, limits.budget, &scenario, &needs)) {
+        const bool was_random = place >= setup.timeline.size();
         if (needs.faults_are_complete)
-            needs.proved.needed.push_back(proved_fault(tried, place, steps.has_value()));
+            needs.proved.needed.push_back(
+                proved_fault(was_random ? tried : setup, place, was_random));
     }
     scenario = leave_out_needless(
         scenario, [&](const std::vector<Attempt>& attempts) { return trials.try_all(attempts); },

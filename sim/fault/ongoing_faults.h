@@ -56,6 +56,12 @@ class OngoingFaults {
     // Those that have begun after the fault with this number, and have not ended.
     std::vector<Fault> begun_after(uint64_t number) const;
     bool is_ongoing(const Fault& fault) const;
+    // Calls `visit(place, effect)` for each fault.
+    void for_each(const auto& visit) const {
+        for (const auto& [place, here] : ongoing_) {
+            for (const Ongoing& each : here) visit(place, each.effect);
+        }
+    }
 
     // The functions that end faults return whether there was one.
 
@@ -112,7 +118,6 @@ class OngoingFaults {
     bool end_all(const Place& place);
     // Applies the faults that are left at this place to the world, oldest first.
     void settle(const Place& place, const std::vector<Ongoing>& left);
-    void settle_disk(uint32_t position, const std::vector<Ongoing>& left);
 
     World& world_;
     std::map<Place, std::vector<Ongoing>> ongoing_;  // no list is empty

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -59,6 +60,28 @@ inline constexpr CauseWords kCauseWords[] = {
 inline constexpr std::size_t kCauseKinds = std::size(kCauseWords);
 static_assert(kCauseKinds == static_cast<std::size_t>(CauseKind::Switch) + 1);
 
+// What can be in force during a check, whichever step or random fault has brought it about.
+enum class InForce : uint8_t {
+    Down,
+    Pause,
+    CutLinks,
+    CloggedLinks,
+    BadLinks,
+    HungDisk,
+    SlowDisk,
+    FullDisk,
+    FailingDisk,
+    FrozenClock,
+    Drift,
+};
+inline constexpr const char* kInForceWords[] = {"a server down",  "a pause",       "cut links",
+                                                "clogged links",  "changed links", "a hung disk",
+                                                "a slow disk",    "a full disk",   "a failing disk",
+                                                "a frozen clock", "clock drift"};
+inline constexpr std::size_t kInForceKinds = std::size(kInForceWords);
+static_assert(kInForceKinds == static_cast<std::size_t>(InForce::Drift) + 1);
+using InForceSet = std::bitset<kInForceKinds>;
+
 struct ValueRange {
     uint64_t min = 0;
     uint64_t max = 0;
@@ -95,6 +118,9 @@ struct CheckEvidence {
     ValueRange down = {};  // members that were down at its end
     // In its time: while an `always` watched; for other checks since their mark or last cause.
     std::array<ValueRange, kCauseKinds> causes = {};
+    // At some moment while it waited, watched or counted: in all rounds, and in any round.
+    InForceSet in_force = {};
+    InForceSet ever_in_force = {};
     ValueRange elections = {};
     ValueRange operations = {};  // that were answered
     ValueRange writes = {};

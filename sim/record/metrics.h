@@ -27,6 +27,7 @@ struct RunCounts {
     uint64_t disk_stops = 0;           // servers that stopped because of their disk
     uint64_t disks_refused = 0;        // starts that failed because of the disk
     uint64_t servers_replaced = 0;
+    uint64_t voter_changes = 0;  // committed, whichever leader has finished them
 };
 
 struct RunCount {
@@ -52,6 +53,7 @@ inline constexpr RunCount kRunCounts[] = {
     {"disk_stops", &RunCounts::disk_stops, "servers stopped by their disk"},
     {"disks_refused", &RunCounts::disks_refused, "starts refused because of the disk"},
     {"servers_replaced", &RunCounts::servers_replaced, "servers replaced"},
+    {"voter_changes", &RunCounts::voter_changes, "changes of the voters"},
 };
 
 // --- For timelines. sim/timeline/questions.cc computes the metrics that are no counts. ---
@@ -79,6 +81,7 @@ enum class Metric : uint8_t {
     DiskStops,
     DisksRefused,
     ServersReplaced,
+    VoterChanges,
     NeedOperator,
     Outage,       // in nanoseconds; files ask for it with `outage_max`
     WriteOutage,  // the same with `write_outage_max`
@@ -126,6 +129,8 @@ inline constexpr MetricFacts kMetrics[] = {
      true, &RunCounts::disks_refused},
     {Metric::ServersReplaced, "servers_replaced", "the number of servers replaced", true,
      &RunCounts::servers_replaced},
+    {Metric::VoterChanges, "voter_changes", "the number of committed changes of the voters", true,
+     &RunCounts::voter_changes},
     {Metric::NeedOperator, "need_operator", "the number of servers that wait to be replaced",
      false},
     {Metric::Outage, "outage", "the longest outage", true},

@@ -69,6 +69,8 @@ Needs needs_of_disk(const DiskChange& change) {
             return {kSimulatedDisk};
         case Fail:
         case Fill:
+            if (change.errors.open || change.errors.remove)
+                return {kSimulatedDisk, {&Can::shows_core, "the files of our own servers"}};
             return {kSimulatedDisk, {&Can::disk_errors, "disk errors"}};
         case Rot:
             if (!change.place.file && !change.place.entry)
@@ -308,6 +310,7 @@ Needs needs_of(const Expect& question) {
         case Joint:
             return {{&Can::member_roles, "joint configurations"}};
         case ChangesDone:
+        case VoterChanges:
             return {kMembershipChanges};
         case ServersReplaced:
             return {counted, kMembershipChanges};

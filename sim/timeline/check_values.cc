@@ -80,6 +80,10 @@ std::string brief_words(const Expect& question) {
                (metric == Metric::Behind || metric == Metric::OperationsOpen)) {
         return metric == Metric::Behind ? "running members caught up" : "no open operation";
     }
+    if (!question.of && metric == Metric::Leaders && question.min == 1 && question.max == 1)
+        return "exactly one leader";
+    if (!question.of && metric == Metric::Joint && (question.min > 0 || question.max == 0))
+        return question.min > 0 ? "a joint configuration" : "no joint configuration";
     const bool is_rise =
         question.since_mark && (metric == Metric::HighestTerm || metric == Metric::Commit);
     const char* verb = is_rise ? " rises by" : question.min == question.max ? " is" : "";

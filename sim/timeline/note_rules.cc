@@ -52,7 +52,7 @@ std::string never_waited(const Round& round) {
             step.at || step.after ? "at and after; remove these"
                                   : "the step before, which has no within; give it one");
     }
-    if (round.was_false) return "";
+    if (round.is_conclusive) return "";
     if (stays_true(round.question) && round.form != CheckForm::Always) {
         if (round.cause == nullptr) return "";
         return fmt::format("the count was reached before {}; {}", place_in_file(*round.cause),

@@ -26,15 +26,18 @@ struct Round {
     uint64_t nearest = 0;
     uint64_t down = 0;
     Activity activity = {};
+    InForceSet in_force = {};
     std::string remark = {};
 
     // What the rules need besides.
     const char* nobody = nullptr;  // what it names was not there (vacuous_conditions.h)
     const Step* cause = nullptr;   // the last one that it is about; null: the start of the run
     const Step* fault = nullptr;   // the one after which it needed an operation
-    bool was_false = false;        // at its cause, or later
-    bool was_late = false;         // still false when its `within` had passed since its cause
-    Duration covered = {};         // the time after its cause or mark until its end
+    // Its cause cannot have come too late for it: the condition was false at its cause or later, or
+    // it is of a kind that need not become false, such as a wait that only prepares a request.
+    bool is_conclusive = false;
+    bool was_late = false;  // still false when its `within` had passed since its cause
+    Duration covered = {};  // the time after its cause or mark until its end
     bool has_operations = true;
     bool is_calm = false;  // no fault or request has come before its end, except for random ones
                            // that were over

@@ -4,6 +4,7 @@
 
 #include "sim/fault/nemesis_setup.h"
 #include "sim/timeline/conditions.h"
+#include "sim/timeline/faults_in_force.h"
 #include "sim/world/members.h"
 
 namespace wavetank {
@@ -21,7 +22,7 @@ bool is_request(std::optional<CauseKind> kind) {
 }  // namespace
 
 std::optional<CauseKind> cause_kind_of(const Step& step) {
-    if (!step.action) return std::nullopt;
+    if (!step.action || step.independent) return std::nullopt;
     const FaultRole role = fault_role_of(*step.action);
     if (role == FaultRole::Ends)
         return does<Restart>(step) ? CauseKind::Restart : CauseKind::Repair;
@@ -45,7 +46,7 @@ std::optional<CauseKind> cause_kind_of(const Step& step) {
 }
 
 bool begins_fault(const Step& step) {
-    return step.action && fault_role_of(*step.action) == FaultRole::Begins;
+    return step.action && !step.independent && fault_role_of(*step.action) == FaultRole::Begins;
 }
 
 Activity Activity::operator-(const Activity& earlier) const {
@@ -64,8 +65,8 @@ uint64_t Activity::faults_and_requests() const {
 void StepCauses::add(const Step& step) {
     const Instant now = world_.now();
     const bool is_same = !begins_fault(step) && last_.number != fault_.number && last_.at == now;
-    last_ = {last_.number + (is_same ? 0 : 1), &step, now, cluster_.answer(Metric::Commit, false),
-             before_now()};
+    last_ = {last_.number + (is_same ? 0 : 1),       &step,        now,
+             cluster_.answer(Metric::Commit, false), before_now(), disk_errors_of(world_)};
     ++counts_[static_cast<std::size_t>(cause_kind_of(step).value())];
     if (step.written && !step.rounds.empty()) {
         const Instant first = first_rounds_.try_emplace(step.written->number, now).first->second;

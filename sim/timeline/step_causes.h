@@ -12,7 +12,7 @@
 
 namespace wavetank {
 
-// Nothing if the action of the step is no cause.
+// Nothing if the action of the step is no cause. An independent step counts as a random fault.
 std::optional<CauseKind> cause_kind_of(const Step& step);
 bool begins_fault(const Step& step);
 
@@ -43,6 +43,7 @@ class StepCauses {
         Instant at = {};
         uint64_t commit = 0;
         Activity before = {};
+        uint64_t disk_errors = 0;
         std::optional<Instant> first_round = {};  // of its step, if servers have noticed that one
     };
 
@@ -52,6 +53,7 @@ class StepCauses {
 
     // To be called before the action. Requires cause_kind_of(step).
     void add(const Step& step);
+    void add_independent() { ++counts_[static_cast<std::size_t>(CauseKind::RandomFault)]; }
     const Cause& last() const { return last_; }
     const Cause& last_fault() const { return fault_; }
     std::optional<Instant> first_at() const { return first_at_; }

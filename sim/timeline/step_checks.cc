@@ -96,6 +96,7 @@ std::span<PlannedRound> StepChecks::rounds_of(std::size_t step) {
 
 void StepChecks::before_action(std::size_t step) {
     const Step& next = parts_.steps[step];
+    if (next.independent) causes_.add_independent();
     if (!is_cause(next)) return;
     end_of_cause();
     const uint64_t before = causes_.last().number;
@@ -116,6 +117,7 @@ void StepChecks::before_action(std::size_t step) {
 void StepChecks::after_action(std::size_t step) {
     const Step& done = parts_.steps[step];
     if (rounds_.empty()) return;
+    in_force_.look();
     if (is_cause(done) || is_mark(done)) waited_.reset();
     if (is_cause(done)) look_ahead(step + 1, begins_fault(done) ? begins_fault : is_cause);
     if (gives_name(done))
@@ -177,6 +179,7 @@ void StepChecks::on_fault(const Step* step) {
 
 void StepChecks::on_conditions() {
     if (rounds_.empty()) return;
+    in_force_.look();
     const uint64_t random = causes_.so_far()[CauseKind::RandomFault];
     if (random > std::exchange(random_faults_, random)) on_fault(nullptr);
     // A repair by a timer may be what the next wait is about.
@@ -233,7 +236,7 @@ void StepChecks::on_held(std::size_t step, CheckForm form, uint64_t value) {
             fill_cause(planned, start, &round);
             fill_operations(start, &round);
             round.nobody = why_vacuous(round.question, {world, clients, cluster, servers},
-                                       !round.was_false || !are_crashes_final(step));
+                                       !round.is_conclusive || !are_crashes_final(step));
         }
         const bool is_same_leader = round.question.metric == Metric::NewLeader && round.is_claim &&
                                     leader_before_mark_ &&
@@ -294,17 +297,34 @@ void StepChecks::on_held(Span& span, bool is_awaited) {
         fill_cause(planned, span.start, &round);
         fill_operations(span.start, &round);
         // A wait for the end of the `always` has given the servers their time.
-        round.was_false |= is_awaited && causes_.last().at < world_.now();
+        round.is_conclusive |= is_awaited && causes_.last().at < world_.now();
         notes_.judge(round, {planned, span.cluster, span.servers});
     }
 }
 
-void StepChecks::fill(const PlannedRound& planned, const Start& start, Round* round) const {
+void StepChecks::fill(const PlannedRound& planned, const Start& start, Round* round) {
     const StepCauses::Cause& cause = causes_.last();
     const bool is_after_cause = round->form != CheckForm::Always && cause.at < start.at;
     round->activity = causes_.so_far() - start.before;
     if (is_after_cause) round->activity.causes = (causes_.so_far() - cause.before).causes;
-    if (is_after_cause && cause.step != nullptr) round->remark = "counted from a later mark";
+    const auto causes_of = [&](CauseKind kind) -> uint64_t& {
+        return round->activity.causes[static_cast<std::size_t>(kind)];
+    };
+    // The end of the random faults is about those before it.
+    if (round->form != CheckForm::Always && cause.step != nullptr &&
+        action_of<RunNemesis>(*cause.step) != nullptr)
+        causes_of(CauseKind::RandomFault) = causes_.so_far()[CauseKind::RandomFault];
+    if (const auto* disk = cause.step == nullptr ? nullptr : action_of<ChangeDisk>(*cause.step);
+        disk != nullptr && disk->change.errors.only_call > 0 &&
+        disk_errors_of(world_) == cause.disk_errors) {
+        causes_of(CauseKind::DiskFault) -= std::min<uint64_t>(causes_of(CauseKind::DiskFault), 1);
+        round->remark = "before the disk call failed";
+    }
+    // A state is that of the wait, or of this moment. A count or a time covers its whole period.
+    const bool has_period = planned.question == nullptr || uses_mark(round->question) ||
+                            facts_of(round->question.metric).counts_up;
+    in_force_.look();
+    round->in_force = in_force_.since(has_period ? start.at : world_.now() - round->time);
     round->age = world_.now() - cause.at;
     for (const ServerId id : present_configuration(world_).all())
         round->down += world_.node(id.value() - 1).running() ? 0U : 1U;
@@ -331,18 +351,18 @@ void StepChecks::fill_cause(const PlannedRound& planned, const Start& start, Rou
     round->is_calm =
         causes_.so_far().faults_and_requests() + causes_.so_far()[CauseKind::Switch] == 0 &&
         round->activity[CauseKind::RandomFault] == 0 && !start.is_in_fault;
-    round->was_false = planned.false_at >= cause.number || confirms_fault(question);
+    round->is_conclusive = planned.false_at >= cause.number || confirms_fault(question);
     if (round->form == CheckForm::Expect && stays_true(question) &&
         cause.at != causes_.first_at()) {
         const bool has_stopped = fault.step != nullptr && counts_work(question) &&
                                  work.newest_answered < cause.at &&
                                  (work.open > 0 || work.last_was_given_up);
-        round->was_false |= !has_stopped;
+        round->is_conclusive |= !has_stopped;
     }
     // Such a wait only makes sure that a later step finds a leader.
     if (round->form == CheckForm::When && planned.step < parts_.steps.data() + after_causes_ &&
         prepares_request(question) && parts_.cluster.leader_is_healthy())
-        round->was_false = true;
+        round->is_conclusive = true;
     const bool is_repair =
         cause.step != nullptr && fault_role_of(cause.step->action.value()) == FaultRole::Ends;
     Instant since = spans_faults && is_repair ? fault.at : cause.at;
@@ -352,7 +372,7 @@ void StepChecks::fill_cause(const PlannedRound& planned, const Start& start, Rou
     // A count or an `always` has seen what the earlier rounds of this cause did.
     if (!stays_true(question) && start.at <= cause.first_round &&
         (round->form == CheckForm::Always || facts_of(question.metric).counts_up))
-        round->was_false = true;
+        round->is_conclusive = true;
 }
 
 void StepChecks::fill_operations(const Start& start, Round* round) const {
@@ -369,7 +389,7 @@ void StepChecks::fill_operations(const Start& start, Round* round) const {
     if (fault.step == nullptr || !round->is_claim || round->form == CheckForm::Always) return;
     round->fault = fault.step;
     if (asks_whether(question, ServerState::CaughtUp)) {
-        round->has_operations = round->was_false || causes_.last().number != fault.number ||
+        round->has_operations = round->is_conclusive || causes_.last().number != fault.number ||
                                 parts_.cluster.answer(Metric::Commit, false) != fault.commit;
     } else if (stays_true(question) &&
                (question.metric == Metric::OperationsOk || question.metric == Metric::Commit)) {
@@ -394,6 +414,8 @@ void StepChecks::add_evidence(const PlannedRound& planned, const Round& round) {
                       .last = of(round.last),
                       .nearest = of(round.nearest),
                       .down = of(round.down),
+                      .in_force = round.in_force,
+                      .ever_in_force = round.in_force,
                       .elections = of(round.activity.elections),
                       .operations = of(round.activity.operations),
                       .writes = of(round.activity.writes),

@@ -13,6 +13,7 @@
 
 #include "sim/fault/ongoing_faults.h"
 #include "sim/timeline/conditions.h"
+#include "sim/timeline/faults_in_force.h"
 #include "sim/timeline/step_notes.h"
 
 namespace wavetank {
@@ -86,7 +87,7 @@ class StepChecks {
     void on_fault(const Step* step);
     Start start_now() const;
     Start start_of(const Expect& question) const;
-    void fill(const PlannedRound& planned, const Start& start, Round* round) const;
+    void fill(const PlannedRound& planned, const Start& start, Round* round);
     void fill_cause(const PlannedRound& planned, const Start& start, Round* round) const;
     void fill_operations(const Start& start, Round* round) const;
     bool are_crashes_final(std::size_t step) const;
@@ -98,6 +99,7 @@ class StepChecks {
     std::vector<PlannedRound> rounds_;  // in the order of their steps
     TimelineEvidence evidence_;
     std::list<Span> spans_;
+    FaultsInForce in_force_{world_, parts_.ongoing};
     StepNotes notes_{world_, causes_};
 
     Start run_;

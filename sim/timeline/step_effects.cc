@@ -42,7 +42,7 @@ bool is_affected_by(const Expect& question, CauseKind request) {
     const Metric metric = question.metric;
     if (question.max == UINT64_MAX) return false;
     if (request == CauseKind::Invoke) return metric == OperationsOk || metric == Commit;
-    if (changes_members) return metric == ChangesDone || metric == Voters;
+    if (changes_members) return metric == ChangesDone || metric == VoterChanges || metric == Voters;
     return metric == Leader || metric == HighestTerm || metric == TransfersDone;
 }
 

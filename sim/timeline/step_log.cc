@@ -47,6 +47,11 @@ void keep_rows_near_failure(std::vector<StepRecord>* rows) {
 
 }  // namespace
 
+void StepLog::begin(std::size_t position) {
+    if (entries_.at(position).state == StepState::NotReached)
+        entries_[position] = {.state = StepState::Waiting, .after_failure = has_failed_};
+}
+
 void StepLog::set_done(std::size_t position, Moment moment) {
     Entry& entry = entries_.at(position);
     entry.state = StepState::Done;
@@ -121,7 +126,9 @@ void StepLog::fill(FailedTimeline* timeline) const {
     std::vector<StepRecord> rows = empty_rows(steps_);
     std::vector<uint32_t> rounds(rows.size());
     for (std::size_t i = 0; i < entries_.size(); ++i) {
-        if (entries_[i].after_failure && entries_[i].state == StepState::Waiting) break;
+        const Entry& entry = entries_[i];
+        if (entry.state == StepState::NotReached) continue;
+        if (entry.after_failure && entry.state == StepState::Waiting) continue;
         if (steps_[i].written) enter(i, &rows, &rounds);
     }
     // An Always may fail in a later round than its own.

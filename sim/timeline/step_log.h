@@ -26,10 +26,8 @@ class StepLog {
         Instant at;
         uint64_t event = 0;
     };
-    // The next step has begun to wait.
-    void begin_next() { entries_.push_back({.after_failure = has_failed_}); }
-    std::size_t begun() const { return entries_.size(); }
-    // These require that the step at this position has begun.
+    // The step has begun to wait. Further calls do nothing.
+    void begin(std::size_t position);
     void set_done(std::size_t position, Moment moment);
     void set_failed(std::size_t position, Moment moment);
     // A role or a name has selected these servers.
@@ -40,7 +38,7 @@ class StepLog {
 
  private:
     struct Entry {
-        StepState state = StepState::Waiting;
+        StepState state = StepState::NotReached;
         Moment moment;
         Instant began;  // differs from `moment` if it has failed later
         std::string note;
@@ -52,7 +50,7 @@ class StepLog {
     void copy(std::size_t position, StepRecord* row) const;
 
     const std::vector<Step>& steps_;
-    std::vector<Entry> entries_;  // of the steps that have begun
+    std::vector<Entry> entries_{steps_.size()};
     bool has_failed_ = false;
 };
 

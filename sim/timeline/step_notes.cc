@@ -19,7 +19,8 @@ void StepNotes::judge(const Round& round, Ended ended) {
     planned.note = note_on(round);
     if (const auto key = absent_key_of(question)) absent_keys_.emplace_back(&planned, *key);
     // The rest is for a condition that has been true all the time.
-    if (!planned.note.empty() || !round.is_claim || round.was_false || stays_true(question)) return;
+    if (!planned.note.empty() || !round.is_claim || round.is_conclusive || stays_true(question))
+        return;
     if (round.is_calm && (round.form == CheckForm::Always || facts_of(question.metric).counts_up))
         calm_.emplace_back(&planned, note_on_calm_time(round));
     const bool is_budget = counts_work(question) && question.max > 0;  // for exactly this time

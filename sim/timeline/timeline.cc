@@ -84,6 +84,14 @@ Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
 
 void Timeline::start() {
     checks_.start();
+    for (const Step& step : steps_) {
+        if (!step.independent) continue;
+        ++independent_left_;
+        parts_.agenda.at(Instant{} + step.at.value(), [this, &step] {
+            --independent_left_;
+            if (!is_cut_short_) do_step(step);
+        });
+    }
     advance();
 }
 
@@ -220,7 +228,11 @@ void Timeline::advance() {
     waiting_ = false;
     while (position_ < steps_.size() && !busy_) {
         const Step& step = steps_[position_];
-        if (log_.begun() == position_) log_.begin_next();
+        if (step.independent) {
+            ++position_;
+            continue;
+        }
+        log_.begin(position_);
         if (!due(step)) return;
         // The action may undo what this event has broken, or break what the next step repairs.
         end_watches(
@@ -232,11 +244,16 @@ void Timeline::advance() {
         if (position_ == steps_.size()) return;
         condition_started_ = false;
         previous_done_ = parts_.world.now();
-        if (parts_.world.tracing() && step.written) trace_step(step);
-        log_.set_done(position_++, moment());
-        carry_out(step);
-        look();
+        ++position_;
+        do_step(step);
     }
+}
+
+void Timeline::do_step(const Step& step) {
+    if (parts_.world.tracing() && step.written) trace_step(step);
+    log_.set_done(position_of(step), moment());
+    carry_out(step);
+    look();
 }
 
 void Timeline::trace_step(const Step& step) {
@@ -304,7 +321,7 @@ void Timeline::leave_out_the_rest() {
 }
 
 bool Timeline::finished() const {
-    return position_ >= steps_.size() && !busy_ &&
+    return position_ >= steps_.size() && !busy_ && (independent_left_ == 0 || is_cut_short_) &&
            std::ranges::none_of(watches_, [&](const Watch& watch) {
                return watch.always.lasts ||
                       causes_.may_still_break(watch.span.question, previous_done_);

@@ -1,6 +1,7 @@
 // The timeline carries out the steps of a scenario in order, each at its time and when its
 // condition is true. A condition that does not become true in time is a finding, and so is an
 // expectation that is not met, and an event after which the question of an Always is false.
+// Independent steps happen beside that order, each at its time.
 #pragma once
 
 #include <functional>
@@ -91,6 +92,7 @@ class Timeline {
 
     bool due(const Step& step);
     bool condition_is_true(const Step& step);
+    void do_step(const Step& step);
     void trace_step(const Step& step);
     void remind(Instant when);
     void repeat_transfer(const Expect& awaited);
@@ -132,6 +134,7 @@ class Timeline {
     bool has_new_failure_ = false;
     bool is_cut_short_ = false;
     std::size_t position_ = 0;
+    std::size_t independent_left_ = 0;
     bool waiting_ = false;
     bool busy_ = false;                    // with a step that takes time
     Instant reminder_ = Instant::never();  // the earliest reminder that is scheduled

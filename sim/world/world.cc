@@ -476,6 +476,9 @@ inline void World::count_step(const Input& input, const Output& output, const Ra
 
 void World::note_configuration(const ServerFacts& facts) {
     if (facts.members_index <= committed_.index || facts.members_index > facts.commit) return;
+    const Configuration& before = committed_.configuration;
+    const bool is_change = before.joint() || before.voters() != facts.members.voters();
+    if (is_change && !facts.members.joint()) ++counts_.voter_changes;
     committed_ = {facts.members_index, facts.members};
     ++condition_version_;
 }

@@ -127,6 +127,20 @@ const NumberQuestion* number_question_of(const Expect& expect) {
     return nullptr;
 }
 
+// What the nemesis can do: it ends at once, judges nothing, and has no names of servers.
+bool can_be_independent(const Action& action) {
+    const auto is_named = [](const Target* target) { return !target->name.empty(); };
+    const auto is_done_at_once = []<class Kind>(const Kind&) {
+        return !std::disjunction_v<std::is_same<Kind, MakeBackup>,
+                                   std::is_same<Kind, RestoreBackup>, std::is_same<Kind, Recover>,
+                                   std::is_same<Kind, RunNemesis>, std::is_same<Kind, Mark>,
+                                   std::is_same<Kind, MeasureFigure>, std::is_same<Kind, Invoke>,
+                                   std::is_same<Kind, RunClients>>;
+    };
+    return std::visit(is_done_at_once, action) && question_of(action) == nullptr &&
+           std::ranges::none_of(targets_of(action), is_named);
+}
+
 // Reads the steps of a file in order, and keeps what is needed to check the next one.
 class Timeline {
  public:
@@ -165,19 +179,21 @@ class Timeline {
                         .repeat = around});
         if (block.read("label", &step.label)) step.written->label = step.label;
         block.read("may_be_idle", &step.may_be_idle);
+        block.read("independent", &step.independent);
         read_time(block, around != nullptr, &step);
         names_.add_step(block);
         const std::string action = block.chosen("action");
         if (action.empty() && !step.when) {
             block.missing("the step has no action; add one, or wait {} if it shall only wait");
         }
+        if (!action.empty() && action != "repeat") step.action = read_action(block, setup_);
+        if (step.independent) check_independent(block, step);
         if (action == "repeat") {
             if (step.at || step.after || step.when || step.jitter > Duration{})
                 steps->push_back(step);
             repeat(block.child("repeat"), step.written, steps);
             return;
         }
-        if (!action.empty()) step.action = read_action(block, setup_);
         if (action == "mark") marks_.insert({"", std::get<Mark>(step.action.value()).name});
         if (action == "measure")
             check_measure(block.child("measure"), std::get<MeasureFigure>(step.action.value()));
@@ -205,7 +221,8 @@ class Timeline {
                 }
                 if (!resolve_until(block, later, always)) return;
             }
-            if (has_own_label(*step)) later[step->written->label] = step->label;
+            if (has_own_label(*step) && !step->independent)
+                later[step->written->label] = step->label;
         }
     }
 
@@ -234,6 +251,8 @@ class Timeline {
                 block.error("at",
                             "at is not allowed in a repeat, where it would come only once; use "
                             "after");
+            } else if (step->independent) {
+                // It has no place in the order.
             } else if (at < last_at_) {
                 block.error("at", fmt::format("at goes backwards, from {} in line {} to {}; steps "
                                               "happen in the order written",
@@ -261,6 +280,15 @@ class Timeline {
             }
         }
         step->states_within = block.read("within", &step->within);
+    }
+
+    static void check_independent(const Block& block, const Step& step) {
+        if (!step.at || step.after || step.when || step.jitter > Duration{})
+            block.error("independent", "an independent step needs at, and no other time or when");
+        if (!step.action || !can_be_independent(*step.action))
+            block.error("independent",
+                        "an independent step must be a fault, a repair or an admin request, and "
+                        "give no name");
     }
 
     void check_mark(const Block& condition) {
@@ -453,6 +481,7 @@ void read_timeline(const Block& file, Setup* setup) {
 TextTree print_step(const Step& step, const LinkQuality& network) {
     TextTree tree;
     if (step.at) tree.add("at", *step.at);
+    if (step.independent) tree.add("independent", true);
     if (step.after) tree.add("after", *step.after);
     if (step.jitter > Duration{}) tree.add("jitter", step.jitter);
     if (step.when) {

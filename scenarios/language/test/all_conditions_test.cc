@@ -109,6 +109,11 @@ const Case kCases[] = {
     {"DISK_STOPS", "metric: DISK_STOPS max: 0", kThirdDown, kDiskStop},
     {"DISKS_REFUSED", "metric: DISKS_REFUSED max: 0", kDiskLost, kRefused},
     {"SERVERS_REPLACED", "metric: SERVERS_REPLACED max: 0", kDiskLost, kReplaced},
+    {"VOTER_CHANGES", "metric: VOTER_CHANGES min: 1 max: 1",
+     kCalm +
+         "change_members { remove { servers: 3 } }; when { server { @* log: [1, 1] } } "
+         "crash { @1 restart_after: '1s' }; after: '3s' expect { metric: CHANGES_DONE max: 0 }; ",
+     kJoint},
     {"NEED_OPERATOR", "metric: NEED_OPERATOR max: 0", kReplaced, kDiskLost},
     {"server server.target server.is is.UP", "server { @* is: UP }", kThirdBehind, kThirdDown},
     {"is.DOWN", "server { @* is: DOWN }", kAllDown, kThirdDown},

@@ -22,7 +22,7 @@ CheckEvidence check_named(const TimelineEvidence& evidence, const std::string& a
 }
 
 std::string last_line_of(const std::string& text) {
-    return evidence_lines(*run_shorthand(text).evidence).back();
+    return evidence_rows(*run_shorthand(text).evidence).back().seen;
 }
 
 TEST(Evidence, HasTheTimesOfTheRun) {
@@ -61,7 +61,7 @@ TEST(Evidence, ShowsWhatGetsNoNote) {
     EXPECT_THAT(
         last_line_of(kBusy + "crash { @1 }; after: '2s' mark {}; after: '1s' expect { metric: TERM "
                              "max: 0 since_mark: true }"),
-        HasSubstr("3 s after 1 crash, no election, 1 member down, counted from a later mark"));
+        HasSubstr("3 s after 1 crash, no election, 1 member down"));
     EXPECT_THAT(
         last_line_of(kCalm +
                      "invoke { key: 'x' value: '7' }; when { key { name: 'x' exists: true } }"),
@@ -80,6 +80,36 @@ TEST(Evidence, ShowsWhatGetsNoNote) {
     EXPECT_THAT(last_line_of("nemesis { pause: 1 ambush: '0%' interval { constant: '1s' } } | at: "
                              "'1500ms' always { holds { metric: TERM max: 99 } lasts: '2s' }"),
                 HasSubstr("with 2 random faults"));
+}
+
+TEST(Evidence, NamesTheFaultsInForce) {
+    using testing::Not;
+    const std::string served = "; when { operations_ok: 20 since_mark: true } within: '3s'";
+    const std::string calm = "; after: '1s' always { holds { metric: TERM max: 99 } lasts: '1s' }";
+    const std::pair<std::string, const char*> kFaults[] = {
+        {"slow_disk { @1 write { constant: '5ms' } mend_after: 'T' }", "under a slow disk"},
+        {"stall_disk { @1 release_after: 'T' }", "under a hung disk"},
+        {"pause { @1 resume_after: 'T' }", "under a pause"},
+        {"partition { shape: ISOLATE @1 heal_after: 'T' }", "under cut links"},
+        {"clog { from { servers: 1 } to { servers: 2 } lasts: 'T' }", "under clogged links"}};
+    for (const auto& [fault, words] : kFaults) {
+        const auto lasting = [&, fault = fault](const char* time) {
+            return kBusy + std::string(fault).replace(fault.find("'T'") + 1, 1, time);
+        };
+        EXPECT_THAT(last_line_of(lasting("1500ms") + calm), HasSubstr(words));
+        EXPECT_THAT(last_line_of(lasting("500ms") + calm), HasSubstr("no fault in force"));
+        EXPECT_THAT(last_line_of(lasting("9s") + "; after: '1s' mark {}" + served),
+                    HasSubstr(words));
+        EXPECT_THAT(last_line_of(lasting("500ms") + "; after: '1s' mark {}" + served),
+                    Not(HasSubstr(words)));
+    }
+    const std::string failing = kBusy + "mark {}; fail_disk { @1 sync: true only_call: ";
+    EXPECT_THAT(last_line_of(failing + "500 }" + served), Not(HasSubstr("disk fault")));
+    EXPECT_THAT(last_line_of(failing + "1 }" + served), HasSubstr("under a failing disk"));
+    EXPECT_THAT(last_line_of(kBusy + "mark {}; crash { @1 }" + served), HasSubstr("1 election"));
+    EXPECT_THAT(last_line_of(kBusy + "mark {}; crash { @2 }" + served), HasSubstr("no election"));
+    EXPECT_THAT(last_line_of(kBusy + "when { committed: 1 } within: '1s'"),
+                Not(HasSubstr("fault")));
 }
 
 // A session packs the runs after its first thousand.
@@ -101,15 +131,15 @@ TEST(Evidence, MergesInAnyOrderAndForm) {
         packed.add({.record = decode_record(encode_record(record)).value()});
     TimelineEvidence unpacked;
     for (std::size_t i = records.size(); i-- > 0;) unpacked.add(*packed[i].record.evidence);
-    EXPECT_EQ(evidence_lines(unpacked), evidence_lines(plain));
+    EXPECT_EQ(evidence_lines(evidence_rows(unpacked)), evidence_lines(evidence_rows(plain)));
 }
 
-TEST(Evidence, TakesAtMostTenLinesOfAScreen) {
+TEST(Evidence, HasAtMostTenChecksAndFitsTheScreen) {
     std::string text = kBusy;
     for (int checks = 1; checks <= 14; ++checks) {
         text += "when { committed: 1 }; expect { voters: 3 }; ";
         const auto lines = evidence_on_screen(*run_shorthand(text + "wait {}").evidence, 60);
-        EXPECT_LE(lines.size(), 10U);
+        EXPECT_THAT(lines, testing::Each(testing::SizeIs(testing::Le(60))));
         const auto is_claim = [](const std::string& line) {
             return line.find("voters") != line.npos;
         };

@@ -421,7 +421,7 @@ TEST(Mistakes, Conditions) {
          "f:3:37: error: since_mark makes no sense for this question; it is for what counts up: "
          "TERM, committed, MESSAGES, BYTES, operations_ok, changes_done, transfers_done, "
          "snapshots_taken, snapshots_installed, lease_reads, sessions_expired, disk_stops, "
-         "disks_refused, servers_replaced, outage_max and write_outage_max"},
+         "disks_refused, servers_replaced, VOTER_CHANGES, outage_max and write_outage_max"},
         {"step { expect { no_leader: false } }",
          "f:2:17: error: no_leader is false; write no_leader: true, or not { no_leader: true } for "
          "the opposite"},

@@ -219,6 +219,7 @@ step { stall_disk { target { leader: true } release_after: "1s" } }
 step { release_disk { target { all: true } } }
 step { fail_disk { target { all: true } read: true write: true sync: true mend_after: "1s" } }
 step { fail_disk { target { all: true } sync: true only_call: 2 } }
+step { at: "1ms" independent: true fail_disk { target { all: true } open: true remove: true } }
 step { fill_disk { target { all: true } mend_after: "1s" } }
 step { slow_disk { target { all: true } write { constant: "5ms" } mend_after: "1s" } }
 step { slow_disk { target { all: true } bytes_per_second: 6 } }

@@ -35,3 +35,19 @@ tell run 1 'liveness { caught_up_within: "1ms" } duration: "2s" options { entrie
     link { from: 3 quality { latency { constant: "900ms" } } }
     step { crash { target { servers: 3 } } }'
 says 'sends server 3: ' && says 'server 3 is follower'
+
+# Random faults are tried one by one, also beside steps that wait.
+tell explain 0 'duration: "1s" nemesis { crash_leader: 1 clock_drift: 3 interval { constant: "200ms" } }
+    step { when { operations_ok: 5 } backup { may_fail: true } }
+    step { at: "5s" expect { metric: TERM max: 1 } }'
+says 'needed .*crash' && is_silent_on clock
+
+# An independent step does not wait for the step before it, and the run waits for it.
+tell run 1 'duration: "0s" step { always { holds { metric: TERM max: 1 } lasts: "3s" } }
+    step { at: "9s" mark {} } step { at: "1s" independent: true crash { target { leader: true } } }'
+says 'goes from term 1 to term 2'
+echo 'story: "x" duration: "1s" step { at: "2s" independent: true resume { target { servers: 1 } } }' >a.textproto
+ends 1 run a.textproto
+echo 'story: "x" step { after: "2s" independent: true mark {} }' >a.textproto
+ends 64 check a.textproto
+says 'needs at' && says 'must be a fault'
