@@ -78,15 +78,7 @@ std::string listed(const std::vector<std::string_view>& names) {
     return out;
 }
 
-// What the servers did in a run has ended this check, so the user cannot know that beforehand.
-bool is_switched_off(const Check& check) {
-    if (check.missing_because.empty()) return false;
-    return check.missing_because == kSlownessExplainsIt || check.what == kCheckOfReuse ||
-           check.what == kCheckOfLargeCommands || check.what == kCheckOfLostLogs;
-}
-
-std::vector<std::string> missing_in_words(const std::vector<CheckedAlike>& groups,
-                                          bool only_switched_off) {
+std::vector<std::string> missing_in_words(const std::vector<CheckedAlike>& groups, bool only_lost) {
     std::size_t runs = 0;
     for (const CheckedAlike& group : groups) runs += group.runs;
     const std::vector<CountedCheck> all = counted_checks(groups);
@@ -97,9 +89,16 @@ std::vector<std::string> missing_in_words(const std::vector<CheckedAlike>& group
                is_missing_in_a_whole_scenario(check, groups);
     };
     std::vector<Check> missing;
-    for (auto [check, count] : all) {
-        if (!is_switched_off(check) && (only_switched_off || !is_never_made(check))) continue;
-        if (count < runs) check.what += fmt::format(" (in {} of {} runs)", count, runs);
+    for (const CountedCheck& each : all) {
+        Check check = each.check;
+        if (!check.is_lost && (only_lost || !is_never_made(check))) continue;
+        const auto is_alike = [&](const CountedCheck& other) {
+            return other.check.missing_because == check.missing_because && other.runs == each.runs;
+        };
+        // Several checks of one reason share their count.
+        std::string& words =
+            std::ranges::count_if(all, is_alike) > 1 ? check.missing_because : check.what;
+        if (each.runs < runs) words += fmt::format(" (in {} of {} runs)", each.runs, runs);
         missing.push_back(check);
     }
     return checks_in_words(missing);
@@ -142,7 +141,7 @@ std::vector<std::string> checks_never_made(const Session& session) {
     return missing_in_words(checked_alike(session), false);
 }
 
-std::vector<std::string> checks_switched_off(const Session& session) {
+std::vector<std::string> checks_lost(const Session& session) {
     return missing_in_words(checked_alike(session), true);
 }
 

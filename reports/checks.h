@@ -21,8 +21,8 @@ std::vector<std::string> checks_in_words(const Session& session);
 std::vector<std::string> checks_never_made(const Session& session);
 std::map<std::string, std::vector<std::string>> checks_never_made_by_scenario(
     const Session& session);
-// Only those that switched themselves off during a run. The functions above include them.
-std::vector<std::string> checks_switched_off(const Session& session);
+// Only those that were lost in some run (Check::is_lost). The functions above include them.
+std::vector<std::string> checks_lost(const Session& session);
 
 // "safety: At most one server wins an election in a term." Only a failure has a kind.
 std::string words_of_rule(std::string_view oracle, Verdict verdict);

@@ -154,6 +154,7 @@ void fill(format::RunRecord& out, const RunRecord& record) {
         format::Check& added = *out.add_checks();
         added.set_what(check.what);
         added.set_missing_because(check.missing_because);
+        if (check.is_lost) added.set_lost(true);
     }
     out.set_digest(digest_text(record.digest));
     for_each_number(record, [&](uint64_t value, const char* name, const auto* field) {
@@ -231,7 +232,7 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
         record.findings.push_back(finding_from(finding));
     for (const format::Fact& fact : in.story()) record.story.push_back(fact_from(fact));
     for (const format::Check& check : in.checks()) {
-        record.checks.push_back({check.what(), check.missing_because()});
+        record.checks.push_back({check.what(), check.missing_because(), check.lost()});
     }
     record.digest = *digest;
     if (in.has_timeline()) record.timeline = timeline_from(in.timeline());
@@ -300,6 +301,7 @@ void fill(format::Session& out, const Session& session) {
         out.set_program_digest(digest_text(session.program_digest));
         out.set_source_folder(digest_text(session.source_folder));
     }
+    if (session.is_merged) out.set_merged(true);
     if (!session.real_runs.empty()) out.set_real(printable(session.system));
     for (const auto& [scenario, digest] : session.scenario_texts) {
         format::ScenarioText& text = *out.add_scenario_texts();

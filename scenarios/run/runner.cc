@@ -210,9 +210,10 @@ RunOutcome Runner::outcome_of(TaskResult result) const {
     outcome.record.seed = result.task.seed;
     if (result.failed_before && outcome.record.verdict == Verdict::Pass) {
         outcome.record.checks.push_back(
-            {kCheckOfReuse, fmt::format("seed {} failed after other runs, and passed in a new "
-                                        "process",
-                                        result.task.seed)});
+            {"memory that the library damages, or shares between runs",
+             fmt::format("seed {} failed after other runs, and passed in a new process",
+                         result.task.seed),
+             true});
     }
     return outcome;
 }

@@ -94,7 +94,7 @@ void RaftOracles::list_checks(Checks& checks) const {
         checks.skipped(kChecksOfConformance, kConformanceIsOff);
     }
     if (std::ranges::any_of(shadow_.servers(), &ServerShadow::abandoned))
-        checks.skipped(kCheckOfLostLogs, "its log could not be followed any more");
+        checks.lost("a server after a finding about it", "its log could not be followed any more");
 }
 
 void RaftOracles::add_figures(RunRecord& record) const {

@@ -26,6 +26,11 @@ class Checks {
         CHECK(!because.empty());
         all_.push_back({std::string(what), std::string(because)});
     }
+    // See Check::is_lost.
+    void lost(std::string_view what, std::string_view because) {
+        skipped(what, because);
+        all_.back().is_lost = true;
+    }
     // For a check of each event: it was made if there was any evidence for it.
     void made_if(bool evidence, std::string_view what, std::string_view because) {
         evidence ? made(what) : skipped(what, because);

@@ -7,17 +7,13 @@ namespace wavetank {
 
 // The user's choice. It is shown even if other runs of a job have made the check.
 constexpr std::string_view kConformanceIsOff = "conformance is turned off";
-// Why a wait was allowed to exceed its limit. It is shown even if only one run has it.
+// Why a wait was allowed to exceed its limit.
 constexpr const char* kSlownessExplainsIt =
     "lost messages, or slow links or disks, can explain a long wait";
 constexpr const char* kNoLeaderIsPossible =
     "a disk had failed, or no working server could get the votes of the voters that it knew of";
 constexpr const char* kLittleTimeToSpare =
     "a round trip with its writes may take an eighth of the election timeout";
-// Checks that are shown even if only one run lacks them.
-constexpr const char* kCheckOfLargeCommands = "large commands";
-constexpr const char* kCheckOfLostLogs = "a server after a finding about it";
-constexpr const char* kCheckOfReuse = "memory that the library damages, or shares between runs";
 
 // Whoever judges these limits removes this check from the record.
 inline constexpr const char* kCheckOfLimits = "limits over many seeds";

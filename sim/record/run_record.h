@@ -95,6 +95,8 @@ struct MissedTargets {
 struct Check {
     std::string what;
     std::string missing_because;  // why it was not checked in this run; empty: it was
+    // It is missing because of what happened in the run, which the user could not know before.
+    bool is_lost = false;
     friend bool operator==(const Check&, const Check&) = default;
 };
 

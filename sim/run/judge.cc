@@ -287,7 +287,9 @@ void Judge::list_checks(Checks& checks) const {
     const std::string why = !can_.simulated ? "the speed of real machines is not known"
                             : restored_     ? "a disk was restored from an older copy"
                                             : service_.unchecked_because();
-    checks.made_if(why.empty(), "how long clients wait", why);
+    const bool is_lost = can_.simulated && (restored_ || service_.has_excused());
+    is_lost ? checks.lost("how long clients wait", why)
+            : checks.made_if(why.empty(), "how long clients wait", why);
     if (why.empty() && !service_.checks_each_client()) {
         checks.skipped("that every single client is served",
                        "the servers' limits let clients displace each other");

@@ -525,7 +525,7 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
         checks.made_if(restarted, "the library of --upgrade", "no server restarted");
     }
     if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
-    if (timeline_.is_cut_short()) checks.skipped("the later steps", "an earlier step timed out");
+    if (timeline_.is_cut_short()) checks.lost("the later steps", "an earlier step timed out");
     // Our own core must answer such requests after the recovery; a library need not.
     if (setup_.nemesis && !can_.guards_admin_requests) {
         const RunCounts& counts = world_.counts();
@@ -543,13 +543,13 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
                        "no operation was answered until the faults had ended");
     }
     if (recovery_.has_excused_a_wait())
-        checks.skipped("how long the recovery takes", kSlownessExplainsIt);
+        checks.lost("how long the recovery takes", kSlownessExplainsIt);
     if (recovery_.has_left_out_reads()) {
         checks.skipped("the reads that got no answer during the faults",
                        "the clients' link may be too slow for their answers");
     }
     if (recovery_.is_size_refused()) {
-        checks.skipped(kCheckOfLargeCommands, "the system refuses them");
+        checks.lost("large commands", "the system refuses them");
     } else if (recovery_judged_ &&
                largest_value(setup_) > carried_value_bytes(in_recovery(setup_))) {
         checks.skipped("values of the full size in the recovery",
@@ -658,7 +658,7 @@ RunRecord Simulation::Impl::finish() {
     findings_.report_waiting();
     if (findings_.has_dropped_one()) {
         record.checks.push_back({"the first wrong step in a log or a read",
-                                 "it may belong to the known failure of the same run"});
+                                 "it may belong to the known failure of the same run", true});
     }
     record.timeline = timeline_.failure(setup_.story);
     judge_figures(&record);

@@ -66,7 +66,8 @@ void add_checks_of(const SystemLibrary* library, RunRecord* record) {
     const std::size_t count = library->checks(&all);
     for (std::size_t i = 0; i < count; ++i) {
         const char* because = all[i].missing_because;
-        const Check check{printable(all[i].what), printable(because == nullptr ? "" : because)};
+        const Check check{printable(all[i].what), printable(because == nullptr ? "" : because),
+                          because != nullptr};
         if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
         if (because == nullptr || record->verdict != Verdict::Fail) continue;
         if (all[i].effect == WT_MAY_EXPLAIN_FAILURE) {

@@ -42,6 +42,7 @@ class ServiceJudge {
     void on_conditions(bool calm, Instant now, int64_t drift_ppm = 0);
     // The clients had a reason to wait until `now`.
     void excuse(Instant now, const char* reason);
+    bool has_excused() const { return excuse_ != nullptr; }
     bool checks_each_client() const { return setup_.each; }
     Duration limit() const { return limit_; }
     // A client of the workload, by position, starts an operation, or ends it with an answer or

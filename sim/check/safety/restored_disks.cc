@@ -13,7 +13,7 @@ void RestoredDiskOracle::list_checks(Checks& checks) const {
     checks.made_if(!servers_.empty(), "votes after the restore", "no server has started since");
     for (const std::string_view what :
          {kChecksOfLogs, kChecksOfDisks, kChecksOfSessions, kChecksOfConformance}) {
-        checks.skipped(what, "a disk was restored from an older copy");
+        checks.lost(what, "a disk was restored from an older copy");
     }
 }
 
