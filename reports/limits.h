@@ -34,7 +34,7 @@ FileResult result_of(const JudgedLimit& limit, const std::string& scenario,
 
 // The runs that a file has written its limits for.
 struct LimitScope {
-    std::vector<FigureLimit> of_variants = {};  // `run` and `hunt` do not run variants
+    std::vector<FigureLimit> of_variants = {};  // only --strict-skipped runs variants
     std::vector<std::string> given = {};  // limits of the command, for whichever seeds it runs
     uint64_t seeds = 0;                   // of the others, from 1 on; 0: whichever are run
     // A limit that is not checked is Unknown. One of the variants passes if these runs meet it.

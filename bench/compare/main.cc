@@ -10,6 +10,7 @@
 #include "bench/compare/etcd_system.h"
 #include "bench/compare/libraft_system.h"
 #include "bench/compare/pipelined_wavetank.h"
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "core/process/temporary_folder.h"
 #include "reports/throughput/throughput_comparison.h"
@@ -143,7 +144,7 @@ int compare(const Request& request) {
     }
     std::cout << throughput_text(session.value());
     if (!request.markdown.empty()) {
-        const auto error = write_file(request.markdown, throughput_markdown(session.value()));
+        const auto error = write_whole(request.markdown, throughput_markdown(session.value()));
         if (error) {
             std::cerr << *error << "\n";
             return kExitUsage;

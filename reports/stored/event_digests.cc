@@ -9,6 +9,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/format_version.h"
+#include "core/base/output_file.h"
 #include "reports/stored/failure_folder.h"
 
 namespace wavetank {

@@ -2,12 +2,11 @@
 #include "reports/stored/failure_folder.h"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <filesystem>
 
 #include "core/base/hash.h"
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
@@ -59,21 +58,16 @@ Result<std::optional<RunName>> recorded_run(const std::string& scenario_file) {
     return std::optional(RunName{run.value().scenario, run.value().seed});
 }
 
-bool is_failure_of_library(const std::string& folder) {
+std::string system_of_failure(const std::string& folder) {
     const auto system = system_from_json(read_file(folder + "/" + kRecordFile).value_or(""));
-    if (!system.ok()) return false;
-    if (system.value()) return system.value()->starts_with("--system");
+    if (!system.ok()) return "";
+    if (system.value()) return *system.value();
     // Earlier releases have the option only in their commands.
     const std::string commands = read_file(folder + "/" + kReproduceFile).value_or("");
     for (const std::string_view line : lines_of(commands)) {
-        if (!line.starts_with('#') && line.find(" --system ") != std::string::npos) return true;
+        if (!line.starts_with('#') && line.find(" --system ") != line.npos) return "--system";
     }
-    return false;
-}
-
-bool is_failure_of_real_run(const std::string& folder) {
-    const auto system = system_from_json(read_file(folder + "/" + kRecordFile).value_or(""));
-    return system.ok() && system.value().value_or("").starts_with("--real");
+    return "";
 }
 
 std::vector<StoredFailure> stored_failures(const Session& session) {
@@ -118,37 +112,6 @@ std::optional<std::string> put_aside(const std::string& folder) {
         commands.replace(at, before.size(), after);
     }
     return write_whole(file, commands);
-}
-
-std::optional<std::string> write_whole(const std::string& path, std::string_view content) {
-    namespace fs = std::filesystem;
-    std::error_code failed;
-    const fs::file_status old = fs::symlink_status(path, failed);
-    const fs::path folder = fs::path(path).replace_filename(".");
-    if (fs::is_regular_file(old) && fs::hard_link_count(path, failed) == 1 &&
-        ::access(path.c_str(), W_OK) == 0 && ::access(folder.c_str(), W_OK) == 0) {
-        const std::string part = folder / fmt::format(".{:x}.{}", hash_bytes(path), ::getpid());
-        std::optional<std::string> problem = write_whole(part, content);
-        if (problem) return problem->replace(problem->find(part), part.size(), path);
-        struct stat owner {};
-        if (::stat(path.c_str(), &owner) == 0 &&
-            ::chown(part.c_str(), owner.st_uid, owner.st_gid) == 0) {
-            fs::permissions(part, old.permissions(), failed);
-            fs::rename(part, path, failed);
-            if (!failed) return std::nullopt;
-        }
-        fs::remove(part, failed);  // the file may be a mount point, or of another user
-    }
-    std::optional<std::string> problem = write_file(path, content);
-    if (problem && !fs::exists(old)) fs::remove(path, failed);
-    return problem;
-}
-
-std::optional<std::string> make_folder(const std::string& path) {
-    std::error_code error;
-    std::filesystem::create_directories(path, error);
-    if (error) return fmt::format("cannot create the folder '{}': {}", path, error.message());
-    return std::nullopt;
 }
 
 std::optional<std::string> write_failure(const std::string& folder, const Session& session,

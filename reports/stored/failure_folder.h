@@ -38,10 +38,9 @@ std::string page_of_failure(const Session& session, const RunRecord& record);
 // an error if the record in the same folder cannot be read.
 Result<std::optional<RunName>> recorded_run(const std::string& scenario_file);
 
-// True for the folder of a run that was made with --system.
-bool is_failure_of_library(const std::string& folder);
-// The same for --real.
-bool is_failure_of_real_run(const std::string& folder);
+// The options that chose the servers of the run in this folder: --system and its library, or
+// --real. Empty for our own core in the simulator, and for any other folder.
+std::string system_of_failure(const std::string& folder);
 
 // A folder that `--out` has written.
 struct StoredFailure {
@@ -55,13 +54,6 @@ std::vector<StoredFailure> stored_failures(const Session& session);
 inline constexpr const char* kEarlierFolder = "earlier";
 // Moves a folder there, and replaces nothing. Returns an error message, or nothing on success.
 std::optional<std::string> put_aside(const std::string& folder);
-
-// Like write_file, but after an error an old file is unchanged, and no part of a new one is left.
-// What cannot be replaced, such as a link or a device, is written in its place.
-std::optional<std::string> write_whole(const std::string& path, std::string_view content);
-
-// Creates the folder and its parents. Returns an error message, or nothing on success.
-std::optional<std::string> make_folder(const std::string& path);
 
 // Writes all files except the event digests and the page. The process that ran the seed has written
 // those already.

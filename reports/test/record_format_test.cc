@@ -9,6 +9,7 @@
 #include <set>
 #include <sstream>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "reports/narration.h"
 #include "reports/stored/event_digests.h"

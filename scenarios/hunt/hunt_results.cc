@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "core/base/format_version.h"
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "reports/stored/failure_folder.h"
 

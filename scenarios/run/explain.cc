@@ -9,6 +9,7 @@
 #include <deque>
 #include <set>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/stored/failure_folder.h"

@@ -3,16 +3,19 @@
 #include "scenarios/run/selection.h"
 
 #include <fmt/format.h>
+#include <link.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
+#include <iostream>
+#include <set>
+#include <span>
 
-#include "core/base/bytes_hash.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "reports/reproduction.h"
 #include "reports/session.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/language/fields/setup_fields.h"
 #include "scenarios/run/scenario_libraries.h"
 #include "sim/setup/limits.h"
@@ -145,6 +148,36 @@ void tell_other_files(const std::vector<std::string>& files, SelectedScenarios* 
 
 }  // namespace
 
+std::optional<Error> refuse_other_servers(const std::vector<LoadedScenario>& files,
+                                          const ChosenServers& servers) {
+    std::set<std::string> others;
+    for (const LoadedScenario& file : files) {
+        if (!file.recorded_seed) continue;
+        const std::filesystem::path parent = std::filesystem::path(file.file).parent_path();
+        const std::string folder = parent.empty() ? "." : parent.string();
+        const std::string system = system_of_failure(folder);
+        if (system.starts_with("--real") && !servers.is_real) {
+            return Error{fmt::format(
+                "'{0}' is a run on real servers, which no seed repeats; {0}/{1} has the commands "
+                "that replay its recordings, and that play it again with --real",
+                folder, kReproduceFile)};
+        }
+        const bool lacks_system = system.starts_with("--system") && servers.libraries.empty();
+        if (lacks_system || (system.find(" --upgrade ") != system.npos && !servers.has_upgrade)) {
+            return Error{fmt::format("'{0}' is a run with {2}; give that option again ({0}/{1})",
+                                     folder, kReproduceFile,
+                                     lacks_system ? "--system" : "--upgrade")};
+        }
+        for (const std::filesystem::path library : servers.libraries) {
+            if (system != "--system" && system.find(library.filename()) == system.npos)
+                others.insert(system.empty() ? "Wavetank's own Raft" : system);
+        }
+    }
+    for (const std::string& other : others)
+        std::cerr << printable("notice: a failure of " + other + " now runs on another Raft\n");
+    return std::nullopt;
+}
+
 // They are also added to the text, so that the folder of a failure needs no option.
 void add_known(const KnownOptions& options, LoadedScenario* file, KnownFailures* all) {
     std::vector<KnownFailure>& own = file->setup.known_failures;
@@ -200,6 +233,8 @@ Result<SelectedScenarios> load_selection(const Engine& engine, const Selection& 
     }
     Result<LoadedScenarios> loaded = load_scenarios(engine, selection.paths, selection.filter);
     if (!loaded.ok()) return loaded.error();
+    if (auto error = refuse_other_servers(loaded.value().scenarios, selection.servers))
+        return *error;
     auto changed = varied(engine, std::move(loaded.value().scenarios), selection.changes);
     if (!changed.ok()) return changed.error();
     std::vector<LoadedScenario>& files = changed.value();
@@ -325,14 +360,23 @@ std::string text_for_other_builds(const Engine& engine, const Selected& selected
     return engine.print(setup);
 }
 
-// In pieces: to read all of its 100 MB into one string takes as long as fifty runs.
+// Of the linker's build id, which stays when the program is stripped. Zero if it has none.
 static uint64_t digest_of_program() {
-    std::ifstream program("/proc/self/exe", std::ios::binary);
-    std::string piece(64 << 10, '\0');
-    BytesHash hash;
-    while (program.read(piece.data(), std::ssize(piece)).gcount() > 0)
-        hash.add(std::string_view(piece).substr(0, static_cast<std::size_t>(program.gcount())));
-    return hash.value();
+    static constexpr std::string_view kBuildId("\3\0\0\0GNU\0", 8);  // the note's type and name
+    uint64_t digest = 0;
+    const auto read_notes = [](dl_phdr_info* program, std::size_t, void* result) {
+        for (const ElfW(Phdr) & part : std::span(program->dlpi_phdr, program->dlpi_phnum)) {
+            if (part.p_type != PT_NOTE) continue;
+            const std::string_view notes(
+                // NOLINTNEXTLINE(performance-no-int-to-ptr): the loader gives a number.
+                reinterpret_cast<const char*>(program->dlpi_addr + part.p_vaddr), part.p_memsz);
+            if (notes.find(kBuildId) != notes.npos)
+                *static_cast<uint64_t*>(result) = hash_bytes(notes);
+        }
+        return 1;  // the program comes before its libraries
+    };
+    ::dl_iterate_phdr(read_notes, &digest);
+    return digest;
 }
 
 void stamp(const Runner& runner, const std::vector<Selected>& scenarios, Session* session) {

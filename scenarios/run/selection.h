@@ -27,6 +27,17 @@ std::string words_of(const KnownOptions& known);
 // Adds them to the file, and declares its own known failures in `all`.
 void add_known(const KnownOptions& options, LoadedScenario* file, KnownFailures* all);
 
+// The options that choose the servers.
+struct ChosenServers {
+    std::vector<std::string> libraries = {};  // of --system
+    bool has_upgrade = false;
+    bool is_real = false;
+};
+// An error if one of the files is in a failure's folder, and that run had another kind of servers.
+// It would then pass as if its bug were fixed. Prints a notice if only the library is another.
+std::optional<Error> refuse_other_servers(const std::vector<LoadedScenario>& files,
+                                          const ChosenServers& servers);
+
 struct Selection {
     std::vector<std::string> paths;  // empty with `swarm`
     bool swarm = false;
@@ -35,6 +46,7 @@ struct Selection {
     ScenarioChanges changes = {};
     NameFilter filter = {};
     KnownOptions known = {};
+    ChosenServers servers = {};
     bool strict_skipped = false;  // a scenario or limit that is left out makes the verdict Unknown
 };
 // The options that select the same scenarios, quoted for a shell.

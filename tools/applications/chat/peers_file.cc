@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "tools/applications/chat/words.h"
 
@@ -94,7 +95,7 @@ std::optional<Error> add_peer(const std::string& file, const PeerName& peer) {
     if (!text.empty() && !text.ends_with('\n')) text += '\n';
     text += written(peer.cluster, folder);
     if (!peer.tls.empty()) text += fmt::format(" {} {}", kTlsOption, written(peer.tls, folder));
-    if (const auto problem = write_file(file, text + "\n")) return Error{*problem};
+    if (const auto problem = write_whole(file, text + "\n")) return Error{*problem};
     return std::nullopt;
 }
 

@@ -29,7 +29,7 @@ std::vector<ChunkPlace> places_of(const std::string& file) {
 
 class Download {
  public:
-    Download(FilesClient& client, std::string name, Destination target)
+    Download(FilesClient& client, std::string name, FileDestination target)
         : client_(client), name_(std::move(name)), target_(std::move(target)) {}
 
     std::optional<int> run();
@@ -44,7 +44,7 @@ class Download {
 
     FilesClient& client_;
     const std::string name_;
-    const Destination target_;
+    const FileDestination target_;
     std::unique_ptr<PartFile> part_;  // null for a stream
     std::optional<LocalFile> stream_;
     bool streamed_ = false;  // bytes were written that cannot be taken back
@@ -200,9 +200,9 @@ Result<int> run_get(const Program& program, const Arguments& given) {
     if (!cluster.ok()) return cluster.error();
     const std::string& name = given.words[0];
     const std::string path = given.words.size() > 1 ? given.words[1] : "";
-    const Result<Destination> target = path == "-"
-                                           ? Destination{.path = path, .is_stream = true}
-                                           : Destination::find({.path = path, .name = name});
+    const Result<FileDestination> target = path == "-"
+                                               ? FileDestination{.path = path, .is_stream = true}
+                                               : destination_of({.path = path, .name = name});
     if (!target.ok()) {
         program.err << target.error().message << "\n";
         return kExitFailed;

@@ -1,10 +1,7 @@
-// Follows links one by one, so that a link to a missing file also leads somewhere.
 #include "tools/applications/files/target.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/magic.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -19,36 +16,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int kLinksMax = 40;  // as in Linux
 constexpr std::string_view kPartEnding = ".part";
-
-// A link there stands for an open file, not for the name that it shows.
-bool is_in_proc(const fs::path& path) {
-    struct statfs system {};
-    const fs::path folder = path.has_parent_path() ? path.parent_path() : ".";
-    return ::statfs(folder.c_str(), &system) == 0 && system.f_type == PROC_SUPER_MAGIC;
-}
-
-Result<Destination> follow_links(fs::path path) {
-    for (int links = 0; links < kLinksMax; ++links) {
-        struct stat status {};
-        if (::lstat(path.c_str(), &status) != 0) {
-            if (errno != ENOENT || !path.has_filename())
-                return system_failure("write", path, errno);
-            return Destination{.path = path};
-        }
-        if (S_ISDIR(status.st_mode)) return system_failure("write", path, EISDIR);
-        if (is_in_proc(path)) return Destination{.path = path, .is_stream = true};
-        if (!S_ISLNK(status.st_mode)) {
-            return Destination{.path = path, .is_stream = !S_ISREG(status.st_mode)};
-        }
-        std::error_code failure;
-        const fs::path next = fs::read_symlink(path, failure);
-        if (failure) return system_failure("follow", path, failure.value());
-        path = path.parent_path() / next;
-    }
-    return system_failure("write", path, ELOOP);
-}
 
 std::string part_of(const fs::path& target) {
     std::string name = target.filename();
@@ -58,7 +26,7 @@ std::string part_of(const fs::path& target) {
 
 }  // namespace
 
-Result<Destination> Destination::find(const Wanted& wanted) {
+Result<FileDestination> destination_of(const WantedFile& wanted) {
     std::error_code unknown;  // follow_links reports it
     if (!wanted.path.empty() && !fs::is_directory(wanted.path, unknown)) {
         return follow_links(wanted.path);
@@ -101,7 +69,8 @@ std::optional<Error> PartFile::finish(uint64_t size) {
     struct stat old {};
     const bool exists = ::lstat(target_.c_str(), &old) == 0;
     if (exists && !S_ISREG(old.st_mode)) return Error{target_ + " is no longer a regular file"};
-    if (exists && old.st_nlink > 1) return copy_to_target(size);
+    if (exists && (old.st_nlink > 1 || ::fchown(part, old.st_uid, old.st_gid) != 0))
+        return copy_to_target(size);
     if (exists) ::fchmod(part, old.st_mode & ACCESSPERMS);
     if (std::rename(file_.path().c_str(), target_.c_str()) != 0) {
         return errno == EBUSY ? copy_to_target(size) : system_failure("write", target_, errno);
@@ -110,7 +79,7 @@ std::optional<Error> PartFile::finish(uint64_t size) {
     return std::nullopt;
 }
 
-// For a file with further names, or a mount point: these would lose the file by a rename.
+// For a file with further names or another owner, or a mount point: a rename would change that.
 std::optional<Error> PartFile::copy_to_target(uint64_t size) {
     const Result<LocalFile> target = LocalFile::open(target_, O_WRONLY | O_TRUNC | O_NOFOLLOW);
     if (!target.ok()) return target.error();

@@ -6,20 +6,16 @@
 #include <optional>
 #include <string>
 
+#include "core/base/output_file.h"
 #include "tools/applications/files/local_file.h"
 
 namespace wavetank {
 
-struct Destination {
-    std::string path;
-    bool is_stream = false;  // a pipe, a device, or an open file of a process, such as /dev/stdout
-
-    struct Wanted {
-        std::string path;  // empty: the present folder
-        std::string name;  // in the store
-    };
-    static Result<Destination> find(const Wanted& wanted);
+struct WantedFile {
+    std::string path;  // empty: the present folder
+    std::string name;  // in the store
 };
+Result<FileDestination> destination_of(const WantedFile& wanted);
 
 // The file that collects the chunks for a target that is no stream.
 class PartFile {

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <iterator>
 #include <map>
 #include <set>
@@ -13,6 +12,7 @@
 
 #include "core/base/text.h"
 #include "tools/wavetank/base/old_names.h"
+#include "tools/wavetank/base/output_options.h"
 
 namespace wavetank {
 namespace {
@@ -78,25 +78,6 @@ std::optional<Error> add_present_names(const CommandTable& table, Arguments* giv
         std::string value = given->text(old.name);
         if (value.find_first_not_of("0123456789.") == std::string::npos) value += old.unit;
         given->options[present] = {value};
-    }
-    return std::nullopt;
-}
-
-// Of two results in one file, the second would replace the first. Devices and pipes take both.
-std::optional<Error> check_result_files(const Arguments& given) {
-    namespace fs = std::filesystem;
-    std::map<fs::path, const char*> written_by;
-    for (const Option* result : std::initializer_list<const Option*>{
-             &option::kDigests, &option::kHtml, &option::kJson, &option::kJunit, &option::kPlot,
-             &option::kResults, &option::kTrace}) {
-        const std::string name = given.text(result->name);
-        std::error_code unusable;  // the command reports that
-        if (name.empty() || fs::is_other(name, unusable)) continue;
-        const fs::path file = fs::weakly_canonical(fs::absolute(name, unusable), unusable);
-        const auto [first, is_new] = written_by.try_emplace(file, result->name);
-        if (is_new || unusable) continue;
-        return Error{fmt::format("--{} and --{} would both write '{}'; give each its own file",
-                                 first->second, result->name, name)};
     }
     return std::nullopt;
 }
@@ -198,8 +179,14 @@ std::optional<Error> check_arguments(const CommandTable& table, const Arguments&
 Result<int> run_table(const CommandTable& table, const Program& program, Arguments given) {
     if (auto error = add_present_names(table, &given)) return *error;
     if (auto error = check_arguments(table, given)) return *error;
-    if (auto error = check_result_files(given)) return *error;
+    if (auto error = check_outputs(table, given)) return *error;
     return table.run(program, given);
+}
+
+std::vector<CommandRow> outputs_of(const CommandTable& table) {
+    std::vector<CommandRow> rows = rows_of(table, false);
+    std::erase_if(rows, [](const CommandRow& row) { return !row.is_output; });
+    return rows;
 }
 
 std::vector<std::vector<std::string>> verbs_of(const CommandTable& table) {

@@ -14,6 +14,10 @@ namespace wavetank {
 
 struct CommandTable;
 
+// A word that was taken for an output by mistake must not lose its file. So an output has a guard,
+// which says why it does not replace this existing file: "is a scenario". Null: it does.
+using FileGuard = const char* (*)(const std::string& path);
+
 struct CommandRow {
     enum class Kind : uint8_t {
         Text,       // `words`, or what `make` returns, as it is
@@ -37,6 +41,8 @@ struct CommandRow {
     std::array<const char*, 2> verbs = {};  // a verb may have several words: "member add"
     std::string (*make)() = nullptr;
     const CommandTable* table = nullptr;
+    bool is_output = false;  // `option` names a file that the command writes (output_options.h)
+    FileGuard guard = nullptr;
 };
 
 namespace row {
@@ -50,6 +56,12 @@ constexpr CommandRow text(std::string (*make)()) {
 constexpr CommandRow option(const Option& option, const char* value, const char* words,
                             std::optional<NumberRange> range = {}) {
     return {Kind::Option, words, &option, value, range};
+}
+constexpr CommandRow output(const Option& file, const char* words, FileGuard guard = nullptr) {
+    CommandRow row = option(file, "FILE", words);
+    row.is_output = true;
+    row.guard = guard;
+    return row;
 }
 constexpr CommandRow as_for_run(const Option& option) {
     return {.kind = Kind::AsForRun, .option = &option};
@@ -92,6 +104,8 @@ struct CommandTable {
 // Gives options their present names (old_names.h), and runs the command. An error if a value does
 // not fit its type, or if a rule of the table is broken.
 Result<int> run_table(const CommandTable& table, const Program& program, Arguments given);
+// The rows that `row::output` has made.
+std::vector<CommandRow> outputs_of(const CommandTable& table);
 // The words of each verb.
 std::vector<std::vector<std::string>> verbs_of(const CommandTable& table);
 

@@ -3,23 +3,14 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
 #include <fstream>
 #include <sstream>
 
-#include "core/base/text.h"
+#include "core/base/output_file.h"
+#include "tools/wavetank/base/report_stand_ins.h"
 
 namespace wavetank {
 namespace {
-
-// A user who takes --json for a flag would otherwise lose the input that follows it.
-bool has_other_content(const std::string& path) {
-    std::error_code missing;
-    if (!std::filesystem::is_regular_file(path, missing)) return false;
-    char first = '{';
-    std::ifstream(path) >> first;
-    return first != '{';
-}
 
 Program with_output_to(std::ostream& out, const Program& program) {
     return {.name = program.name,
@@ -32,16 +23,18 @@ Program with_output_to(std::ostream& out, const Program& program) {
             .commands = program.commands};
 }
 
-Result<int> run_for_json(const Program& program, const JsonCommand& command, std::string* json) {
-    Result<int> code = command(program, json);
-    if (json->empty()) {
-        *json = fmt::format("{{\"version\": {}, \"exit_code\": {}}}\n", kCommandJsonVersion,
-                            code.ok() ? code.value() : kExitUsage);
-    }
-    return code;
+std::string json_of_exit(const Result<int>& code) {
+    return fmt::format("{{\"version\": {}, \"exit_code\": {}}}\n", kCommandJsonVersion,
+                       code.ok() ? code.value() : kExitUsage);
 }
 
 }  // namespace
+
+const char* unless_json(const std::string& path) {
+    char first = '{';
+    if (path != "-") std::ifstream(path) >> first;
+    return first == '{' ? nullptr : "is not JSON";
+}
 
 void warn_of_json_named_dash(const Program& program, const Arguments& given) {
     if (option::kJson.text(given) != "-") return;
@@ -55,20 +48,15 @@ Result<int> run_with_json(const Program& program, const Arguments& given,
     std::string json;
     if (path == "-" || path == "/dev/stdout") {
         std::ostringstream unwanted;
-        Result<int> code = run_for_json(with_output_to(unwanted, program), command, &json);
-        program.out << json;
+        Result<int> code = command(with_output_to(unwanted, program), &json);
+        program.out << (json.empty() ? json_of_exit(code) : json);
         return code;
     }
-    if (has_other_content(path)) {
-        return Error{fmt::format(
-            "--json would replace '{}', which is not JSON; name another file, or write --json -",
-            path)};
-    }
-    Result<int> code = run_for_json(program, command, &json);
-    const std::filesystem::path folder = std::filesystem::path(path).parent_path();
-    std::error_code ignored;  // then the file cannot be written
-    if (!folder.empty()) std::filesystem::create_directories(folder, ignored);
-    const std::optional<std::string> problem = write_file(path, json);
+    Result<int> code = command(program, &json);
+    const bool is_refused = !code.ok() || code.value() == kExitUsage;
+    if (is_refused && !has_no_result(path)) return code;
+    std::optional<std::string> problem = make_folder_of(path);
+    if (!problem) problem = write_whole(path, json.empty() ? json_of_exit(code) : json);
     if (!problem) return code;
     program.err << *problem << "\n";
     if (code.ok() && code.value() == kExitPassed) return kExitNotWritten;

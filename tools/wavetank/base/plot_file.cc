@@ -7,8 +7,10 @@
 #include <filesystem>
 
 #include "core/base/hash.h"
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "core/process/subprocess.h"
+#include "core/process/temporary_folder.h"
 
 namespace wavetank {
 namespace {
@@ -38,10 +40,7 @@ std::optional<Error> check_script(const std::string& figure) {
 }
 
 // gnuplot reports no error if the disk is full.
-bool is_whole(const std::string& figure) {
-    std::error_code failed;
-    if (!std::filesystem::is_regular_file(figure, failed)) return false;
-    const std::string bytes = read_file(figure).value_or("");
+bool is_whole(const std::string& figure, const std::string& bytes) {
     const char* end = figure.ends_with(".png")   ? "IEND"
                       : figure.ends_with(".pdf") ? "%%EOF"
                                                  : "</svg>";
@@ -60,12 +59,7 @@ std::optional<Error> check_plot_file(const std::string& file) {
     if (run_in_shell("command -v gnuplot").code != 0) {
         return Error{"--plot needs gnuplot; on Debian: apt-get install gnuplot-nox"};
     }
-    const std::filesystem::path folder = std::filesystem::path(file).parent_path();
-    std::error_code failed;
-    if (!folder.empty()) std::filesystem::create_directories(folder, failed);
-    if (failed) {
-        return Error{fmt::format("cannot make the folder of '{}': {}", file, failed.message())};
-    }
+    if (auto problem = make_folder_of(file)) return Error{*problem};
     return check_script(file);
 }
 
@@ -74,23 +68,27 @@ std::optional<Error> draw_plot(const Program& program, const std::string& file,
     const bool is_page = file.ends_with(kPage);
     const std::string figure = is_page ? with_ending(file, ".svg") : file;
     const std::string script_file = with_ending(file, ".gnuplot");
-    const std::filesystem::path script_path = std::filesystem::absolute(script_file);
     if (auto error = check_script(file)) return error;
-    const Result<std::string> script =
-        source.script(std::filesystem::path(figure).filename().string());
+    const std::string name = std::filesystem::path(figure).filename();
+    const Result<std::string> script = source.script(name);
     if (!script.ok()) return script.error();
-    if (auto error = write_file(script_file, with_hash(script.value()))) return Error{*error};
+    // gnuplot writes in place, so it draws in a folder of its own.
+    const Result<TemporaryFolder> folder = TemporaryFolder::make("plot");
+    if (!folder.ok()) return folder.error();
+    if (auto error = write_whole(script_file, with_hash(script.value()))) return Error{*error};
     const std::string command =
-        fmt::format("cd {} && gnuplot {}", shell_quoted(script_path.parent_path().string()),
-                    shell_quoted(script_path.filename().string()));
+        fmt::format("cd {} && gnuplot {}", shell_quoted(folder.value().path()),
+                    shell_quoted(std::filesystem::absolute(script_file).string()));
     if (run_in_shell(command).code != 0) {
         return Error{fmt::format("gnuplot could not draw '{}'", figure)};
     }
-    if (!is_whole(figure)) return Error{fmt::format("cannot write all of '{}'", figure)};
+    const std::string bytes = read_file(folder.value().path_of(name)).value_or("");
+    if (!is_whole(figure, bytes)) return Error{fmt::format("cannot write all of '{}'", figure)};
+    if (auto error = write_whole(figure, bytes)) return Error{*error};
     if (is_page) {
-        const Result<std::string> page = source.page(read_file(figure).value_or(""));
+        const Result<std::string> page = source.page(bytes);
         if (!page.ok()) return page.error();
-        if (auto error = write_file(file, page.value())) return Error{*error};
+        if (auto error = write_whole(file, page.value())) return Error{*error};
     }
     program.err << "drawn: " << file << "; to change it: " << script_file << "\n";
     return std::nullopt;

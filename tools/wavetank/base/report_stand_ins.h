@@ -3,6 +3,7 @@
 // CI system finds an earlier PASS, or an empty file.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,16 +11,21 @@
 
 namespace wavetank {
 
-// Says in the file of this option that the command has not finished. `folder` has its failures so
-// far, or is empty. Does nothing for a pipe or a device, which cannot take a report back.
-void write_unfinished_report(const Option& option, const std::string& path,
-                             const std::string& folder = "");
+// For a command that now begins its work: checks that it can write all reports that the arguments
+// name, creates their folders, and says in each that the command has not finished. `folder` has its
+// failures so far, or is empty. Returns an error message, or nothing on success.
+std::optional<std::string> begin_reports(const Arguments& given, const std::string& folder);
 
 // These two take the words of the command, because those may not be valid arguments. Then a word
-// may name a file by mistake, so they replace no file that has anything other than a report.
+// may name a file by mistake, so they replace only reports of Wavetank, and no input.
 // Before the command: replaces the reports of earlier commands.
 void replace_earlier_reports(const Subcommand& command, const std::vector<std::string>& words);
 // After the command: adds its exit code to the stand-ins that are left.
 void end_stand_ins(const Subcommand& command, const std::vector<std::string>& words, int code);
+
+// Whether this JSON file is missing, empty or a stand-in.
+bool has_no_result(const std::string& path);
+// Whether it has runs that its command has made. That is not so for the result of --merge.
+bool has_own_runs(const std::string& path);
 
 }  // namespace wavetank

@@ -146,8 +146,9 @@ examples:
                 "for member add; a new voter first gets the whole log"),
     row::option(option::kRole, "witness",
                 "the same as voter; the server never leads if its own FILE gives it priority 0"),
-    row::option(option::kJson, "FILE",
-                "for status and member list: also write the result as JSON; - prints only that"),
+    row::output(option::kJson,
+                "for status and member list: also write the result as JSON; - prints only that",
+                unless_json),
     row::option(option::kRequestId, "ID",
                 "an idempotency key for this write, at most 255 bytes. If it is repeated with the "
                 "same ID, it is executed only once, and has the same result. The cluster remembers "

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "core/base/letters.h"
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "core/process/temporary_folder.h"
@@ -486,7 +487,7 @@ int bench_hardware(const Program& program, const Arguments& arguments) {
     const Result<std::string> disk = bench::disk_condition(option::kDir.text(arguments));
     if (!disk.ok()) return not_measured(program, disk.error());
     const auto problem =
-        write_file(option::kResults.text(arguments), text + "disk: " + disk.value());
+        write_whole(option::kResults.text(arguments), text + "disk: " + disk.value());
     return problem ? not_measured(program, Error{*problem}) : kExitPassed;
 }
 
@@ -529,7 +530,7 @@ result files again; several files are compared.
                 "measure these numbers of messages instead of a time"),
     row::option(option::kRepeats, "N", "measurements of each combination; default 3",
                 NumberRange{.min = 1, .max = bench::PlanLimits::kRepeats}),
-    row::option(option::kPlot, "FILE", "plot latency vs. throughput: .svg, .pdf, .png or .html"),
+    row::output(option::kPlot, "plot latency vs. throughput: .svg, .pdf, .png or .html"),
     row::text(R"(
 examples:
   wavetank bench cluster --payload 4,4096 --concurrency 64
@@ -562,7 +563,7 @@ examples:
                 "with --predict: a file from `wavetank calibrate`; default: calibrate first, which "
                 "takes about 20 seconds"),
     row::option(option::kCluster, "FILE", "measure an already running cluster"),
-    row::option(option::kResults, "FILE", "the result file; default out/bench-DATE-TIME.sqlite"),
+    row::output(option::kResults, "the result file; default out/bench-DATE-TIME.sqlite"),
     row::option(option::kPlan, "FILE",
                 "the tables to measure (tools/throughput/bench.proto; there are examples in "
                 "bench/plans). Lists on the command line replace the lists of all its tables"),

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "core/process/temporary_folder.h"
 #include "scenarios/language/settings.h"
@@ -46,7 +47,7 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     text += bench::settings_for(times.value());
     program.out << text << std::flush;
     const auto problem =
-        option::kTo.in(arguments) ? write_file(option::kTo.text(arguments), text) : std::nullopt;
+        option::kTo.in(arguments) ? write_whole(option::kTo.text(arguments), text) : std::nullopt;
     if (problem) program.err << *problem << "\n";
     return problem ? kExitNotWritten : kExitPassed;
 }
@@ -62,7 +63,7 @@ message and byte. Prints them as scenario settings. It starts three real servers
 nine times, and needs an idle machine for about 20 seconds.
 
 )"),
-    row::option(option::kTo, "FILE", "write the settings to this file"),
+    row::output(option::kTo, "write the settings to this file"),
     row::option(option::kDir, "DIR",
                 "the folder for the servers' data, which selects the disk to measure; default: the "
                 "current folder"),

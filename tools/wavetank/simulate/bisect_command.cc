@@ -218,7 +218,6 @@ bool make_clone(const std::string& top, const std::string& clone) {
 std::optional<Error> check_bisect_options(const Arguments& given) {
     if (given.words.size() < (option::kSeed.in(given) ? 2 : 3))
         return Error{"give a good commit, a bad commit, and the run"};
-    if (auto error = missing_system(given)) return error;
     for (const Option* built : {&option::kProgram, &option::kSystem}) {
         if (!built->text(given).starts_with('/')) continue;
         return Error{fmt::format(

@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "reports/export/judged_histories.h"
 #include "reports/result.h"
@@ -292,27 +293,14 @@ void print_judged(const Program& program, const JudgedHistory& judged) {
 }
 
 // In `--json *.json`, the first history would be taken for the report, and be lost.
-std::optional<Error> check_report_path(const Arguments& given, const Option& option) {
-    const std::string path = option.text(given);
-    std::error_code failed;
-    if (path == kStandardInput)
-        return Error{
-            fmt::format("--{} needs a file; for standard output write /dev/stdout", option.name)};
-    if (!std::filesystem::is_regular_file(path, failed)) return std::nullopt;
-    const bool is_given = std::ranges::any_of(given.words, [&](const std::string& word) {
-        return std::filesystem::equivalent(word, path, failed);
-    });
-    const Result<std::string> text = read_text_file(path, kHistoryFile);
-    if (!is_given && text.ok()) {
-        // A history with a mistake is still one. Earlier reports only quote its events.
-        const bool is_report =
-            text.value().starts_with("<?xml") || text.value().starts_with("{\n \"histories\": [");
-        if (is_report || text.value().find("invoke") == std::string::npos) return std::nullopt;
-    }
-    return Error{
-        fmt::format("--{} would replace '{}', which may be a history; name another file "
-                    "for the results",
-                    option.name, path)};
+const char* unless_history(const std::string& path) {
+    const Result<std::string> text =
+        read_text_file(path == kStandardInput ? "./-" : path, kHistoryFile);
+    // A history with a mistake is still one. Earlier reports only quote its events.
+    const bool is_other = text.ok() && (text.value().starts_with("<?xml") ||
+                                        text.value().starts_with("{\n \"histories\": [") ||
+                                        text.value().find("invoke") == std::string::npos);
+    return is_other ? nullptr : "may be a history";
 }
 
 // Returns false if a report could not be written.
@@ -322,12 +310,11 @@ bool write_history_reports(const Program& program, const Arguments& given,
     for (const Option* each : {&option::kJson, &option::kJunit}) {
         const Option& option = *each;
         if (!option.in(given)) continue;
-        const std::string folder = std::filesystem::path(option.text(given)).parent_path().string();
-        std::optional<std::string> problem = folder.empty() ? std::nullopt : make_folder(folder);
+        std::optional<std::string> problem = make_folder_of(option.text(given));
         if (!problem) {
-            problem = write_file(option.text(given), each == &option::kJson
-                                                         ? histories_json(all)
-                                                         : histories_junit(all, started));
+            problem = write_whole(option.text(given), each == &option::kJson
+                                                          ? histories_json(all)
+                                                          : histories_junit(all, started));
         }
         if (problem) program.err << *problem << "\n";
         written = written && !problem;
@@ -340,9 +327,10 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
     const Result<HistoryJudging> judging = read_options(given);
     if (!judging.ok()) return judging.error();
     for (const Option* report : {&option::kJson, &option::kJunit}) {
-        if (auto error = check_report_path(given, *report)) return *error;
+        if (report->text(given) != kStandardInput) continue;
+        return Error{
+            fmt::format("--{} needs a file; for standard output write /dev/stdout", report->name)};
     }
-    warn_of_json_named_dash(program, given);
     const std::string started =
         fmt::format("{:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(std::time(nullptr)));
     std::vector<JudgedHistory> all;
@@ -393,8 +381,8 @@ exit code: 0 linearizable, 1 not linearizable, 2 unknown, 64 wrong usage or file
 )"),
     row::more(),
     row::text("\nmore options:\n"),
-    row::option(option::kJunit, "FILE", "also write the results as JUnit XML"),
-    row::option(option::kJson, "FILE", "also write the results as JSON"),
+    row::output(option::kJunit, "also write the results as JUnit XML", unless_history),
+    row::output(option::kJson, "also write the results as JSON", unless_history),
     row::option(option::kNilReads, "check|ignore",
                 "check: a read of nil means that the register was empty; the default for a log. "
                 "ignore: it says nothing, as in Knossos. For EDN the default is to try both; the "

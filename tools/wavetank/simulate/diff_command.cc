@@ -10,6 +10,7 @@
 #include <set>
 #include <sstream>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "core/process/subprocess.h"
 #include "core/process/temporary_folder.h"
@@ -22,6 +23,7 @@
 #include "scenarios/run/one_run.h"
 #include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -146,7 +148,7 @@ std::optional<std::string> write_pages(Runner& runner, const std::string& path,
     if (auto problem = write_run(runner, now, formats()[0], run, session, session.runs[0])) {
         return problem;
     }
-    return write_file(
+    return write_whole(
         path, pages_side_by_side(read_file(old).value_or(""), read_file(now).value_or(""), event));
 }
 
@@ -296,8 +298,9 @@ scenario that this program generates; if the older one cannot read it, both use
 the older one's. The seed may also precede the scenario.
 
 )"),
-    row::option(option::kHtml, "FILE",
-                "if the runs differ, write a page that shows them side by side at that event"),
+    row::output(option::kHtml,
+                "if the runs differ, write a page that shows them side by side at that event",
+                unless_scenario),
     row::as_for_run(option::kMatrix),
     row::as_for_run(option::kRow),
     row::as_for_run(option::kKnownFailure),

@@ -119,7 +119,6 @@ Result<const Format*> chosen_format(const Arguments& arguments) {
 }
 
 Result<int> run_explain(const Program& program, const Arguments& arguments, Runner& runner) {
-    if (auto error = refuse_scenario_as_report(option::kTo.text(arguments))) return *error;
     const Result<const Format*> named = chosen_format(arguments);
     if (!named.ok()) return named.error();
     const Format& format = *named.value();
@@ -189,9 +188,10 @@ Also prints which faults and settings a failure needs, and what happens without
 the last message.
 
 )"),
-    row::option(option::kHtml, "FILE", "write the page here; default: failure.html or run.html"),
+    row::output(option::kHtml, "write the page here; default: failure.html or run.html",
+                unless_scenario),
     row::option(option::kFormat, "NAME", "write perfetto, shiviz, jepsen or mermaid instead"),
-    row::option(option::kTo, "FILE", "write that format to this file"),
+    row::output(option::kTo, "write that format to this file", unless_scenario),
     row::text(R"(
 examples:
   wavetank explain --swarm --seed 267

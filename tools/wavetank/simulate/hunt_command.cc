@@ -16,9 +16,11 @@
 #include "scenarios/hunt/search.h"
 #include "sim/record/oracles.h"
 #include "tools/wavetank/base/json_output.h"
+#include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/report_files.h"
+#include "tools/wavetank/simulate/run_session.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -270,11 +272,8 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         program.err << selected.error().message << "\n";
         return kExitUsage;
     }
-    const CiReports& reports = request.value().reports;
-    for (const std::string& file : {reports.junit_file, reports.html_file}) {
-        if (const auto problem = try_report(file)) return Error{*problem};
-    }
-    report_unfinished(reports, request.value().folder);
+    if (const auto problem = begin_reports(arguments, request.value().folder))
+        return Error{*problem};
     Session session = session_from_now(runner);
     Result<HuntResults> results = HuntResults::open(request.value().folder);
     if (!results.ok()) {
@@ -302,6 +301,11 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     session.interrupted = runner.signal() != 0;
     session.file_results = selected.value().skipped;
     if (searches) std::ranges::move(hunt.judge_limits(), std::back_inserter(session.file_results));
+    for (const Selected& each : selected.value().scenarios) {
+        if (!searches || !each.setup || session.interrupted) continue;
+        RunSession::run_variants(program, runner, each, {1, each.setup->measure.seeds},
+                                 &session.file_results);
+    }
     if (option::kStrictNotes.in(arguments)) {
         for (const Overview::ScenarioRow& row : hunt.rows())
             row.notes.make_unknown(row.scenario, row.file, &session.file_results);
@@ -328,8 +332,8 @@ Each cause gets a small scenario that reproduces it, and an HTML page.
     row::option(option::kMergeAll, "DIR", "do not search; add the results of DIR (repeatable)"),
     row::option(option::kGuided, "", "half of the runs mutate a run that reached new states"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
-    row::option(option::kJunit, "FILE", "write JUnit XML"),
-    row::option(option::kHtml, "FILE", "write a page with all causes"),
+    row::output(option::kJunit, "write JUnit XML", unless_scenario),
+    row::output(option::kHtml, "write a page with all causes", unless_scenario),
     row::option(option::kSystem, "LIBRARY", "as for 'run'; give each library its own --out"),
     row::text(R"(
 examples:

@@ -14,6 +14,7 @@
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/plot_file.h"
+#include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/run_request.h"
@@ -187,13 +188,15 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
     request.value().systems = systems.value();
     Result<LoadedScenarios> loaded = load_scenarios(runner.engine(), arguments.words);
     if (loaded.ok()) request.value().scenarios = std::move(loaded.value().scenarios);
+    if (auto error =
+            refuse_other_servers(request.value().scenarios, {listed(arguments, kLibraries)}))
+        return *error;
     Result<Measuring> measuring = loaded.ok() ? Measuring::plan(request.value()) : loaded.error();
     if (!measuring.ok()) {
         program.err << measuring.error().message << "\n";
         return kExitUsage;
     }
-    if (const auto problem = try_report(output.value().reports.junit_file)) return Error{*problem};
-    report_unfinished(output.value().reports, "");
+    if (const auto problem = begin_reports(arguments, "")) return Error{*problem};
     const Session session = session_from_now(runner);
     ProgressLine progress(program.err, program.err_is_terminal, measuring.value().planned(), {});
     Result<Measured> measured =
@@ -239,7 +242,7 @@ three_regions and figure_16 for this (docs/measure.md).
     row::option(option::kLimit, "'F.p99 < X'", "fail unless this holds, as in 'outage.max < 1s'"),
     row::option(option::kSystems, "LIBRARY", "also measure this Raft library; may be repeated"),
     row::option(option::kFormat, "NAME", "text (default), markdown, csv or json"),
-    row::option(option::kPlot, "FILE", "plot the figures: .svg, .pdf, .png or .html"),
+    row::output(option::kPlot, "plot the figures: .svg, .pdf, .png or .html"),
     row::text(R"(
 examples:
   wavetank measure failover --vary servers=3,5,9 --plot failover.svg
@@ -254,8 +257,9 @@ examples:
                 "with --plot: only cumulative distributions (cumulative), or only figures against "
                 "the first varied setting (curve)"),
     row::option(option::kNoCore, "", "with --system: omit Wavetank's own Raft"),
-    row::option(option::kJunit, "FILE",
-                "write JUnit XML: a test for the runs of each row, and one for each limit"),
+    row::output(option::kJunit,
+                "write JUnit XML: a test for the runs of each row, and one for each limit",
+                unless_scenario),
     kJsonRow,
     row::as_for_run(option::kJunitFlavor),
     row::as_for_run(option::kKnownFailure),

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "core/process/installation.h"
 #include "reports/reproduction.h"
@@ -90,7 +91,7 @@ test-swarm: libraft.so
 }
 
 bool write(const std::filesystem::path& file, const std::string& text) {
-    return !make_folder(file.parent_path()) && !write_file(file, text);
+    return !make_folder(file.parent_path()) && !write_whole(file, text);
 }
 
 Result<int> new_scenario(const Program& program, const Arguments& given) {
@@ -106,8 +107,8 @@ Result<int> new_scenario(const Program& program, const Arguments& given) {
     std::optional<std::string> problem;
     if (std::filesystem::exists(std::filesystem::symlink_status(file, none)))
         problem = fmt::format("cannot create '{}': it exists", file.string());
-    if (!problem && file.has_parent_path()) problem = make_folder(file.parent_path());
-    if (!problem) problem = write_file(file, kFirstScenario);
+    if (!problem) problem = make_folder_of(file);
+    if (!problem) problem = write_whole(file, kFirstScenario);
     if (problem) {
         program.err << *problem << "\n";
         return kExitNotWritten;

@@ -24,6 +24,7 @@
 #include "sim/record/run_end.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -540,7 +541,7 @@ examples:
                 "with --matrix: the scenario with the options of this row of 'run --matrix'"),
     row::option(option::kCompare, "PATH",
                 "compare with a folder that 'run --out' wrote, or with its record.json"),
-    row::option(option::kWriteEventDigests, "FILE", "write the digest after every event"),
+    row::output(option::kWriteEventDigests, "write the digest after every event", unless_scenario),
     row::option(option::kCompareEventDigests, "FILE",
                 "compare with such a file, and name the first event that differs"),
     row::option(option::kDetails, "",
@@ -559,7 +560,7 @@ With --recorded:
   that recorded them. A turn that differs from its recording is a failure. If a
   part of the run was not recorded, the verdict is unknown at best.
 )"),
-    row::option(option::kHtml, "FILE", "write the run as a page for a browser"),
+    row::output(option::kHtml, "write the run as a page for a browser", unless_scenario),
     row::text(R"(
 exit code: 0 passed, 1 failed, 2 unknown; but if an option asks for a
 comparison, 0 the same, 1 different; 64 wrong usage or file, 74 a file could not

@@ -1,35 +1,20 @@
 // `wavetank run`: checks the request, and loads the scenarios.
 #include <fmt/format.h>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
-#include "reports/stored/failure_folder.h"
 #include "scenarios/generate/matrix.h"
 #include "scenarios/language/warnings.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/run_request.h"
 #include "tools/wavetank/simulate/run_session.h"
 #include "tools/wavetank/simulate/runner_options.h"
 
 namespace wavetank {
 namespace {
-
-// Returns nothing if all reports can be written. Checked first, so that an error does not appear
-// only after the last run.
-std::optional<std::string> try_reports(const RunRequest& request) {
-    std::optional<std::string> problem;
-    if (!request.out_directory.empty()) problem = make_folder(request.out_directory);
-    for (const auto& [option, path] : {std::pair{&option::kJunit, request.reports.junit_file},
-                                       {&option::kHtml, request.reports.html_file},
-                                       {&option::kJson, request.json_file},
-                                       {&option::kTrace, request.trace_file},
-                                       {&option::kDigests, request.digests_file}}) {
-        if (!problem) problem = try_report(path);
-        if (!problem) write_unfinished_report(*option, path, request.out_directory);
-    }
-    return problem;
-}
 
 Result<int> print_scenario(const Program& program, const RunRequest& request,
                            const SelectedScenarios& selected) {
@@ -81,6 +66,11 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
         program.err << selected.error().message << "\n";
         return kExitUsage;
     }
+    // Only a range of seeds takes the place of the default of `measure.seeds`.
+    for (Selected& each : selected.value().scenarios) {
+        if (each.setup && chosen_seeds(request.value()).kind != ChosenSeeds::Kind::Range)
+            each.limit_scope.seeds = each.setup->measure.seeds;
+    }
     const uint64_t runs = RunPlan(selected.value().scenarios, chosen_seeds(request.value())).size();
     if (request.value().print_scenario) {
         return print_scenario(program, request.value(), selected.value());
@@ -92,7 +82,10 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
                         runs)};
     }
     warn_of_json_named_dash(program, arguments);
-    if (const auto problem = try_reports(request.value())) {
+    const std::string& failures = request.value().out_directory;
+    std::optional<std::string> problem = failures.empty() ? std::nullopt : make_folder(failures);
+    if (!problem) problem = begin_reports(arguments, failures);
+    if (problem) {
         program.err << *problem << "\n";
         return kExitUsage;
     }
@@ -121,8 +114,9 @@ generates a random scenario from each seed.
     row::option(option::kStopOnFailure, "", "start no more runs after the first failure"),
     row::option(option::kDetails, "", "print all figures and findings"),
     row::option(option::kOut, "DIR", "write a folder for each run that did not pass"),
-    row::option(option::kJunit, "FILE", "write JUnit XML for a CI system"),
-    row::option(option::kHtml, "FILE", "write a page with all runs, which links to these folders"),
+    row::output(option::kJunit, "write JUnit XML for a CI system", unless_scenario),
+    row::output(option::kHtml, "write a page with all runs, which links to these folders",
+                unless_scenario),
     row::text(R"(
 examples:
   wavetank run leader_crash --seed 7
@@ -188,11 +182,13 @@ examples:
                 "folders to DIR/earlier"),
     row::option(option::kJunitFlavor, "F",
                 "strict (default), or gitlab: with file names and output"),
-    row::option(option::kJson, "FILE", "write the results as JSON"),
-    row::option(option::kTrace, "FILE", "write every event as a line of JSON; only for one run"),
-    row::option(
-        option::kDigests, "FILE",
-        "write a line \"scenario seed digest\" for each run, to compare two builds with diff"),
+    row::output(option::kJson, "write the results as JSON", unless_scenario),
+    row::output(option::kTrace, "write every event as a line of JSON; only for one run",
+                unless_scenario),
+    row::output(
+        option::kDigests,
+        "write a line \"scenario seed digest\" for each run, to compare two builds with diff",
+        unless_scenario),
     row::text(R"(
 --details prints the lines "verdict ..." and "digest ..." last, for scripts. For
 a scenario in a folder that --out wrote, the default is the seed that failed. If

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include <sstream>
+#include "core/base/output_file.h"
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
@@ -37,10 +38,6 @@ std::vector<std::string> all_marks() {
     std::set<std::string> names;
     for (const SometimesMark* mark : sometimes_marks()) names.insert(mark->name);
     return {names.begin(), names.end()};
-}
-
-std::optional<std::string> make_folder_of(const std::string& file) {
-    return make_folder(std::filesystem::path(file).parent_path().string());
 }
 
 }  // namespace
@@ -265,36 +262,32 @@ void RunSession::decide_limit(const Selected& scenario, LimitTally::Judged* limi
     limit->result.command = reproduction_command(all.session_, *failed);
 }
 
-// With --strict-skipped, a limit that is for variants passes only if they have met it.
-void RunSession::run_variants() {
-    if (request_.is_shard || verdict_of(session_) != Verdict::Pass) return;
-    for (const Selected& scenario : scenarios_) {
-        if (!scenario.limit_scope.is_strict) continue;
-        for (const MeasureSetup::Variant& variant : scenario.variants_with_limits)
-            session_.file_results.push_back(result_of_variant(scenario, variant));
-    }
+void RunSession::run_variants(const Program& program, Runner& runner, const Selected& scenario,
+                              const SeedSet& seeds, std::vector<FileResult>* results) {
+    if (!scenario.limit_scope.is_strict) return;
+    for (const MeasureSetup::Variant& variant : scenario.variants_with_limits)
+        results->push_back(result_of_variant(program, runner, scenario, variant, seeds));
 }
 
-FileResult RunSession::result_of_variant(const Selected& scenario,
-                                         const MeasureSetup::Variant& variant) {
+FileResult RunSession::result_of_variant(const Program& program, Runner& runner,
+                                         const Selected& scenario,
+                                         const MeasureSetup::Variant& variant,
+                                         const SeedSet& seeds) {
     FileResult result{.kind = FileResult::Kind::Limit,
                       .scenario = scenario.name,
                       .file = scenario.file,
                       .name = "variant " + variant.name,
                       .verdict = Verdict::Unknown,
                       .message = fmt::format("limit: in the variant '{}', ", variant.name)};
-    const Result<Selected> changed = with_settings(*program_.engine, scenario, variant.settings);
+    const Result<Selected> changed = with_settings(*program.engine, scenario, variant.settings);
     if (!changed.ok()) {
         result.message += changed.error().message;
         return result;
     }
-    const MeasureSetup& measure = scenario.setup.value().measure;
-    const bool has_own_seeds = measure.names_seeds || request_.budget;
-    const SeedSet seeds = has_own_seeds ? SeedSet(1, measure.seeds) : request_.seeds;
     std::ostringstream text;
-    const Program program{
-        .name = program_.name, .engine = program_.engine, .out = text, .err = program_.err};
-    RunSession all(program, runner_, {.seeds = seeds, .has_seeds = true},
+    const Program silent{
+        .name = program.name, .engine = program.engine, .out = text, .err = program.err};
+    RunSession all(silent, runner, {.seeds = seeds, .has_seeds = true},
                    {.scenarios = {changed.value()}});
     if (all.run() == kExitPassed) {
         result.verdict = Verdict::Pass;
@@ -313,8 +306,8 @@ FileResult RunSession::result_of_variant(const Selected& scenario,
     result.message += is_broken ? "a limit does not hold" : "the limits cannot be judged";
     result.explanation = text.str();
     result.command =
-        fmt::format("{} run {}{}{} --seeds {}", session_.program, changed.value().words,
-                    session_.system.empty() ? "" : " ", session_.system, seeds.text());
+        fmt::format("{} run {}{}{} --seeds {}", all.session_.program, changed.value().words,
+                    all.session_.system.empty() ? "" : " ", all.session_.system, seeds.text());
     return result;
 }
 
@@ -458,7 +451,7 @@ void RunSession::print_result() {
         notes_ += system_note(program_.engine->system(), text_columns(program_));
     }
     if (request_.quiet && !request_.details && verdict_of(session_) == Verdict::Pass) {
-        for (const std::string& line : checks_switched_off(session_)) notes_ += line + "\n";
+        for (const std::string& line : checks_lost(session_)) notes_ += line + "\n";
     }
     if (!request_.details) {
         const bool is_log = program_.out_width == 0 || request_.quiet;
@@ -504,11 +497,13 @@ std::optional<Error> RunSession::make_runs() {
 // Takes the results of other machines.
 std::optional<Error> RunSession::merge_runs() {
     std::optional<Error> foreign;
+    std::vector<bool> seen(request_.seeds.size());
     Result<Session> merged = merge_results(request_.merged_directory, session_, [&](RunEntry run) {
         const uint64_t seed = run.record.seed;
         const auto number = numbers_.find(run.record.scenario);
         if (number != numbers_.end() && printable(scenarios_[number->second].file) == run.file &&
             plan_.contains({number->second, seed})) {
+            if (const auto place = request_.seeds.position_of(seed)) seen[*place] = true;
             take({{.record = std::move(run.record)}, {number->second, seed}, run.wall, ""});
         } else if (!foreign) {
             foreign = Error{fmt::format("'{}' has results of another command: {}, seed {}",
@@ -519,7 +514,8 @@ std::optional<Error> RunSession::merge_runs() {
     if (foreign) return foreign;
     session_.sometimes_reached.merge(merged.value().sometimes_reached);
     session_.wall = merged.value().wall;
-    if (merged.value().program_digest != session_.program_digest) {
+    session_.is_merged = true;
+    if (merged.value().program_digest == 0) {
         notes_ +=
             "some parts come from another compiler, build type or source folder, so changes since "
             "the commit would not be noticed\n";
@@ -528,6 +524,11 @@ std::optional<Error> RunSession::merge_runs() {
         notes_ += fmt::format("'{}' lacks {}: a part is missing, or was interrupted\n",
                               printable(request_.merged_directory),
                               counted(session_.planned - run_count(session_), "run", "runs"));
+        SeedSet missing;
+        for (uint64_t place = 0; place < seen.size(); ++place) {
+            if (!seen[place]) missing.add(request_.seeds[place], request_.seeds[place]);
+        }
+        if (missing.size() > 0) notes_ += "no part has the seeds " + missing.text() + "\n";
     }
     return std::nullopt;
 }
@@ -551,7 +552,14 @@ int RunSession::run() {
     prepare_folders();
     if (runner_.signal() == 0 && repeats()) explain_the_rest();
     judge_limits();
-    run_variants();
+    const bool runs_variants = !request_.is_shard && verdict_of(session_) == Verdict::Pass;
+    for (const Selected& each : scenarios_) {
+        if (!runs_variants || !each.setup) continue;
+        const bool has_own_seeds = each.limit_scope.seeds > 0 || request_.budget;
+        run_variants(program_, runner_, each,
+                     has_own_seeds ? SeedSet(1, each.setup->measure.seeds) : request_.seeds,
+                     &session_.file_results);
+    }
     // Another shard may have done what this one has not.
     if (request_.strict_notes && request_.is_shard) {
         program_.err << "warning: with --shard, only --merge --strict-notes judges the notes\n";

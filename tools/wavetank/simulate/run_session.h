@@ -28,6 +28,10 @@ class RunSession {
     RunSession(const Program& program, Runner& runner, RunRequest request,
                SelectedScenarios selected);
     int run();
+    // With --strict-skipped, a limit that is for variants passes only if they have met it. This
+    // runs them with these seeds, and adds a result for each.
+    static void run_variants(const Program& program, Runner& runner, const Selected& scenario,
+                             const SeedSet& seeds, std::vector<FileResult>* results);
 
  private:
     bool is_single() const { return session_.planned == 1; }
@@ -51,8 +55,9 @@ class RunSession {
     void print_next_drawn();
     void judge_limits();
     void decide_limit(const Selected& scenario, LimitTally::Judged* limit);
-    void run_variants();
-    FileResult result_of_variant(const Selected& scenario, const MeasureSetup::Variant& variant);
+    static FileResult result_of_variant(const Program& program, Runner& runner,
+                                        const Selected& scenario,
+                                        const MeasureSetup::Variant& variant, const SeedSet& seeds);
     void explain_limit(const Selected& scenario, LimitTally::Judged* limit);
     void prepare_folders();
     void explain_the_rest();

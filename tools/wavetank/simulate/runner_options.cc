@@ -9,13 +9,11 @@
 
 #include "core/base/text.h"
 #include "reports/result.h"
-#include "reports/stored/failure_folder.h"
 #include "scenarios/run/load_system.h"
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/option_names.h"
-#include "tools/wavetank/simulate/report_files.h"
 
 namespace wavetank {
 namespace {
@@ -45,7 +43,6 @@ Result<RunnerOptions> read_runner_options(const Program& program, const Argument
 Result<std::optional<SystemSetup>> read_system(const Program& program, const Arguments& arguments) {
     if (!option::kSystem.in(arguments)) {
         if (option::kUpgrade.in(arguments)) return Error{"--upgrade needs --system"};
-        if (auto error = missing_system(arguments)) return *error;
         return std::optional<SystemSetup>();
     }
     if (!program.examples.empty())
@@ -75,7 +72,6 @@ int print_broken_contract(const Program& program, const Finding& broken) {
 
 Result<int> with_runner(const Program& program, const Arguments& arguments,
                         const CommandFunction& command, RunnerUse use) {
-    if (auto error = refuse_scenario_as_report(option::kHtml.text(arguments))) return *error;
     const Result<RunnerOptions> options = read_runner_options(program, arguments, use);
     if (!options.ok()) return options.error();
     const Result<std::optional<SystemSetup>> system = read_system(program, arguments);
@@ -97,21 +93,6 @@ Result<int> with_runner(const Program& program, const Arguments& arguments,
 }
 
 }  // namespace
-
-std::optional<Error> missing_system(const Arguments& arguments) {
-    for (const std::string& word : arguments.words) {
-        if (!option::kReal.in(arguments) && is_failure_of_real_run(word)) {
-            return Error{fmt::format(
-                "'{0}' is a run on real servers, which no seed repeats; {0}/{1} has the commands "
-                "that replay its recordings, and that play it again with --real",
-                word, kReproduceFile)};
-        }
-        if (option::kSystem.in(arguments) || !is_failure_of_library(word)) continue;
-        return Error{fmt::format("'{}' is a run with --system; give that option again ({}/{})",
-                                 word, word, kReproduceFile)};
-    }
-    return std::nullopt;
-}
 
 Result<int> run_with_runner(const Program& program, const Arguments& arguments,
                             const CommandFunction& command) {

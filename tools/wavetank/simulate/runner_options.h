@@ -31,9 +31,6 @@ Result<int> show_with_runner(const Program& program, const Arguments& arguments,
 // The limits of a search whose progress is shown on the terminal.
 TrialLimits shown_trials(const Program& program, Duration budget = TrialLimits().budget);
 
-// An error if the arguments name a failure of a library, but not that library.
-std::optional<Error> missing_system(const Arguments& arguments);
-
 // What is checked in such runs, for people.
 std::string system_note(const SystemSetup& system, std::size_t columns);
 

@@ -2,15 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
-#include <filesystem>
 
+#include "core/base/output_file.h"
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
-#include "reports/stored/failure_folder.h"
 #include "scenarios/reduce/shrink.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/runner_options.h"
@@ -35,16 +31,6 @@ Result<ShrinkRequest> read_shrink_request(const Arguments& given) {
     return request;
 }
 
-// Returns nothing if the file can be written. It is not changed yet.
-std::optional<std::string> try_file(const std::string& path) {
-    const bool exists = std::filesystem::exists(path);
-    std::FILE* file = std::fopen(path.c_str(), "ab");
-    if (file == nullptr) return fmt::format("cannot write '{}': {}", path, std::strerror(errno));
-    std::fclose(file);
-    if (!exists) std::filesystem::remove(path);
-    return std::nullopt;
-}
-
 // The command that runs the small scenario.
 std::string command_for(const Program& program, const std::string& file, uint64_t seed) {
     std::string command = fmt::format("{} run {} --seed {}", program.name, path_word(file), seed);
@@ -56,7 +42,7 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     Result<ShrinkRequest> request = read_shrink_request(arguments);
     if (!request.ok()) return request.error();
     const std::string& file = request.value().file;
-    if (const auto problem = file.empty() ? std::nullopt : try_file(file)) {
+    if (const auto problem = file.empty() ? std::nullopt : check_writable(file)) {
         program.err << *problem << "\n";
         return kExitNotWritten;
     }
@@ -124,7 +110,7 @@ steps. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may also
 precede the scenario, without --seed.
 
 )"),
-    row::option(option::kTo, "FILE", "write the scenario to this file instead of printing it"),
+    row::output(option::kTo, "write the scenario to this file instead of printing it"),
     row::option(option::kDuration, "TIME", "the time limit of the search; default: 1m"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),

@@ -75,6 +75,10 @@ simulated() {
     says 'election_timeout_max replaces those that the variants'
     ln -s /dev/full full.png
     ends 74 measure failover --seeds 1..2 --plot full.png
+    ends 0 measure throughput --seed 1 --set disk.write=5ms --set processor=
+    says 'commits one write at a time'
+    ends 0 measure throughput --seed 1 --set disk.write=5ms --set 'processor={}'
+    ! grep -q 'one write at a time' out || fail "a processor commits writes together"
     # 16 clients, each with a write in 101 ms.
     ends 0 measure throughput --seed 1 --set network.latency=50ms --set clients.mix.get=0 --figure throughput
     says 'throughput \(1/s\) +15[4-9] '
@@ -231,6 +235,8 @@ limits_of_files() {
             says "^FAILED .*in the variant 'slow'"
         done
     done
+    ends 1 hunt slow.textproto --duration 100ms --strict-skipped --set measure.seeds=4
+    says "^FAILED .*in the variant 'slow'"
     limit='failover.max < 110ms'
     ends 0 hunt holds.textproto --duration 100ms --strict-skipped
     mkdir halves
@@ -250,6 +256,8 @@ limits_of_files() {
     says '^SKIPPED .*it is for 100 seeds, and has 20 runs'
     ends 2 run seeds.textproto --seeds 1..20 --strict-skipped
     ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=
+    ends 0 run seeds.textproto --seed 1 --set measure.seeds=
+    says '^SKIPPED .*it is for 100 seeds'
     ends 2 run seeds.textproto --seeds 1..20 --set 'measure.limit=failover.p99 < 2s'
     ends 0 run seeds.textproto --seeds 1..20 --set 'measure.limit[+]=failover.mean < 9s'
 

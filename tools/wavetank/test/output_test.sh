@@ -35,6 +35,21 @@ start_cluster() {
     ends 0 cluster start --dir c --timeout 60s
 }
 
+lost_checks() {
+    echo 'story: "x" beyond_limit: true duration: "1s" step { at: "300ms" save_disk { target { all: true } } }
+        step { at: "600ms" crash { target { servers: 1 } } } step { restore_disk { target { servers: 1 } } }' >old.textproto
+    ends 0 run old.textproto --quiet
+    grep -q 'did not check.*restored' out || fail "--quiet hides the lost checks"
+}
+
+stripped_program() {
+    strip -o stripped "$program"
+    ./stripped run --swarm --seeds 1..4 --shard 1/2 --json parts/1.json >out
+    ends 2 run --swarm --seeds 1..4 --merge parts
+    grep -q 'no part has the seeds 3..4' out || fail "the missing seeds are not named"
+    ! grep -q 'another compiler' out || fail "the builds were not compared"
+}
+
 json_of_files() {
     echo 'story: "Calm." duration: "1s"' >calm.textproto
     echo 'servers: three' >broken.textproto

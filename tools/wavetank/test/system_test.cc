@@ -74,6 +74,25 @@ TEST_F(SystemTest, BugIsFoundAndShrunk) {
     EXPECT_EQ(wavetank(small, WAVETANK_STUDENT).code, 0);
 }
 
+TEST_F(SystemTest, FailuresRunAgainOnlyWithTheirOptions) {
+    const std::string upgrade = std::string(" --upgrade ") + WAVETANK_STUDENT_WITH_BUG;
+    ASSERT_EQ(
+        wavetank("run --swarm --seeds 1..50 --keep 1 --out failures" + upgrade, WAVETANK_STUDENT)
+            .code,
+        1);
+    for (const char* words : {"failures", "failures/*/scenario.textproto", "."}) {
+        const Ended own =
+            run("cd " + folder_ + " && " + WAVETANK_PROGRAM, std::string("run ") + words);
+        EXPECT_EQ(own.code, 64) << words;
+        EXPECT_THAT(own.err, HasSubstr("is a run with --system"));
+    }
+    EXPECT_THAT(wavetank("run failures", WAVETANK_STUDENT).err,
+                HasSubstr("is a run with --upgrade"));
+    EXPECT_EQ(wavetank("run failures" + upgrade, WAVETANK_STUDENT).code, 1);
+    EXPECT_THAT(wavetank("run failures" + upgrade, WAVETANK_STUDENT_WITH_LIBC).err,
+                HasSubstr("another Raft"));
+}
+
 // A server that starts again runs the other version, which has the bug.
 TEST_F(SystemTest, RollingUpgrade) {
     const std::string upgrade = "run --swarm --seeds 1..50 --upgrade ";

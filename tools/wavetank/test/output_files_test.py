@@ -1,0 +1,150 @@
+#!/usr/bin/env python3
+"""Usage: output_files_test.py WAVETANK
+
+Tries each option that names an output file with a typo, a link, a pipe, another owner, a full
+disk, and an input of the same command. The options come from the program's own help.
+"""
+
+import os
+import re
+import resource
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+
+PROGRAM = os.path.abspath(sys.argv.pop(1))
+SCENARIO = 'story: "x" duration: "300ms" step { at: "200ms" expect { voters: 2 } }\n'
+HISTORY = "0 :invoke :read nil\n0 :ok :read nil\n"
+# Each command has a file named `input` among its arguments.
+COMMANDS = {
+    "run": "input -j1",
+    "hunt": "input -j1 --causes 1 --duration 200ms",
+    "measure": "input -j1 --seed 1 --set step=",
+    "explain": "input --seed 1",
+    "shrink": "input --seed 1 -j1 --duration 200ms",
+    "replay": "input --seed 1",
+    "diff": f"{PROGRAM} input --seed 1",
+    "check": "input",
+    "list": "input",
+    "check-history": "input",
+}
+# These need real servers. Their options are declared and written in the same way.
+NEED_SERVERS = {"bench", "calibrate", "client", "cluster", "inspect", "replay --html"}
+OUTPUTS = "junit|html|json|trace|digests|plot|to|results|write-event-digests"
+FOREIGN = {"junit": '<?xml version="1.0"?>\n<testsuites><testsuite name="mine"/></testsuites>\n',
+           "html": "<!DOCTYPE html>\n<title>mine</title>\n"}
+
+
+def help_of(*words):
+    return subprocess.run([PROGRAM, *words, "--help=all"], capture_output=True, text=True).stdout
+
+
+def cases():
+    for command in sorted(set(re.findall(r"^  ([a-z-]+)  ", help_of(), re.M))):
+        for option in sorted(set(re.findall(rf"^  --({OUTPUTS}) FILE", help_of(command), re.M))):
+            if not {command, f"{command} --{option}"} & NEED_SERVERS:
+                yield command, option
+
+
+def fill_the_disk():
+    signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (8, 8))
+
+
+class OutputFiles(unittest.TestCase):
+    def call(self, output, more="", before=None):
+        words = f"{self.command} {COMMANDS[self.command]} --{self.option} {output} {more}".split()
+        return subprocess.run([PROGRAM, *words], capture_output=True, text=True, timeout=200,
+                              stdin=subprocess.DEVNULL, preexec_fn=before)
+
+    def try_option(self):
+        ending = ".svg" if self.option == "plot" else ""
+        file, link, pipe, other = (Path(each + ending) for each in ("file", "link", "pipe", "other"))
+        text = HISTORY if self.command == "check-history" else SCENARIO
+        foreign = FOREIGN.get(self.option, '{\n "version": 1,\n "name": "mine"\n}\n')
+        Path("input").write_text(text)
+
+        for make_name in (os.symlink, os.link):
+            make_name("input", other)
+            self.assertEqual(self.call(other).returncode, 64)
+            self.call(other, "--typo")
+            self.assertEqual(Path("input").read_text(), text)
+            other.unlink()
+
+        file.write_text(foreign)
+        for mistake in ("--typo", "missing"):
+            if (self.command, mistake) not in (("check", "missing"), ("check-history", "missing")):
+                self.assertEqual(self.call(file, mistake).returncode, 64)
+                self.assertEqual(file.read_text(), foreign)
+
+        link.symlink_to(file)
+        self.call(link, before=fill_the_disk)
+        self.assertEqual(file.read_text(), foreign)
+        self.assertEqual(list(Path().glob(".*.part")), [])
+
+        file.chmod(0o640)
+        if os.geteuid() == 0:
+            os.chown(file, 65534, 65534)
+        old = file.stat()
+        code = self.call(link).returncode
+        self.assertIn(code, (0, 1))
+        self.assertTrue(link.is_symlink())
+        self.assertNotEqual(file.read_bytes(), foreign.encode())
+        new = file.stat()
+        self.assertEqual((new.st_uid, new.st_gid, new.st_mode), (old.st_uid, old.st_gid, old.st_mode))
+
+        result = file.read_bytes()
+        self.call(file, "--typo")
+        if self.option in ("plot", "to", "write-event-digests"):
+            self.assertEqual(file.read_bytes(), result)
+        else:
+            self.assertIn(b"exit code 64", file.read_bytes())
+
+        os.mkfifo(pipe)
+        received = []
+        reader = threading.Thread(target=lambda: received.append(pipe.read_bytes()), daemon=True)
+        reader.start()
+        self.assertEqual(self.call(pipe).returncode, code)
+        reader.join(60)
+        self.assertTrue(pipe.is_fifo())
+        self.assertGreater(len(received[0]), len(result) / 2)
+
+    def test_each_option(self):
+        every = list(cases())
+        self.assertGreaterEqual(len(every), 20)
+        for self.command, self.option in every:
+            if self.option == "plot" and shutil.which("gnuplot") is None:
+                print("NOT RUN  --plot: gnuplot is missing")
+                continue
+            with self.subTest(command=self.command, option=self.option):
+                with tempfile.TemporaryDirectory() as folder:
+                    os.chdir(folder)
+                    self.try_option()
+
+    def test_inputs_that_no_word_names(self):
+        def run(words):
+            return subprocess.run([PROGRAM, "run", "-j1", *words.split()],
+                                  capture_output=True).returncode
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            Path("a.textproto").write_text(SCENARIO)
+            Path("settings").write_text("servers=5\n")
+            self.assertEqual(run("a.textproto --json parts/1.json --out out"), 1)
+            for words, file in (("a.textproto --set @settings --junit", "settings"),
+                                ("a.textproto --merge parts --json", "parts/1.json"),
+                                ("a.textproto --mrege parts --json", "parts/1.json"),
+                                ("out --json", "out/a-seed-1/record.json")):
+                before = Path(file).read_bytes()
+                self.assertEqual(run(f"{words} {file}"), 64, words)
+                self.assertEqual(Path(file).read_bytes(), before, words)
+            for _ in range(2):
+                self.assertEqual(run("a.textproto --merge parts --json parts/all.json"), 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
