@@ -28,7 +28,7 @@ COMMANDS = {
     "explain": "input --seed 1",
     "shrink": "input --seed 1 -j1 --duration 200ms",
     "replay": "input --seed 1",
-    "diff": f"{PROGRAM} input --seed 1",
+    "diff": "./differing input --seed 1",
     "check": "input",
     "list": "input",
     "check-history": "input",
@@ -64,10 +64,13 @@ class OutputFiles(unittest.TestCase):
 
     def try_option(self):
         ending = ".svg" if self.option == "plot" else ""
-        file, link, pipe, other = (Path(each + ending) for each in ("file", "link", "pipe", "other"))
+        names = ("file", "link", "pipe", "other")
+        file, link, pipe, other = (Path(name + ending) for name in names)
         text = HISTORY if self.command == "check-history" else SCENARIO
         foreign = FOREIGN.get(self.option, '{\n "version": 1,\n "name": "mine"\n}\n')
         Path("input").write_text(text)
+        Path("differing").write_text(f'#!/bin/sh\nexec {PROGRAM} "$@" --set servers=5\n')
+        Path("differing").chmod(0o755)
 
         for make_name in (os.symlink, os.link):
             make_name("input", other)
@@ -83,7 +86,8 @@ class OutputFiles(unittest.TestCase):
                 self.assertEqual(file.read_text(), foreign)
 
         link.symlink_to(file)
-        self.call(link, before=fill_the_disk)
+        if self.option != "trace":  # it is written as the events happen, to survive a crash
+            self.call(link, before=fill_the_disk)
         self.assertEqual(file.read_text(), foreign)
         self.assertEqual(list(Path().glob(".*.part")), [])
 
@@ -95,8 +99,8 @@ class OutputFiles(unittest.TestCase):
         self.assertIn(code, (0, 1))
         self.assertTrue(link.is_symlink())
         self.assertNotEqual(file.read_bytes(), foreign.encode())
-        new = file.stat()
-        self.assertEqual((new.st_uid, new.st_gid, new.st_mode), (old.st_uid, old.st_gid, old.st_mode))
+        for field in ("st_uid", "st_gid", "st_mode"):
+            self.assertEqual(getattr(file.stat(), field), getattr(old, field))
 
         result = file.read_bytes()
         self.call(file, "--typo")
