@@ -591,7 +591,7 @@ step { crash { target { leader: true } } }
 step { when { new_leader: true } within: "2s" })");
     write("two/b.textproto", R"(story: "y" duration: "1s")");
     const auto has_it = testing::ContainsRegex(
-        "line 4  a new leader within 2s +waited [0-9]+ to [0-9]+ ms, after 1 crash");
+        "a new leader within 2s[ \n</td>]+waited [0-9]+ to [0-9]+ ms, after 1 crash");
     EXPECT_THAT(real("run two/a.textproto --seeds 1..6").out, has_it);
     EXPECT_THAT(real("run two --seeds 1..6").out, Not(HasSubstr("waited")));
     EXPECT_THAT(real("run two --seeds 1..6 --details").out, has_it);
@@ -599,7 +599,8 @@ step { when { new_leader: true } within: "2s" })");
         EXPECT_EQ(
             real("run two --seeds 1..6 --junit a.xml --html a.html --json a.json" + more).code, 0);
         for (const char* file : {"a.xml", "a.html"})
-            EXPECT_THAT(read(file), AllOf(has_it, HasSubstr("nearest to the bound: seed ")));
+            EXPECT_THAT(read(file), AllOf(has_it, testing::ContainsRegex("bound:[ \n]+seed")));
+        EXPECT_THAT(read("a.html"), HasSubstr("<td>line 4</td>"));
         const std::string json = read("a.json");
         return json.substr(json.rfind("\"evidence\""));
     };
