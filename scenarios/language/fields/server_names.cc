@@ -23,9 +23,11 @@ bool read_one_name(const Block& target, const char* field, std::string* name) {
 
 // The blocks of the targets in an action or a condition.
 void find_targets(const Block& block, std::vector<Block>* targets) {
-    for (const char* field : {"target", "from", "to", "add", "remove", "follows"}) {
+    for (const char* field : {"target", "from", "to", "add", "follows"}) {
         if (block.knows(field) && block.has(field)) targets->push_back(block.child(field));
     }
+    // In `fail_disk`, this field is a flag.
+    if (block.knows("add") && block.has("remove")) targets->push_back(block.child("remove"));
     if (block.knows("holds") && block.has("holds")) find_targets(block.child("holds"), targets);
     if (!block.knows("caught_up")) return;
     for (const auto& join : kJoins) {

@@ -121,9 +121,9 @@ TEST(AllFaults, ActOrSayThatTheyDidNot) {
 
 TEST(AllFaults, HaveACase) {
     // These fields of a step do nothing to the cluster.
-    std::set<std::string> covered = {"at",     "after", "jitter",  "when",       "within",
-                                     "label",  "mark",  "measure", "expect",     "always",
-                                     "choose", "wait",  "repeat",  "may_be_idle"};
+    std::set<std::string> covered = {"at",     "after", "jitter",  "when",        "within",
+                                     "label",  "mark",  "measure", "expect",      "always",
+                                     "choose", "wait",  "repeat",  "may_be_idle", "independent"};
     for (const Case& each : kCases) covered.insert(each.action.substr(0, each.action.find(' ')));
     EXPECT_THAT(covered, testing::ContainerEq(fields_in_schema("Step")));
 }

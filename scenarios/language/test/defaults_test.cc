@@ -130,6 +130,7 @@ TEST_F(Defaults, AnOmittedFieldMeansItsDefault) {
         "story: 's' options {} sessions {} network {} disk {} processor {} clients { mix { put: 1 "
         "} } "
         "liveness {} linearizability {} measure {} nemesis { crash: 1 pause: 1 }");
+    try_scenario("story: 's' hold_ups {} known_failure { rule: 'commit rule' }");
     const std::regex example(R"(Example: (.*))");
     for (const auto& [name, comment] : comments_) {
         std::smatch match;

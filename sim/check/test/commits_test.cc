@@ -31,6 +31,7 @@ TEST(Commits, AServerWithoutAVoteDoesNotCount) {  // known bug W09
     story.append(1, Story::entry(1, "a"));
     story.take(1, 2, 2, 2);
     story.sync(2);
+    story.oracles.safety().shadow().server(ServerId(2)).disk.hard_state.joined = false;
     AppendEntriesReply reply;
     reply.term = Term(1);
     reply.success = true;

@@ -255,8 +255,8 @@ TEST_F(LibraryGroupTest, AChangeWaitsUntilThePreviousOneIsCommitted) {
 TEST_F(LibraryGroupTest, ALeaderRemovesOnlyAVoterThatARequestLacks) {
     commit(1, {1});
     const MembersRequest without_third{.members = {.voters = {ServerId(1), ServerId(2)}}};
-    group_.on_request(ServerId(1),
-                      {.kind = RequestKind::ChangeMembers, .body = encode(without_third)});
+    group_.on_request(ServerId(1), {.kind = RequestKind::ChangeMembers,
+                                    .body = Payload::copy_of(encode(without_third))});
     voters_.pop_back();
     voters_index_ = LogIndex(2);
     show(1, {.term = 1, .role = Role::Leader, .log = {1, 1}, .commit = 1});
