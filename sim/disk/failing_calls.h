@@ -15,7 +15,8 @@ struct DiskErrors {
     // Above zero: the calls of these kinds are counted from 1, and only this one fails.
     uint64_t only_call = 0;
     // Above zero: names the fault. It then acts beside the other faults, and if it is set again,
-    // its calls are counted on. Errors without a name replace all others.
+    // its calls are counted on. Set without any kind, it is forgotten. Errors without a name
+    // replace all others.
     uint64_t fault = 0;
     bool open = false;  // these two need the files of our own storage
     bool remove = false;
@@ -30,7 +31,7 @@ class FailingCalls {
             return errors.fault == 0 || other.fault == errors.fault;
         });
         if (errors.any()) faults_.push_back(errors);
-        if (errors.fault == 0) calls_.erase(0);
+        if (errors.fault == 0 || !errors.any()) calls_.erase(errors.fault);
     }
     // Each of these counts a call, and returns true if it fails.
     bool read_fails() { return fails(&DiskErrors::read); }

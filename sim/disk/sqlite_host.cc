@@ -222,12 +222,10 @@ SqliteHost::Found SqliteHost::recover(const MemoryStorage& shadow) {
 
 Result<WriteId> SqliteHost::commit(std::span<const Write> writes) {
     if (!aimed_) return storage_->commit(writes);
-    DiskErrors anew = *aimed_;
-    anew.fault = 0;
     const uint64_t before = disk_.failures();
-    disk_.fail(anew);
+    disk_.fail(*aimed_);
     Result<WriteId> done = storage_->commit(writes);
-    disk_.fail({});
+    disk_.fail({.fault = aimed_->fault});
     if (disk_.failures() != before) struck_fault_ = std::exchange(aimed_, std::nullopt)->fault;
     return done;
 }
