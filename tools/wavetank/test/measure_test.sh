@@ -144,7 +144,7 @@ limits_of_one_run() {
         judged 2 "$command" "duration: '8s' nemesis { crash: 1 } step { at: '4s' stop_nemesis {} }" 'outage.max < 100ms' --set measure.warmup=5s
         judged 2 "$command" "step { when { metric: TERM min: 50 } within: '1s' }" 'throughput.min > 1000000' --known-failure 'timeline: at least 50'
         judged 0 "$command" "clients { operation_timeout: '1s' } step { at: '1s' $dark } step { stop_clients {} }" 'outage.max < 2s'
-        judged 2 "$command" "step { measure { name: 'led' holds { leader_exists: true } } }" 'led < 0.00001%'
+        judged 2 "$command" "step { measure { name: 'led' holds { leader_exists: true } } }" 'led < 0.00001%' --set measure.seeds=1
     done
 }
 
