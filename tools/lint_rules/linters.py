@@ -11,7 +11,9 @@ from .runner import HOME, Finding, Runner, find_tool, unchecked
 NODE_TOOLS = HOME / "tools/lint_rules"
 # As scenarios/systems/go/build.sh finds packages, and with all optional parts of its library.
 GO_PATH = "{root}/scenarios/systems/go:/usr/share/gocode"
-GO_TAGS = "-tags=entry,order,wavetank"
+GO_TAGS = "-tags=bolt,entry,order,wavetank"
+# Files that are built only with the tag `operation`, which replaces a part of the kit.
+GO_STORE = re.compile(r"/etcd_server/|/export_operation\.go$")
 
 
 def one_by_one(runner: Runner, sources: list[Source], *command: str) -> Iterator[Finding]:
@@ -64,13 +66,16 @@ def gofmt(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
 def go_vet(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
     tool = find_tool("go", package="golang-go")
     environment = {"GO111MODULE": "off", "GOPATH": GO_PATH.format(root=runner.root)}
-    for folder in sorted({posixpath.dirname(source.path) for source in sources}):
-        paths = [source.path for source in sources if posixpath.dirname(source.path) == folder]
-        listed = runner.run(tool, "list", GO_TAGS, "-f",
+    groups: dict[tuple[str, str], list[str]] = {}
+    for source in sources:
+        tags = GO_TAGS + (",operation" if GO_STORE.search(source.path) else "")
+        groups.setdefault((posixpath.dirname(source.path), tags), []).append(source.path)
+    for (folder, tags), paths in sorted(groups.items()):
+        listed = runner.run(tool, "list", tags, "-f",
                             "{{.GoFiles}} {{.CgoFiles}} {{.TestGoFiles}} {{.XTestGoFiles}}",
                             folder=folder, environment=environment)
         built = listed.out.replace("[", " ").replace("]", " ").split()
-        ended = runner.run(tool, "vet", GO_TAGS, folder=folder, environment=environment)
+        ended = runner.run(tool, "vet", tags, folder=folder, environment=environment)
         found = runner.split(ended.err, r"^(\S+\.go):\d+:", folder)
         # go vet ends with 2 after findings. With "vet:" it reports a package that does not compile.
         broken = ended.code != 0 and (ended.code != 2 or not found or "\nvet: " in ended.err)
@@ -78,7 +83,7 @@ def go_vet(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
             if broken:
                 yield unchecked(path, ended.err)
             elif posixpath.basename(path) not in built:
-                yield unchecked(path, f"it is no part of its package with {GO_TAGS} {listed.err}")
+                yield unchecked(path, f"it is no part of its package with {tags} {listed.err}")
             else:
                 yield from (finding for finding in found if finding.path == path)
 
