@@ -16,27 +16,25 @@ type encoder struct {
 }
 
 type decoder struct {
-	in     bytes.Reader
-	gob    *gob.Decoder
-	isBusy bool // a method GobDecode may let other goroutines run
+	descriptions string // that it has read
+	in           bytes.Reader
+	gob          *gob.Decoder
 }
 
 var (
 	encoders = map[reflect.Type]*encoder{}
-	decoders = map[string]*decoder{} // by the descriptions that they have read
+	decoders = map[string]*decoder{} // by their descriptions
 )
 
-// Returns the size of the descriptions. A stream has further ones inside its value, if an interface there holds a type
-// of the solution. Then it is not plain, and its encoder or decoder is of no use for another message.
-func split(stream []byte) (descriptions int, isPlain bool) {
-	for rest := stream; len(rest) > 0; {
+// Returns the size of the descriptions before the value.
+func descriptionsIn(stream []byte) int {
+	for rest := stream; ; {
 		size, piece := numberIn(rest)
 		if id, _ := numberIn(piece); id%2 == 0 { // a description has a negative id, which is sent as an odd number
-			return len(stream) - len(rest), len(piece) == size
+			return len(stream) - len(rest)
 		}
 		rest = piece[size:]
 	}
-	return 0, false
 }
 
 // An unsigned number in the format of gob.
@@ -57,41 +55,93 @@ func must(err error) {
 	}
 }
 
+var (
+	plainFields = map[reflect.Type][]int{} // of plain structs: those that gob sends
+	plainTypes  = map[reflect.Type]bool{}
+)
+
+// A plain type has no map, whose order is random, does not contain itself, and leaves its encoding to gob.
+func isPlainType(kind reflect.Type) bool {
+	isPlain, isKnown := plainTypes[kind]
+	if isKnown {
+		return isPlain
+	}
+	plainTypes[kind], isPlain = false, kind.Kind() != reflect.Map
+	for _, name := range []string{"GobEncode", "GobDecode", "MarshalBinary", "UnmarshalBinary", "MarshalText", "UnmarshalText"} {
+		_, has := reflect.PointerTo(kind).MethodByName(name)
+		isPlain = isPlain && !has
+	}
+	switch kind.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		isPlain = isPlain && isPlainType(kind.Elem())
+	case reflect.Struct:
+		for i := 0; i < kind.NumField(); i++ {
+			if kind.Field(i).IsExported() {
+				plainFields[kind], isPlain = append(plainFields[kind], i), isPlain && isPlainType(kind.Field(i).Type)
+			}
+		}
+	}
+	plainTypes[kind] = isPlain
+	return isPlain
+}
+
+// If an interface holds a struct, gob describes that type inside the value, and only the first time. Requires a
+// plain type.
+func needsNoDescription(value reflect.Value) bool {
+	switch value.Kind() {
+	case reflect.Interface:
+		held := value.Elem()
+		return value.IsNil() || (held.Kind() == reflect.String || held.Kind() <= reflect.Complex128) && isPlainType(held.Type())
+	case reflect.Pointer:
+		return value.IsNil() || needsNoDescription(value.Elem())
+	case reflect.Slice, reflect.Array:
+		for i := 0; i < value.Len() && value.Type().Elem().Kind() > reflect.Complex128; i++ {
+			if !needsNoDescription(value.Index(i)) {
+				return false
+			}
+		}
+	case reflect.Struct:
+		for _, i := range plainFields[value.Type()] {
+			if !needsNoDescription(value.Field(i)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 func encode(value interface{}) []byte {
 	kind := reflect.TypeOf(value)
-	if e := encoders[kind]; e != nil {
-		encoders[kind] = nil // a method GobEncode may let other goroutines run
+	isPlain := value != nil && isPlainType(kind) && needsNoDescription(reflect.ValueOf(value))
+	if e := encoders[kind]; e != nil && isPlain {
 		e.out.Reset()
 		must(e.gob.Encode(value))
-		if descriptions, isPlain := split(e.out.Bytes()); isPlain && descriptions == 0 {
-			encoders[kind] = e
-			return append(e.descriptions[:len(e.descriptions):len(e.descriptions)], e.out.Bytes()...)
-		}
+		return append(e.descriptions[:len(e.descriptions):len(e.descriptions)], e.out.Bytes()...)
 	}
 	e := &encoder{}
 	e.gob = gob.NewEncoder(&e.out)
 	must(e.gob.Encode(value))
 	stream := append([]byte{}, e.out.Bytes()...)
-	if descriptions, isPlain := split(stream); isPlain {
-		e.descriptions, encoders[kind] = stream[:descriptions], e
+	if isPlain {
+		e.descriptions, encoders[kind] = stream[:descriptionsIn(stream)], e
 	}
 	return stream
 }
 
+// A decoder that has met further descriptions is not kept, because it would refuse them the next time.
 func decode(stream []byte, to interface{}) {
-	descriptions, isPlain := split(stream)
+	descriptions, isPlain := descriptionsIn(stream), to != nil && isPlainType(reflect.TypeOf(to))
 	d := decoders[string(stream[:descriptions])]
-	if d != nil && isPlain && !d.isBusy {
+	if d != nil && isPlain {
+		delete(decoders, d.descriptions) // a method GobDecode of a value in an interface may let other goroutines run
 		d.in.Reset(stream[descriptions:])
 	} else {
-		d = &decoder{}
+		d = &decoder{descriptions: string(stream[:descriptions])}
 		d.in.Reset(stream)
 		d.gob = gob.NewDecoder(&d.in)
-		if isPlain {
-			decoders[string(stream[:descriptions])] = d
-		}
 	}
-	d.isBusy = true
 	must(d.gob.Decode(to))
-	d.isBusy = false
+	if isPlain && needsNoDescription(reflect.ValueOf(to)) {
+		decoders[d.descriptions] = d
+	}
 }
