@@ -48,6 +48,7 @@ func testMapping(*wavetank.Host) {
 	writer := get(os.OpenFile("mapped", os.O_WRONLY, 0))
 	_, err := syscall.Mmap(int(writer.Fd()), 0, 1, syscall.PROT_READ, syscall.MAP_SHARED)
 	expectError(err, syscall.EACCES)
+	expect(get(file.Seek(0, unix.SEEK_HOLE)) == int64(len(model)) && get(file.Seek(1, unix.SEEK_DATA)) == 1, "it has a hole")
 	must(file.Close())
 	must(syscall.Munmap(rest))
 	must(syscall.Madvise(whole, syscall.MADV_DONTNEED))

@@ -323,13 +323,19 @@ func (f *file) write(data []byte, place *int64) int {
 	return len(data)
 }
 
+const seekData, seekHole = 3, 4
+
 func (f *file) seek(place int64, from int) int {
 	if from == io.SeekCurrent {
 		place += f.place
 	} else if from == io.SeekEnd {
 		place += f.inode.size
+	} else if (from == seekData || from == seekHole) && uint64(place) >= uint64(f.inode.size) {
+		return failure(syscall.ENXIO)
+	} else if from == seekHole { // Linux may report a whole file as data
+		place = f.inode.size
 	}
-	if place < 0 || from > io.SeekEnd {
+	if place < 0 || from > seekHole {
 		return failure(syscall.EINVAL)
 	}
 	f.place, f.listed = place, ""
