@@ -173,7 +173,7 @@ enum { WT_FOLLOWER = 0, WT_CANDIDATE = 1, WT_LEADER = 2 };
 /* As a role: since its start, the server could not be asked for its state. All fields are ignored.
  */
 enum { WT_NOT_KNOWN_YET = 3 };
-/* Added to a role: a change of the state may be half done. Only `first` and `last` are judged. */
+/* Added to a role: a change of the state may be half done. Neither it nor the log is judged. */
 enum { WT_HALF_CHANGED = 4 };
 typedef struct wt_state {
     uint64_t term;
@@ -192,7 +192,8 @@ typedef struct wt_state {
     uint64_t voters_index; /* index of the entry that made them the voters */
 } wt_state;
 /* Called after each event, with a state of zeros; it must change nothing. Scenarios need it ("crash
- * the leader"), and so do some checks. A whole store may leave everything 0.
+ * the leader"), and so do some checks. A whole store may leave everything 0, unless it
+ * exports both wavetank_entry and wavetank_order.
  *
  * What it shows need not be durable yet. A term or vote counts only once the server has sent a
  * message with it, so it may be wrong in the middle of a start or a change. The host assumes:

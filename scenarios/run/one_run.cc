@@ -106,6 +106,8 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
         finding.message +=
             "; does the library use addresses, memory that it has not set, real threads, files, "
             "or globals that outlive a run, as those of Go do?";
+        if (run.setup.hold_ups)
+            finding.message += " A lock that only the first run takes may have been held up";
     } else if (runs_application(run.setup)) {
         finding.message += "; the application is not deterministic";
     }

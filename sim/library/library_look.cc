@@ -37,7 +37,10 @@ void LibraryServer::look() {
     for (auto& [number, held] : held_) held.before = held.before.value_or(now);
     // The goroutine that would save its term may be held up, while another one sends old news.
     if (!held_.empty()) has_sent_ = false;
-    if (is_half_changed) return look_at_log();
+    if (is_half_changed) {
+        if (world_.observer() != nullptr) world_.observer()->on_library_hidden(node_.id());
+        return;
+    }
     seen_ = now;
     if (seen_.first == 0) seen_.first = 1;
     const bool new_term = before.role == WT_LEADER && seen_.term != before.term;
@@ -53,8 +56,8 @@ void LibraryServer::look() {
     show(before, library_->is_behind(server_));
 }
 
-// The server is in the middle of its work, but may have sent an acknowledgement. A leader may count
-// the entries now.
+// The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
+// leader may count the entries now.
 void LibraryServer::look_at_log() {
     const wt_state before = seen_;
     wt_state now{};

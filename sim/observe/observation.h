@@ -230,6 +230,8 @@ class Observer {
     // A server of a library (core/system) has handled an event. Of the calls above, it only causes
     // on_event, on_start (with nothing recovered), on_crash, on_pause and on_apply.
     virtual void on_library_step(const LibraryStep&) {}
+    // Instead of a step: its state may be half changed. Until its next step, it may have any entry.
+    virtual void on_library_hidden(ServerId) {}
     // It sends a message, or one reaches it. Each has a number of its own; a message that the
     // network duplicates arrives twice with the same.
     virtual void on_library_send(ServerId /*from*/, ServerId /*to*/, uint64_t /*message*/) {}

@@ -83,6 +83,7 @@ class Judge final : public Observer, public ClientObserver {
         servers_->on_library_request(server, request);
     }
     void on_library_step(const LibraryStep& now) override { servers_->on_library_step(now); }
+    void on_library_hidden(ServerId server) override { servers_->on_library_hidden(server); }
     void on_durable(ServerId server, WriteId upto) override { servers_->on_durable(server, upto); }
 
     // ClientObserver

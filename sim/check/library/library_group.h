@@ -38,6 +38,7 @@ class LibraryGroup final : public OracleGroup {
         outside_.on_request(server, request);
     }
     void on_library_step(const LibraryStep& now) override;
+    void on_library_hidden(ServerId server) override { state_.on_hidden(server); }
     void on_acknowledged(const Operation& operation) override;
     void finish(const FinalState& state) override;
     void list_checks(Checks& checks) const override;

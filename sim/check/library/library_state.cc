@@ -25,6 +25,7 @@ void LibraryState::on_step(const LibraryStep& now) {
     Server& server = servers_[now.server];
     // Its start may not have read the disk yet.
     if (server.restarted && !now.current_term && !now.last_index) return;
+    server.is_hidden = false;
     const bool restarted = std::exchange(server.restarted, false);
     if (restarted) forget_lost(now, server);
     const LogIndex from = first_change(now, server);
@@ -178,7 +179,8 @@ std::vector<ServerId> LibraryState::holders(const std::vector<ServerId>& voters,
     std::vector<ServerId> all;
     for (const ServerId voter : voters) {
         const auto found = servers_.find(voter);
-        if (found != servers_.end() && has(found->second, index, entry)) all.push_back(voter);
+        if (found == servers_.end()) continue;
+        if (found->second.is_hidden || has(found->second, index, entry)) all.push_back(voter);
     }
     return all;
 }

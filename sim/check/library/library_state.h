@@ -30,6 +30,7 @@ class LibraryState {
     void on_start(ServerId server);
     // Requires that the server shows its log.
     void on_step(const LibraryStep& now);
+    void on_hidden(ServerId server) { servers_[server].is_hidden = true; }
 
  private:
     struct Known {
@@ -53,6 +54,7 @@ class LibraryState {
         Role role = Role::Follower;
         LogIndex commit;
         bool syncs = false;
+        bool is_hidden = false;  // since the last step
         bool restarted = false;  // since the last step
         std::vector<ServerId> voters;
         // The voters before them. They may still commit the entry of the change, and those before

@@ -13,12 +13,17 @@ type server struct {
 	host  *wavetank.Host
 	state wavetank.State
 	seen  map[string]bool
+
+	handed sync.Mutex // from one goroutine to another
+	terms  []uint64   // of the entries from state.First on
 }
+
+var global sync.Mutex
 
 func init() {
 	wavetank.HoldUpPackages = []string{"main"}
 	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
-		s := &server{host: host, seen: map[string]bool{}}
+		s := &server{host: host, seen: map[string]bool{}, state: wavetank.State{First: 1}}
 		s.watchAll()
 		go s.changeInTwoSteps()
 		return s
@@ -49,6 +54,13 @@ func (s *server) watchAll() {
 		<-done
 	})
 	s.watch("another package", func() { ofLibrary.Store(list.New(), 1) })
+	s.watch("global", func() { global.Lock(); defer global.Unlock() })
+	s.watch("nothing", func() {
+		done := make(chan int)
+		s.handed.Lock()
+		go func() { defer close(done); defer s.handed.Unlock() }()
+		<-done
+	})
 	s.watch("nothing", func() {
 		outer.Lock()
 		defer outer.Unlock()
@@ -92,16 +104,23 @@ func (s *server) measure(name string, deed func()) {
 	}
 }
 
-// In between, all servers seem to lead the same term.
+// In between, all servers seem to lead the same term, and the log lacks its last entry.
 func (s *server) changeInTwoSteps() {
 	var mutex sync.Mutex
 	for {
 		time.Sleep(10 * time.Millisecond)
 		s.state.Term, s.state.Role = 1, wavetank.Leader
+		s.state.Last++
 		mutex.Lock()
-		s.state.Role = wavetank.Follower
+		s.state.Role, s.terms = wavetank.Follower, append(s.terms, 1)
 		mutex.Unlock()
 	}
+}
+
+func (s *server) Entry(index uint64) (uint64, []byte) {
+	s.handed.Lock()
+	defer s.handed.Unlock()
+	return s.terms[index-1], nil
 }
 
 func (s *server) Receive(int, []byte)          {}

@@ -26,6 +26,7 @@ type claim struct {
 	isShared  bool
 	host      *Host
 	goroutine uint64
+	turn      uint64 // in which it began
 }
 
 var (
@@ -47,7 +48,7 @@ func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
 	}
 	claims = append(claims, claim{})
 	c := &claims[len(claims)-1] // filled in place, which is faster
-	c.lock, c.word, c.isShared, c.host, c.goroutine = lock, word, isShared, h, virtualGoroutine()
+	c.lock, c.word, c.isShared, c.host, c.goroutine, c.turn = lock, word, isShared, h, virtualGoroutine(), calls
 	if mayBeAbandoned[hashOf(lock)] && c.isFutile() {
 		virtualClaim = nil // the message may need locks
 		giveUpForLock(caller() + " locks")
