@@ -48,11 +48,12 @@ void LibraryServer::end_hold_up(uint64_t number) {
         meanwhile = fmt::format("it receives {}", counted(messages, "message", "messages"));
     World::TraceLine line{TraceKind::Wake, node_.id(), {}};
     line.topic = held.is_gap ? TraceTopic::HeldUpInGap : TraceTopic::HeldUp;
-    if (!meanwhile.empty()) line.gist = held.where;
+    if (!meanwhile.empty() || held.is_gap) line.gist = held.where;
     if (latest_.term != before.term || latest_.role != before.role) line.fault = FaultKind::Stall;
-    world_.trace(std::move(line), fmt::format("has held up a goroutine for {} {}{}{}",
-                                              rounded(world_.now() - held.since), held.where,
-                                              meanwhile.empty() ? "" : "; meanwhile: ", meanwhile));
+    world_.trace(std::move(line),
+                 fmt::format("continues a goroutine that was held up for {} {}{}{}",
+                             rounded(world_.now() - held.since), held.where,
+                             meanwhile.empty() ? "" : "; meanwhile: ", meanwhile));
 }
 
 }  // namespace wavetank

@@ -20,6 +20,7 @@ uint64_t LibraryServer::note(const Asker& asker) {
 }
 
 void LibraryServer::request(const ClientRequest& request) {
+    ++received_;
     const bool is_question = request.kind == RequestKind::Query;
     const bool needs_session = !is_question && request.kind != RequestKind::OpenSession;
     if (request.kind >= RequestKind::Status) {

@@ -219,7 +219,7 @@ class LibraryServer final : public HostedServer {
     };
     std::map<uint64_t, HoldUp> held_;
     wt_state latest_{};      // like seen_, but also if it is half changed
-    uint64_t received_ = 0;  // messages
+    uint64_t received_ = 0;  // messages, also of clients
     uint64_t unsynced_bytes_ = 0;
     // The last sync begins at next_sync_ and is done at disk_free_. All that are asked for before
     // it begins are done together with it.

@@ -47,7 +47,7 @@ enum class TraceTopic : uint8_t {
     // A goroutine goes on. The gist is its place if its server has done something meanwhile, and
     // the fault is Stall if term or role have changed.
     HeldUp,
-    HeldUpInGap,  // the same, between two locks of one mutex
+    HeldUpInGap,  // the same, between two locks of one mutex; it always has a gist
 };
 
 struct TraceEvent {

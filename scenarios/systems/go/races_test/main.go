@@ -4,6 +4,7 @@ package main
 import (
 	"container/list"
 	"fmt"
+	"os"
 	"sync"
 	"time"
 	"wavetank"
@@ -21,7 +22,7 @@ type server struct {
 var global sync.Mutex
 
 func init() {
-	wavetank.HoldUpPackages = []string{"main"}
+	wavetank.HoldUpPackages = []string{"main" + os.Getenv("TYPO")}
 	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
 		s := &server{host: host, seen: map[string]bool{}, state: wavetank.State{First: 1}}
 		s.watchAll()

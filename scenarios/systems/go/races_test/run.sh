@@ -36,4 +36,5 @@ is_silent_on 'is held up'
 
 sed 's/100%/0%/' held.textproto >none.textproto
 ends 0 run none.textproto --system "$library" --seed 1 && says 'no goroutine was held up'
+TYPO=e ends 0 run held.textproto --system "$library" --seed 1 && says 'did not check races'
 ends 64 run held.textproto --seed 1 && says HoldUpPackages

@@ -38,6 +38,6 @@ for name in start vote win append apply install send; do
         seed=$(sed -n 's/^FAILED swarm, seed \([0-9]*\).*/\1/p' out err)
         echo "$name: seed $seed fails"
         sed 's/ event [0-9]*$//' out | tr -s ' \n' ' ' >story
-        ! grep -qE "has held up a goroutine for [^;]* ${places[$name]}[^;]*; meanwhile: " story || break
+        ! grep -qE "was held up for [^;]* ${places[$name]}[^;]*; meanwhile: " story || break
     done
 done

@@ -71,7 +71,7 @@ func wavetank_checks(checks **C.shown_check) C.size_t {
 			own = append(own, remark{Check: check})
 		}
 	}
-	own = append(own, remarks...)
+	own = append(append(own, remarks...), checksOfHoldUps()...)
 	for _, memory := range shownChecks {
 		C.free(memory)
 	}

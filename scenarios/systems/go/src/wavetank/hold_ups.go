@@ -102,8 +102,17 @@ func noteRelease(goroutine uint64, lock *sync.Mutex) {
 func switchHoldUps() {
 	virtualBefore, virtualStarts = nil, nil
 	if asked := C.wavetank_go_hold_ups; asked != nil && asked.places != 0 && HoldUpPackages != nil {
-		virtualBefore, virtualStarts = before, beforeStart
+		virtualBefore, virtualStarts, directory.asksForHoldUps = before, beforeStart, true
 	}
+}
+
+// A mistyped package must not switch the search off in silence.
+func checksOfHoldUps() (checks []remark) {
+	if directory.asksForHoldUps && !directory.hasPlaceForHoldUps {
+		checks = append(checks, remark{Check: Check{"races", "no goroutine could be held up in the packages of " +
+			"wavetank.HoldUpPackages (" + strings.Join(HoldUpPackages, ", ") + ")"}})
+	}
+	return checks
 }
 
 func before(lock unsafe.Pointer, stack [3]uintptr) {
@@ -141,6 +150,7 @@ func chosenPlace(deed int, stack [3]uintptr) *place {
 		at = placeAt(deed, []uintptr{stack[0], stack[1], stack[2]})
 		places[placeKey{deed, stack}] = at
 	}
+	directory.hasPlaceForHoldUps = directory.hasPlaceForHoldUps || at != nil
 	share := uint64(C.wavetank_go_hold_ups.places)
 	if deed == locksAgain {
 		share *= 2

@@ -76,6 +76,8 @@ type runDirectory struct {
 	sockets               int64           // that were connected
 	hasWritten, hasSynced bool            // a file
 	attributes            map[serverFile]*attributes
+
+	asksForHoldUps, hasPlaceForHoldUps bool
 }
 
 var directory runDirectory
