@@ -143,19 +143,26 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
     return service;
 }
 
-// If the data is of another application, and not only of another name, this one destroys it.
-static std::optional<Error> keep_data_before_adoption(const std::string& data,
-                                                      const OperatorLog& log) {
+// With --adopt, the server may destroy the data of another application. So this keeps a copy.
+static Result<OpenedStore> open_for(const ServeRequest& request,
+                                    const std::function<Result<OpenedStore>()>& open,
+                                    const OperatorLog& log) {
+    Result<OpenedStore> opened = open();
+    if (!opened.ok() || !request.adopt ||
+        !refuse_foreign_data(*opened.value().store, opened.value().recovered, *request.machine()))
+        return opened;
+    opened.value().store.reset();
+    const std::string& data = request.data;
     std::string name = "before-adopt";
     std::error_code unknown;
     for (int number = 2; std::filesystem::exists(data + "/" + name, unknown); ++number)
         name = fmt::format("before-adopt.{}", number);
     const OwnerKeeper owner(data);
     const DataCopy copy(data, name);
-    if (auto error = copy.make()) return error;
-    if (auto error = copy.keep()) return error;
+    if (auto error = copy.make()) return *error;
+    if (auto error = copy.keep()) return *error;
     log(fmt::format("--adopt keeps the data as it was in {}", copy.path()));
-    return std::nullopt;
+    return open();
 }
 
 std::optional<Error> Service::load(MembersGuard guard) {
@@ -165,15 +172,9 @@ std::optional<Error> Service::load(MembersGuard guard) {
     if (request_.create) wanted.start = StoreRequest::Start::Create;
     if (request_.join) wanted.start = StoreRequest::Start::Join;
     wanted.payload_bytes_max = deployment_.options_of(request_.id).log_memory_bytes;
-    Result<OpenedStore> opened = open_store(wanted, deployment_, log_);
+    Result<OpenedStore> opened = open_for(
+        request_, [&] { return open_store(wanted, deployment_, log_); }, log_);
     if (!opened.ok()) return opened.error();
-    if (request_.adopt &&
-        refuse_foreign_data(*opened.value().store, opened.value().recovered, *request_.machine())) {
-        opened.value().store.reset();
-        if (auto error = keep_data_before_adoption(request_.data, log_)) return error;
-        opened = open_store(wanted, deployment_, log_);
-        if (!opened.ok()) return opened.error();
-    }
     OpenedStore& storage = opened.value();
     const bool had_log = !storage.recovered.entries.empty() || storage.recovered.snapshot;
     deployment_ = keeper_->current();

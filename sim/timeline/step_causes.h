@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 
+#include "sim/fault/ongoing_faults.h"
 #include "sim/record/evidence.h"
 #include "sim/timeline/questions.h"
 
@@ -82,5 +83,29 @@ class StepCauses {
     std::array<uint64_t, kCauseKinds> counts_ = {};
     std::map<uint32_t, Instant> first_rounds_;  // by WrittenStep::number
 };
+
+// Remembers when each kind of fault was last in force. The failure of a single disk call is in
+// force only at the moment of that call.
+class FaultsInForce {
+ public:
+    // Both must outlive this object.
+    FaultsInForce(const World& world, const OngoingFaults& ongoing)
+        : world_(world), ongoing_(ongoing) {}
+
+    // To be called whenever a fault may have begun or ended.
+    void look();
+    // Those that were in force at some moment after `start`, or are now.
+    InForceSet since(Instant start) const;
+
+ private:
+    const World& world_;
+    const OngoingFaults& ongoing_;
+    InForceSet now_;
+    std::array<Instant, kInForceKinds> ended_ = {};
+    uint64_t disk_errors_ = 0;
+};
+
+// The errors that all servers have got from their disks so far.
+uint64_t disk_errors_of(const World& world);
 
 }  // namespace wavetank

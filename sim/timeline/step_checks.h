@@ -13,7 +13,6 @@
 
 #include "sim/fault/ongoing_faults.h"
 #include "sim/timeline/conditions.h"
-#include "sim/timeline/faults_in_force.h"
 #include "sim/timeline/step_notes.h"
 
 namespace wavetank {

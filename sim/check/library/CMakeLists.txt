@@ -1,4 +1,4 @@
 wavetank_layer(NAME sim/check/library
     SOURCES library_group.cc library_members.cc library_oracles.cc library_state.cc library_terms.cc
-    DEPS core/quorum core/server sim/observe sim/record
+    DEPS core/env core/quorum core/server sim/observe sim/record
     LIBS fmt::fmt)
