@@ -41,8 +41,8 @@ TEST(Mistakes, UnknownNames) {
          "f:2:12: error: unknown field \"within\" in liveness; did you mean \"leader_within\"?"},
         {"liveness { soon: \"5s\" }",
          "f:2:12: error: unknown field \"soon\" in liveness; it has owed, leader_within, "
-         "commit_within, caught_up_within, fast_links_and_disks, bare_majority_first and "
-         "stuck_after"},
+         "commit_within, caught_up_within, fast_links_and_disks, bare_majority_first, "
+         "stuck_after and throughput_period"},
         {"step { wait { now: true } }",
          "f:2:15: error: unknown field \"now\" in wait, which has none; write wait {}"},
         {"step { crash { at: \"1s\" target { leader: true } } }",

@@ -77,8 +77,8 @@ TEST(Notes, NameWhatNoSeedHasTested) {
          "not finished"},
         {kBusy + "change_members { add { servers: 3 } }", "members already"},
         {kBusy + "transfer { to { servers: 2 } }; transfer { to { servers: 3 } }", "not finished"},
-        {"clients { count: 1 readers: 1 mix { put: 1 } value_bytes: 9000 } client_network { "
-         "bytes_per_second: 3000 }" +
+        {"clients { count: 1 readers: 1 mix { put: 1 } value_bytes: 9000 request_timeout: '50ms' "
+         "operation_timeout: '100ms' } client_network { bytes_per_second: 30000 }" +
              kBusy + "wait {}",
          "no put was answered"},
         {"clients { mix { get: 1 } watches: '50%' }" + kBusy + "wait {}", "no watch was told"},

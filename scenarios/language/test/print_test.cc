@@ -93,6 +93,7 @@ options {
     catch_up_rounds_max: 17
     snapshot_trailing_bytes: 18
     log_memory_bytes: 19
+    interim_leader: true
 }
 server_options {
     server: 4
@@ -125,6 +126,8 @@ message_fault { from: 1 to_client: 2 number: 3 fate: LOST }
 message_fault { from_client: 2 to: 1 number: 4 fate: REORDERED may_be_nobody: true }
 encoded_links: true
 timers: true
+sizes_divided_by: 4
+operator_pause: "3ms"
 disk { write { bimodal { fast: "1ms" slow: "9ms" slow_share: "5%" } } on_crash: LOSE_ALL }
 server_disk {
     server: 3
@@ -218,7 +221,7 @@ step { wipe_disk { target { servers: [5] } members_too: true create: true } }
 step { stall_disk { target { leader: true } release_after: "1s" } }
 step { release_disk { target { all: true } } }
 step { fail_disk { target { all: true } read: true write: true sync: true mend_after: "1s" } }
-step { fail_disk { target { all: true } sync: true only_call: 2 } }
+step { fail_disk { target { all: true } sync: true only_call: 2 in_one_commit: true } }
 step { at: "1ms" independent: true fail_disk { target { all: true } open: true remove: true } }
 step { fill_disk { target { all: true } mend_after: "1s" } }
 step { slow_disk { target { all: true } write { constant: "5ms" } mend_after: "1s" } }
@@ -354,6 +357,7 @@ liveness {
     fast_links_and_disks: true
     bare_majority_first: true
     stuck_after: "4s"
+    throughput_period: "1s"
 }
 linearizability { expansions_max: 1 bytes_max: 2 }
 beyond_limit: true
