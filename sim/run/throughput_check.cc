@@ -22,8 +22,10 @@ void judge_throughput(const History& history, uint64_t rate, Duration period, In
         if (end - at < period) ++after;
     }
     // The first period also answers what has waited for the election.
-    const double offered = static_cast<double>(rate) * static_cast<double>(period.nanos) / 1e9;
-    if (rate > 0 && static_cast<double>(before) > offered) before = static_cast<uint64_t>(offered);
+    constexpr uint64_t kSecond = 1'000'000'000;
+    const auto nanos = static_cast<uint64_t>(period.nanos);
+    if (rate > 0)
+        before = std::min(before, nanos / kSecond * rate + nanos % kSecond * rate / kSecond);
     const std::string why = !is_calm                     ? "a fault is still active at the end"
                             : (end - first) / 2 < period ? "the run is shorter than two periods"
                             : before < kAnswersMin

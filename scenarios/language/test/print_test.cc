@@ -348,6 +348,7 @@ nemesis {
     keep_majority_running: true
     active_max: 16
 }
+hold_ups { places: "10%" longest: "30ms" }
 duration: "11s"
 liveness {
     owed: false

@@ -230,6 +230,7 @@ maintenance() {
     ip link set lo mtu 1500
     tc qdisc add dev lo root tbf rate 3mbit burst 4k latency 20ms
     sent() { tc -s qdisc show dev lo | awk '$1 == "Sent" { print $2 }'; }
+    # shellcheck disable=SC2317  # `eventually` calls it
     has_first_piece() { (($(sent) > 500000)); }
     "$program" "${backup[@]}" --timeout 4s >said 2>&1 &
     eventually has_first_piece
