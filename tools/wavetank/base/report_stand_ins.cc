@@ -145,7 +145,8 @@ void replace_reports(const Subcommand& command, const std::vector<std::string>& 
 
 }  // namespace
 
-std::optional<std::string> begin_reports(const Arguments& given, const std::string& folder) {
+std::optional<std::string> begin_reports(const Arguments& given, const std::string& folder,
+                                         bool needs_json) {
     std::string message = "the command has not finished";
     if (!folder.empty()) message += "; any failures so far are below " + printable(folder);
     // No format needs to escape what is left.
@@ -157,8 +158,9 @@ std::optional<std::string> begin_reports(const Arguments& given, const std::stri
         for (const Option* option : kind.options) {
             const std::string path = option->text(given);
             if (path.empty() || (option == &option::kJson && path == "-")) continue;
-            if (auto problem = make_folder_of(path)) return problem;
-            if (auto problem = check_writable(path)) return problem;
+            std::optional<std::string> problem = make_folder_of(path);
+            if (!problem) problem = check_writable(path);
+            if (problem && (needs_json || option != &option::kJson)) return problem;
             if (can_be_replaced(path)) reports.emplace_back(&kind, path);
         }
     }

@@ -84,7 +84,7 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
     warn_of_json_named_dash(program, arguments);
     const std::string& failures = request.value().out_directory;
     std::optional<std::string> problem = failures.empty() ? std::nullopt : make_folder(failures);
-    if (!problem) problem = begin_reports(arguments, failures);
+    if (!problem) problem = begin_reports(arguments, failures, /*needs_json=*/true);
     if (problem) {
         program.err << *problem << "\n";
         return kExitUsage;
