@@ -602,7 +602,7 @@ step { when { new_leader: true } within: "2s" })");
             EXPECT_THAT(read(file), AllOf(has_it, testing::ContainsRegex("bound:[ \n]+seed")));
         EXPECT_THAT(read("a.html"), HasSubstr("<td>line 4</td>"));
         const std::string json = read("a.json");
-        return json.substr(json.rfind("\"evidence\""));
+        return json.substr(0, json.rfind(']')).substr(json.rfind("\"evidence\""));
     };
     const std::string whole = evidence_of("");
     EXPECT_THAT(whole, AllOf(HasSubstr("\"nearest_seed\""), HasSubstr("after 1 crash")));

@@ -177,7 +177,10 @@ TEST_F(RunnerTest, APassSaysWhatAScenarioNeverTested) {
     write("some/all.textproto", R"(story: "x" duration: "1s")");
     write("some/less.textproto", R"(story: "x" duration: "1s" conformance: false)");
     EXPECT_THAT(real("run some").out, HasSubstr("did not check messages and timers"));
-    EXPECT_THAT(real("run --swarm --seeds 1..60").out, Not(HasSubstr("did not check")));
+    // One of these seeds loses checks. What other seeds only do not reach is not named.
+    const std::string swarm = real("run --swarm --seeds 1..60").out;
+    EXPECT_THAT(swarm, HasSubstr("because a disk was restored"));
+    EXPECT_EQ(swarm.find("did not check"), swarm.rfind("did not check"));
     write("lost.textproto", R"(story: "x" network { loss: "100%" } nemesis { crash: 1 })");
     EXPECT_THAT(real("run lost.textproto").out, HasSubstr("did not check the service to clients"));
     const std::string upgrade = " --system " WAVETANK_STUDENT " --upgrade " WAVETANK_STUDENT;
