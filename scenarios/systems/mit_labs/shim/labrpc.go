@@ -9,6 +9,7 @@ import (
 	"wavetank"
 
 	"course/checks"
+	"course/codec"
 )
 
 // How long a call waits for an answer, which may be lost. The course's network delays answers by up to 2.2 s.
@@ -66,7 +67,7 @@ func (n *Network) Peers() (peers []*ClientEnd) {
 // Call is false if there was no answer in time.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
 	n := e.network
-	body := encode(args)
+	body := codec.Encode(args)
 	sent := n.checks.OnCall(method, args, reply)
 	n.AwaitDisk(nil)
 	sent()
@@ -80,7 +81,7 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 	defer timer.Stop()
 	select {
 	case body := <-answer:
-		decode(body, reply)
+		codec.Decode(body, reply)
 		n.checks.OnAnswer(reply)
 		return true
 	case <-timer.C:
@@ -112,14 +113,14 @@ func (n *Network) Receive(from int, data []byte, service interface{}) {
 		argsType = argsType.Elem()
 	}
 	args := reflect.New(argsType)
-	decode(body, args.Interface())
+	codec.Decode(body, args.Interface())
 	if !isPointer {
 		args = args.Elem()
 	}
 	reply := reflect.New(method.Type().In(1).Elem())
 	n.checks.OnRequest(name, args.Interface())
 	method.Call([]reflect.Value{args, reply})
-	answer := encode(reply.Interface())
+	answer := codec.Encode(reply.Interface())
 	n.AwaitDisk(nil)
 	n.host.Send(from, message(call, "", answer))
 	n.answered[n.answers] = data
@@ -131,7 +132,7 @@ func (n *Network) Receive(from int, data []byte, service interface{}) {
 func (n *Network) Describe(data []byte, service interface{}) string {
 	fields := func(method string, parameter int, body []byte) string {
 		value := reflect.New(reflect.ValueOf(service).MethodByName(method).Type().In(parameter))
-		decode(body, value.Interface())
+		codec.Decode(body, value.Interface())
 		return wavetank.Fields(value.Interface())
 	}
 	call, name, body := parts(data)

@@ -54,7 +54,7 @@ func main() {
 		"package "+solution.name+`; import wavetankChecks "course/checks"; type wavetankLoop = wavetankChecks.Loop; `+
 			"var wavetankNote = wavetankChecks.Note")
 	add("labrpc.go", "course/labrpc/labrpc.go")
-	add("codec.go", "course/labrpc/codec.go")
+	add("codec/codec.go", "course/codec/codec.go")
 	add("labgob.go", "course/labgob/labgob.go")
 	add("alone.go", "main/alone.go")
 	if solution.hasAPI {

@@ -1,7 +1,8 @@
-package labrpc
-
+// Package codec encodes the arguments and replies of calls.
+//
 // Each message is what a new gob.Encoder would write: the descriptions of its types, and then its value. Making and
 // reading the descriptions takes most of the time, so encoders and decoders that know them already are kept.
+package codec
 
 import (
 	"bytes"
@@ -110,7 +111,8 @@ func needsNoDescription(value reflect.Value) bool {
 	return true
 }
 
-func encode(value interface{}) []byte {
+// Encode panics if gob refuses the value.
+func Encode(value interface{}) []byte {
 	kind := reflect.TypeOf(value)
 	isPlain := value != nil && isPlainType(kind) && needsNoDescription(reflect.ValueOf(value))
 	if e := encoders[kind]; e != nil && isPlain {
@@ -128,8 +130,8 @@ func encode(value interface{}) []byte {
 	return stream
 }
 
-// A decoder that has met further descriptions is not kept, because it would refuse them the next time.
-func decode(stream []byte, to interface{}) {
+// Decode keeps no decoder that has met further descriptions, because it would refuse them the next time.
+func Decode(stream []byte, to interface{}) {
 	descriptions, isPlain := descriptionsIn(stream), to != nil && isPlainType(reflect.TypeOf(to))
 	d := decoders[string(stream[:descriptions])]
 	if d != nil && isPlain {
