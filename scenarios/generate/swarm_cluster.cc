@@ -203,7 +203,7 @@ void draw_priorities(Draws& draws, SwarmTarget target, Setup* setup) {
     if (!draws.happens("priorities", 30)) return;
     const bool members_change = setup->nemesis && setup->nemesis->change_members > 0;
     const std::size_t voters = setup->members ? setup->members->voters.size() : setup->servers;
-    const bool interim = target > SwarmTarget::Library && draws.happens("interim_leader", 40);
+    const bool interim = target > SwarmTarget::Library && draws.happens("interim_leader", 55);
     setup->options.interim_leader = interim;
     std::size_t may_not_lead = 0;
     for (uint32_t server = 1; server <= setup->servers; ++server) {

@@ -11,7 +11,7 @@ std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 263, 236, 8, draw_nemesis},
+        {"mixed faults", 259, 236, 8, draw_nemesis},
         {"changes behind entries",
          12,
          0,
@@ -21,7 +21,7 @@ std::span<const SwarmProfile> swarm_profiles() {
          Memory,
          KeyValue},
         {"overload", 5, 0, 0, draw_overload, {2, 3, 3}, Memory, KeyValue},
-        {"large messages", 10, 0, 0, draw_large_messages, {2, 3, 3, 3}, Memory, KeyValue},
+        {"large messages", 14, 0, 0, draw_large_messages, {2, 3, 3, 3}, Memory, KeyValue},
         {"lasting fault", 12, 20, 0, draw_lasting_fault, {3, 3, 5}, Memory},
         {"one operation", 190, 185, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
         {"lagging disk", 145, 140, 20, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
