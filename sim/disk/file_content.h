@@ -11,7 +11,7 @@ namespace wavetank {
 
 class FileContent {
  public:
-    static constexpr uint64_t kBlockBytes = 64 * 1024;
+    static constexpr uint64_t kBlockBytes = 64 << 10;
 
     FileContent() = default;
     explicit FileContent(std::string_view bytes) { write(0, bytes); }

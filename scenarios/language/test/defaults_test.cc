@@ -105,7 +105,7 @@ class Defaults : public testing::Test {
             const FieldDescriptor* field = block->GetDescriptor()->field(i);
             const std::string name =
                 std::string(block->GetDescriptor()->name()) + "." + std::string(field->name());
-            const std::string path = above + " " + name;
+            const std::string path = std::string(above).append(" ").append(name);
             if (values_.contains(name) && !tried_.contains(path))
                 try_field(block, field, name, path);
             // In an override, omitted fields are those of the block that it overrides.
