@@ -307,6 +307,7 @@ void StepChecks::fill(const PlannedRound& planned, const Start& start, Round* ro
     const bool is_after_cause = round->form != CheckForm::Always && cause.at < start.at;
     round->activity = causes_.so_far() - start.before;
     if (is_after_cause) round->activity.causes = (causes_.so_far() - cause.before).causes;
+    if (is_after_cause && cause.step != nullptr) round->remark = "counted from a later mark";
     const auto causes_of = [&](CauseKind kind) -> uint64_t& {
         return round->activity.causes[static_cast<std::size_t>(kind)];
     };
