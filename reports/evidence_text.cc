@@ -234,7 +234,7 @@ std::vector<std::string> evidence_on_screen(const TimelineEvidence& evidence, st
     std::vector<CheckEvidence> shown = evidence.checks;
     if (shown.size() > kChecksOnScreen) {
         // Waits without a bound only prepare the other checks, so they are left out first.
-        std::ranges::stable_partition(shown, [](const CheckEvidence& check) {
+        std::stable_partition(shown.begin(), shown.end(), [](const CheckEvidence& check) {
             return check.form != CheckForm::When || check.margin;
         });
         shown.resize(kChecksOnScreen - 1);

@@ -60,7 +60,8 @@ void draw_overload(Draws& draws, Setup* setup) {
 void draw_large_messages(Draws& draws, Setup* setup) {
     const auto bytes = static_cast<uint32_t>(draws.scaled("large_messages.bytes", {2000, 8000}));
     slow_links(bytes, draws.between("large_messages.per_second", {2, 5}), setup);
-    setup->network.queue_bytes_max = draws.scaled("large_messages.queue", {bytes / 2, bytes * 8});
+    setup->network.queue_bytes_max =
+        draws.scaled("large_messages.queue", {bytes / 2, uint64_t{bytes} * 8});
     setup->options.forward_proposals = draws.happens("large_messages.forward_proposals", 50);
     setup->options.snapshot_entries = draws.between("large_messages.snapshot_entries", {0, 6});
     setup->options.snapshot_trailing_entries = 0;
