@@ -148,7 +148,8 @@ TEST_F(InspectionTest, ChangesNothing) {
 TEST_F(InspectionTest, NamesAMissingWriteAheadLogAndCreatesNone) {
     ASSERT_NO_FATAL_FAILURE(run_server());
     storage_.reset();
-    ASSERT_NO_FATAL_FAILURE(spoil_payloads_of({8}));  // the missing file might repair this
+    // The missing file might have the rest.
+    std::filesystem::resize_file(directory_.file("raft.db"), 200);
     std::filesystem::remove(directory_.file("raft.db-wal"));
     const Result<Inspection> found = inspect();
     EXPECT_THAT(found.ok() ? found.value().damage.at(0) : found.error().message,
