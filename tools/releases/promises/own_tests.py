@@ -29,6 +29,8 @@ NOT_PUBLIC = re.compile(
     r"sabotage_|dropped_error")
 UNDER_TEST = "(?:scenarios/)?systems"  # in a build folder
 MAY_FAIL = "tests_that_may_fail.txt"
+# In three seeds a step can be idle by chance, and a seed gives another run in each release.
+BY_CHANCE = re.compile(r'(?<="--seeds" "1\.\.3") "--strict-notes"')
 # CMake 4.4 puts a name in quotes, and older ones in brackets.
 DEFINITION = re.compile(r'^add_test\((?:\[=\[|")(.*?)(?:\]=\]|") (.*?)\)\n'
                         r"set_tests_properties\(.*? PROPERTIES (.*?) ?_BACKTRACE", re.M | re.S)
@@ -154,7 +156,7 @@ def configure(old: Build, build: Build, today: dict[str, Test]) -> None:
 
 def registration(name: str, test: Test, failure: list[str], old: Build, build: Build) -> str:
     expected = f'PASS_REGULAR_EXPRESSION [=[{failure[0]}]=]' if failure else ""
-    text = (f"add_test(released.{name} {test.command})\n"
+    text = (f"add_test(released.{name} {BY_CHANCE.sub('', test.command)})\n"
             f"list(APPEND released_tests released.{name})\n"
             f"set_tests_properties(released.{name} PROPERTIES "
             f'WORKING_DIRECTORY "{old.folder}" {test.properties} {expected})\n')
