@@ -106,8 +106,6 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
         finding.message +=
             "; does the library use addresses, memory that it has not set, real threads, files, "
             "or globals that outlive a run, as those of Go do?";
-        if (run.setup.hold_ups)
-            finding.message += " A lock that only the first run takes may have been held up";
     } else if (runs_application(run.setup)) {
         finding.message += "; the application is not deterministic";
     }
@@ -123,6 +121,13 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
     return finding;
 }
 
+// Goroutines are held up at locks, also at that of a cache which only the first run of a process
+// fills. So a correct library may have one run that differs from all later ones.
+bool only_first_run_differs(const OneRun& run, const StopAt& stop, const RunRecord& second) {
+    return run.setup.hold_ups &&
+           encode_record(run_watched(run, {}, stop).record) == encode_record(second);
+}
+
 // Repeats the run and compares it with the first one.
 void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& record,
                          const std::vector<uint64_t>& digests) {
@@ -135,9 +140,16 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     }
     const std::optional<uint64_t> event = first_different_event(digests, again);
     if (!event && encode_record(record) == encode_record(second.record)) return;
-    record.findings.insert(record.findings.begin(),
-                           not_the_same(run, record, second.record, event));
-    record.verdict = Verdict::Fail;
+    Finding finding = not_the_same(run, record, second.record, event);
+    if (only_first_run_differs(run, stop, second.record)) {
+        if (record.verdict == Verdict::Fail) return;
+        finding.verdict = Verdict::Unknown;
+        finding.message =
+            "the first run of this seed differs from the next two, which agree; a goroutine may "
+            "have been held up while it filled a cache that outlives a run. Fill it in init()";
+    }
+    record.verdict = finding.verdict;
+    record.findings.insert(record.findings.begin(), std::move(finding));
 }
 
 // For a run that has come to its end, and has not passed.
