@@ -79,7 +79,7 @@ func testFileLocks(*wavetank.Host) {
 
 // Server 2 crashes after 1 s. Its reserved file keeps its size, and needs no memory.
 func testHoles(*wavetank.Host) {
-	const size = 1 << 30
+	const size = 1 << 40
 	file, err := os.OpenFile("reserved", os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o644)
 	if err == nil {
 		must(syscall.Fallocate(int(file.Fd()), 0, 0, size))
@@ -92,6 +92,6 @@ func testHoles(*wavetank.Host) {
 	expect(get(file.Stat()).Size() == size && string(found) == "\x00middle\x00", found)
 	var usage syscall.Rusage
 	must(syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
-	expect(usage.Maxrss<<10 < size/2, "the hole needs memory")
+	expect(usage.Maxrss<<10 < 1<<29, "the hole needs memory")
 	time.Sleep(2 * time.Second)
 }

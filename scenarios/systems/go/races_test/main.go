@@ -27,7 +27,37 @@ func init() {
 		s := &server{host: host, seen: map[string]bool{}, state: wavetank.State{First: 1}}
 		s.watchAll()
 		go s.changeInTwoSteps()
+		switch os.Getenv("HABIT") {
+		case "cache":
+			go fillLockedCache()
+		case "wrong_entry":
+			return wrongEntry{s}
+		case "wrong_order":
+			return wrongOrder{s}
+		case "own_entry":
+			return ownEntry{s}
+		}
 		return s
+	}
+}
+
+type (
+	wrongEntry struct{ *server }
+	wrongOrder struct{ *server }
+	ownEntry   struct{ *server }
+)
+
+func (wrongEntry) Entry(int) (uint64, []byte)            { return 0, nil }
+func (*wrongOrder) Order(uint64, wavetank.Order, int)    {}
+func (ownEntry) Entry(int) (entry []byte, missing error) { return nil, nil }
+
+var lockedCache = list.New()
+
+func fillLockedCache() {
+	for mutex := new(sync.Mutex); lockedCache.Len() < 50; time.Sleep(time.Millisecond) {
+		mutex.Lock()
+		lockedCache.PushBack(mutex)
+		mutex.Unlock()
 	}
 }
 

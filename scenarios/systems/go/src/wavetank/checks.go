@@ -10,6 +10,9 @@ typedef const wt_check shown_check;
 import "C"
 
 import (
+	"fmt"
+	"reflect"
+	"regexp"
 	"syscall"
 	"unsafe"
 )
@@ -59,6 +62,31 @@ func addRemark(new remark, mark string) {
 func giveUp(reason string) {
 	tell("wavetank cannot go on: " + reason + "\n")
 	syscall.Exit(1)
+}
+
+// With a slightly wrong signature, an optional method would switch its checks off. A method that has nothing but the
+// name in common with it belongs to the library.
+func checkSignatures(server Server) {
+	own := reflect.TypeOf(server)
+	if own.Kind() != reflect.Pointer {
+		own = reflect.PointerTo(own)
+	}
+	for _, each := range optionalMethods {
+		wanted := each.of.Method(0)
+		found, exists := own.MethodByName(wanted.Name)
+		if exists && !reflect.TypeOf(server).Implements(each.of) && each.similar.MatchString(found.Type.String()) {
+			giveUp(fmt.Sprintf("the method %s of the server %T is not used: it is a %v, and must be a %v "+
+				"of the type that Start returns", wanted.Name, server, found.Type, wanted.Type))
+		}
+	}
+}
+
+var optionalMethods = []struct {
+	of      reflect.Type
+	similar *regexp.Regexp
+}{
+	{reflect.TypeOf((*Open)(nil)).Elem(), regexp.MustCompile(`\) \((u?int\d*, |.*, (\[\]uint8|string))`)},
+	{reflect.TypeOf((*Orderly)(nil)).Elem(), regexp.MustCompile(`wavetank\.Order`)},
 }
 
 var shownChecks []unsafe.Pointer // valid until the next call

@@ -47,6 +47,7 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 		wavetank_destroy(self)
 		return nil
 	}
+	checkSignatures(h.server)
 	return self
 }
 

@@ -267,11 +267,29 @@ func (f *folders) load(n *inode) {
 			f.host.Stop()
 		}
 		block := make([]byte, blockBytes)
-		for place := int64(0); place < int64(size); place += blockBytes {
-			n.write(place, f.host.readInto(block, n.nameOnDisk(), place))
+		for _, number := range blocksWithData(int64(size)) {
+			n.write(number*blockBytes, f.host.readInto(block, n.nameOnDisk(), number*blockBytes))
 		}
-		n.isOnDisk = false
+		n.size, n.isOnDisk = int64(size), false
 	}
+}
+
+// The disk does not tell where a file has holes. Behind this many blocks, only those are read that were ever written.
+const nearBlocks = 1024
+
+func blocksWithData(size int64) (numbers []int64) {
+	for number := int64(0); number < nearBlocks && number*blockBytes < size; number++ {
+		numbers = append(numbers, number)
+	}
+	if size > nearBlocks*blockBytes {
+		for number := range directory.farBlocks {
+			if number*blockBytes < size {
+				numbers = append(numbers, number)
+			}
+		}
+		sort.Slice(numbers, func(i, j int) bool { return numbers[i] < numbers[j] })
+	}
+	return numbers
 }
 
 func (f *folders) write(n *inode, place int64, data []byte) {

@@ -190,6 +190,9 @@ func (h *Host) Write(file string, offset int64, data []byte) { h.check(h.write(f
 
 func (h *Host) write(file string, offset int64, data []byte) C.int {
 	h.wait()
+	for number := (offset + int64(len(data))) / blockBytes; number >= nearBlocks && number >= offset/blockBytes; number-- {
+		directory.farBlocks[number] = true
+	}
 	return C.wt_write(h.host, h.name(file), C.uint64_t(offset), pointer(data), C.size_t(len(data)))
 }
 

@@ -76,6 +76,7 @@ type runDirectory struct {
 	sockets               int64           // that were connected
 	hasWritten, hasSynced bool            // a file
 	attributes            map[serverFile]*attributes
+	farBlocks             map[int64]bool // that were written in some file, from nearBlocks on
 
 	asksForHoldUps, hasPlaceForHoldUps bool
 }

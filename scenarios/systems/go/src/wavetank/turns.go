@@ -334,7 +334,8 @@ func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
 	calls, remarks = 0, nil
 	virtualClaim, virtualRelease = claimLock, releaseLock
-	directory = runDirectory{listeners: map[address]int{}, attributes: map[serverFile]*attributes{}}
+	directory = runDirectory{listeners: map[address]int{}, attributes: map[serverFile]*attributes{},
+		farBlocks: map[int64]bool{}}
 	if OwnSocketsAndFiles {
 		C.wavetank_go_has_sockets = 1
 		virtualAssembly = func() { notSimulated("makes a system call in assembly code") }
