@@ -72,15 +72,11 @@ class Rounds:
         typical = statistics.median(spreads)
         if self.strict and typical > SPREAD_MAX:
             raise Refused(f"repeats typically differ {typical:.2f} times, more than {SPREAD_MAX}")
-        disturbed = ("A round is done again if other programs or the host of the virtual machine "
-                     "take too much processor time during it. This happened to "
-                     f"{self.repeated} of the {len(self.steal)} rounds. " if self.strict else "")
-        return ("Each speed above was measured several times. For a typical speed (the median), "
-                f"the best of its measurements was {typical:.2f} times as fast as the worst. For "
-                f"the speed that varied most, this factor was {max(spreads):.1f}. "
-                f"The measuring was divided into {len(self.steal)} periods, called *rounds*. "
-                f"{disturbed}In the rounds that were kept, the host took at most "
-                f"{max(self.steal, default=0)} % of the time (*steal time*).")
+        again = (f"Of {len(self.steal)} rounds, {self.repeated} had to be done again. "
+                 if self.strict else "")
+        return (f"The best repeat was typically {typical:.2f} times as fast as the worst, and at "
+                f"most {max(spreads):.1f} times. {again}"
+                f"The steal time was at most {max(self.steal, default=0)} %.")
 
     def headline(self, repeats: Sequence[float]) -> str:
         """A figure for the README. Apart from the two extremes, its repeats must agree."""

@@ -22,20 +22,25 @@ HEAD = f"""{SIGNATURE}
 # Figures
 
 This page has our own measurements of Wavetank: the speed of real servers and of the simulator, and
-the number of real and of planted bugs that its checks catch. The script `bench/figures` takes all
-these measurements and writes this page. `bench/figures PART` does so for one section. To measure
-your own cluster, see [Measuring throughput](throughput.md).
+the number of real and of planted bugs that its checks catch. To measure your own cluster, see
+[Measuring throughput](throughput.md).
 
-Each speed, latency and memory size on this page is the median of several measurements. A speed is
-measured again if other programs have used over {PERCENT_MAX} % of the processors meanwhile, or if
-the host has taken that much time from the virtual machine (*steal time*). No measurement is dropped
-because of its result. Compare figures only within one section, because the machine's speed drifts,
-and the sections use different clients and warm-ups.
+## Method
+
+Each speed, latency and memory size is the median of several measurements, its *repeats*. Real
+servers are started anew for each repeat. They share one machine and one disk with their clients,
+which slows down large clusters. Compare figures only within one section, because the machine's
+speed drifts, and the sections use different clients and warm-ups.
+
+Speeds are measured in periods, called *rounds*. A round is done again if other programs have used
+over {PERCENT_MAX} % of the processors meanwhile, or if the host has taken that much time from the
+virtual machine (*steal time*). No measurement is dropped because of its result.
 
 The tables of real servers use these terms:
 
-- A *message* is one write of a client. *In flight* is the number of messages that wait for their
-  answers at the same time. A size, such as 4 B, is that of the written value.
+- A *message* is one write of a client. It counts when a majority has synced it to disk and the
+  client has the answer. A size, such as 4 B, is that of the written value.
+- *In flight* is the number of messages that wait for their answers at the same time.
 - *p50* and *p99* are percentiles of the time from a request to its answer.
   *Slowest* is the maximum of that time.
 - *Memory* is the peak resident memory of the server that needed most.

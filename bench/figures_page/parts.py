@@ -129,6 +129,8 @@ def costs(run: Run) -> Section:
     options = ["--states", "1", "--repeats", "1"] if run.quick else []
     memory = subprocess.run([str(ROOT / "bench/memory"), *options],
                             stdout=subprocess.PIPE, text=True, check=False)
+    if memory.returncode:
+        say("bench/memory: " + memory.stdout.strip().rpartition("\n")[2])
     recording = call([ROOT / "bench/recording", "--repeats",
                       *(["1"] if run.quick else ["5", "--strict"])])
     return sections.costs(memory.stdout, recording, origin("costs", run), memory.returncode == 0)

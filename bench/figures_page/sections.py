@@ -91,8 +91,8 @@ def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, orig
     usual = statistics.mode(counts.values())
     unusual = "".join(f' ({n} in "{title}")' for title, n in counts.items() if n != usual)
     method = (f"How long the servers ran: {'; '.join(dict.fromkeys(results.methods))}. "
-              f"Each combination of cluster size and load was measured {usual} times{unusual}, "
-              f"each time with new servers{'; failed ones are left out' if problems else ''}.")
+              f"Each case was measured {usual} times{unusual}"
+              f"{'; failed ones are left out' if problems else ''}.")
     noise = rounds.check(each.values("per_second") for each in every)
     if any(each.values("cut_short") for each in every):
         method += " † The time limit ended a measurement before all messages were sent."
@@ -124,14 +124,10 @@ def cluster_headline(results: Throughput, rounds: Rounds) -> str:
 
 def cluster(results: Throughput, rounds: Rounds, origin: str) -> Section:
     blocks = [cluster_headline(results, rounds),
-              "This section measures real servers with `wavetank bench cluster`, which writes "
-              "keys over TCP with Wavetank's own client library. Each write is called a "
-              "*message*. It counts when a majority has synced it to disk and the client has the "
-              "answer. All servers and the clients share one machine and one disk, which slows "
-              "down large clusters.",
-              "The table \"Sustained load\" shows the throughput that a cluster can keep up. The "
-              "other tables of this section show how fast a cluster handles a fixed number of "
-              "writes. Such a burst may last only milliseconds, so its figures vary more."]
+              "These figures are from `wavetank bench cluster`, which writes keys over TCP with "
+              "Wavetank's own client library. The first table shows the throughput that a cluster "
+              "can keep up. The others show bursts of a fixed number of writes. A burst may last "
+              "only milliseconds, so its figures vary more."]
     for cells in tables_of(results):
         blocks += ([caption(cells, "messages/s"), by_servers(results, cells)] if cells[0].messages
                    else [caption(cells), by_system(results, cells)])
@@ -172,16 +168,14 @@ def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
     others = [name for name in next(iter(results.cells.values())) if name != OURS]
     blocks = [
         " ".join(score(results, other, rounds) for other in others),
-        "This section compares real servers of Wavetank, libraft and etcd. For each cluster size "
-        "and load, the three systems run one after another on the same disk, and this is done "
-        "several times. Each time, Wavetank's throughput is divided by that of the other system. "
-        "The column *ratio* has the median of these quotients, so it may differ from the quotient "
-        "of the two throughputs in the table. A ratio is bold where Wavetank is slower.",
-        "In this comparison, Wavetank and libraft do nearly the same work. Both run the same "
-        "state machine, take snapshots at the same log sizes, and have a bare socket as their "
-        "client. In addition, Wavetank handles a request and a reply for each write, and verifies "
-        "a checksum of each command on its way from the client to the state machine. etcd does "
-        "more than both: it speaks gRPC, and keeps every revision of a key in a database.",
+        "In each repeat, the three systems run one after another, and Wavetank's throughput is "
+        "divided by that of the other system. The column *ratio* has the median of these "
+        "quotients, so it may differ from the quotient of the two throughputs in the table. A "
+        "ratio is bold where Wavetank is slower.",
+        "Wavetank and libraft run the same state machine, take snapshots at the same log sizes, "
+        "and have a bare socket as their client. In addition, Wavetank handles a request and a "
+        "reply for each write, and verifies a checksum of each command. etcd does more than both: "
+        "it speaks gRPC, and keeps every revision of a key in a database.",
         "Wavetank is faster than libraft with large values, probably because libraft 0.15 "
         "computes its checksums one byte at a time. Wavetank is slower than libraft if the client "
         "sends only one write at a time, because such a write consists mostly of system calls. "
@@ -199,17 +193,15 @@ def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Sect
     if not memory_passed and "is missed" not in memory:
         raise Refused("bench/memory has failed")
     return section([
-        "`bench/memory` measures how much memory a server needs besides the data of its state "
-        "machine, its *state*. It writes values of 1 MB to three servers. It stops one server for "
-        "a while, which must then catch up, and at the end it restarts all three. In the table "
-        "below, the first column is the size of the state. The other columns show the resident "
-        "memory of the server that needs most, minus the size of the state. All sizes are in MB.",
-        memory.strip(),
-        "`bench/recording` measures what it costs to [record](recordings.md) the inputs of real "
-        "servers. It runs three servers alternately with and without `--record`. In the table "
-        "below, the throughput and the processor time are those without `--record`. Each column "
-        "\"recorded\" says how the figure to its left changes with `--record`. The last column is "
-        "the size of the recordings, which are on the same disk as the data.",
+        "`bench/memory` writes values of 1 MB to three servers. It stops one server for a while, "
+        "which must then catch up, and at the end it restarts all three. The first column is the "
+        "size of the state machine's data. The others show the memory that a server needs in "
+        "addition to that data. All sizes are in MB.",
+        memory.partition("The goal of")[0].strip(),  # the goal is for developers
+        "`bench/recording` runs three servers alternately with and without "
+        "[`--record`](recordings.md). The throughput and the processor time are those without it. "
+        "Each column \"recorded\" says how the figure to its left changes with it. The last column "
+        "is the size of the recordings, which are on the same disk as the data.",
         recording.strip(), origin], complete=memory_passed)
 
 
@@ -227,12 +219,10 @@ def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
                 error = predicted[field] / statistics.median(each[field] for each in real) - 1
                 rows[-1] += [figure(*(each[field] / unit for each in real)), change(error)]
     return section([
-        "The simulator can [predict](throughput.md#prediction) the speed of real servers, after a "
-        "calibration on their machine. The table below compares its predictions with real "
-        "measurements. Each row has the throughput and the median latency of real servers, "
-        "measured by `wavetank bench cluster` with the options in the first column. Beside each "
-        "of these figures is the error of the prediction: +20% means that the predicted value was "
-        "20% above the real one. The calibration uses none of the cases in the table.",
+        "The simulator can [predict](throughput.md#prediction) the speed of real servers. Each row "
+        "has a real measurement of `wavetank bench cluster` with the options in the first column. "
+        "An error of +20% means that the predicted value was 20% above the real one to its left. "
+        "The calibration uses none of these cases.",
         table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
               text_columns=1),
         rounds.check(rates), origin], complete=True)
@@ -258,22 +248,16 @@ def simulator(speeds: Sequence[Speed], rounds: Rounds, origin: str) -> Section:
         rows.append([speed.case, figure(*speed.messages), ratios[0],
                      figure(*speed.simulated_seconds), ratios[1]])
     return section([
-        "This section compares Wavetank's simulator with the *fixture* of libraft, which is that "
-        "library's own simulated cluster. Both run five servers in virtual time, without faults. "
-        "The table says how many network messages each delivers, and how many seconds it "
-        "simulates, in one second of processor time. Wavetank runs with and without its "
-        "*oracles*, the [checks](checks.md) of a run. Each measurement takes the best of three "
-        "runs.",
-        "A *ratio* in the table below is the speed of Wavetank's simulator divided by the speed "
-        "of libraft's simulator, the fixture. It is bold where Wavetank is slower. The fixture "
-        "has two rows under load, and Wavetank's rows under load are compared with the faster "
-        "one.",
+        "The table compares Wavetank's simulator with the *fixture* of libraft, that library's own "
+        "simulated cluster. Both run five servers without faults. The figures are for one second "
+        "of processor time, and each repeat is the best of three runs. *Oracles* are the "
+        "[checks](checks.md) of a run. A *ratio* is Wavetank's speed divided by that of the "
+        "fixture's fastest row with the same load, and is bold where Wavetank is slower.",
         table(["case", "delivered messages", "ratio", "simulated seconds", "ratio"], rows, 1),
-        "Wavetank's simulator and libraft's simulator (the fixture) do different work, so their "
-        "speeds are only roughly comparable. The fixture has no clients and checks only two "
-        "invariants, but it copies the leader's log at each step. Under load, the fixture gets "
-        "one command at a time, while Wavetank has eight clients and shorter latencies. So a "
-        "simulated second under load holds many more messages in Wavetank than in the fixture.",
+        "The speeds are only roughly comparable. The fixture has no clients and checks only two "
+        "invariants, but it copies the leader's log at each step. Under load, it gets one command "
+        "at a time, while Wavetank has eight clients and shorter latencies. So a simulated second "
+        "holds many more messages in Wavetank.",
         rounds.check(speed.messages for speed in speeds), origin], True)
 
 
@@ -375,15 +359,9 @@ def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
         + (f" With all rules, the median bug takes {statistics.median(times):.2g} s of processor "
            f"time, and the slowest {max(times):.1f} s." if times else "")
         + (" As a control, the program without a bug passes the same runs." * controls_pass),
-        "The table counts the planted bugs that are caught within 1, 10, 100 or more runs. "
         "A [hard bug](known-bugs.md#names) does harm only after three or more faults in the right "
-        "order. "
-        "[Conformance rules](checks.md#kinds-of-rules) check how Wavetank's own Raft works "
-        "inside, and are not applied to another Raft. If you test your own Raft, the "
-        "[bugs of other Rafts](#bugs-of-other-rafts-caught) are the better guide.",
+        "order. If you test your own Raft, these counts do not apply: see the [bugs of other "
+        "Rafts](#bugs-of-other-rafts-caught).",
         bugs_by_runs({"all": hunt, "`--no-conformance`": general}),
-        missed_in(general) and (
-            "The following planted bugs, which [the list of bugs](../scenarios/bugs/README.md) "
-            "describes, are missed if the rules for Wavetank's own Raft are switched off with "
-            f"`--no-conformance`: {missed_in(general)}."),
+        missed_in(general) and f"Not caught with `--no-conformance`: {missed_in(general)}.",
         origin], controls_pass and not missed_in(hunt))

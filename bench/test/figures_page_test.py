@@ -306,7 +306,7 @@ class Command(WithFolder):
         self.assertEqual(self.figures("cluster", tries=[
             {"steal_percent": 11, "acknowledged": 900}, {"others_percent": 11, "acknowledged": 900},
             {"steal_percent": 10}, {"acknowledged": 80}, {}]), 0)
-        for fact in ["to 1 of the 3 rounds", "1.25 times as fast", "at most 10 %"]:
+        for fact in ["Of 3 rounds, 1 had", "1.25 times as fast", "at most 10 %"]:
             self.assertIn(fact, " ".join(self.page.read_text().split()))
 
     def test_a_refused_section_changes_nothing_and_the_others_go_on(self):
