@@ -211,7 +211,7 @@ std::optional<ClientReply> ClientSession::ask_until_decided(ClientRequest reques
         }
         if (!in_vain_.empty()) leave_circle();
         const ServerId asked = options_.servers[current_];
-        transport_.send(asked, request);
+        transport_.send_in_turn(asked, request, options_.request_timeout, give_up);
         const Instant patience = std::min(give_up, transport_.now() + options_.request_timeout);
         std::optional<ClientReply> reply = await_reply(patience);
         in_doubt_ |= !reply || reply->status == ReplyStatus::Unknown;

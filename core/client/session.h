@@ -24,6 +24,13 @@ class ClientTransport {
     virtual ~ClientTransport() = default;
     virtual Instant now() = 0;
     virtual void send(ServerId to, const ClientRequest& request) = 0;
+    // Like send, but a transport may keep a command back while `to` is busy with its earlier ones.
+    // If `to` carries out none within `patience`, the reply is NotLeader. Suspends, at most until
+    // `give_up`.
+    virtual void send_in_turn(ServerId to, const ClientRequest& request, Duration /*patience*/,
+                              Instant /*give_up*/) {
+        send(to, request);
+    }
     // The next reply, or nothing at the deadline. Suspends.
     virtual std::optional<ClientReply> receive(Instant deadline) = 0;
     // The pause after attempt number `attempt`.

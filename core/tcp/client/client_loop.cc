@@ -14,6 +14,7 @@
 #include "core/fiber/fiber.h"
 #include "core/tcp/client/joined_leader.h"
 #include "core/tcp/client/pipe.h"
+#include "core/tcp/client/send_window.h"
 #include "core/tcp/roster/roster_messages.h"
 #include "core/tcp/sockets/asio.h"
 #include "core/tcp/turn_gatherer.h"
@@ -32,6 +33,8 @@ Instant steady_now() {
 }
 
 class Loop;
+class LoopLane;
+using Window = SendWindow<LoopLane>;
 
 class LoopLane final : public ClientLoop::Lane {
  public:
@@ -41,6 +44,8 @@ class LoopLane final : public ClientLoop::Lane {
     ClientId id() const override { return id_; }
     Instant now() override;
     void send(ServerId to, const ClientRequest& request) override;
+    void send_in_turn(ServerId to, const ClientRequest& request, Duration patience,
+                      Instant give_up) override;
     std::optional<ClientReply> receive(Instant deadline) override;
     Duration backoff(uint64_t attempt) override;
     void rest(Duration span) override;
@@ -62,6 +67,8 @@ class LoopLane final : public ClientLoop::Lane {
                 .status = sent ? ReplyStatus::Unknown : ReplyStatus::NotLeader};
     }
     void wait(Instant deadline, bool hears);
+    bool await_turn(Window& window, Duration patience, Instant give_up);
+    void leave_window();
 
     Loop& loop_;
     const ClientId id_;
@@ -74,6 +81,10 @@ class LoopLane final : public ClientLoop::Lane {
     bool woken_ = false;   // since the last sleep
     ServerId asked_whom_;  // the server of the unanswered request; zero if there is none
     uint64_t asked_ = 0;   // number of the newest request
+    // The unanswered command.
+    Window* window_ = nullptr;
+    uint64_t bytes_ = 0;
+    Instant sent_at_;
     Fiber fiber_;
 };
 
@@ -91,6 +102,7 @@ class Loop final : public ClientLoop, public Pipe::User {
     // The time of the last turn of the loop: at most one tick ago.
     Instant now() const { return now_; }
     JoinedLeader& joined_leader() { return *joined_leader_; }
+    Window& window_of(ServerId server) { return windows_[server]; }
     // Returns false if the request was not accepted.
     bool ask(ServerId to, const ClientRequest& request);
     void resume(LoopLane& lane) {
@@ -109,6 +121,7 @@ class Loop final : public ClientLoop, public Pipe::User {
     const Setup setup_;
     asio::io_context io_{1};
     std::map<ServerId, std::unique_ptr<Pipe>> pipes_;
+    std::map<ServerId, Window> windows_;
     asio::steady_timer timer_{io_};
     StackPool stacks_;
     uint64_t first_client_;
@@ -135,6 +148,50 @@ void LoopLane::send(ServerId to, const ClientRequest& request) {
     inbox_.push_back(lost(false));
 }
 
+void LoopLane::send_in_turn(ServerId to, const ClientRequest& request, Duration patience,
+                            Instant give_up) {
+    leave_window();
+    if (request.kind != RequestKind::Command) return send(to, request);
+    Window& window = loop_.window_of(to);
+    window.expect_answers_within(patience);
+    if (!window.is_open(now())) {
+        if (std::exchange(asked_, request.request) != request.request) inbox_.clear();
+        loop_.joined_leader().on_silence(std::exchange(asked_whom_, ServerId()));
+        if (!await_turn(window, patience, give_up)) {
+            // The server works, so the lane's next command must not go to another one.
+            if (inbox_.empty())
+                inbox_.push_back(
+                    {.client = id_, .request = asked_, .status = ReplyStatus::Busy, .leader = to});
+            return;
+        }
+    }
+    window_ = &window;
+    bytes_ = request.body.size();
+    sent_at_ = now();
+    window.take(bytes_);
+    send(to, request);
+}
+
+// False if the command need not or cannot be sent any more.
+bool LoopLane::await_turn(Window& window, Duration patience, Instant give_up) {
+    const Instant began = now();
+    const auto place = window.enter(*this, give_up);
+    while (inbox_.empty() && now() < give_up && window.next(now()) != this) {
+        const Instant silent_at = std::max(began, window.last_success()) + patience;
+        if (now() >= silent_at) {
+            inbox_.push_back(lost(false));
+        } else {
+            wait(std::min(give_up, silent_at), true);
+        }
+    }
+    window.leave(place);
+    return inbox_.empty() && now() < give_up;
+}
+
+void LoopLane::leave_window() {
+    if (window_ != nullptr) std::exchange(window_, nullptr)->give_back(bytes_);
+}
+
 void LoopLane::wait(Instant deadline, bool hears) {
     deadline_ = deadline;
     hears_ = hears;
@@ -145,12 +202,20 @@ void LoopLane::wait(Instant deadline, bool hears) {
 
 std::optional<ClientReply> LoopLane::receive(Instant deadline) {
     while (inbox_.empty()) {
-        if (now() >= deadline) return std::nullopt;
+        if (now() >= deadline) {
+            leave_window();
+            return std::nullopt;
+        }
         wait(deadline, true);
     }
     ClientReply reply = std::move(inbox_.front());
     inbox_.pop_front();
-    if (reply.request == asked_) asked_whom_ = ServerId();
+    if (reply.request != asked_) return reply;
+    asked_whom_ = ServerId();
+    if (window_ != nullptr && reply.status == ReplyStatus::Ok)
+        window_->on_success(bytes_, now(), now() - sent_at_);
+    // After Busy, the command keeps its room during the pause. Otherwise the next one would follow.
+    if (reply.status != ReplyStatus::Busy) leave_window();
     return reply;
 }
 
@@ -256,6 +321,9 @@ void Loop::run() {
         gatherer.gather(io_, [] { return true; });
         now_ = steady_now();
         begin_lanes();
+        for (const auto& [server, window] : windows_) {
+            while (LoopLane* lane = window.next(now_)) resume(*lane);
+        }
     }
     for (const auto& [server, pipe] : pipes_) {
         pipe->flush();  // sends requests of lanes that did not wait for a reply
