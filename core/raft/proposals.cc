@@ -9,6 +9,15 @@
 #include "core/raft/raft.h"
 
 namespace wavetank {
+namespace {
+
+// One late answer to a forwarded proposal may be a lost message, but this many mean that the link
+// to the leader is full. Clients repeat their commands then, and the copies would keep it full. So
+// for some election timeouts, the follower leaves no more than these unanswered.
+constexpr std::size_t kFewForwards = 4;
+constexpr int64_t kTimeoutsWithFewForwards = 10;
+
+}  // namespace
 
 // The leader's answer to a proposal of this size.
 ProposeStatus Raft::admit(uint64_t bytes) const {
@@ -69,6 +78,10 @@ void Raft::on(const Propose& propose) {
 }
 
 bool Raft::may_forward(const Propose& propose) const {
+    if (asked_proposals_.size() >= kFewForwards && now_ < few_forwards_until_) {
+        SOMETIMES("a follower forwards no proposal because earlier ones were late");
+        return false;
+    }
     return options_.forward_proposals && !ended() && leader_ &&
            propose.commands.size() <= LogChunk::kEntries;
 }
@@ -171,6 +184,12 @@ std::optional<OutcomeKind> Raft::outcome_of(const OpenProposal& proposal) const 
 // Gives up requests that wait for an answer from our leader. If `everything` is false, only those
 // whose time has passed.
 void Raft::give_up_asked(bool everything) {
+    const Duration longest = options_.election_timeout_max;
+    if (asked_proposals_.size() >= kFewForwards &&
+        asked_proposals_[kFewForwards - 1].give_up - now_ <
+            longest - options_.election_timeout_min) {
+        few_forwards_until_ = now_ + longest * kTimeoutsWithFewForwards;
+    }
     const auto over = [&](const Asked& asked) { return everything || now_ >= asked.give_up; };
     for (const Asked& asked : asked_reads_) {
         if (over(asked)) news_.add(ReadDone{asked.ticket, false, LogIndex(), false});

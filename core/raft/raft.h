@@ -465,6 +465,7 @@ class Raft {
     uint64_t contexts_ = 0;
     std::vector<Asked> asked_reads_;
     std::vector<Asked> asked_proposals_;
+    Instant few_forwards_until_ = {INT64_MIN};
     Ring<OpenProposal> open_proposals_;  // ordered by index
 
     std::vector<DeferredMessage> deferred_messages_;

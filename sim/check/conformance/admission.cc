@@ -203,6 +203,10 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
         facts = "it leads";
     } else if (done.status == ProposeStatus::NotLeader && hears_a_leader(step) &&
                options.forward_proposals && !propose->commands.empty()) {
+        const auto is_unanswered = [](const PassedOn& question) {
+            return question.commands > 0 && !question.last;
+        };
+        if (std::ranges::count_if(servers_[server].passed_on, is_unanswered) >= 4) return;
         facts = "it hears a leader, and must forward proposals";
     } else {
         return;

@@ -3,7 +3,8 @@
 //
 //   - A leader accepts commands unless too much is uncommitted, too many proposals are open, or a
 //     leadership transfer is under way. An interim leader accepts no command and no read.
-//   - Another server forwards commands, if its options allow it and it hears from a leader.
+//   - Another server forwards commands, if its options allow it and it hears from a leader, unless
+//     four of them are unanswered.
 //   - A server refuses a read only if it does not lead, or if too many reads are waiting.
 //   - A read ends when its ReadIndex round is confirmed, or when the leadership ends.
 //   - The outcome of a proposal is reported in the step in which all of its entries are committed.
