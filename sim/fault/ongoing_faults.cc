@@ -21,6 +21,7 @@ void trace_link(World& world, Network::Direction link) {
 OngoingFaults::Fault OngoingFaults::begin(Place place, Effect effect) {
     std::vector<Ongoing>& here = ongoing_[place];
     if (log_ != nullptr) log_->begin(world_.now(), place, effect, last_number_ + 1);
+    if (last_number_ == 0) first_began_ = world_.now();
     here.push_back({++last_number_, std::move(effect)});
     settle(place, here);
     return {place, last_number_};

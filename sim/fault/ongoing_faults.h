@@ -53,6 +53,7 @@ class OngoingFaults {
     FaultLog* log_to(FaultLog* log) { return std::exchange(log_, log); }
 
     uint64_t last_number() const { return last_number_; }
+    Instant first_began() const { return first_began_; }
     // Those that have begun after the fault with this number, and have not ended.
     std::vector<Fault> begun_after(uint64_t number) const;
     bool is_ongoing(const Fault& fault) const;
@@ -122,6 +123,7 @@ class OngoingFaults {
     World& world_;
     std::map<Place, std::vector<Ongoing>> ongoing_;  // no list is empty
     uint64_t last_number_ = 0;
+    Instant first_began_ = Instant::never();
     FaultLog* log_ = nullptr;
 };
 

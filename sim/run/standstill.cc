@@ -60,37 +60,6 @@ void blame_deadlock(World& world, std::vector<Finding>& findings) {
     }
 }
 
-void add_checks_of(const SystemLibrary* library, RunRecord* record) {
-    if (library == nullptr || library->checks == nullptr) return;
-    const wt_check* all = nullptr;
-    const std::size_t count = library->checks(&all);
-    for (std::size_t i = 0; i < count; ++i) {
-        const char* because = all[i].missing_because;
-        const Check check{printable(all[i].what), printable(because == nullptr ? "" : because),
-                          because != nullptr};
-        if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
-        if (because == nullptr || record->verdict != Verdict::Fail) continue;
-        if (all[i].effect == WT_MAY_EXPLAIN_FAILURE) {
-            Finding& failure = record->findings.front();
-            failure.facts.push_back({"note", check.missing_because, failure.event});
-        } else if (all[i].effect == WT_VOIDS_FAILURE) {
-            const Finding failure = record->findings.front();
-            std::erase_if(record->findings,
-                          [](const Finding& each) { return each.verdict == Verdict::Fail; });
-            record->findings.insert(
-                record->findings.begin(),
-                Finding{.oracle = std::string(kJudgementRule),
-                        .verdict = Verdict::Unknown,
-                        .message = check.missing_because + "\nthe run has ended with: " +
-                                   failure.message.substr(0, failure.message.find('\n')),
-                        .at = failure.at,
-                        .event = failure.event});
-            record->verdict = Verdict::Unknown;
-            record->timeline.reset();
-        }
-    }
-}
-
 std::string busiest_link(const World& world) {
     const Network& network = world.network();
     Network::Direction most{0, 0};

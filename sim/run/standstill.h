@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/library/system_library.h"
 #include "sim/record/run_record.h"
 #include "sim/world/world.h"
 
@@ -14,9 +13,6 @@ namespace wavetank {
 // If a server is in a deadlock, that becomes the cause of each finding that waits for something.
 // Otherwise a stall gets facts about where the threads of its servers wait.
 void blame_deadlock(World& world, std::vector<Finding>& findings);
-// Adds what the library says about its own checks (wavetank_checks). That may turn a failure into
-// Unknown. `library` may be null.
-void add_checks_of(const SystemLibrary* library, RunRecord* record);
 // "212000 messages went from server 1 to server 2, and 211000 back"; empty if none was sent.
 std::string busiest_link(const World& world);
 

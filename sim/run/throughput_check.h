@@ -7,9 +7,16 @@
 
 namespace wavetank {
 
-// Compares the answers in the `period` after the first one with those in the `period` before `end`.
-// `rate`: of the clients, or zero. `is_calm`: no fault is active at the end.
-void judge_throughput(const History& history, uint64_t rate, Duration period, Instant end,
-                      bool is_calm, Findings& findings);
+struct ThroughputRun {
+    uint64_t rate = 0;  // of the clients, or zero
+    Duration period;
+    Instant first_fault = Instant::never();
+    Instant end;
+    bool is_calm = true;  // no fault is active at the end
+    bool is_owed = true;  // the scenario asks for liveness
+};
+
+// Compares the answers in the period after the first one with those in the period before the end.
+void judge_throughput(const History& history, const ThroughputRun& run, Findings& findings);
 
 }  // namespace wavetank

@@ -6,20 +6,21 @@
 namespace wavetank {
 namespace {
 
-// A run of ten seconds, with so many answers in the first and in the last one.
-Verdict verdict_of_answers(int64_t first, int64_t last, Duration period = seconds(1),
-                           bool is_calm = true, uint64_t rate = 0) {
+// A run of ten seconds, with so many answers in the first and in the last one. In the last, 100
+// operations have waited for `wait`.
+Verdict verdict_of_answers(int64_t first, int64_t last, ThroughputRun run = {.period = seconds(1)},
+                           Duration wait = seconds(1)) {
     History history;
-    const auto add = [&](OperationOutcome outcome, Instant at) {
-        history.complete(history.invoke(ClientId(1), 1, {}, at), outcome, {}, at);
+    const auto add = [&](OperationOutcome outcome, Instant at, Duration took = milliseconds(1)) {
+        history.complete(history.invoke(ClientId(1), 1, {}, at - took), outcome, {}, at);
     };
-    const Instant end = Instant{} + seconds(10);
-    for (int64_t i = 0; i < first; ++i) add(OperationOutcome::Ok, Instant{} + milliseconds(i));
+    run.end = Instant{} + seconds(10);
+    for (int64_t i = 1; i <= first; ++i) add(OperationOutcome::Ok, Instant{} + milliseconds(i));
     for (int64_t i = 0; i < 100; ++i) add(OperationOutcome::Ok, Instant{} + seconds(5));
     for (int64_t i = 0; i < 100; ++i)
-        add(i < last ? OperationOutcome::Ok : OperationOutcome::Info, end);
+        add(i < last ? OperationOutcome::Ok : OperationOutcome::Info, run.end, wait);
     Findings findings;
-    judge_throughput(history, rate, period, end, is_calm, findings);
+    judge_throughput(history, run, findings);
     return findings.kept().empty() ? Verdict::Pass : findings.kept().front().verdict;
 }
 
@@ -29,14 +30,23 @@ TEST(ThroughputCheck, ThreeQuartersOfTheAnswersAreEnough) {
 }
 
 TEST(ThroughputCheck, NoMoreIsExpectedThanTheClientsAskFor) {
-    EXPECT_EQ(verdict_of_answers(100, 30, seconds(1), true, 40), Verdict::Pass);
-    EXPECT_EQ(verdict_of_answers(100, 29, seconds(1), true, 40), Verdict::Fail);
+    EXPECT_EQ(verdict_of_answers(100, 30, {.rate = 40, .period = seconds(1)}), Verdict::Pass);
+    EXPECT_EQ(verdict_of_answers(100, 29, {.rate = 40, .period = seconds(1)}), Verdict::Fail);
 }
 
-TEST(ThroughputCheck, NeedsTwoPeriodsEnoughAnswersAndNoActiveFault) {
+TEST(ThroughputCheck, FewerAnswersWithoutLongerWaitsAreNoFailure) {
+    EXPECT_EQ(verdict_of_answers(100, 50, {.period = seconds(1)}, milliseconds(2)),
+              Verdict::Unknown);
+}
+
+TEST(ThroughputCheck, NeedsTwoPeriodsWithoutFaultsAndEnoughAnswers) {
+    const Duration period = seconds(1);
     EXPECT_EQ(verdict_of_answers(19, 100), Verdict::Unknown);
-    EXPECT_EQ(verdict_of_answers(100, 100, seconds(6)), Verdict::Unknown);
-    EXPECT_EQ(verdict_of_answers(100, 0, seconds(1), false), Verdict::Unknown);
+    EXPECT_EQ(verdict_of_answers(100, 100, {.period = seconds(6)}), Verdict::Unknown);
+    EXPECT_EQ(verdict_of_answers(100, 100, {.period = period, .first_fault = Instant{} + period}),
+              Verdict::Unknown);
+    EXPECT_EQ(verdict_of_answers(100, 0, {.period = period, .is_calm = false}), Verdict::Unknown);
+    EXPECT_EQ(verdict_of_answers(100, 0, {.period = period, .is_owed = false}), Verdict::Unknown);
 }
 
 }  // namespace

@@ -1,0 +1,118 @@
+// The parts of a run. simulation.cc drives them, and verdict.cc judges the result.
+#pragma once
+
+#include "core/base/inlining.h"
+#include "sim/check/clients/availability.h"
+#include "sim/fault/fault_log.h"
+#include "sim/fault/nemesis.h"
+#include "sim/library/system_library.h"
+#include "sim/network/storm_watch.h"
+#include "sim/observe/checks.h"
+#include "sim/observe/findings.h"
+#include "sim/record/oracles.h"
+#include "sim/run/idle_faults.h"
+#include "sim/run/judge.h"
+#include "sim/run/recovery_check.h"
+#include "sim/run/simulation.h"
+#include "sim/timeline/meter.h"
+#include "sim/timeline/operator_requests.h"
+#include "sim/timeline/timeline.h"
+
+namespace wavetank {
+
+class Simulation::Impl {
+ public:
+    Impl(const Setup& setup, uint64_t seed, const RunOptions& options);
+
+    bool step();
+    RunRecord finish();
+
+    World& world() { return world_; }
+    const World& world() const { return world_; }
+    const Clients& clients() const { return clients_; }
+
+ private:
+    enum class Phase : uint8_t {
+        Faults,     // timeline and nemesis are active
+        Recovery,   // healed: the cluster must work again
+        Aftermath,  // healed as far as possible: only safety is checked
+        Over,
+    };
+
+    void apply_link_setups();
+    void start_nemesis();
+    bool await_real_event();
+    bool real_servers_work();
+    void look_at_limits();
+    WAVETANK_RARE void look_at_load();
+    WAVETANK_RARE void cut_short(const std::string& why);
+    void end_of_duration();
+    void heal();
+    void end_recovery(std::optional<RecoveryCheck::Stall> stall);
+    void fail_liveness(RecoveryCheck::Stall stall);
+    WAVETANK_RARE void give_up(const std::string& why);
+    void update_health();
+    // verdict.cc
+    std::vector<Check> judge();
+    void list_what_was_tested(Checks& checks) const;
+    FinalState final_state() const;
+    void judge_history(Checks& checks);
+    bool decide_by_log();
+    void judge_evidence();
+    void judge_figures(RunRecord* record);
+    void record_notes(RunRecord* record);
+    bool is_stuck() const { return has_stalled_ || findings_.has_known(kProgressRule); }
+
+    const Setup setup_;
+    const std::unique_ptr<SystemLibrary> library_;  // null: the servers are our own core
+    const std::unique_ptr<SystemLibrary> upgrade_;  // null: none
+    const uint64_t seed_;
+    const RunOptions options_;
+    Timing virtual_time_;
+    Timing& timing_ = options_.real != nullptr ? *options_.real : virtual_time_;
+    FaultLog fault_log_;
+    Findings findings_;
+    Availability availability_;
+    Judge judge_;
+    World world_;
+    const Capabilities can_ = world_.node(0).capabilities();  // except for files, all have the same
+    Agenda agenda_{world_};
+    Faults faults_{world_, agenda_};
+    Clients clients_;
+    Questions questions_{world_, clients_};
+    OperatorRequests operator_{world_, faults_};
+    // Figures of the scenario itself, without the operator's requests at the end.
+    struct Figures {
+        RunCounts counts;
+        uint64_t term = 0;
+        uint64_t commit = 0;
+    };
+    Figures figures() const;
+    std::optional<Figures> until_operator_;
+    RecoveryCheck recovery_{{setup_, seed_, world_, agenda_, faults_, clients_, questions_,
+                             operator_,
+                             [this] {
+                                 until_operator_ = figures();
+                                 effects_.stop();
+                             },
+                             [this](auto stall) { end_recovery(std::move(stall)); }}};
+    Backups backups_{{setup_, world_, agenda_, faults_, clients_, findings_, options_.real}};
+    Meter meter_{setup_, world_, clients_,
+                 options_.figures != nullptr || !setup_.measure.limits.empty()};
+    StepEffects effects_{world_, faults_};
+    std::optional<Nemesis> nemesis_;
+    Timeline timeline_;
+    StormWatch storm_watch_;
+    std::vector<std::string> faults_left_out_ = setup_.system.faults_left_out;
+    IdleFaults idle_faults_;  // known when the faults end
+
+    Phase phase_ = Phase::Faults;
+    bool faults_are_over_ = false;
+    bool cut_short_ = false;        // the run could not go on, but has not failed
+    uint64_t answered_ = 0;         // operations with an answer from before the recovery
+    bool recovery_judged_ = false;  // it has succeeded or failed
+    bool has_stalled_ = false;      // it has failed
+    uint64_t health_version_ = UINT64_MAX;
+};
+
+}  // namespace wavetank

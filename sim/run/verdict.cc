@@ -1,0 +1,327 @@
+// The end of a run: the last checks, the list of what was and was not checked, and the record.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "core/base/sometimes.h"
+#include "core/base/text.h"
+#include "sim/record/check_reasons.h"
+#include "sim/run/client_limits.h"
+#include "sim/run/recovery_time.h"
+#include "sim/run/run_limits.h"
+#include "sim/run/simulation_impl.h"
+#include "sim/run/standstill.h"
+
+namespace wavetank {
+namespace {
+
+// Adds what the library says about its own checks (wavetank_checks). That may turn a failure into
+// Unknown. `library` may be null.
+void add_checks_of(const SystemLibrary* library, RunRecord* record) {
+    if (library == nullptr || library->checks == nullptr) return;
+    const wt_check* all = nullptr;
+    const std::size_t count = library->checks(&all);
+    for (std::size_t i = 0; i < count; ++i) {
+        const char* because = all[i].missing_because;
+        const Check check{printable(all[i].what), printable(because == nullptr ? "" : because),
+                          because != nullptr};
+        if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
+        if (because == nullptr || record->verdict != Verdict::Fail) continue;
+        if (all[i].effect == WT_MAY_EXPLAIN_FAILURE) {
+            Finding& failure = record->findings.front();
+            failure.facts.push_back({"note", check.missing_because, failure.event});
+        } else if (all[i].effect == WT_VOIDS_FAILURE) {
+            const Finding failure = record->findings.front();
+            std::erase_if(record->findings,
+                          [](const Finding& each) { return each.verdict == Verdict::Fail; });
+            record->findings.insert(
+                record->findings.begin(),
+                Finding{.oracle = std::string(kJudgementRule),
+                        .verdict = Verdict::Unknown,
+                        .message = check.missing_because + "\nthe run has ended with: " +
+                                   failure.message.substr(0, failure.message.find('\n')),
+                        .at = failure.at,
+                        .event = failure.event});
+            record->verdict = Verdict::Unknown;
+            record->timeline.reset();
+        }
+    }
+}
+
+}  // namespace
+
+bool tests_without_clients(const Setup& setup) {
+    return setup.workload.may_be_unanswered || setup.nemesis || setup.past_entries > 0 ||
+           !setup.initial.empty() ||
+           std::any_of(setup.timeline.begin(), setup.timeline.end(),
+                       [](const Step& step) { return step.when.has_value(); });
+}
+
+std::vector<std::string> rule_ids() {
+    std::vector<std::string> ids;
+    for (const OracleRule& rule : kOracleRules) ids.emplace_back(rule.oracle);
+    return ids;
+}
+
+FinalState Simulation::Impl::final_state() const {
+    FinalState state{.rests = setup_.liveness.owed && !setup_.beyond_limit && !is_stuck()};
+    const bool equal = questions_.all_caught_up();
+    const Configuration& members = present_configuration(world_);
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        const Node& node = world_.node(i);
+        if (!node.running()) continue;
+        state.servers.push_back({.id = node.id(),
+                                 .log = can_.shows_core ? &node.replica().raft().log() : nullptr,
+                                 .applied = node.facts().applied,
+                                 .machine_digest = node.machine_digest(),
+                                 .caught_up = equal && members.contains(node.id())});
+    }
+    return state;
+}
+
+// Few runs need the log, so only a second run keeps it. Returns false if that cannot decide either.
+bool Simulation::Impl::decide_by_log() {
+    if (!can_.shows_core) return false;
+    Setup again = setup_;
+    again.judged_by_log = true;
+    for (const Finding& finding : run_simulation(again, seed_).findings) {
+        if (finding.verdict != Verdict::Unknown && kind_of(finding.oracle) == RuleKind::Safety) {
+            findings_.report(finding.oracle, finding.message, finding.facts);
+        }
+    }
+    return true;
+}
+
+void Simulation::Impl::judge_history(Checks& checks) {
+    if (setup_.judged_by_log && options_.real != nullptr) {
+        const std::string why_not = options_.real->judge_by_log(clients_.history(), findings_);
+        checks.made_if(why_not.empty(), kCheckOfHistory, why_not);
+        if (!why_not.empty()) findings_.unknown(kJudgementRule, why_not);
+    } else if (clients_.counts().ok == 0 && !setup_.judged_by_log) {
+        checks.skipped(kCheckOfHistory, "no operation was answered");
+    } else if (judge_.judge_history() || decide_by_log()) {
+        checks.made(kCheckOfHistory);
+    } else {
+        checks.skipped(kCheckOfHistory, "the history is too long");
+        findings_.unknown(kLinearizabilityRule, "the history is too long to be decided");
+    }
+}
+
+Simulation::Impl::Figures Simulation::Impl::figures() const {
+    return {world_.counts(), questions_.answer(Metric::HighestTerm, false),
+            questions_.answer(Metric::Commit, false)};
+}
+
+// A run that tested nothing must not look like one that passed.
+void Simulation::Impl::judge_evidence() {
+    const WorkloadSetup& workload = setup_.workload;
+    const bool has_clients =
+        workload.clients + workload.readers > 0 || extra_clients_for(setup_.timeline) > 0;
+    const uint64_t answered = tests_without_clients(setup_) ? clients_.counts().ok : answered_;
+    if (has_clients && answered == 0 && recovery_.is_size_refused()) {
+        findings_.unknown(kJudgementRule,
+                          "no client operation was answered before the recovery, so nothing was "
+                          "tested; the system refuses this size, so choose a smaller value_bytes");
+    } else if (has_clients && answered == 0) {
+        findings_.unknown(kJudgementRule,
+                          "no client operation was answered before the recovery, so nothing was "
+                          "tested; if that is intended, say clients { count: 0 }, or clients { "
+                          "may_be_unanswered: true } if there is a recovery");
+    }
+    for (const std::string& fault : idle_faults_.required) findings_.unknown(kJudgementRule, fault);
+    const std::string& why = recovery_.bare_majority_skipped();
+    if (setup_.is_from_file && setup_.liveness.bare_majority_first && !why.empty()) {
+        findings_.unknown(kJudgementRule,
+                          "the file asks for bare_majority_first, but that was not tested: " + why);
+    }
+}
+
+// What the scenario or the command asks for, but a run can pass without.
+void Simulation::Impl::list_what_was_tested(Checks& checks) const {
+    if (!faults_left_out_.empty()) {
+        checks.skipped(fmt::format("the random faults {}", fmt::join(faults_left_out_, ", ")),
+                       "the system does not support them");
+    }
+    for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
+    if (!can_.simulated && timeline_.has_watched()) {
+        checks.skipped("`always` at every moment",
+                       "real servers are polled only every few milliseconds");
+    }
+    if (upgrade_) {
+        bool restarted = false;
+        for (uint32_t i = 0; i < world_.servers(); ++i) restarted |= world_.node(i).starts() > 1;
+        checks.made_if(restarted, "the library of --upgrade", "no server restarted");
+    }
+    if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
+    if (timeline_.is_cut_short()) checks.lost("the later steps", "an earlier step timed out");
+    // Our own core must answer such requests after the recovery; a library need not.
+    if (setup_.nemesis && !can_.guards_admin_requests) {
+        const RunCounts& counts = world_.counts();
+        if (setup_.nemesis->change_members > 0) {
+            checks.made_if(counts.changes_done > 0, "random membership changes",
+                           "none was completed");
+        }
+        if (setup_.nemesis->transfer > 0) {
+            checks.made_if(counts.transfers_done > 0, "random leadership transfers",
+                           "none was completed");
+        }
+    }
+    if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
+        checks.skipped("the service to clients during the faults",
+                       "no operation was answered until the faults had ended");
+    }
+    if (recovery_.has_excused_a_wait())
+        checks.lost("how long the recovery takes", kSlownessExplainsIt);
+    if (recovery_.has_left_out_reads()) {
+        checks.skipped("the reads that got no answer during the faults",
+                       "the clients' link may be too slow for their answers");
+    }
+    if (recovery_.is_size_refused()) {
+        checks.lost("large commands", "the system refuses them");
+    } else if (recovery_judged_ &&
+               largest_value(setup_) > carried_value_bytes(in_recovery(setup_))) {
+        checks.skipped("values of the full size in the recovery",
+                       "a link, disk or processor may be too slow for them");
+    }
+    if (setup_.liveness.throughput_period) checks.made("the return to the earlier throughput");
+    recovery_.list_checks(checks);
+}
+
+std::vector<Check> Simulation::Impl::judge() {
+    // Entries for the time may move real servers on after they were seen to be equal.
+    const bool was_equal = !can_.simulated && questions_.all_caught_up();
+    const FinalState at_rest = was_equal ? final_state() : FinalState();
+    // Their last status may be old.
+    if (!cut_short_ && !findings_.ends_run() && timing_.refresh()) real_servers_work();
+    const bool over = phase_ == Phase::Over && !cut_short_;
+    const bool failed = findings_.ends_run();
+    Checks checks;
+    if (!setup_.oracles) {
+        if (over && findings_.empty()) {
+            findings_.unknown(kJudgementRule,
+                              "the scenario has oracles: false, so nothing was checked");
+        }
+        checks.skipped("anything", "the scenario has oracles: false");
+        return checks.take();
+    }
+    judge_.list_checks(checks);
+    list_what_was_tested(checks);
+    const char* cut_off =
+        failed ? "the run ended with the first failure" : "the run was stopped early";
+    checks.made_if(recovery_judged_, "the recovery after the faults",
+                   !setup_.liveness.owed ? "the scenario does not ask for it"
+                   : setup_.beyond_limit ? "more disks may fail than a cluster survives"
+                                         : cut_off);
+    if (over && !failed) {
+        judge_.finish(was_equal && !questions_.all_caught_up() ? at_rest : final_state(), checks);
+        // One server is enough for a run: the others have the same storage.
+        world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
+        judge_history(checks);
+        if (!is_stuck() && !timeline_.is_cut_short()) judge_evidence();
+        return checks.take();
+    }
+    checks.skipped(kCheckOfStates, cut_off);
+    // A cluster that stops may also have lost a write, which is worse.
+    if ((over || options_.judges_history_so_far) && !findings_.unsafe()) {
+        judge_history(checks);
+    } else {
+        checks.skipped(kCheckOfHistory, cut_off);
+    }
+    return checks.take();
+}
+
+void Simulation::Impl::judge_figures(RunRecord* record) {
+    const FigureValues figures = meter_.take();
+    record->longest_outage = meter_.outage().length();
+    // After a known failure of a step, the later faults and figures may be missing.
+    if (options_.figures != nullptr && !timeline_.is_cut_short()) *options_.figures = figures;
+    record->figures_gap = meter_.gap();
+    if (setup_.measure.limits.empty() || !setup_.oracles) return;
+    Checks checks;
+    const MeasuredRun run{setup_, meter_, figures, timing_};
+    const bool is_whole =
+        phase_ == Phase::Over && !cut_short_ && !findings_.ends_run() && !timeline_.is_cut_short();
+    if (is_whole) record->figures = values_for_limits_of_variants(run);
+    if (limits_are_for_variants(setup_)) {
+        checks.skipped("the limits in the variants", "only 'wavetank measure' runs variants");
+    } else if (!is_whole) {
+        checks.skipped("limits of figures", "the run was stopped early");
+        if (findings_.kept().empty() && !findings_.known().empty())
+            findings_.unknown(
+                kJudgementRule,
+                "the limits cannot be judged: a known failure has ended the run early");
+    } else {
+        record->figures.merge(judge_limits(run, findings_, checks));
+        const auto broken = std::ranges::find(findings_.kept(), kLimitRule, &Finding::oracle);
+        if (broken != findings_.kept().end())
+            record->timeline = timeline_.with_broken_limit(setup_.story, broken->message);
+    }
+    for (Check& check : checks.take()) record->checks.push_back(std::move(check));
+}
+
+// In a run that has ended early, a fault may not have had the time for its effect. Nobody has asked
+// for what the swarm draws.
+void Simulation::Impl::record_notes(RunRecord* record) {
+    const bool is_whole = faults_are_over_ && phase_ == Phase::Over && !timeline_.is_cut_short();
+    record->has_account = is_whole && setup_.is_from_file;
+    timeline_.end_of_run(!setup_.measure.limits.empty(), record);
+    if (!record->has_account) return;
+    effects_.stop();
+    for (const auto& [key, entry] : world_.pending_notes().entries()) {
+        if (entry.is_done()) continue;
+        if (key.first == PendingNotes::Kind::RandomFault) {
+            record->idle_random_faults.push_back(entry.note());
+            continue;
+        }
+        record->remarks.push_back(entry.note());
+        record->remark_keys.push_back(
+            fmt::format("{}.{}", static_cast<int>(key.first), key.second));
+    }
+}
+
+RunRecord Simulation::Impl::finish() {
+    if (options_.events != nullptr) *options_.events = 0;
+    RunRecord record;
+    record.checks = judge();
+    findings_.report_waiting();
+    if (findings_.has_dropped_one()) {
+        record.checks.push_back({"the first wrong step in a log or a read",
+                                 "it may belong to the known failure of the same run", true});
+    }
+    record.timeline = timeline_.failure(setup_.story);
+    judge_figures(&record);
+    record.scenario = setup_.name;
+    record.seed = seed_;
+    record.verdict = findings_.verdict();
+    if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
+    record.findings = findings_.kept();
+    blame_deadlock(world_, record.findings);
+    add_checks_of(library_.get(), &record);
+    add_checks_of(upgrade_.get(), &record);
+    for (const Finding& known : findings_.known()) record.findings.push_back(known);
+    record.digest = world_.digest();
+    record.ended = world_.now();
+    const Figures of_scenario = until_operator_ ? *until_operator_ : figures();
+    static_cast<RunCounts&>(record) = of_scenario.counts;
+    record.events = world_.counts().events;
+    judge_.add_figures(record);
+    record.operations_ok = clients_.counts().ok;
+    record.operations_fail = clients_.counts().fail;
+    record.operations_info = clients_.counts().info + clients_.counts().open;
+    record.highest_term = of_scenario.term;
+    record.highest_commit = of_scenario.commit;
+    record.longest_unavailability = availability_.longest(world_.now());
+    record_notes(&record);
+    record.missed_targets = timeline_.missed_targets();
+    if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
+    record.missed_targets.steps += idle_faults_.allowed.steps;
+    for (const SometimesMark* mark : sometimes_marks()) {
+        if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);
+    }
+    if (can_.shows_core) record.pairs = world_.pair_coverage().pairs();
+    std::sort(record.sometimes_reached.begin(), record.sometimes_reached.end());
+    return record;
+}
+
+}  // namespace wavetank
