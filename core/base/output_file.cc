@@ -6,6 +6,7 @@
 #include <linux/magic.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -36,9 +37,14 @@ bool is_in_proc(const fs::path& file) {
     return ::statfs(folder_of(file).c_str(), &system) == 0 && system.f_type == PROC_SUPER_MAGIC;
 }
 
+bool has_access_list(const std::string& file) {
+    return ::getxattr(file.c_str(), "system.posix_acl_access", nullptr, 0) >= 0;
+}
+
 // The next three return a value of errno, or 0 on success.
-int write_in_place(const std::string& file, const Content& content) {
-    std::ofstream out(file, std::ios::binary);
+int write_in_place(const std::string& file, const Content& content,
+                   std::ios::openmode mode = std::ios::trunc) {
+    std::ofstream out(file, std::ios::binary | mode);
     if (out) content(out);
     out.close();
     return !out.fail() ? 0 : errno != 0 ? errno : EIO;
@@ -73,7 +79,8 @@ int replace(const std::string& file, const Content& content) {
     }
     int reason = write_in_place(draft, content);
     const bool is_alike =
-        !exists || (old.st_nlink == 1 && ::fchown(created, old.st_uid, old.st_gid) == 0 &&
+        !exists || (old.st_nlink == 1 && !has_access_list(file) && !has_access_list(draft) &&
+                    ::fchown(created, old.st_uid, old.st_gid) == 0 &&
                     ::fchmod(created, old.st_mode & ALLPERMS) == 0);
     ::close(created);
     if (reason == 0 && is_alike && ::rename(draft.c_str(), file.c_str()) == 0) return 0;
@@ -104,6 +111,17 @@ Result<FileDestination> follow_links(const std::string& path) {
     return Error{cannot_write(path, ELOOP)};
 }
 
+// Opening /dev/stdout gives a second position in its file. So both must append.
+bool is_appended_to(const FileDestination& place) {
+    for (const int own : {STDOUT_FILENO, STDERR_FILENO}) {
+        std::error_code other;
+        if (place.is_stream &&
+            fs::equivalent(place.path, fmt::format("/proc/self/fd/{}", own), other))
+            ::fcntl(own, F_SETFL, ::fcntl(own, F_GETFL) | O_APPEND);
+    }
+    return place.is_stream;
+}
+
 // A pipe is not opened, because its reader would take that for the end of the data.
 std::optional<std::string> check_writable(const std::string& path) {
     const Result<FileDestination> place = follow_links(path);
@@ -123,8 +141,9 @@ std::optional<std::string> write_whole(const std::string& path, const Content& c
     if (auto problem = check_writable(path)) return problem;
     const Result<FileDestination> place = follow_links(path);
     if (!place.ok()) return place.error().message;
-    const int reason =
-        (place.value().is_stream ? write_in_place : replace)(place.value().path, content);
+    const std::string& file = place.value().path;
+    const int reason = is_appended_to(place.value()) ? write_in_place(file, content, std::ios::app)
+                                                     : replace(file, content);
     return reason == 0 ? std::nullopt : std::optional(cannot_write(path, reason));
 }
 

@@ -20,13 +20,16 @@ struct FileDestination {
     bool is_stream = false;  // a pipe, a device, or an open file of a process, such as /dev/stdout
 };
 Result<FileDestination> follow_links(const std::string& path);
+// True for a stream, which keeps what it has. If it is this process's standard output or error,
+// that appends from now on, too.
+bool is_appended_to(const FileDestination& place);
 
 // Changes nothing. Commands ask this first, so that the error does not come after their work.
 std::optional<std::string> check_writable(const std::string& path);
 
 // `content` is called once at most. A file that a rename would change in more than its content is
-// overwritten from the complete draft: one with several names, a mount point, or that of another
-// user. Only in a folder that takes no new file is there no draft.
+// overwritten from the complete draft: one with several names or an access list, a mount point, or
+// that of another user. Only in a folder that takes no new file is there no draft.
 std::optional<std::string> write_whole(const std::string& path,
                                        const std::function<void(std::ostream&)>& content);
 std::optional<std::string> write_whole(const std::string& path, std::string_view content);

@@ -8,12 +8,15 @@
 #include <cerrno>
 #include <cstring>
 
+#include "core/base/output_file.h"
 #include "reports/stored/record_format.h"
 
 namespace wavetank {
 
 Result<std::unique_ptr<TraceFile>> TraceFile::create(const std::string& path) {
-    const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+    const Result<FileDestination> place = follow_links(path);
+    const int mode = place.ok() && is_appended_to(place.value()) ? O_APPEND : O_TRUNC;
+    const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | mode | O_CLOEXEC, 0666);
     if (descriptor < 0) {
         return Error{fmt::format("cannot write the trace '{}': {}", path, std::strerror(errno))};
     }

@@ -71,7 +71,8 @@ const std::vector<ReportKind>& report_kinds() {
          "</testsuite></testsuites>\n"},
         {{&option::kHtml},
          [](std::string_view head) {
-             return head.find("<title>Wavetank") != head.npos ||
+             return head.find("\n<title>Wavetank</title>\n") != head.npos ||
+                    head.find("\n<title>Wavetank: two runs</title>\n") != head.npos ||
                     head.find(";--pass:light-dark(") != head.npos;
          },
          "<!DOCTYPE html>\n<!-- No result. -->\n",
@@ -81,7 +82,9 @@ const std::vector<ReportKind>& report_kinds() {
         {{&option::kDigests},
          [](std::string_view head) {
              const std::size_t end = head.find('\n');
-             return end != head.npos && end > 17 && head[end - 17] == ' ' &&
+             if (end == head.npos || end < 20 || head[end - 17] != ' ') return false;
+             const std::size_t name_end = head.find_last_not_of("0123456789", end - 18);
+             return name_end < end - 18 && head[name_end] == ' ' &&
                     head.find_first_not_of("0123456789abcdef", end - 16) == end;
          },
          "no result: ",

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/output_file.h"
 #include "core/base/text.h"
@@ -53,6 +54,10 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     }
     const Result<Selected> scenario = the_scenario(selected.value(), &request.value().run);
     if (!scenario.ok()) return scenario.error();
+    if (std::error_code missing; std::filesystem::equivalent(scenario.value().file, file, missing))
+        return Error{fmt::format(
+            "--to would replace '{}', which is an input of this command, so name another file",
+            printable(file))};
     const uint64_t seed = *request.value().run.seed;
     const Setup setup = setup_of(*program.engine, scenario.value(), seed);
 

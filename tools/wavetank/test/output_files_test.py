@@ -10,6 +10,7 @@ import re
 import resource
 import shutil
 import signal
+import struct
 import subprocess
 import sys
 import tempfile
@@ -37,7 +38,8 @@ COMMANDS = {
 NEED_SERVERS = {"bench", "calibrate", "client", "cluster", "inspect", "replay --html"}
 OUTPUTS = "junit|html|json|trace|digests|plot|to|results|write-event-digests"
 FOREIGN = {"junit": '<?xml version="1.0"?>\n<testsuites><testsuite name="mine"/></testsuites>\n',
-           "html": "<!DOCTYPE html>\n<title>mine</title>\n"}
+           "html": "<!DOCTYPE html>\n<title>Wavetank notes</title>\n",
+           "digests": "key 0123456789abcdef\n"}
 
 
 def help_of(*words):
@@ -129,6 +131,40 @@ class OutputFiles(unittest.TestCase):
                 with tempfile.TemporaryDirectory() as folder:
                     os.chdir(folder)
                     self.try_option()
+
+    def test_shrink_keeps_a_scenario_that_it_has_found_in_a_folder(self):
+        with tempfile.TemporaryDirectory() as folder:
+            file = Path(folder, "a.textproto")
+            file.write_text(SCENARIO)
+            done = subprocess.run([PROGRAM, "shrink", folder, "--seed", "1", "--to", file],
+                                  capture_output=True)
+            self.assertEqual((done.returncode, file.read_text()), (64, SCENARIO))
+
+    def test_standard_output_keeps_what_it_has(self):
+        for option, beginning in (("--json", "{\n"), ("--trace", '{"number"')):
+            with tempfile.TemporaryFile("w+") as log:
+                print("earlier", file=log, flush=True)
+                subprocess.run([PROGRAM, "run", "-", "--seed", "1", option, "/dev/stdout"],
+                               input=SCENARIO, text=True, stdout=log)
+                log.seek(0)
+                text = log.read()
+                self.assertTrue(text.startswith("earlier\n"))
+                self.assertIn("\n" + beginning, text)
+                self.assertIn("\nFAIL ", text)
+
+    def test_an_access_list_stays(self):
+        name, nobody = "system.posix_acl_access", 0xFFFFFFFF
+        rights = ((1, 6, nobody), (2, 6, 65534), (4, 0, nobody), (16, 6, nobody), (32, 0, nobody))
+        rights = struct.pack("<I", 2) + b"".join(struct.pack("<HHI", *each) for each in rights)
+        with tempfile.NamedTemporaryFile() as file:
+            try:
+                os.setxattr(file.name, name, rights)
+            except OSError:
+                return print("NOT RUN  access lists: the file system has none")
+            subprocess.run([PROGRAM, "run", "-", "--seed", "1", "--junit", file.name],
+                           input=SCENARIO, text=True, capture_output=True)
+            self.assertIn("<testsuite", Path(file.name).read_text())
+            self.assertEqual(os.getxattr(file.name, name), rights)
 
     def test_inputs_that_no_word_names(self):
         def run(words):
