@@ -35,7 +35,10 @@ std::string cause_key(const RunRecord& record) {
     if (finding == nullptr) return "";
     if (finding->site == kDeadlockSite) return finding->site;
     const std::string key = finding->oracle + "@" + finding->site;
-    return kind_of(finding->oracle) == RuleKind::Expectation ? key + "@" + record.scenario : key;
+    if (kind_of(finding->oracle) != RuleKind::Expectation) return key;
+    // Failure folders of one scenario have its name, and their own path after it.
+    const bool is_rerun = record.scenario.ends_with("/scenario.textproto");
+    return key + "@" + record.scenario.substr(0, is_rerun ? record.scenario.find('@') : SIZE_MAX);
 }
 
 std::string first_line_of(std::string_view message) {

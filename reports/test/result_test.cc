@@ -147,6 +147,17 @@ TEST(Causes, OneOracleCanFindSeveral) {
     EXPECT_NE(key("server 2 ignores it", "one"), key("server 2 ignores it", "another"));
 }
 
+TEST(Causes, FailureFoldersOfOneScenarioShareThem) {
+    const auto key = [](const std::string& scenario) {
+        RunRecord record{.scenario = scenario, .verdict = Verdict::Fail};
+        record.findings = {finding("timeline", Verdict::Fail, "line 2: waited 1s")};
+        return cause_key(record);
+    };
+    EXPECT_EQ(key("a@f/a-seed-1/scenario.textproto"), key("a@f/a-seed-2/scenario.textproto"));
+    EXPECT_NE(key("a@f/a-seed-1/scenario.textproto"), key("b@f/b-seed-1/scenario.textproto"));
+    EXPECT_NE(key("a@one/a.textproto"), key("a@two/a.textproto"));
+}
+
 TEST(Result, TheServerToShowIsThatOfTheSubject) {
     RunEntry entry = run_entry("storm", 3, Verdict::Fail);
     entry.record.findings = {finding("answers", Verdict::Fail, "server 9 is not meant")};
