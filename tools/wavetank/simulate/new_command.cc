@@ -74,16 +74,17 @@ test: libraft.so
 	$(WAVETANK) run election.textproto --system ./libraft.so --seeds 1..100
 
 # For a Raft with a log. For example: make test-all OPTIONS='--seeds fresh'
+LIBRARY = libraft.so
 OPTIONS = --seeds 1..200
 test-all:
 	$(MAKE) -k test-any-raft test-swarm
 
 # The scenarios for any Raft that the adapter supports.
-test-any-raft: libraft.so
-	$(WAVETANK) run any_raft --system ./libraft.so $(OPTIONS)
+test-any-raft: $(LIBRARY)
+	$(WAVETANK) run any_raft --system ./$(LIBRARY) $(OPTIONS)
 
-test-swarm: libraft.so
-	$(WAVETANK) run --swarm --system ./libraft.so $(OPTIONS)
+test-swarm: $(LIBRARY)
+	$(WAVETANK) run --swarm --system ./$(LIBRARY) $(OPTIONS)
 )",
                        path_of(program),
                        is_go ? "BUILD_GO = " + shell_quoted(go_build_script()) + "\n" : "",

@@ -12,7 +12,8 @@ cd "$work"
 
 ends 0 new system --language go mine && says test-sockets
 make -s -C mine libsockets.so BUILD_GO="$kit/build.sh"
-ends 0 run --swarm --system mine/libsockets.so --seeds "1..$2" --jobs 1
+make -s -C mine test-swarm LIBRARY=libsockets.so OPTIONS="--seeds 1..$2 --jobs 1"
+[[ ! -e mine/libraft.so ]] || fail "another library was tested"
 ends 0 run --swarm --system mine/libsockets.so --seeds 1..2 --jobs 1 --check-determinism
 cat >narrow.textproto <<'END'
 story: "A restarted follower catches up, although a large batch would take longer than its election timeout."
