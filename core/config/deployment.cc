@@ -99,7 +99,7 @@ void read_witnesses(const Block& file, Deployment* deployment) {
         if (blocks[i].has("role") && blocks[i].enumerator("role") == "WITNESS") {
             any_witness = true;
             server.priority = 0;
-            blocks[i].notice("role", kWitnessNotice);
+            if (!deployment->options.interim_leader) blocks[i].notice("role", kWitnessNotice);
         }
         any_leads |= server.role == DeployedRole::Voter && server.priority > 0;
     }

@@ -2,6 +2,7 @@
 #include "core/storage/inspection.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -289,6 +290,7 @@ Result<Inspection> Inspector::run() {
 Result<Inspection> inspect_storage(const InspectionTarget& target) {
     Result<Inspection> found = Inspector(target).run();
     if ((found.ok() && found.value().damage.empty()) || !lacks_wal(target)) return found;
+    if (::access(target.path.c_str(), R_OK) != 0) return found;
     const std::string lack = fmt::format(
         "{}-wal is missing; if it was moved away, move it back and inspect again", target.path);
     if (!found.ok()) return Error{found.error().message + "; " + lack};

@@ -109,7 +109,8 @@ std::string advice_on_no_leader(const World& world) {
     if (newest == voters.end() || (*newest)->may_lead()) return "";
     return fmt::format(
         "; server {0} has the newest entries, but priority 0{1}, so it neither leads nor votes for "
-        "the others: make it a voter with server_priority {{ server: {0} priority: 1 }}",
+        "the others: make it a voter with server_priority {{ server: {0} priority: 1 }}, or let it "
+        "lead briefly with options {{ interim_leader: true }}",
         (*newest)->id().value(), (*newest)->is_witness() ? " as a witness" : "");
 }
 

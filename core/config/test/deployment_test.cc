@@ -183,6 +183,8 @@ servers { id: 2 host: "a" port: 2 role: WITNESS }
     EXPECT_EQ(good(print_deployment(deployment)).options_of(ServerId(1)).priority, 0U);
     EXPECT_THAT(mistakes(witnesses), HasSubstr("no server may lead"));
     EXPECT_TRUE(good(kThree).notices.empty());
+    const std::string rest = "servers { id: 3 host: 'a' port: 3 } options { interim_leader: true }";
+    EXPECT_TRUE(good(witnesses + rest).notices.empty());
 }
 
 std::string file_with_host(const std::string& host) {

@@ -141,7 +141,8 @@ Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
         if (!has_survived)
             return no_answer(
                 "No other server is asked for a snapshot, because that request may have ended this "
-                "one");
+                "one, for example for lack of memory. If it has ended for another reason, run "
+                "backup again");
         if (!next.server) return no_answer("Each server that runs was asked for a snapshot");
         server = next.server;
     }

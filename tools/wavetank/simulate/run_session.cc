@@ -506,8 +506,10 @@ std::optional<Error> RunSession::merge_runs() {
             if (const auto place = request_.seeds.position_of(seed)) seen[*place] = true;
             take({{.record = std::move(run.record)}, {number->second, seed}, run.wall, ""});
         } else if (!foreign) {
-            foreign = Error{fmt::format("'{}' has results of another command: {}, seed {}",
-                                        request_.merged_directory, run.record.scenario, seed)};
+            foreign =
+                Error{fmt::format("'{}' has results of another command: {}, seed {}; give the same "
+                                  "files and --seeds as for the parts",
+                                  request_.merged_directory, run.record.scenario, seed)};
         }
     });
     if (!merged.ok()) return merged.error();
