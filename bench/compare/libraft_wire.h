@@ -11,7 +11,6 @@
 
 namespace wavetank::bench {
 
-inline constexpr std::size_t kHelloBytes = 8;
 inline constexpr std::size_t kLengthBytes = 4;
 inline constexpr std::size_t kAnswerBytes = 8;
 inline constexpr uint32_t kCommandBytesMax = 1 << 20;

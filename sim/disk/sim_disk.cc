@@ -141,7 +141,6 @@ SimDisk::Status SimDisk::write(File& file, uint64_t offset, std::string_view byt
         if (hazards_.short_writes) write_short(file, offset, bytes);
         return listed(fails ? Status::Failed : Status::Full, "writes", file.name);
     }
-    bytes_written_ += bytes.size();
     file.seen.write(offset, bytes);
     file.changes.push_back({offset, std::string(bytes), false, misplace_});
     if (misplace_ && ledger_ != nullptr) ledger_->on_damage(file.name, {offset, bytes.size()});

@@ -140,9 +140,8 @@ class SimDisk {
     // use.
     void account_in(DamageLedger* ledger) { ledger_ = ledger; }
 
-    // The number of syncs and of written bytes since the beginning.
+    // The number of syncs since the beginning.
     uint64_t syncs() const { return syncs_; }
-    uint64_t bytes_written() const { return bytes_written_; }
 
  private:
     enum class Decision : uint64_t {
@@ -195,7 +194,6 @@ class SimDisk {
     std::optional<Misplaced> misplace_;
     std::vector<std::string>* calls_ = nullptr;
     uint64_t syncs_ = 0;
-    uint64_t bytes_written_ = 0;
 };
 
 }  // namespace wavetank

@@ -21,7 +21,6 @@ class Questions {
     uint64_t answer(Metric metric, bool since_mark) const;
     bool holds(const Expect& question) const;
     void mark();
-    Instant marked_at() const { return marked_at_; }
     // Requires is_outage(metric).
     const Outages& outages(Metric metric) const {
         return metric == Metric::Outage ? clients_.outages() : clients_.write_outages();

@@ -66,7 +66,6 @@ class Search {
     bool remember();
     void grow_memory();
     uint32_t bound() const;
-    uint32_t& next_of(uint32_t position) { return links_[position].next; }
 
     const Problem& problem_;
     std::size_t memory_bytes_max_;

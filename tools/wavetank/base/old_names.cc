@@ -1,4 +1,4 @@
-// docs/commands.md has the same table. An entry is never removed: users' scripts rely on it.
+// An entry is never removed: users' scripts rely on it.
 #include "tools/wavetank/base/old_names.h"
 
 #include "tools/wavetank/base/option_names.h"

@@ -1,6 +1,6 @@
 // The commands of stories, in plain tables. Each one parses its words, checks that they were
-// complete, and carries out the action on the stage. docs/protocol-tests.md lists the commands for
-// people who write stories.
+// complete, and carries out the action on the stage. core/raft/test/stories/README.md lists the
+// commands for people who write stories.
 #pragma once
 
 #include <span>
