@@ -51,7 +51,8 @@ SHARED = ("Hardware: ", "Build: ")
 
 HEADLINE = re.compile(r"(?<=<!-- headline: begin -->\n).*?(?=<!-- headline: end -->)", re.DOTALL)
 # The README quotes the first paragraph of these parts if it begins so, and adds the remark.
-QUOTED = [("bugs", r"\d+ of", " The bugs are model-written patches of Wavetank's own code, "
+QUOTED = [("upstream", r"\d+ of", " Model-written edits put these bugs back into the libraries."),
+          ("bugs", r"\d+ of", " The bugs are model-written patches of Wavetank's own code, "
            "and the checks were developed with them at hand."),
           ("cluster", "With", ""), ("compare", "Wavetank commits", "")]
 
@@ -94,7 +95,7 @@ def with_headline(readme: pathlib.Path, file: pathlib.Path) -> str:
         if re.match(start, text := sections.get(part, "")):
             lines += "- " + " ".join(text.split("\n\n")[0].split()) + remark + "\n"
             cores.update(re.findall(r"(\d+)\scores,", text))
-    head = f"Measured on one machine with {' or '.join(sorted(cores))} cores:\n\n"
+    head = f"Measured on machines with {' or '.join(sorted(cores))} cores:\n\n"
     text, found = HEADLINE.subn(lambda _: head + lines, readme.read_text(encoding="utf-8"))
     if not found:
         raise NotThePage(f"'{readme}' lacks <!-- headline: begin --> and <!-- headline: end -->")

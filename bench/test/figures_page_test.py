@@ -325,8 +325,8 @@ class Command(WithFolder):
     def test_one_part_changes_only_its_numbers_of_the_headline(self):
         self.figures()
         before = self.readme.read_text()
-        self.assertRegex(before, r"(?s)^before.*2 cores.*- 7 of 7.*commit 1,000 sequential"
-                                 r".*1.00 times.*after")
+        self.assertRegex(before, r"(?s)^before.*2 cores.*- 7 of 7. Model-written edits.*- 7 of 7"
+                                 r".*commit 1,000 sequential.*1.00 times.*after")
         self.figures("cluster", tries=[{"acknowledged": 200}])
         self.assertEqual(self.readme.read_text(), before.replace("1,000", "2,000"))
 
