@@ -80,7 +80,10 @@ TEST(Advice, AVoterWithPriorityZeroHasTheNewestEntries) {
     const std::string waits = R"(step { when { leader_exists: true } within: "5s" })";
     const std::string witness = "members { voters: 1 witnesses: 2 }";
     const std::string advice = "server_priority { server: 2 priority: 1 }";
-    EXPECT_THAT(outcome_of_text(ahead + witness + waits), EndsWith(advice));
+    const std::string other = "options { interim_leader: true }";
+    EXPECT_THAT(outcome_of_text(ahead + witness + waits),
+                EndsWith(advice + ", or let it lead briefly with " + other));
+    EXPECT_EQ(outcome_of_text(ahead + witness + other + waits), "pass");
     EXPECT_THAT(outcome_of_text(ahead + witness), HasSubstr(advice)) << "in the recovery";
     EXPECT_EQ(outcome_of_text(ahead + advice + waits), "pass");
     EXPECT_THAT(outcome_of_text(witness + "step { expect { leader_exists: true } }"),

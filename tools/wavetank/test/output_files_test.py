@@ -59,6 +59,9 @@ def fill_the_disk():
 
 
 class OutputFiles(unittest.TestCase):
+    def setUp(self):
+        self.addCleanup(os.chdir, os.getcwd())
+
     def call(self, output, more="", before=None):
         words = f"{self.command} {COMMANDS[self.command]} --{self.option} {output} {more}".split()
         return subprocess.run([PROGRAM, *words], capture_output=True, text=True, timeout=200,
