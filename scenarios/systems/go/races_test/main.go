@@ -154,6 +154,11 @@ func (s *server) Entry(index uint64) (uint64, []byte) {
 	return s.terms[index-1], nil
 }
 
+func (s *server) Watch() {
+	mutex := new(sync.Mutex)
+	s.measure("watch", func() { mutex.Lock(); defer mutex.Unlock() })
+}
+
 func (s *server) Receive(int, []byte)          {}
 func (s *server) Request(uint64, []byte, bool) {}
 func (s *server) Look() wavetank.State         { return s.state }

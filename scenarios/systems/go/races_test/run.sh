@@ -19,7 +19,7 @@ END
 ends 0 run held.textproto --system "$library" --seeds 1..3 --jobs 1 --check-determinism --strict-notes
 ends 0 replay held.textproto --system "$library" --seed 1 --narrate all
 for deed in lock 'write lock' 'read lock' send select start; do says "delayed: ${deed}[.]"; done
-is_silent_on 'delayed: (another package|with a mutex|global)'
+is_silent_on 'delayed: (another package|with a mutex|global|watch)'
 says 'last index [0-9]+ -> 9[0-9]$' # the state is judged again and again
 says 'held up before it locks a mutex in watchAll.func1 .main.go:[0-9]'
 says 'held up before it sends on a channel in watchAll.func4 .main.go:[0-9]'

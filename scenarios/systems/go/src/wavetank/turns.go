@@ -206,7 +206,8 @@ func (h *Host) call(what func()) {
 			h.show(h.server.Look())
 		}
 		h.hurryHoldUps(term != h.state.term || role != h.state.role)
-		if !watches && len(h.holdUps.held) > 0 {
+		// What a library tells its users must be true at any time. Its own variables need not.
+		if isPublic := watches && ShowsOnlyApplied; !isPublic && len(h.holdUps.held) > 0 && h.state.role != C.WT_NOT_KNOWN_YET {
 			h.state.role |= C.WT_HALF_CHANGED
 		}
 		h.machine.endTurn(term != h.state.term || vote != h.state.vote, syncsBefore)
