@@ -12,6 +12,8 @@
 #include "sim/run/run_limits.h"
 #include "sim/run/simulation_impl.h"
 #include "sim/run/standstill.h"
+#include "sim/setup/limits.h"
+#include "sim/setup/start.h"
 
 namespace wavetank {
 namespace {
