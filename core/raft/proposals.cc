@@ -78,10 +78,7 @@ void Raft::on(const Propose& propose) {
 }
 
 bool Raft::may_forward(const Propose& propose) const {
-    if (asked_proposals_.size() >= kFewForwards && now_ < few_forwards_until_) {
-        SOMETIMES("a follower forwards no proposal because earlier ones were late");
-        return false;
-    }
+    if (asked_proposals_.size() >= kFewForwards && now_ < few_forwards_until_) return false;
     return options_.forward_proposals && !ended() && leader_ &&
            propose.commands.size() <= LogChunk::kEntries;
 }
@@ -188,6 +185,7 @@ void Raft::give_up_asked(bool everything) {
     if (asked_proposals_.size() >= kFewForwards &&
         asked_proposals_[kFewForwards - 1].give_up - now_ <
             longest - options_.election_timeout_min) {
+        SOMETIMES("a follower finds that several forwarded proposals are late");
         few_forwards_until_ = now_ + longest * kTimeoutsWithFewForwards;
     }
     const auto over = [&](const Asked& asked) { return everything || now_ >= asked.give_up; };
