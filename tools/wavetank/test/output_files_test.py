@@ -171,6 +171,24 @@ class OutputFiles(unittest.TestCase):
             self.assertIn("<testsuite", Path(file.name).read_text())
             self.assertEqual(os.getxattr(file.name, name), rights)
 
+    def test_a_file_with_two_names_stays_if_only_the_draft_fits(self):
+        alone = ["unshare", "--map-root-user", "--mount"]
+        if subprocess.run([*alone, "true"], capture_output=True).returncode != 0:
+            return print("NOT RUN  a small disk: this user cannot make a mount namespace")
+        script = """
+            run() { "$0" explain input --seed 1 --html "$1" >/dev/null; }
+            run whole
+            mkdir small && mount -t tmpfs -o size=$(($(stat -c %s whole) + 8192)) small small
+            echo mine >small/page && ln small/page small/twin
+            run small/page
+            cat small/twin"""
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "input").write_text(SCENARIO)
+            done = subprocess.run([*alone, "sh", "-c", script, PROGRAM], cwd=folder, text=True,
+                                  capture_output=True)
+            self.assertIn("No space left", done.stderr)
+            self.assertEqual(done.stdout, "mine\n")
+
     def test_inputs_that_no_word_names(self):
         def run(words):
             return subprocess.run([PROGRAM, "run", "-j1", *words.split()],
