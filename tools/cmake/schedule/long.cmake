@@ -20,6 +20,13 @@ list(APPEND long_tests
     "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test swarm_reach figures_page
     ".*bench_smoke" bench_with_servers)
 
+# The long tests that are also slow, and so run only before a release: the largest sweeps, those that
+# build many Rafts, and the last release's forms of tests that take minutes. With them, .ci/run
+# would exceed its time on a slow machine.
+set(slow_tests
+    swarm_coverage "(ProtoExamples|SickServers).*WithManySeeds.*" "mit_labs_(years|verdicts|mistakes)"
+    "release_.*_examples" "released\\.(mit_labs_.*|go_.*|real_runs|between_backups_.*)")
+
 # The targets that only long tests need, besides those in bench/.
 set(targets_of_long_tests
     released_tests "(etcd|hashicorp|libraft|pysyncobj).*" maelstrom_java_system mit_labs_example_system)

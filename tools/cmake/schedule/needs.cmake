@@ -28,10 +28,12 @@ function(select result prefix suffix)
     set(${result} ${found} PARENT_SCOPE)
 endfunction()
 select(long "" "$" ${long_tests})
+select(slow "" "$" ${slow_tests})
 select(waiting "(released\\.)?" "" ${waiting})
 select(early "(released\\.)?" "" ${early})
 
 set_tests_properties(${long} PROPERTIES LABELS long)
+set_tests_properties(${slow} PROPERTIES LABELS slow)
 # A long test has a processor to itself, so that its time does not grow with the number of jobs.
 list(REMOVE_ITEM long ${waiting})
 set_tests_properties(${long} PROPERTIES RESOURCE_GROUPS computing:1)
