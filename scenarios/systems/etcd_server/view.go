@@ -31,6 +31,7 @@ type view struct {
 	applied  func() uint64
 	saved    raftpb.HardState
 	commit   uint64    // saved.Commit, as soon as `log` has the entries that were saved with it
+	lastTerm uint64    // of the last entry at that time
 	changes  []members // the first one is shown
 }
 
@@ -95,7 +96,8 @@ type followedNode struct {
 }
 
 func (n followedNode) Advance() {
-	n.view.commit = n.view.saved.Commit
+	log := *n.view.log
+	n.view.commit, n.view.lastTerm = n.view.saved.Commit, log[len(log)-1].Term
 	n.Node.Advance()
 }
 
@@ -152,6 +154,10 @@ func (s *server) Look() wavetank.State {
 	}
 	if status := s.raw.BasicStatus(); s.etcd != nil && status.Term == state.Term {
 		state.Role = roles[status.RaftState]
+	}
+	// Until its first entry is saved, a leader may have yet to show a commit index that it learned from others.
+	if state.Role == wavetank.Leader && s.lastTerm != state.Term {
+		state.Role = wavetank.Candidate
 	}
 	return state
 }
