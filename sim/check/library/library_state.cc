@@ -191,6 +191,8 @@ void LibraryState::judge_leader(const LibraryStep& now, const Server& before) {
     const LogIndex commit = now.commit_index;
     if (commit < now.first_index || commit > now.last_index) return;
     const LibraryEntry entry = now.entry(commit);
+    // It may have learned this before its election, and show it only now.
+    if (entry.term != now.current_term && committed_.contains(commit)) return;
     const std::vector<ServerId> copies = holders(now.voters, commit, entry);
     // Paper 5.4.2: no leader can replace an entry that all servers have.
     if (entry.term != now.current_term && copies.size() < now.voters.size()) {

@@ -106,6 +106,15 @@ TEST_F(LibraryStateTest, CommitOfAnEarlierTermByCountingCopies) {
     EXPECT_THAT(finding(), HasSubstr("commits an entry of an earlier term"));
 }
 
+TEST_F(LibraryStateTest, ALeaderMayShowLateWhatAnEarlierOneHasCommitted) {
+    step(2, {.commit = 1, .log = entries({1, 1})});
+    step(1, {.role = Role::Leader, .term = 2, .log = entries({1, 1})});
+    step(1, {.role = Role::Leader, .term = 2, .commit = 1, .log = entries({1, 1})});
+    EXPECT_EQ(finding(), "");
+    step(1, {.role = Role::Leader, .term = 2, .commit = 2, .log = entries({1, 1})});
+    EXPECT_THAT(finding(), HasSubstr("commits an entry of an earlier term"));
+}
+
 TEST_F(LibraryStateTest, TermFallsAfterARestart) {
     step(1, {.term = 5});
     restart(1);
