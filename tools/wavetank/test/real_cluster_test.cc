@@ -361,16 +361,15 @@ TEST_F(RealClusterTest, AnInterruptedBenchRemovesItsData) {
 }
 
 TEST_F(RealClusterTest, ThroughputOfAClusterThatRunsIsMeasured) {
-    const std::string bench =
-        "bench cluster --cluster " + folder_ +
-        "/cluster.textproto --duration 100ms --warmup-duration 10ms --payload 4 "
-        "--repeats 1 --format csv --out " +
-        folder_;
-    const Ended nobody = wavetank(bench + "/none.sqlite --concurrency 1");
+    const std::string bench = "bench cluster --cluster " + folder_ +
+                              "/cluster.textproto --warmup-duration 10ms --payload 4 "
+                              "--repeats 1 --format csv --out " +
+                              folder_;
+    const Ended nobody = wavetank(bench + "/none.sqlite --duration 100ms --concurrency 1");
     EXPECT_EQ(nobody.code, 1);
     EXPECT_THAT(nobody.out, HasSubstr("is there a leader?"));
     start("1 2 3");
-    const Ended measured = wavetank(bench + "/some.sqlite --concurrency 1,8");
+    const Ended measured = wavetank(bench + "/some.sqlite --messages 20 --concurrency 1,8");
     EXPECT_EQ(measured.code, 0) << measured.err;
     // Three servers: the fourth one in the file is a spare.
     EXPECT_THAT(measured.out, HasSubstr("wavetank,3,4,1,0,"));
@@ -378,7 +377,7 @@ TEST_F(RealClusterTest, ThroughputOfAClusterThatRunsIsMeasured) {
     EXPECT_THAT(measured.err, HasSubstr("results go to " + folder_ + "/some.sqlite"));
     EXPECT_EQ(wavetank("bench show --format csv " + folder_ + "/some.sqlite").out, measured.out);
     EXPECT_EQ(client("put k v").code, 0) << "the cluster was not stopped";
-    const Ended at_rate = wavetank(bench + "/rate.sqlite --concurrency 8 --rate 200");
+    const Ended at_rate = wavetank(bench + "/rate.sqlite --duration 1s --concurrency 8 --rate 200");
     // All were sent and answered, but on a busy machine some too late to count.
     EXPECT_THAT(at_rate.out, ContainsRegex("wavetank,3,4,8,200,1,[0-9]+,0,0,"));
 }

@@ -174,7 +174,7 @@ TEST_F(TlsClusterTest, ANewClusterIsTheOneOfItsCertificates) {
 TEST_F(TlsClusterTest, ThroughputIsMeasuredInTls) {
     make("ca", "--server 1 --client client=write");
     const Ended measured = wavetank(
-        "bench cluster --servers 1 --duration 50ms --warmup 1ms --payload 4"
+        "bench cluster --servers 1 --messages 20 --warmup-messages 4 --payload 4"
         " --concurrency 4 --repeats 1 --data " +
         folder_ + " --out " + folder_ + "/bench.sqlite --tls " + folder_ + "/ca");
     EXPECT_EQ(measured.code, 0) << measured.err;

@@ -372,7 +372,7 @@ remove() {
 bench() {
     local call=(bench cluster --cluster file --payload 4 --concurrency 4 --repeats 1 --warmup 10ms)
     with_data
-    for round in 1 2; do ends 0 "${call[@]}" --duration 100ms --out $round.sqlite; done
+    for round in 1 2; do ends 0 "${call[@]}" --messages 20 --out $round.sqlite; done
     timeout -s KILL 1 "$program" "${call[@]}" --duration 1m --out 3.sqlite >out 2>err || true
     is_whole
     # Not `fill`: the server may take room at this moment.
@@ -385,10 +385,10 @@ bench() {
     rm -r disk/1
     program=$queue
     up 1 --create
-    ends 0 "${call[@]}" --duration 100ms --out 5.sqlite
-    ends 64 "${call[@]}" --duration 100ms --out 6.sqlite
+    ends 0 "${call[@]}" --messages 20 --out 5.sqlite
+    ends 64 "${call[@]}" --messages 20 --out 6.sqlite
     says 'the cluster has data'
-    ends 0 "${call[@]}" --duration 100ms --out 6.sqlite --yes
+    ends 0 "${call[@]}" --messages 20 --out 6.sqlite --yes
 }
 
 torture() {
