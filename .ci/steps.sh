@@ -13,10 +13,10 @@ first_seed=${WAVETANK_CI_SEED:-$((SRANDOM % 2000000000 + 2000000))}
 
 # What .ci/run does for each change, what .ci/full does after that, and what --long adds.
 # shellcheck disable=SC2034
-each_change=(packages lint release long-tests budget readme page mutants-quick)
+each_change=(packages lint release long-tests budget readme)
 # shellcheck disable=SC2034
-before_a_release=(sanitizers tsan slow real torture rolling-upgrade go mutants upstream fuzz determinism package
-    hunt)
+before_a_release=(page mutants-quick sanitizers tsan slow real torture rolling-upgrade go mutants upstream fuzz
+    determinism package hunt)
 # shellcheck disable=SC2034
 between_releases=(headers real-bugs clang asan-ubsan newest compile-all)
 

@@ -86,7 +86,7 @@ class Steps(WithFakeTools):
         calls = self.ci(0, ".ci/run")
         self.assertIn("lint --new --changed --jobs 1", calls)
         self.assertEqual(calls[calls.index("test release") + 1], "test --only-long release")
-        self.assertIn("mutants --quick", calls)
+        self.assertEqual(calls[-2:], ["budget ", "readme "])
         self.assertTrue(self.output.endswith("NOT RUN  a: why\n" + SUMMARY), self.output)
 
     def test_full_does_all_that_run_does_and_more(self):
@@ -94,7 +94,7 @@ class Steps(WithFakeTools):
         self.assertEqual(full[:len(run)], run)
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain go", "rolling-upgrade",
                      "real-runs library", "bare_debian build/release", "determinism --quick",
-                     "test clang-asan "):
+                     "test clang-asan ", "page ", "mutants --quick"):
             self.assertIn(more, "\n".join(full[len(run):]))
         self.assertNotRegex("\n".join(full), "toolchain (newest|compile-all|go=)|tuned")
 

@@ -21,11 +21,11 @@ list(APPEND long_tests
     ".*bench_smoke" bench_with_servers)
 
 # The long tests that are also slow, and so run only before a release: the largest sweeps, those that
-# build many Rafts, and the last release's forms of tests that take minutes. With them, .ci/run
-# would exceed its time on a slow machine.
+# build many Rafts, and the last release's own tests. With them, .ci/run would exceed its time on a
+# slow machine.
 set(slow_tests
     swarm_coverage "(ProtoExamples|SickServers).*WithManySeeds.*" "mit_labs_(years|verdicts|mistakes)"
-    "release_.*_examples" "released\\.(mit_labs_.*|go_.*|real_runs|between_backups_.*)")
+    "release_.*_examples" "released\\..*")
 
 # The targets that only long tests need, besides those in bench/.
 set(targets_of_long_tests
