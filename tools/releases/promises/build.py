@@ -5,10 +5,8 @@ import io
 import json
 import os
 import re
-import shutil
 import subprocess
 import tarfile
-import tempfile
 from pathlib import Path
 from typing import Any
 
@@ -85,25 +83,12 @@ class Release:
         return target
 
     def pins(self) -> dict[str, Any]:
-        """What `pin` has recorded as PART.json, by part. Older releases have these packed."""
+        """What `pin` has recorded as PART.json, by part. Up to 0.3.0, these are packed."""
         files = {path.name: path.read_bytes() for path in self.folder.glob("*.json")}
         if (self.folder / PACKED_PINS).exists():
             with tarfile.open(self.folder / PACKED_PINS) as archive:
                 files |= files_in(archive)
         return {Path(name).stem: json.loads(text) for name, text in sorted(files.items())}
-
-    def pack_pins(self) -> None:
-        loose = [path for path in self.folder.glob("*.json") if path.stem != "release"]
-        if not loose:
-            return
-        with tempfile.TemporaryDirectory() as work:
-            if (self.folder / PACKED_PINS).exists():
-                self.unpack("pins", Path(work))
-            for path in loose:
-                shutil.copy(path, work)
-            pack(Path(work), self.folder / PACKED_PINS)
-        for path in loose:
-            path.unlink()
 
     def exceptions(self, name: str) -> dict[str, list[str]]:
         """The rows `SUBJECT | ...` of a list beside the pinned files, by their subjects."""
