@@ -25,7 +25,7 @@ list(APPEND long_tests
 # slow machine.
 set(slow_tests
     swarm_coverage "(ProtoExamples|SickServers).*WithManySeeds.*" "mit_labs_(years|verdicts|mistakes)"
-    "release_.*_examples" "released\\..*")
+    job_queue_scenarios "operator_files_.*" "between_backups_.*_log" "release_.*_(examples|plans)" "released\\..*")
 
 # The targets that only long tests need, besides those in bench/.
 set(targets_of_long_tests
