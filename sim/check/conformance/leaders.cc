@@ -195,9 +195,9 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     if (from == nullptr || answer.term != leader.term || step.refused) return;
     if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return;
     Peer& peer = leader.peers[from->position];
-    if (answer.only_term) peer.heard = step.server.memory.local_time;
-    if (answer.epoch != peer.epoch) return;
+    if (!answer.only_term && answer.epoch != peer.epoch) return;
     peer.heard = step.server.memory.local_time;
+    if (answer.only_term) return;
     if (peer.votes) peer.round = std::max(peer.round, answer.round);
     if (answer.match > peer.match && step.leads_on) {
         findings_.report(kLeaderWork,
@@ -215,9 +215,9 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     if (could && (heard.term != leader.term || heard.at == peer.heard_leader)) return;
     // Nor does it while the peer still receives older messages from the queue of a slow link.
     const auto* reply = step.received<AppendEntriesReply>();
+    const bool rejects = reply != nullptr && !reply->success;
     const bool answers_older =
-        reply != nullptr &&
-        (reply->success ? answer.match < peer.prev : reply->rejected_index != peer.prev);
+        rejects ? reply->rejected_index != peer.prev : answer.match < peer.prev;
     if (could && answers_older) return;
     peer.heard_leader = heard.at;
     peer.counted_at = step.server.memory.local_time;

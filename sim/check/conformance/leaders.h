@@ -168,7 +168,9 @@ class LeaderOracle {
         uint64_t epoch;
         LogIndex match;
         uint64_t round;
-        bool only_term;  // to a message of an earlier term: the peer has no later term
+        // It answers a message of an earlier term, or a part of a large one. So it shows only that
+        // the peer runs and has no later term, not that it could make progress.
+        bool only_term;
     };
     bool take_vote(const ServerStep& step, Leader& leader, const AppendEntriesReply& reply);
     WAVETANK_RARE void judge_returned_vote(const ServerShadow& server, const Leader& leader,

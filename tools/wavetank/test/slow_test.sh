@@ -73,12 +73,13 @@ reported() {
 }
 
 # Heartbeats arrive, but entries do not fit into the queue of the link, or wait there for minutes.
-# In the last two scenarios, the follower rejects old heartbeats from that queue meanwhile.
+# In 491 and 709, the follower rejects old heartbeats from that queue meanwhile. In 528, it sends
+# signs of life while one large message arrives. In 2498, it answers old questions about a snapshot.
 entries_held_up() {
-    local number
-    for number in 175 261 491 709; do
-        draw $number >held.textproto
-        "$program" run held.textproto --seed 1 >out 2>err || (($? == 2)) || fail "scenario $number fails"
+    local run # SCENARIO:SEED
+    for run in 175:1 261:1 491:1 528:1 709:1 2498:2; do
+        draw "${run%:*}" >held.textproto
+        "$program" run held.textproto --seed "${run#*:}" >out 2>err || (($? == 2)) || fail "scenario $run fails"
     done
 }
 
