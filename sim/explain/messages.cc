@@ -58,7 +58,7 @@ struct Describe {
         return {SaidKind::Log, entries_words(m.entries) + " " + commit};
     }
     Words operator()(const AppendEntriesReply& m) const {
-        if (m.only_term()) return {SaidKind::Log, phrase("its newer term {}", m.term)};
+        if (m.only_term()) return {SaidKind::Log, phrase("its term {}", m.term)};
         if (m.success && !m.match_index) return {SaidKind::Sign, "an answer to a heartbeat"};
         if (m.success) {
             return {SaidKind::Log, phrase("an acknowledgement of its log up to entry {}{}",

@@ -268,6 +268,16 @@ TEST(Story, TheFirstMessageToAServerWithoutATermIsNotOld) {
     EXPECT_TRUE(steps_of(course, &finding).empty());
 }
 
+// A follower also sends this reply to the leader of its own term, while a large message arrives.
+TEST(Story, DoesNotCallTheTermOfABareReplyNewer) {
+    AppendEntriesReply reply;
+    reply.term = Term(2);
+    Messages messages;
+    messages.on_send(10, ServerId(2), Send(ServerId(1), reply));
+    ASSERT_EQ(messages.all().size(), 1U);
+    EXPECT_EQ(messages.all().front().words, "its term 2");
+}
+
 // A client that is never answered: it asks the same again and again.
 TEST(Story, TellsWhoWaitsSinceWhen) {
     Course course;
