@@ -77,7 +77,7 @@ step_headers() {
 # The parts of the real server and its client that have threads.
 step_tsan() {
     local timed=EventStreamTest.ASlowReaderIsEnded
-    export TSAN_OPTIONS="halt_on_error=1 suppressions='$PWD/.ci/tsan_suppressions'"
+    export TSAN_OPTIONS="halt_on_error=1 history_size=7 suppressions='$PWD/.ci/tsan_suppressions'"
     GTEST_FILTER=-$timed tools/test tsan core_tcp_test \
         core_tcp_client_test core_http_test core_discovery_test tools_relay_test
     echo "NOT RUN  $timed: it must pass 900 kB in 200 ms, and ThreadSanitizer is too slow for that"

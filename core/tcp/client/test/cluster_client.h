@@ -21,11 +21,12 @@ class ClusterClientTest : public testing::Test {
                                  .credentials = credentials_,
                                  .log = [](const std::string&) {}});
     }
-    static ClientSession session(ClientLoop& loop, ClientLoop::Lane& lane, SharedSession& shared) {
+    static ClientSession session(ClientLoop& loop, ClientLoop::Lane& lane, SharedSession& shared,
+                                 Duration request_timeout = seconds(1)) {
         return ClientSession(lane, shared,
                              {.client = lane.id(),
                               .servers = loop.servers_from(0),
-                              .request_timeout = seconds(1),
+                              .request_timeout = request_timeout,
                               .operation_timeout = seconds(30)});
     }
     static bool put(ClientSession& session, const std::string& key, const std::string& value) {

@@ -56,7 +56,8 @@ TEST_F(TlsClusterTest, LargeValuesPassInManyRecords) {
     auto loop = client();
     SharedSession shared;
     loop->add([&](ClientLoop::Lane& lane) {
-        ClientSession mine = session(*loop, lane, shared);
+        // Under a sanitizer, the largest value takes seconds. Resends would add to that work.
+        ClientSession mine = session(*loop, lane, shared, seconds(15));
         for (const std::size_t size : {1U, 100'000U, 4'000'000U}) {
             const std::string value(size, 'v');
             EXPECT_TRUE(put(mine, "large", value));
