@@ -177,7 +177,7 @@ def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
         "reply for each write, and verifies a checksum of each command. etcd does more than both: "
         "it speaks gRPC, and keeps every revision of a key in a database.",
         "Wavetank is faster than libraft with large values, probably because libraft 0.15 "
-        "computes its checksums one byte at a time. Wavetank is slower than libraft if the client "
+        "computes its checksums one byte at a time. Wavetank tends to be slower if the client "
         "sends only one write at a time, because such a write consists mostly of system calls. "
         "Each sync puts Wavetank's thread to sleep twice, while libraft uses the kernel's "
         "asynchronous writes. This difference is largest when many servers share few processors."]
