@@ -20,12 +20,11 @@ list(APPEND long_tests
     "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test swarm_reach figures_page
     ".*bench_smoke" bench_with_servers)
 
-# The long tests that are also slow, and so run only before a release: the largest sweeps, those that
-# build many Rafts, and the last release's own tests. With them, .ci/run would exceed its time on a
-# slow machine.
+# The long tests that are also slow, and so run only before a release: the largest sweeps, and those
+# that build many Rafts. With them, .ci/run would exceed its time on a slow machine.
 set(slow_tests
     swarm_coverage "(ProtoExamples|SickServers).*WithManySeeds.*" "mit_labs_(years|verdicts|mistakes)"
-    job_queue_scenarios "operator_files_.*" "between_backups_.*_log" "release_.*_(examples|plans)" "released\\..*")
+    job_queue_scenarios "operator_files_.*" "between_backups_.*_log" "release_.*_(examples|plans)")
 
 # The targets that only long tests need, besides those in bench/.
 set(targets_of_long_tests
