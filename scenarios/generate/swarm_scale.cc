@@ -49,12 +49,20 @@ void draw_overload(Draws& draws, Setup* setup) {
     workload.backoff = uniform({}, milliseconds(200));
     const Target all{.kind = TargetKind::All};
     const Duration lasts = draws.scaled_time("overload.lasts", {milliseconds(100), {8, 15}});
-    setup->timeline.push_back(
-        {.after = seconds(2),
-         .action = ChangeLinks{.change = LinkChange::Clog, .from = all, .to = all, .lasts = lasts},
-         .label = "step 1"});
+    const Duration period = seconds(1);
+    setup->liveness.throughput_period = period;
     setup->duration = std::min(seconds(8) + lasts * 2, seconds(10));
-    setup->liveness.throughput_period = seconds(1);
+    // An election or a lease can delay the first answer. The fault waits for the period after it.
+    const Duration earliest = seconds(2);
+    setup->timeline = {
+        {.when = Expect{.metric = Metric::OperationsOk, .min = 1},
+         .within = seconds(10),
+         .label = "step 1"},
+        {.at = earliest,
+         .after = period,
+         .action = ChangeLinks{.change = LinkChange::Clog, .from = all, .to = all, .lasts = lasts},
+         .label = "step 2"},
+        {.after = setup->duration - earliest, .label = "step 3"}};
 }
 
 void draw_large_messages(Draws& draws, Setup* setup) {

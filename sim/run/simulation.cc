@@ -264,13 +264,12 @@ void Simulation::Impl::heal() {
     const bool is_calm = can_serve && faults_.ongoing().begun_after(0).empty();
     effects_.end_of_faults(is_calm);
     if (const auto period = setup_.liveness.throughput_period; period && setup_.oracles) {
-        ThroughputRun run{.rate = setup_.workload.rate,
-                          .period = *period,
-                          .end = world_.now(),
-                          .is_calm = is_calm,
-                          .is_owed = setup_.liveness.owed && !setup_.beyond_limit};
-        // The swarm cannot know how long the first election takes.
-        if (setup_.is_from_file) run.first_fault = faults_.ongoing().first_began();
+        const ThroughputRun run{.rate = setup_.workload.rate,
+                                .period = *period,
+                                .first_fault = faults_.ongoing().first_began(),
+                                .end = world_.now(),
+                                .is_calm = is_calm,
+                                .is_owed = setup_.liveness.owed && !setup_.beyond_limit};
         judge_throughput(clients_.history(), run, findings_);
     }
     meter_.stop(can_serve ? nullptr : effects_.cut_short());

@@ -165,6 +165,14 @@ TEST(Swarm, WaitsForASnapshotFullOfRequestIds) {
     EXPECT_GT(record.ended, Instant{} + setup.duration + recovery_limits(setup).caught_up_within);
 }
 
+// In this seed, the first leader waits for a lease, and answers nobody for 1.7 s.
+TEST(Swarm, AnOverloadWaitsForAPeriodOfService) {
+    const wavetank::Setup setup = draw_swarm(656'365'382);
+    ASSERT_TRUE(setup.liveness.throughput_period);
+    ASSERT_GT(setup.options.lease_duration, Duration{});
+    EXPECT_EQ(run_simulation(setup, 656'365'382).verdict, Verdict::Pass);
+}
+
 TEST(Swarm, OptionsAndMembersAreValid) {
     for (uint64_t seed = 0; seed < kSeeds; ++seed) {
         const wavetank::Setup setup = draw_swarm(seed);
