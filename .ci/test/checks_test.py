@@ -178,6 +178,23 @@ class Steps(WithFakeTools):
 
 
 class NothingIsSilent(InFolder):
+    def test_a_run_without_a_digest_is_neither_the_same_nor_different(self):
+        self.write("tools/determinism", (HOME / "tools/determinism").read_text())
+        self.write("tools/lib.sh", 'say() { echo "$*"; }\ndie() { echo "$*"; exit 1; }\n'
+                   "install_packages() { :; }\nbuild() { :; }\n")
+
+        def compare(code, reference, other):
+            for preset, digest in (("release", reference), ("clang-asan", other)):
+                self.write(f"build/{preset}/wavetank",
+                           f'#!/bin/sh\necho "slow 1 {digest * 16}" >"$6"\necho {{}} >"$8"\n')
+            return self.start(code, "tools/determinism", "--quick")
+
+        self.assertIn("the same in all", compare(0, "a", "a"))
+        for reference in "0a":
+            output = compare(2, reference, "0")
+            self.assertIn("scenario slow seed 1 has no digest", output)
+            self.assertNotIn("DIFFERENT", output)
+
     def test_tidy_fails_without_its_tools(self):
         for tool in ("git", "bash"):
             (self.root / "bin" / tool).symlink_to(shutil.which(tool))
