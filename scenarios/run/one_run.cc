@@ -148,8 +148,8 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
             finding->verdict = Verdict::Unknown;
             finding->message =
                 "the first run of this seed differs from the next two, which agree; a goroutine "
-                "may "
-                "have been held up while it filled a cache that outlives a run. Fill it in init()";
+                "may have been held up while it filled a cache that outlives a run. Fill it in "
+                "init()";
         }
     } else if (time_of_new_process) {
         finding = compare_with_new_process(run, stop.event, digests, *time_of_new_process);

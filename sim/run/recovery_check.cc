@@ -63,6 +63,11 @@ void RecoveryCheck::poll() {
     }
     slow_work_.follow(world_, world_.now());
     loops_.follow(!is_hard_);
+    if (world_.now() >= deadline() && loops_.has_delayed() && !is_known(stall())) {
+        // The delay may be the cause, so the phase gets its time again on the scenario's own links.
+        loops_.stop_delaying();
+        entered_ = world_.now();
+    }
     const Instant end = deadline();
     if (world_.now() >= end) return parts_.on_end(with_what_repeats(stall()));
     has_excused_ |= world_.now() >= std::max(entered_, repaired_) + phase_time_;
@@ -280,6 +285,13 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
     what += advice_on_no_leader(world_);
     if (phase_ == Phase::Service) what += service_.value().advice();
     return {std::move(what), std::move(subject)};
+}
+
+bool RecoveryCheck::is_known(const Stall& stall) const {
+    const Stall found = with_what_repeats(stall);
+    return std::ranges::any_of(setup_.known_failures, [&](const KnownFailure& known) {
+        return known.covers(found.rule, found.what);
+    });
 }
 
 // The words of the phase stay in the first line, because known failures match them.

@@ -89,6 +89,7 @@ class RecoveryCheck {
     void write_if_needed();
     Stall stall() const;
     Stall with_what_repeats(Stall stall) const;
+    bool is_known(const Stall& stall) const;
 
     const Parts parts_;
     const Setup setup_ = in_recovery(parts_.setup);
@@ -111,7 +112,7 @@ class RecoveryCheck {
     std::function<void()> end_minority_faults_;
     std::string bare_majority_skipped_ = "the run has ended before";  // why; empty if it has served
     SlowWork slow_work_{setup_.options.election_timeout_min};
-    RetryLoops loops_{setup_, world_, clients_.history()};
+    RetryLoops loops_{setup_, world_};
     bool has_excused_ = false;
     Instant next_write_;        // see write_if_needed
     uint64_t commit_seen_ = 0;  // by its last call

@@ -6,27 +6,19 @@
 
 #include "sim/observe/findings.h"
 #include "sim/run/recovery_time.h"
-#include "sim/run/slow_work.h"
 
 namespace wavetank {
 namespace {
 
 constexpr uint64_t kMessagesPerLook = 128;
 constexpr uint64_t kMessagesOfLoop = 4096;
-// The pieces of a snapshot may all have the same description. So a loop also has more messages than
-// all data would need in pieces of this size, with their answers.
-constexpr uint64_t kPieceBytes = 32;
 constexpr std::size_t kSeenMax = 16;
 constexpr std::size_t kDescriptionBytesMax = 100;
 
-uint64_t last_index_of(const Node& node) {
-    return node.running() ? node.facts().last.value() : 0;
-}
-
 }  // namespace
 
-RetryLoops::RetryLoops(const Setup& setup, World& world, const History& history)
-    : world_(world), history_(history), delay_(setup.options.election_timeout_min / 32) {
+RetryLoops::RetryLoops(const Setup& setup, World& world)
+    : world_(world), delay_(setup.options.election_timeout_min / 32) {
     const RoundTrip trip = slowest_round_trip(setup);
     if (trip.link > delay_ || trip.queue > Duration()) delay_ = {};
     const Capabilities& can = world.node(0).capabilities();
@@ -57,6 +49,7 @@ bool RetryLoops::has_new_message(Pair& pair) const {
 
 void RetryLoops::set_delayed(Pair& pair, bool delayed) {
     if (delay_ == Duration() || std::exchange(pair.is_delayed, delayed) == delayed) return;
+    has_delayed_ |= delayed;
     Network& network = world_.network();
     for (const Network::Direction link : {pair.link, {pair.link.to, pair.link.from}}) {
         const Duration distance = network.distance(link);
@@ -78,6 +71,13 @@ void RetryLoops::start_again(Pair& pair) {
 
 void RetryLoops::start_again() {
     for (Pair& pair : pairs_) start_again(pair);
+    has_delayed_ = has_stopped_ = false;
+}
+
+void RetryLoops::stop_delaying() {
+    for (Pair& pair : pairs_) set_delayed(pair, false);
+    has_delayed_ = false;
+    has_stopped_ = true;
 }
 
 void RetryLoops::follow(bool may_delay) {
@@ -89,13 +89,9 @@ void RetryLoops::follow(bool may_delay) {
         if (std::exchange(pair.progress, progress) != progress || has_new_message(pair)) {
             start_again(pair);
         } else if (!pair.is_loop && sent - pair.at_change >= kMessagesOfLoop) {
-            const uint64_t pieces = written_bytes(history_) / kPieceBytes;
-            // A leader may look for the end of a follower's log one entry at a time.
-            const uint64_t entries = std::max(last_index_of(world_.node(pair.link.from)),
-                                              last_index_of(world_.node(pair.link.to)));
-            pair.is_loop = sent - pair.at_change >= kMessagesOfLoop + 2 * pieces + 4 * entries;
+            pair.is_loop = true;
             // Without descriptions, nothing shows that the messages repeat.
-            set_delayed(pair, pair.is_loop && may_delay && !pair.seen.contains(""));
+            set_delayed(pair, may_delay && !has_stopped_ && !pair.seen.contains(""));
         }
     }
 }

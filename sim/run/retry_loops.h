@@ -3,7 +3,9 @@
 //
 // A loop alone proves nothing: a correct Raft may poll until one of its own timers ends. So it does
 // not fail the run. Its link gets a delay far below the election timeout instead, until something
-// changes, and the run reaches the same deadline in a small part of the events.
+// changes, and the run reaches the same deadline in a small part of the events. The loop may be
+// real work, such as a snapshot in many pieces. So a deadline that passes after a delay proves
+// nothing.
 #pragma once
 
 #include <array>
@@ -12,7 +14,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/record/history.h"
 #include "sim/setup/setup.h"
 #include "sim/world/world.h"
 
@@ -20,13 +21,17 @@ namespace wavetank {
 
 class RetryLoops {
  public:
-    // `world` and `history` must outlive this object.
-    RetryLoops(const Setup& setup, World& world, const History& history);
+    // `world` must outlive this object.
+    RetryLoops(const Setup& setup, World& world);
 
     // The cluster has made progress, so no earlier message counts.
     void start_again();
     // To be called often. Without `may_delay` it changes nothing in the world.
     void follow(bool may_delay);
+    // Since `start_again`.
+    bool has_delayed() const { return has_delayed_; }
+    // Ends all delays. There are no new ones until `start_again`.
+    void stop_delaying();
     // The longest loop with a server that is behind; empty if there is none.
     std::string words() const;
 
@@ -49,9 +54,10 @@ class RetryLoops {
     void set_delayed(Pair& pair, bool delayed);
 
     World& world_;
-    const History& history_;
     Duration delay_;  // zero: the links are slow enough
     std::vector<Pair> pairs_;
+    bool has_delayed_ = false;
+    bool has_stopped_ = false;
 };
 
 }  // namespace wavetank

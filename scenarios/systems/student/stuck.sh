@@ -20,8 +20,9 @@ retry_loop() {
     ends 1 "${run[@]}"
     unwrap
     says 'without progress: server 1 repeats Piece\{0\}, and server 3 answers Piece\{0\}'
-    says '\(event [0-9]{1,5}\)'
-    ends 0 "${run[@]}" --known-failure 'liveness: the members did not become equal within 20s: 1 behind'
+    # Only a failure that is not known is confirmed without the delay.
+    ends 0 "${run[@]}" --known-failure 'liveness: the members did not become equal within 20s: 1 behind' --json result.json
+    grep -Eq '"events": ?[0-9]{1,5}\b' result.json || fail 'the loop was not delayed'
     ends 0 "${run[@]}" --known-failure 'progress: is there a loop?'
     # A written bound is judged on the scenario's own links.
     ends 1 "${run[@]}" --set liveness.caught_up_within=6s
@@ -29,9 +30,7 @@ retry_loop() {
 
     RETRIES=timer ends 0 "${run[@]}"
     RETRIES=pieces ends 0 "${run[@]}"
-    RETRIES=data ends 0 "${run[@]}" --set clients.value_bytes=40000
-    # A leader may need a round trip for each entry of its log, also for reads.
-    RETRIES=late ends 0 "${run[@]}" --set duration=4s --set 'clients={ count: 8 think { constant: "1ms" } mix { get: 1 } }'
+    RETRIES=data ends 0 "${run[@]}"
 }
 
 refused_request() {

@@ -3,8 +3,7 @@
  *   nothing   it asks for ever
  *   timer     correct: the twelfth second
  *   pieces    correct: 60,000 pieces, whose descriptions have their numbers
- *   data      correct: 20,000 pieces that all have the same description
- *   late      correct: the same, but it begins in the fourth second */
+ *   data      correct: 20,000 pieces that all have the same description */
 #define wavetank_create raft_create
 #define wavetank_describe raft_describe
 #define wavetank_receive raft_receive
@@ -41,8 +40,6 @@ void wavetank_wake(void* me) {
     asking_server* s = me;
     if (s->is_served) {
         raft_wake(me);
-    } else if (waits_for("late") && wt_now(s->raft.host) - s->began < 4000000000) {
-        wt_wake_at(s->raft.host, s->began + 4000000000);
     } else if (!s->is_asking) {
         s->is_asking = 1;
         wt_send(s->raft.host, 1, &s->pieces, sizeof s->pieces);
@@ -63,7 +60,7 @@ void wavetank_receive(void* me, uint32_t from, wt_bytes bytes) {
     ++s->pieces;
     s->is_served = (waits_for("timer") && wt_now(host) - s->began > 12000000000) ||
                    (waits_for("pieces") && s->pieces == 60000) ||
-                   ((waits_for("data") || waits_for("late")) && s->pieces == 20000);
+                   (waits_for("data") && s->pieces == 20000);
     if (!s->is_served) wt_send(host, from, &s->pieces, sizeof s->pieces);
 }
 
