@@ -19,6 +19,9 @@ foreach(kind programs interface texts simulator servers shop)
     add_test(NAME release_${kind} COMMAND ${check} --kind ${kind})
     set_tests_properties(release_${kind} PROPERTIES TIMEOUT 900)
 endforeach()
+add_test(NAME release_version COMMAND sh -c [[
+    test "$("$0" --version | grep -c 'with unreleased changes, commit')" = "$(grep -c '^## Unreleased' "$1")"
+    ]] $<TARGET_FILE:wavetank> ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
 
 # The newest release's own tests, as released.NAME. The build finds those that differ from today's.
 option(WAVETANK_RELEASED_TESTS "Also run the tests of the newest release; needs its commit in git" OFF)

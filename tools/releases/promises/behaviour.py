@@ -5,11 +5,11 @@ import os
 import re
 import shutil
 import subprocess
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from functools import cache, partial
 from pathlib import Path
 
-from promises.build import PATIENCE_SECONDS, RELEASES, Build, Release, need, releases
+from promises.build import PATIENCE_SECONDS, RELEASES, Build, need, promised, releases
 from promises.open_data import Check
 from promises.servers import free_port
 from promises.user_files import compile_project, install
@@ -18,7 +18,6 @@ CASES = RELEASES / "test"
 GROUPS = ("simulator", "servers", "shop")
 FILES_OF = "b4c874ca"  # the release whose scenario files the cases use
 MORE = "has "  # a later build may print more lines that begin with this
-PRINTED: dict[tuple[Build, str], list[str]] = {}  # a case runs once for all releases
 
 
 def ports() -> dict[str, str]:
@@ -63,44 +62,33 @@ class Cases:
         return text.splitlines()
 
 
-def record_behaviour(build: Build, work: Path) -> dict[str, list[str]]:
-    groups = [Cases(build, group, work) for group in GROUPS]
-    return {name: cases.lines_of(name) for cases in groups for name in cases.names}
-
-
-def restored(release: Release) -> dict[str, list[str]]:
-    """The cases in which a release broke an earlier one, with what they print again."""
-    path = release.folder / "restored_behaviour.txt"
-    parts = re.split(r"^## (\w+)\n", path.read_text() if path.exists() else "", flags=re.MULTILINE)
-    return {name: text.strip().splitlines() for name, text in zip(parts[1::2], parts[2::2])}
-
-
-def compare(lines_of: Callable[[], list[str]], pinned: list[str],
-            instead: list[str] | None) -> None:
+def compare(cases: Cases, name: str, pinned: list[str] | None) -> list[str]:
+    """Requires the pinned lines, if the case has any, and returns all that it prints."""
     def fixed(lines: list[str]) -> list[str]:
         return [line for line in lines if not line.startswith(MORE)]
 
-    seen = lines_of()
-    wrong = list(difflib.unified_diff(instead or fixed(pinned), fixed(seen), "release", "now",
-                                      lineterm=""))
-    wrong += [f"-{line}" for line in pinned if line.startswith(MORE) and line not in seen]
-    need(not wrong, "\n".join(wrong))
+    seen = cases.lines_of(name)
+    if pinned is not None:
+        wrong = list(difflib.unified_diff(fixed(pinned), fixed(seen), "pinned", "now", lineterm=""))
+        wrong += [f"-{line}" for line in pinned if line.startswith(MORE) and line not in seen]
+        need(not wrong, "\n".join([f"case_{name}:", *wrong]))
+    return seen
 
 
-def behaviour_checks(group: str, build: Build, release: Release, work: Path) -> Iterator[Check]:
-    if "behaviour" not in release.pins():
-        return
-    pinned, instead = release.pins()["behaviour"], restored(release)
-    cases = cache(partial(Cases, build, group, work))
+def record_behaviour(build: Build, work: Path) -> dict[str, list[str]]:
+    pinned, groups = promised("behaviour"), [Cases(build, group, work) for group in GROUPS]
+    return pinned | {name: compare(cases, name, pinned.get(name))
+                     for cases in groups for name in cases.names}
 
-    def lines_of(name: str) -> list[str]:
-        if (build, name) not in PRINTED:
-            PRINTED[build, name] = cases().lines_of(name)
-        return PRINTED[build, name]
 
-    known = {name for each in GROUPS for name in names_of(each)}
-    yield "no pinned case is gone", lambda: need(known >= {*pinned, *instead},
-                                                 f"gone: {({*pinned, *instead} - known)}")
+def behaviour_checks(group: str, build: Build, work: Path) -> Iterator[Check]:
+    pinned, cases = promised("behaviour"), cache(partial(Cases, build, group, work))
+    gone = pinned.keys() - {name for each in GROUPS for name in names_of(each)}
+    yield "no pinned case is gone", lambda: need(not gone, f"gone: {gone}")
+
+    def check(name: str) -> None:
+        compare(cases(), name, pinned[name])
+
     for name in names_of(group):
-        if name in pinned:  # the others are younger than the release
-            yield name, partial(compare, partial(lines_of, name), pinned[name], instead.get(name))
+        if name in pinned:  # the others are younger than the last release
+            yield name, partial(check, name)

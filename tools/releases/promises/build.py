@@ -107,6 +107,11 @@ def releases(folder: Path = RELEASES) -> list[Release]:
     return sorted(found, key=lambda release: release.date)
 
 
+def promised(part: str) -> dict[str, Any]:
+    """What all releases together promise of `interface` or `behaviour`."""
+    return dict(json.loads((RELEASES / f"{part}.json").read_text()))
+
+
 def extract(archive: tarfile.TarFile, target: Path) -> None:
     # Newer versions of Python ask for a filter; older ones have none.
     setattr(archive, "extraction_filter", getattr(tarfile, "data_filter", None))

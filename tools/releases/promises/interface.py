@@ -1,18 +1,16 @@
 """What scripts rely on: commands, options, exit codes, routes, metrics and the fields of reports.
 
 All of it is observed by using the programs, and written down as facts: a subject and its value.
-A later build must give every subject of every release, with the value of the latest release.
+A later build must give every fact of interface.json, to which each release adds its new ones.
 """
 
-import functools
 import json
 import re
-import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from xml.etree import ElementTree
 
-from promises.build import Build, Release, attempt, need, releases, run
+from promises.build import Build, attempt, need, promised, run
 from promises.make_data import APPLICATIONS, NEVER, start_new, store_bench
 from promises.open_data import Check
 from promises.schemas import schema_facts
@@ -174,46 +172,27 @@ def server_facts(build: Build, work: Path) -> Facts:
             yield from route_facts(servers, APPLICATION_REQUESTS)
 
 
-def observe(build: Build, work: Path, wanted: dict[str, str] | None = None) -> dict[str, str]:
+def observe(build: Build, work: Path, wanted: dict[str, str]) -> dict[str, str]:
     """`wanted` has subjects to look for, even if the help no longer shows them."""
     programs = [build.wavetank, build.folder / "wavetank_server",
                 *map(build.application, APPLICATIONS)]
     facts = schema_facts(build.source)
     for program in filter(Path.exists, programs):
-        facts.update(option_facts(program, wanted or {}))
+        facts.update(option_facts(program, wanted))
     facts.update(simulator_facts(build, work))
     facts.update(server_facts(build, work))
     return dict(sorted(facts.items()))
 
 
-def promised(release: Release) -> dict[str, str]:
-    """The facts of this release, except where a later one disagrees: the later one stands."""
-    facts: dict[str, str] = release.pins()["interface"]
-    for later in releases():
-        if later.date > release.date:
-            newer = later.pins()["interface"]
-            # A request that has another status now has another answer, too.
-            changed = tuple(f"{subject} answer" for subject, value in facts.items()
-                            if newer.get(subject, value) != value)
-            facts = {subject: newer.get(subject, value) for subject, value in facts.items()
-                     if not subject.startswith(changed)}
-    return facts
-
-
-@functools.cache
-def observed(build: Build) -> dict[str, str]:
-    """Once for all releases, because it starts thousands of programs."""
-    with tempfile.TemporaryDirectory() as work:
-        return observe(build, Path(work), dict(fact for one in releases()
-                                               for fact in promised(one).items()))
-
-
-def compare_interface(build: Build, release: Release) -> None:
-    facts, now = promised(release), observed(build)
+def compare_interface(build: Build, work: Path) -> dict[str, str]:
+    """Requires each promised fact, and returns all facts of the build."""
+    facts = promised("interface")
+    now = observe(build, work, facts)
     wrong = [f"{subject}: was {value!r}, is {now.get(subject)!r}"
              for subject, value in facts.items() if now.get(subject) != value]
     need(not wrong, "\n".join(wrong))
+    return now
 
 
-def interface_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    yield f"{len(promised(release))} facts", lambda: compare_interface(build, release)
+def interface_checks(build: Build, work: Path) -> Iterator[Check]:
+    yield f"{len(promised('interface'))} facts", lambda: compare_interface(build, work)

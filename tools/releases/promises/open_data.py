@@ -13,7 +13,7 @@ from promises.build import Build, Release, attempt, need, run
 from promises.make_data import NUMBERS, Expected
 from promises.servers import Servers
 
-Check = tuple[str, Callable[[], None]]
+Check = tuple[str, Callable[[], object]]
 
 
 def compare_values(servers: Servers, server: int, expected: Expected) -> None:

@@ -7,6 +7,12 @@ set(wavetank_build_type "${CMAKE_BUILD_TYPE} (${build_flags})")
 if(WAVETANK_SANITIZE)
     string(APPEND wavetank_build_type " with ${WAVETANK_SANITIZE} sanitizer")
 endif()
+# Programs read the version as three numbers, so a build between releases says so here.
+file(STRINGS ${PROJECT_SOURCE_DIR}/CHANGELOG.md unreleased REGEX "^## Unreleased")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
+if(unreleased)
+    string(APPEND wavetank_build_type " with unreleased changes")
+endif()
 set(wavetank_commit "unknown")
 find_package(Git QUIET)
 if(GIT_FOUND)
@@ -32,4 +38,6 @@ wavetank_layer(NAME tools/wavetank/base
             report_stand_ins.cc subcommand.cc
     DEPS core/application core/base core/config core/process
     LIBS fmt::fmt Boost::program_options)
+# Each commit changes this file's constants, and must not compile the whole layer again.
+set_source_files_properties(build_info.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(wavetank_tools_wavetank_base PRIVATE ${PROJECT_BINARY_DIR}/generated)
