@@ -116,6 +116,6 @@ foreach(patch ${mutant_patches})
 endforeach()
 
 add_test(NAME mutants_fit COMMAND ${CMAKE_SOURCE_DIR}/tools/mutants --check)
-add_test(NAME swarm_reach COMMAND python3 -B -m unittest swarm_reach.reach_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/tools)
+add_test(NAME mutants_story_rules COMMAND python3 -B ${CMAKE_SOURCE_DIR}/tools/story_rules_test.py)
 add_test(NAME mutants COMMAND ${CMAKE_SOURCE_DIR}/tools/mutants --quick --build ${CMAKE_BINARY_DIR})
 set_tests_properties(mutants PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL ON)

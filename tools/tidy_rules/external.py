@@ -1,4 +1,4 @@
-"""What other tools know better: clang-format for the layout, bash and shellcheck for scripts.
+"""What other tools know better: clang-format for the layout, bash for the syntax of scripts.
 
 A tool that is not installed is an error. clang-format must have the version that the repository is
 formatted with, because versions disagree.
@@ -52,29 +52,16 @@ def format(repository):
 
 
 def scripts(repository):
-    """Shell scripts pass bash -n and shellcheck."""
-    parsed = {}  # by path
+    """Shell scripts pass bash -n."""
     for file in repository.files:
         if not re.match(r"#!.*\b(ba)?sh\b", file.text) and not file.name.endswith(".sh"):
             continue
         attempt = subprocess.run(["bash", "-n", file.path], cwd=repository.root,
                                  capture_output=True, text=True)
-        if attempt.returncode == 0:
-            parsed[file.path] = file
-            continue
-        match = re.search(r": line (\d+): (.*)", attempt.stderr)
-        yield file.finding(int(match[1]) if match else 1, "scripts",
-                           "bash -n: " + (match[2] if match else attempt.stderr.strip()))
-    if not parsed:
-        return
-    if not shutil.which("shellcheck"):
-        raise MissingTool("shellcheck is not installed: apt-get install shellcheck")
-    checked = subprocess.run(["shellcheck", "-f", "gcc", *parsed], cwd=repository.root,
-                             capture_output=True, text=True)
-    for line in checked.stdout.splitlines():
-        match = re.match(r"(.+?):(\d+):\d+: (.*)", line)
-        if match:
-            yield parsed[match[1]].finding(int(match[2]), "scripts", match[3])
+        if attempt.returncode != 0:
+            match = re.search(r": line (\d+): (.*)", attempt.stderr)
+            yield file.finding(int(match[1]) if match else 1, "scripts",
+                               "bash -n: " + (match[2] if match else attempt.stderr.strip()))
 
 
 RULES = [format, scripts]

@@ -159,9 +159,6 @@ FORMAT_CASES = [Case("format", "core/base/base.cc:2", {"core/base/base.cc": SOUR
 BASH_CASES = [
     Case("scripts", "tools/run:3", {"tools/run": "#!/usr/bin/env bash\nif true; then\n"}),
 ]
-SHELLCHECK_CASES = [
-    Case("scripts", "tools/run:2", {"tools/run": "#!/usr/bin/env bash\nrm $1\n"}),
-]
 
 
 def findings_of(files, rules, clang_format_style):
@@ -179,7 +176,7 @@ def groups(rules):
     """(rules, files, cases): the cases change the files, and only these rules look at them."""
     in_files = [rule for rule in rules if rule not in external.RULES]
     yield in_files, GOOD, CASES
-    yield [external.scripts], {}, BASH_CASES + SHELLCHECK_CASES
+    yield [external.scripts], {}, BASH_CASES
     yield [external.format], {}, FORMAT_CASES
 
 

@@ -17,7 +17,7 @@ list(APPEND long_tests
     "released.*" "release_[^8].*" "release_82b04be_(scenarios|plans)")
 # Tests of the project's own scripts and benchmarks.
 list(APPEND long_tests
-    "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test swarm_reach figures_page
+    "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test mutants_story_rules figures_page
     ".*bench_smoke" bench_with_servers)
 
 # The long tests that are also slow, and so run only before a release: the largest sweeps, and those
