@@ -11,7 +11,6 @@ import tempfile
 from collections.abc import Sequence
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RELEASE, RELEASE_COMMIT = "0.6.0", "872f77b6"
 SCENARIOS = 500
 CASES = "^simulation/servers:5/"
 

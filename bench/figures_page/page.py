@@ -4,7 +4,6 @@ import pathlib
 import re
 
 from .noise import PERCENT_MAX
-from .older import RELEASE
 
 TITLES = {
     "cluster": "Throughput of real servers",
@@ -12,7 +11,6 @@ TITLES = {
     "costs": "Memory, and the cost of recording",
     "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
-    "gains": f"Beside release {RELEASE}",
     "upstream": "Bugs of other Rafts caught",
     "bugs": '<a id="known-bugs-caught"></a>Planted bugs caught',
 }
@@ -31,6 +29,9 @@ Each speed, latency and memory size is the median of several measurements, its *
 servers are started anew for each repeat. They share one machine and one disk with their clients,
 which slows down large clusters. Compare figures only within one section, because the machine's
 speed drifts, and the sections use different clients and warm-ups.
+
+Each section ends with the commit on which it was measured. A section is measured again only when
+the code that it measures has changed, so the sections can be from different commits.
 
 Speeds are measured in periods, called *rounds*. A round is done again if other programs have used
 over {PERCENT_MAX} % of the processors meanwhile, or if the host has taken that much time from the

@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from . import gains, noise, results, sections
+from . import noise, results, sections
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -162,21 +162,6 @@ def simulator(run: Run) -> Section:
     return sections.simulator(speeds, run.rounds, origin("simulator", run, libraft_version()))
 
 
-def beside_release(run: Run) -> Section:
-    try:
-        builds = gains.build_all(run.quick)
-        speeds = gains.simulator(builds, run.rounds, run.quick)
-    except subprocess.CalledProcessError as error:
-        raise Failed(f"{error}\n{error.stderr or ''}") from error
-    # All builds get the load of this tree, so their latencies have the same meaning.
-    systems = ",".join(f"build{i}={folder / 'wavetank'}" for i, folder in enumerate(builds))
-    measured = throughput([PROGRAMS / "wavetank_compare", "--systems", systems],
-                          [gains.QUICK_PLAN] if run.quick else run.plans(gains.PLAN), run)
-    if problems := sections.problems_of(measured):
-        raise Failed("\n".join(["the latencies could not be measured", *problems]))
-    return sections.gains(speeds + gains.latencies(measured), run.rounds, origin("gains", run))
-
-
 def upstream(run: Run) -> Section:
     options = [QUICK_UPSTREAM_BUG] if run.quick else ["--controls", str(CONTROL_SEEDS)]
     file = measure([ROOT / "bench/upstream/hunt", *options, "--out", run.folder, "--json"],
@@ -209,7 +194,6 @@ PARTS = {
     "costs": Part(costs, ["cluster_load"]),
     "prediction": Part(prediction),
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
-    "gains": Part(beside_release, ["wavetank_compare"], ["bench/compare/packages"]),
     "upstream": Part(upstream, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),
 }

@@ -5,9 +5,7 @@ import textwrap
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
-from .gains import Gain
 from .noise import Refused, Rounds, change, figure
-from .older import RELEASE
 from .results import Bug, Cell, Hunt, Repeats, Speed, Throughput, problem_of
 
 OURS = "wavetank"
@@ -259,25 +257,6 @@ def simulator(speeds: Sequence[Speed], rounds: Rounds, origin: str) -> Section:
         "at a time, while Wavetank has eight clients and shorter latencies. So a simulated second "
         "holds many more messages in Wavetank.",
         rounds.check(speed.messages for speed in speeds), origin], True)
-
-
-# --- Beside a release ---
-
-def gains(measured: Sequence[Gain], rounds: Rounds, origin: str) -> Section:
-    rows = [[gain.what, *(figure(*values) for values in gain.rounds[:2]),
-             ratio_text(gain.ratios(1)), ratio_text(gain.ratios(2)) if gain.rounds[2:] else ""]
-            for gain in measured]
-    return section([
-        f"This section compares the present version with release {RELEASE}. The builds run one "
-        "after another, and this is done several times. Each time gives a *ratio* between the "
-        "builds, and the table has the median. A ratio is above 1 where this version is better, "
-        "and bold where it is worse. The last column is for the build of `tools/tuned`, which "
-        "uses profile-guided optimization.",
-        table(["metric", RELEASE, "this version", "ratio", "ratio, tuned"], rows, 1),
-        f"All builds run the scenario files that the swarm of {RELEASE} prints for its first "
-        "seeds. The cases with `servers:5` are those of `wavetank_bench`. "
-        "The real servers of all builds get the same load of 200 B messages.",
-        rounds.check(values for gain in measured for values in gain.rounds), origin], True)
 
 
 # --- Planted bugs ---

@@ -18,7 +18,7 @@ BENCH = pathlib.Path(__file__).resolve().parent.parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(BENCH))
 
-from figures_page import gains, noise, older, page, parts, results, sections  # noqa: E402
+from figures_page import noise, page, parts, results, sections  # noqa: E402
 
 SAMPLE = {"table_title": "Count", "system": "wavetank", "servers": 3, "messages": 100,
           "payload_bytes": 4, "concurrency": 1, "repeat": 1, "acknowledged": 100, "failed": 0,
@@ -191,30 +191,6 @@ class OtherSections(WithFolder):
                           output.getvalue())
 
 
-class Gains(WithFolder):
-    def test_the_release_is_the_last_one(self):
-        pins = sorted(BENCH.parent.glob("tools/releases/*/release.json"),
-                      key=lambda file: json.loads(file.read_text())["date"])
-        # The newest pin may be that of this tree.
-        self.assertIn(older.RELEASE, [file.parent.name for file in pins[-2:]])
-
-    def test_a_ratio_compares_the_turns_of_each_round(self):
-        runs = [gains.Gain("runs", [[100, 200, 400], [50, 400, 200], [200, 400, 800]])]
-        self.assertIn("| 200 | 200 | **0.50** | 2.00 |", sections.gains(runs, LENIENT, "").text)
-        self.assertRaises(noise.Refused, sections.gains, runs, STRICT, "")
-
-    def test_a_lower_latency_is_a_gain(self):
-        measured = self.read({"system": "old", "rate": 1000, "p99_ns": 3e6}, {"rate": 1000})
-        text = sections.gains(gains.latencies(measured), LENIENT, "").text
-        self.assertIn("at 1,000 messages/s, p99 in µs | 3,000 | 2,000 | 1.50 |  |", text)
-
-    def test_a_failed_measurement_gives_no_latency(self):
-        for sample in [{"failed": 1}, {"problem": "no leader"}]:
-            with (mock.patch.object(parts, "gains"), self.assertRaises(parts.Failed),
-                  mock.patch.object(parts, "throughput", return_value=self.read(sample))):
-                parts.beside_release(parts.Run(self.folder, True, LENIENT))
-
-
 class Noise(WithFolder):
     def test_a_wider_spread_gives_fewer_digits(self):
         for text, repeats in {"71,400": [71_300, 71_432, 71_500], "1.0": [0.9, 1.04, 1.2],
@@ -330,13 +306,12 @@ class Command(WithFolder):
         self.figures("cluster", tries=[{"acknowledged": 200}])
         self.assertEqual(self.readme.read_text(), before.replace("1,000", "2,000"))
 
-    def test_gains_and_trials_stay_off_the_page_and_the_readme(self):
-        for words in ["gains"], ["--quick"], ["--page", str(self.folder / "other.md")]:
+    def test_trials_stay_off_the_page_and_the_readme(self):
+        for words in ["--quick"], ["--page", str(self.folder / "other.md")]:
             self.assertEqual(self.figures(*words), 0)
         self.assertEqual(self.readme.read_text(), self.README)
         self.assertFalse(self.page.exists())
-        self.assertIn("gains", page.read(self.folder / "out/figures/gains.md"))
-        self.assertNotIn("gains", page.read(self.folder / "other.md"))
+        self.assertIn("cluster", page.read(self.folder / "other.md"))
 
     def test_a_readme_without_markers_is_refused_before_the_build(self):
         self.readme.write_text("mine")

@@ -102,8 +102,7 @@ class Bench(unittest.TestCase):
         self.assertRegex(section.text, r"\| 30 messages \| \d")
 
     def test_the_rounds_of_the_figures_are_valid_plans(self):
-        for plan in [*parts.CLUSTER_PLANS, "bench/compare/figures.textproto", parts.gains.PLAN,
-                     parts.QUICK_PLAN]:
+        for plan in [*parts.CLUSTER_PLANS, "bench/compare/figures.textproto", parts.QUICK_PLAN]:
             rounds = parts.rounds_of((parts.ROOT / plan).read_text())
             for text in rounds[0], rounds[-1]:
                 (self.folder / "round").write_text(text)
