@@ -13,14 +13,15 @@ first_seed=${WAVETANK_CI_SEED:-$((SRANDOM % 2000000000 + 2000000))}
 
 # What .ci/run does for each change, what .ci/full does after that, and what --long adds.
 # shellcheck disable=SC2034
-each_change=(packages lint release long-tests budget readme)
+each_change=(packages lint-patch release long-tests budget readme)
 # shellcheck disable=SC2034
-before_a_release=(page mutants-quick sanitizers tsan slow real torture rolling-upgrade go mutants habits upstream
-    fuzz determinism package hunt)
+before_a_release=(lint workflows page mutants-quick sanitizers tsan slow real torture rolling-upgrade go mutants
+    habits upstream fuzz determinism package hunt)
 # shellcheck disable=SC2034
 between_releases=(headers real-bugs clang asan-ubsan newest compile-all)
 
 due=() # the steps of this run
+remarks='^(NOT RUN|SEED|REPORT) ' # the lines of a log that the summary and the table repeat
 
 is_long() { [[ $form == long ]]; }
 tell_seed() { echo "SEED     $first_seed; to repeat this search: WAVETANK_CI_SEED=$first_seed .ci/full $1"; }
@@ -35,12 +36,21 @@ step_packages() {
     tools/dependencies/need cargo-clippy rust-clippy
 }
 
-step_lint() {
-    local which=(--new)
-    is_long || which+=(--changed)
+lint() {
     install_packages
     cmake --preset release --log-level=WARNING
-    tools/lint "${which[@]}" --jobs "$(jobs_number)"
+    tools/lint --new "$@" --jobs "$(jobs_number)"
+}
+# The patch is what origin/main lacks, and at least the last commit.
+step_lint-patch() { lint --since "$(git merge-base HEAD~ origin/main 2>/dev/null || echo HEAD~)"; }
+step_lint() {
+    if is_long; then lint; else lint --changed; fi
+}
+
+step_workflows() {
+    local folder=$PWD/build/actionlint
+    [[ -x $folder/bin/actionlint ]] || micromamba create -y -q -p "$folder" --override-channels -c conda-forge actionlint
+    "$folder/bin/actionlint" .github/workflows/*.yml tools/examples/ci/github.yml
 }
 
 # The longest come first, so that all processors have work until the end.
@@ -84,13 +94,13 @@ step_tsan() {
     echo "NOT RUN  $timed: it must pass 900 kB in 200 ms, and ThreadSanitizer is too slow for that"
 }
 
-# The slow test `mutants` is the step mutants-quick.
+# The step mutants-quick has the slow test `mutants`, and the step package has the one that reads the manual.
 step_slow() {
     local results=$PWD/build/release/ctest-slow.xml
     install_packages_of tools/packages tools/packages_for_tests tools/packages_for_hosts tools/slurm/packages \
         scenarios/systems/packages
     build release
-    ctest --test-dir build/release -j "$(jobs_number)" -L slow -E '^mutants$' --no-tests=error \
+    ctest --test-dir build/release -j "$(jobs_number)" -L slow -E '^(mutants|install_package)$' --no-tests=error \
         --output-on-failure --output-junit "$results"
     tools/cmake/tests_not_run "$results"
 }
@@ -180,14 +190,14 @@ step_fuzz() {
 # of the usual one.
 step_package() {
     local preset
+    install_packages
+    build release wavetank wavetank_library
+    ctest --test-dir build/release -R '^install_package$' --no-tests=error --output-on-failure
     if ! is_long; then
-        install_packages
-        build release wavetank wavetank_library
         tools/cmake/test/bare_debian build/release
         return
     fi
     tools/tuned wavetank_library
-    build release wavetank
     for preset in release tuned; do
         "build/$preset/wavetank" run scenarios/library --seeds 1..2 --quiet --digests "$logs/library-$preset"
         "build/$preset/wavetank" run --swarm --seeds 1..1000 --quiet --digests "$logs/swarm-$preset"
@@ -254,11 +264,11 @@ run_step() {
     fi
 }
 
-# summary NAME: the seed of the step, the tests that it did not run, and ctest's summary if it has run ctest.
+# summary NAME: the remarks of the step, and ctest's summary if it has run ctest.
 summary() {
-    grep -q -e '^NOT RUN ' -e '^SEED ' -e '% tests passed,' "$logs/$1.log" || return 0
+    grep -qE -e "$remarks" -e '% tests passed,' "$logs/$1.log" || return 0
     say_when "summary of $1"
-    sed -nE '/^(NOT RUN|SEED) /p' "$logs/$1.log"
+    sed -nE "/$remarks/p" "$logs/$1.log"
     sed -n '/% tests passed,/,/^Total Test time/p' "$logs/$1.log"
 }
 

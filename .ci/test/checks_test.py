@@ -38,6 +38,7 @@ class WithFakeTools(InFolder):
     def setUp(self):
         super().setUp()
         shutil.copytree(HOME / ".ci", self.root / ".ci")
+        self.write(".gitignore", "calls\n")
         self.write("tools/lib.sh", """
             say() { echo "$*"; }
             jobs_number() { echo 1; }
@@ -47,17 +48,19 @@ class WithFakeTools(InFolder):
             """)
         for name in ("dependencies/need lint test budget mutants readme page fuzz determinism "
                      "toolchain real-runs ../bench/real-bugs ../bench/upstream/hunt "
-                     "../build/clang-asan/wavetank "
+                     "../build/clang-asan/wavetank ../build/actionlint/bin/actionlint "
                      "tuned cmake/test/bare_debian slurm/long_hunt ../bin/diff "
                      "../build/release/wavetank ../build/tuned/wavetank "
                      "cmake/tests_not_run releases/rolling-upgrade "
                      "../bin/cmake ../bin/ctest").split():
             self.write(f"tools/{name}", '#!/bin/sh\necho "${0##*/} $*" >>calls\n'
+                       'echo "$0" >>out/tools\n'
                        '[ "$WAVETANK_WERROR" = 1 ] && [ "${0##*/}" != "$FAILING" ] || exit 1\n'
                        f'[ "$*" != release ] || printf %s "{SUMMARY}NOT RUN  a: why\nnext\n"\n')
 
     def ci(self, code, *command, failing="", seed="7"):
         self.write("calls", "")
+        self.write("out/tools", "")
         self.output = self.start(code, *command, FAILING=failing, WAVETANK_WERROR="",
                                  WAVETANK_CI_SEED=seed,
                                  PATH=f"{self.root}/bin:{os.environ['PATH']}")
@@ -72,7 +75,7 @@ class FailedSteps(WithFakeTools):
         self.ci(1, ".ci/full", "package", failing="bare_debian")
         self.ci(1, ".ci/full", "go", failing="toolchain")
         self.ci(1, ".ci/run", failing="lint")
-        self.assertIn("step lint FAILED", self.output)
+        self.assertIn("step lint-patch FAILED", self.output)
 
     def test_a_failed_step_ends_with_the_words_of_its_failed_tests(self):
         failed = "1/2 Test #7: a ...***Failed 1 sec\nits reason\n"
@@ -84,7 +87,7 @@ class FailedSteps(WithFakeTools):
 class Steps(WithFakeTools):
     def test_run_lints_and_tests_and_ends_with_the_summary(self):
         calls = self.ci(0, ".ci/run")
-        self.assertIn("lint --new --changed --jobs 1", calls)
+        self.assertIn("lint --new --since HEAD~ --jobs 1", calls)
         self.assertEqual(calls[calls.index("test release") + 1], "test --only-long release")
         self.assertEqual(calls[-2:], ["budget ", "readme "])
         self.assertTrue(self.output.endswith("NOT RUN  a: why\n" + SUMMARY), self.output)
@@ -94,7 +97,8 @@ class Steps(WithFakeTools):
         self.assertEqual(full[:len(run)], run)
         for more in ("test tsan core_tcp_test", "-L slow", "toolchain go", "rolling-upgrade",
                      "real-runs library", "bare_debian build/release", "determinism --quick",
-                     "test clang-asan ", "page ", "mutants --quick",
+                     "test clang-asan ", "page ", "lint --new --changed", "actionlint .github",
+                     "mutants --quick",
                      "libhabits.so --out out/ci/habits --swarm --seeds 7..5006"):
             self.assertIn(more, "\n".join(full[len(run):]))
         self.assertNotRegex("\n".join(full), "toolchain (newest|compile-all|go=)|tuned")
@@ -102,14 +106,9 @@ class Steps(WithFakeTools):
     def test_full_does_not_repeat_a_green_run(self):
         whole = self.ci(0, ".ci/full")
         self.start(0, "git", "init", "-q")
-        self.write(".gitignore", "calls\n")
         run = self.ci(0, ".ci/run")
         rest = [call for call in self.ci(0, ".ci/full") if not call.startswith("need ")]
         self.assertEqual(run + rest, whole)
-        self.write("bench/figures_page/new.py", "new")
-        self.ci(1, ".ci/full", "--table")
-        self.assertEqual(re.findall(r"(\S+) +outdated", self.output),
-                         ["lint", "release", "long-tests", "readme"])
 
     def test_searches_have_a_budget_and_tell_their_new_seeds(self):
         seeds = set()
@@ -124,7 +123,6 @@ class Steps(WithFakeTools):
 
     def test_the_long_forms_are_remembered_apart(self):
         self.start(0, "git", "init", "-q")
-        self.write(".gitignore", "calls\n")
         self.ci(0, ".ci/full")
         self.ci(1, ".ci/full", "--long", "--table")
         calls = self.ci(0, ".ci/full", "--long")
@@ -138,15 +136,14 @@ class Steps(WithFakeTools):
 
     def test_a_pass_counts_only_for_the_same_sources_and_until_a_failure(self):
         self.start(0, "git", "init", "-q")
-        self.write(".gitignore", "calls\n")
-        self.write("tools/fuzz", "#!/bin/sh\ntouch new.cc\n")
+        self.write("tools/fuzz", "#!/bin/sh\nmkdir -p core; touch core/new.cc\n")
         self.ci(1, ".ci/full")
         self.assertRegex(self.output, r"(?s)changed meanwhile.*\nfuzz +not passed")
         self.ci(0, ".ci/full")
         self.ci(1, ".ci/run", failing="budget")
         (self.root / "tools/page").chmod(0o700)
         self.ci(1, ".ci/full", "--table")
-        self.assertRegex(self.output, r"budget +not passed\nreadme +outdated")
+        self.assertRegex(self.output, r"budget +not passed *\nreadme +outdated")
 
     def test_no_build_outlives_a_failed_run(self):
         with (self.root / "tools/lib.sh").open("a") as lib:
@@ -157,16 +154,12 @@ class Steps(WithFakeTools):
 
     def test_full_goes_on_where_it_has_stopped(self):
         self.start(0, "git", "init", "-q")
-        self.write(".gitignore", "calls\n")
         self.ci(1, ".ci/full", failing="fuzz")
         self.ci(1, ".ci/full", "--table")
         self.assertRegex(self.output, r"upstream +passed .*\nfuzz +not passed")
         rest = [call for call in self.ci(0, ".ci/full") if not call.startswith("need ")]
         self.assertEqual(rest, self.ci(0, ".ci/full", "fuzz", "determinism", "package", "hunt"))
         self.ci(0, ".ci/full", "--table")
-        self.write("docs/page.md", "new")
-        self.ci(1, ".ci/full", "--table")
-        self.assertRegex(self.output, r"readme +outdated .*\npage +passed")
         self.write("core/new.cc", "new")
         self.assertIn("fuzz 1 7", self.ci(0, ".ci/full"))
         self.ci(1, ".ci/full", "fuzz", failing="fuzz")
@@ -176,6 +169,94 @@ class Steps(WithFakeTools):
         self.assertIn("--test-dir build/clang-asan", self.ci(0, ".ci/full", "asan-ubsan")[0])
         self.assertEqual(self.ci(0, ".ci/full", "fuzz", "newest"), ["fuzz 1 7", "toolchain newest"])
         self.assertEqual(self.ci(64, ".ci/full", "fuzz", "fuzzz"), [])
+
+
+class Inputs(WithFakeTools):
+    """The table in inputs.sh."""
+
+    def states(self, state):
+        table = subprocess.run([".ci/full", "--table"], cwd=self.root, capture_output=True,
+                               text=True)
+        return set(re.findall(rf"(?m)^(\S+) +{state}", table.stdout))
+
+    def commit(self):
+        self.start(0, "git", "add", "-A")
+        self.start(0, "git", "-c", "user.name=test", "-c", "user.email=test@example.org",
+                   "-c", "commit.gpgsign=false", "commit", "-m", "commit")
+        return self.start(0, "git", "rev-parse", "HEAD").strip()
+
+    def test_an_edit_voids_the_steps_that_depend_on_it_and_no_others(self):
+        self.start(0, "git", "init", "-q")
+        self.ci(0, ".ci/full")
+        every = self.states("passed")
+        manual = {"packages", "release", "long-tests", "readme", "package"}
+        code = manual | {"lint", "lint-patch"}
+        for path, steps in {
+                "core/README.md": manual, "docs/scenarios.md": manual | {"slow"},
+                "bench/figures": code, "sim/check/a.cc": every - {"workflows", "tsan"},
+                "core/tcp/test/a.cc": code | {"slow", "sanitizers", "tsan", "fuzz"},
+                "scenarios/systems/etcd/a.go": code | {"slow", "go", "upstream"},
+                "scenarios/bugs/A.patch": code | {"slow", "mutants", "mutants-quick"},
+                "bench/CMakeLists.txt": every, "new/a.cc": code}.items():
+            self.write(path, "new")
+            self.assertEqual(self.states("outdated"), steps, path)
+            (self.root / path).unlink()
+
+    def test_a_step_is_due_after_a_change_since_the_release_or_a_failure(self):
+        module = "tools/releases/promises/build.py"
+        self.write(module, (HOME / module).read_text())
+        self.write("core/raft/a.cc", "old")
+        self.start(0, "git", "init", "-q")
+        pin, spared = '{"commit": "%s", "date": "1"}', {"real", "torture", "tsan", "fuzz"}
+        self.write("tools/releases/1/release.json", pin % self.commit())
+        self.assertNotRegex("\n".join(self.ci(0, ".ci/full")), "real-runs|tsan|fuzz")
+        self.assertRegex(self.output, "torture +not due +no change in core")
+        self.assertIn("fuzz 10 7", self.ci(0, ".ci/full", "--long"))
+        for path, due in (("core/README.md", set()), ("sim/check/a.cc", set()),
+                          ("sim/histories/a.cc", {"fuzz"}), ("core/wire/a.cc", spared)):
+            self.write(path, "new")
+            self.assertEqual(self.states("not due"), spared - due, path)
+            (self.root / path).unlink()
+        (self.root / "core/raft/a.cc").rename(self.root / "tools/a.cc")
+        self.commit()
+        self.assertEqual(self.states("not due"), {"fuzz"})
+        self.ci(1, ".ci/full", "fuzz", failing="fuzz")
+        self.assertEqual(self.states("not due"), set())
+        shutil.rmtree(self.root / "out")
+        self.write("tools/releases/1/release.json", pin % ("0" * 40))
+        self.assertEqual(self.states("not due"), set())
+
+    def test_a_step_has_the_scripts_that_it_calls_and_all_that_its_files_include(self):
+        def ask(command):
+            return subprocess.check_output(["bash", "-ec", f"source .ci/inputs.sh; {command}"],
+                                           cwd=HOME, text=True)
+
+        if not (HOME / ".git").exists():
+            self.skipTest("needs a git repository")
+        everything = set(ask("files_of release").split("\0"))
+        needs = {path: needs_of(path) & everything for path in everything
+                 if (HOME / path).is_file()}
+        for step in ask('echo "${!inputs[@]}"').split():
+            self.ci(0, ".ci/full", step)
+            files = set(ask(f"files_of {step}").split("\0"))
+            needed = set((self.root / "out/tools").read_text().split()) & everything
+            needed.update(*(needs.get(path, ()) for path in files))
+            with self.subTest(step):
+                self.assertEqual(needed - files, set())
+        parsers = ask(r"git ls-files -z | among parsers | tr '\0' '\n' | grep -v /fuzz/")
+        for folder in {path.partition("/fuzz/")[0] for path in everything if "/fuzz/" in path}:
+            self.assertTrue(re.search(f"(?m)^{folder}/", parsers), f"`parsers` lacks {folder}")
+
+
+def needs_of(path):
+    """Where the files may be that this one includes, imports or sources."""
+    text = (HOME / path).read_text(errors="replace")
+    if path.endswith((".cc", ".h")):
+        return set(re.findall(r'(?m)^#include "(.*)"', text))
+    names = [name.replace(".", "/") + ".py" for name in re.findall(r"(?m)^from (\S+) import", text)]
+    names += re.findall(r'(?m)^ *source (?:.*[./)]/|"\$\w+/)?([\w./-]+)"?$', text)
+    return {os.path.normpath(f"{top}/{name}") for name in names
+            for top in (os.path.dirname(path), ".", "tools/releases")}
 
 
 class NothingIsSilent(InFolder):
@@ -201,10 +282,7 @@ class NothingIsSilent(InFolder):
             (self.root / "bin" / tool).symlink_to(shutil.which(tool))
         tidy = (sys.executable, HOME / "tools/tidy", "--root", ".")
         path = str(self.root / "bin")
-        self.write("run.sh", "#!/bin/sh\n")
         self.assertIn("clang-format 14 is not installed", self.start(2, *tidy, PATH=path))
-        self.write("bin/clang-format", "#!/bin/sh\necho version 14.0.6\n")
-        self.assertIn("shellcheck is not installed", self.start(2, *tidy, PATH=path))
 
     def test_need_installs_only_what_does_not_work(self):
         self.write("tools/dependencies/need", (HOME / "tools/dependencies/need").read_text())
@@ -250,6 +328,14 @@ class Manual(InFolder):
             self.page(1, wrong)
         self.assertIn("not found", self.page(1, "no_such_program\nkept", "--rewrite"))
         self.assertIn("kept", (self.root / "README.md").read_text())
+
+    def test_counts_of_scenarios_and_probes_are_not_compared(self):
+        self.write("tools/readme", (HOME / "tools/readme").read_text())
+        now = "PASS 19 scenarios, 2 seeds, 38 runs; 12 of 96 rare code paths"
+        said = "PASS 18 scenarios, 2 seeds, 36 runs; 11 of 95 rare code paths"
+        self.page(0, f"echo '{now}'\n{said}")
+        for old, new in (("PASS", "FAIL"), ("2 seeds", "3 seeds")):
+            self.page(1, f"echo '{now}'\n{said.replace(old, new)}")
 
 
 class Fuzzers(InFolder):

@@ -1,4 +1,4 @@
-"""The files that differ from the newest pinned release, which has passed the linters."""
+"""The files that differ from an earlier commit."""
 
 import pathlib
 import subprocess
@@ -8,19 +8,22 @@ from releases.promises.build import Broken, releases
 from .files import CannotRun, Source
 
 
-def changed_since_release(root: pathlib.Path, sources: list[Source]) -> list[Source]:
-    """Tracked or not. Without the release's commit in git, all files count as changed."""
+def newest_release(root: pathlib.Path) -> str:
     try:
-        release = releases(root / "tools/releases")[-1]
+        return releases(root / "tools/releases")[-1].commit
     except Broken as error:
         raise CannotRun(str(error)) from error
+
+
+def changed_since(commit: str, root: pathlib.Path, sources: list[Source]) -> list[Source]:
+    """Tracked or not. Without the commit in git, all files count as changed."""
     listings = [subprocess.run(["git", *words], cwd=root, capture_output=True, text=True)
-                for words in (["ls-tree", "-r", "-z", "--name-only", release.commit],
-                              ["diff", "--relative", "--no-renames", "-z", "--name-only",
-                               release.commit])]
+                for words in (["ls-tree", "-r", "-z", "--name-only", commit],
+                              ["diff", "--relative", "--no-renames", "-z", "--name-only", commit])]
     if any(listing.returncode != 0 for listing in listings):
-        print(f"lint: git does not have release {release.name}, so all files are checked")
+        print(f"lint: git does not have the commit {commit}, so all files are checked")
         return sources
-    released, changed = (set(listing.stdout.split("\0")) for listing in listings)
-    same = released - changed
+    print(f"lint: only the files that differ from the commit {commit}")
+    earlier, changed = (set(listing.stdout.split("\0")) for listing in listings)
+    same = earlier - changed
     return [source for source in sources if source.path not in same]

@@ -118,6 +118,8 @@ class Choice(Repository):
         output = self.lint(1, "--new", "--changed")
         self.assertEqual(set(re.findall(r"(?m)^(\S+\.sh):", output)),
                          {"edited.sh", "test/here.sh", "untracked.sh"})
+        self.git("commit", "-am", "edits")
+        self.assertIn("1 files, 1 with findings", self.lint(1, "--new", "--since", "HEAD"))
         self.write({pin: f'{{"commit": "{"0" * 40}", "date": "2"}}'})
         self.assertRegex(self.lint(1, "--new", "--changed"), "(?s)all files are checked.*same.sh")
 
