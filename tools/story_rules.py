@@ -16,7 +16,8 @@ def complaints(record: dict[str, Any]) -> Iterator[str]:
     text = "\n".join(fact["what"] for fact in story)
     if end and not story:
         yield "it is empty"
-    if any(event > end for event in events):
+    # The event in which the process ends is not counted.
+    if any(event > end + (rule in ("crash", "hang", "tester")) for event in events):
         yield "it tells something after the failure"
     if end and rule not in WITHOUT_INPUT and end not in events and "storage" not in message:
         yield "it lacks the deciding event"
