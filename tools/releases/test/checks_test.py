@@ -44,6 +44,16 @@ from promises import build, manual
 sys.exit(manual.broken_commands(build.releases()[-1], lambda command, folder: subprocess.run(
     command, shell=True, cwd=folder, capture_output=True, text=True).stdout, str.strip))
 """)
+PIN = """
+import sys, types
+sys.path.append("tools/releases")
+import pin
+from promises import behaviour, interface
+interface.observe = lambda *_: %r
+behaviour.Cases = lambda *_: types.SimpleNamespace(names=["case"], lines_of=lambda _: %r)
+pin.record = lambda *_, packed: None
+sys.exit(pin.main())
+"""
 
 
 class Release(unittest.TestCase):
@@ -101,6 +111,23 @@ class Release(unittest.TestCase):
             old = Build(pathlib.Path("old"), pathlib.Path())
             assert old.has_option("client", "--request-id")
             assert not old.has_option("client", "--other")""")
+
+    def test_a_pin_only_adds_to_the_interface_and_the_behaviour(self):
+        def pin(code, name, facts, lines, version=""):
+            self.write("build/release/wavetank", f"#!/bin/sh\necho {version} $(git rev-parse HEAD)")
+            self.start(code, sys.executable, "-Bc", PIN % (facts, lines),
+                       "HEAD", "--name", name, "--built", ".")
+            self.assertEqual((self.root / "tools/releases" / name).exists(), code == 0)
+            return [json.loads((self.root / f"tools/releases/{part}.json").read_text())
+                    for part in ("interface", "behaviour")]
+
+        shutil.copy(HOME / "pin", self.root / "tools/releases/pin.py")
+        self.write("tools/releases/interface.json", '{"old": "flag"}')
+        self.write("tools/releases/behaviour.json", '{"case": ["exit 0"]}')
+        facts, lines = {"old": "flag", "new": "flag"}, ["exit 0", "has more"]
+        for wrong in (({"new": "flag"}, lines), (facts, ["exit 1"]), (facts, lines, "unreleased")):
+            self.assertEqual(pin(1, "2.0", *wrong), [{"old": "flag"}, {"case": ["exit 0"]}])
+        self.assertEqual(pin(0, "2.0", facts, lines), [facts, {"case": lines}])
 
     def test_a_changed_kit_is_caught_unless_it_is_listed(self):
         self.assertNotIn("released.", self.ctest(0))
