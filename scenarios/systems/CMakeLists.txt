@@ -1,6 +1,12 @@
 # Raft implementations that are not ours, each as a shared library for `wavetank run --system`.
 # One build of Go at a time: two would both compile the packages that they have in common.
 set_property(GLOBAL APPEND PROPERTY JOB_POOLS go=1)
+# Within these seeds, `wavetank run` with the further arguments has a finding that matches the pattern.
+function(some_seed_fails name seeds pattern)
+    add_test(NAME ${name} COMMAND ${PROJECT_SOURCE_DIR}/scenarios/systems/test/some_seed_fails.py
+             ${seeds} ${pattern} $<TARGET_FILE:wavetank> ${ARGN})
+endfunction()
+
 add_subdirectory(kits)
 add_subdirectory(student)
 add_subdirectory(habits)

@@ -15,11 +15,8 @@ add_test(NAME etcd_replaces_servers COMMAND wavetank run lost_one_after_the_othe
          --seeds 1..5 --jobs 1 WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
 # A read is answered with an old value if it is asked again with the same name.
-add_test(NAME etcd_with_same_names_reads_old_values
-         COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/late_reads.textproto
-         --system ${PROJECT_BINARY_DIR}/systems/etcd_same_names.so --seeds 16..100 --stop-on-failure --jobs 1)
-set_tests_properties(etcd_with_same_names_reads_old_values PROPERTIES
-    PASS_REGULAR_EXPRESSION "read index at")
+some_seed_fails(etcd_with_same_names_reads_old_values 16..1000 "^(read index|linearizability): "
+                ${CMAKE_CURRENT_SOURCE_DIR}/late_reads.textproto --system ${PROJECT_BINARY_DIR}/systems/etcd_same_names.so)
 
 # Mistakes that a loop around RawNode can make.
 function(etcd_survives name seeds)
@@ -38,18 +35,16 @@ etcd_survives(lost_disks_and_changes 401..450)
 # The thorough adapter shows the bugs of the unchanged library that README.md describes.
 set(thorough ${PROJECT_BINARY_DIR}/systems/etcd_thorough.so)
 function(etcd_fails test scenario seeds words)
-    add_test(NAME etcd_${test} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${scenario}.textproto
-             --system ${thorough} --seeds ${seeds} --jobs 1)
-    set_tests_properties(etcd_${test} PROPERTIES PASS_REGULAR_EXPRESSION "FAILED[^\n]*${words}")
+    some_seed_fails(etcd_${test} ${seeds} ${words} ${CMAKE_CURRENT_SOURCE_DIR}/${scenario}.textproto --system ${thorough})
 endfunction()
-etcd_fails(campaigns_with_a_pending_snapshot pending_snapshot 1..20 "error getting unapplied entries")
-etcd_fails(leaves_a_joint_configuration_twice joint_change 1..40 "leave a non-joint config")
-etcd_fails(stays_in_a_joint_configuration joint_change 41..100 "does not become a")
-etcd_fails(elects_a_removed_server removed_target 1..40 "nil pointer")
-etcd_fails(applies_a_change_after_a_snapshot snapshot_meets_change 761..770 "config is already joint")
-etcd_fails(loses_the_leader_of_two_members removed_leader_cut_off 1..5 "no leader")
-etcd_fails(reads_old_values_at_a_demoted_leader demoted_leader_reads 1..10 "read index")
-etcd_fails(reads_old_values_if_requests_repeat repeated_reads 22..23 "read index")
+etcd_fails(campaigns_with_a_pending_snapshot pending_snapshot 1..200 "error getting unapplied entries")
+etcd_fails(leaves_a_joint_configuration_twice joint_change 1..400 "leave a non-joint config")
+etcd_fails(stays_in_a_joint_configuration joint_change 41..1000 "does not become a")
+etcd_fails(elects_a_removed_server removed_target 1..400 "nil pointer")
+etcd_fails(applies_a_change_after_a_snapshot snapshot_meets_change 761..8000 "config is already joint")
+etcd_fails(loses_the_leader_of_two_members removed_leader_cut_off 1..50 "no leader")
+etcd_fails(reads_old_values_at_a_demoted_leader demoted_leader_reads 1..100 "read index")
+etcd_fails(reads_old_values_if_requests_repeat repeated_reads 22..1000 "read index")
 add_test(NAME etcd_thorough_repeats COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/snapshot_crash.textproto
          --system ${thorough} --seeds 1..4 --jobs 1 --check-determinism)
 

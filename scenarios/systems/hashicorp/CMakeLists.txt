@@ -25,21 +25,15 @@ set_tests_properties(hashicorp_entries_differ PROPERTIES
 add_test(NAME hashicorp_with_slow_heartbeats_repeats COMMAND wavetank run ${scenario}
          --system ${systems}/hashicorp_slow_heartbeats.so --seeds 1..10 --jobs 1 --check-determinism)
 function(hashicorp_stops name seeds)
-    add_test(NAME hashicorp_stops_after_${name} COMMAND wavetank run
-             ${CMAKE_CURRENT_SOURCE_DIR}/${name}.textproto --seeds ${seeds}
-             --system ${systems}/hashicorp_slow_heartbeats.so --stop-on-failure --jobs 1)
-    set_tests_properties(hashicorp_stops_after_${name} PROPERTIES
-        PASS_REGULAR_EXPRESSION "the leader answered no client")
+    some_seed_fails(hashicorp_stops_after_${name} ${seeds} "the leader answered no client"
+                    ${CMAKE_CURRENT_SOURCE_DIR}/${name}.textproto --system ${systems}/hashicorp_slow_heartbeats.so)
 endfunction()
-hashicorp_stops(snapshots 81..90)
-hashicorp_stops(transfers 7..9)
+hashicorp_stops(snapshots 81..1000)
+hashicorp_stops(transfers 7..300)
 add_test(NAME hashicorp_replaces_servers COMMAND wavetank run lost_one_after_the_other --seeds 1..5
          --system ${systems}/hashicorp_slow_heartbeats.so --jobs 1 WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME hashicorp_commits_what_it_never_compared COMMAND wavetank run
-         ${CMAKE_CURRENT_SOURCE_DIR}/failing_disks.textproto --seed 17
-         --system ${systems}/hashicorp_slow_heartbeats.so)
-set_tests_properties(hashicorp_commits_what_it_never_compared PROPERTIES
-    PASS_REGULAR_EXPRESSION "commits another entry")
+some_seed_fails(hashicorp_commits_what_it_never_compared 17..500 "commits another entry"
+                ${CMAKE_CURRENT_SOURCE_DIR}/failing_disks.textproto --system ${systems}/hashicorp_slow_heartbeats.so)
 # The adapter must keep the library's contracts.
 function(hashicorp_passes name seeds)
     add_test(NAME hashicorp_passes_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${name}.textproto

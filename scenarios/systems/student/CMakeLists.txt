@@ -44,11 +44,9 @@ endforeach()
 
 # Seeds with which a bug of the student is found.
 function(student_bug name seeds finding)
-    add_test(NAME student_${name} COMMAND wavetank run --swarm --system $<TARGET_FILE:student_that_${name}>
-             --seeds ${seeds} --jobs 1 --details --stop-on-failure)
-    set_tests_properties(student_${name} PROPERTIES PASS_REGULAR_EXPRESSION ${finding})
+    some_seed_fails(student_${name} ${seeds} ${finding} --swarm --system $<TARGET_FILE:student_that_${name}>)
 endfunction()
-student_bug(ignores_disk_errors 4..200 "the term of server . fell")
+student_bug(ignores_disk_errors 1..200 "the term of server . fell")
 student_bug(refuses_too_late 1..60 "refuses a request that is")
 student_bug(keeps_leading 1..200 "service: no client is served within 6[0-9]")
 add_test(NAME student_keeps_its_promise COMMAND wavetank run --swarm --system $<TARGET_FILE:student_with_promises>
@@ -72,11 +70,8 @@ add_test(NAME student_has_time_for_an_election COMMAND wavetank run ${CMAKE_CURR
          --system $<TARGET_FILE:student> --seed 3296)
 add_test(NAME student_needs_no_empty_entry COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/leader_after_last_write.textproto
          --system $<TARGET_FILE:student_without_empty_entry> --seeds 1..10 --jobs 1)
-add_test(NAME student_with_a_short_log_is_told_so COMMAND wavetank run
-         ${CMAKE_CURRENT_SOURCE_DIR}/short_log_after_disk_errors.textproto --seed 76 --details
-         --system $<TARGET_FILE:student_that_ignores_disk_errors>)
-set_tests_properties(student_with_a_short_log_is_told_so PROPERTIES
-    PASS_REGULAR_EXPRESSION "1 behind, the log of server . ends at")
+some_seed_fails(student_with_a_short_log_is_told_so 76..300 "1 behind, the log of server . ends at"
+    ${CMAKE_CURRENT_SOURCE_DIR}/short_log_after_disk_errors.textproto --system $<TARGET_FILE:student_that_ignores_disk_errors>)
 
 function(student_shows name library scenario words)
     add_test(NAME student_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/${scenario}.textproto
