@@ -41,8 +41,15 @@ lint() {
     cmake --preset release --log-level=WARNING
     tools/lint --new "$@" --jobs "$(jobs_number)"
 }
-# The patch is what origin/main lacks, and at least the last commit.
-step_lint-patch() { lint --since "$(git merge-base HEAD~ origin/main 2>/dev/null || echo HEAD~)"; }
+# The patch is what origin/main lacks. On main itself, any commit since the last release may be new.
+step_lint-patch() {
+    local base
+    if base=$(git merge-base HEAD origin/main 2>/dev/null) && [[ $base != "$(git rev-parse HEAD)" ]]; then
+        lint --since "$base"
+    else
+        lint --changed
+    fi
+}
 step_lint() {
     if is_long; then lint; else lint --changed; fi
 }

@@ -87,10 +87,18 @@ class FailedSteps(WithFakeTools):
 class Steps(WithFakeTools):
     def test_run_lints_and_tests_and_ends_with_the_summary(self):
         calls = self.ci(0, ".ci/run")
-        self.assertIn("lint --new --since HEAD~ --jobs 1", calls)
+        self.assertIn("lint --new --changed --jobs 1", calls)
         self.assertEqual(calls[calls.index("test release") + 1], "test --only-long release")
         self.assertEqual(calls[-2:], ["budget ", "readme "])
         self.assertTrue(self.output.endswith("NOT RUN  a: why\n" + SUMMARY), self.output)
+
+    def test_a_branch_lints_only_its_own_commits(self):
+        git = "git -c user.name=a -c user.email=a@example.org"
+        base = self.start(0, "sh", "-ec", f"""git init -q; {git} commit -q --allow-empty -m base
+            git update-ref refs/remotes/origin/main HEAD; git rev-parse HEAD""").split()[-1]
+        self.assertIn("lint --new --changed --jobs 1", self.ci(0, ".ci/full", "lint-patch"))
+        self.start(0, "sh", "-ec", f"{git} commit -q --allow-empty -m patch")
+        self.assertIn(f"lint --new --since {base} --jobs 1", self.ci(0, ".ci/full", "lint-patch"))
 
     def test_full_does_all_that_run_does_and_more(self):
         run, full = self.ci(0, ".ci/run"), self.ci(0, ".ci/full")
