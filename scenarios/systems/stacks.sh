@@ -1,7 +1,7 @@
 #!/bin/bash
 # stacks.sh etcd|bolt WAVETANK SEEDS: tests etcd's whole server, or hashicorp/raft on Bolt. With the library's known
 # bugs repaired, the adapter must pass so many seeds of the swarm. With Debian's sources, it must repeat its runs,
-# show a known bug, and fail within 50 seeds if syncing is off. It uses the Go that WAVETANK_GO names.
+# show known bugs, and fail within 50 seeds if syncing is off. It uses the Go that WAVETANK_GO names.
 set -euo pipefail
 [[ $# == 3 && $1 =~ ^(etcd|bolt)$ ]] || { echo "usage: $0 etcd|bolt WAVETANK SEEDS" >&2; exit 64; }
 program=$(realpath "$2")
@@ -13,9 +13,9 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 
 if [[ $1 == etcd ]]; then
-    adapter=etcd_server library=etcd scenario=repeated_read bug='linearizability: .* returned "old"'
+    adapter=etcd_server library=etcd
 else
-    adapter=hashicorp library=hashicorp scenario=hung_leader bug='waits for a stalled disk'
+    adapter=hashicorp library=hashicorp
 fi
 # build NAME SYNCING. etcd's adapter has no variants, and ignores "bolt".
 build() {
@@ -26,10 +26,21 @@ GOPATH=$work/repaired build repaired on
 build unchanged on
 build unsynced off
 
-ends 1 run "$here/$adapter/$scenario.textproto" --system ./unchanged.so --seeds 1..20 --jobs 1 --stop-on-failure
-says "$bug"
-ends 0 run "$here/$adapter/$scenario.textproto" --system ./repaired.so --seeds 1..20 --jobs 1
-[[ $1 != etcd ]] || ends 0 run "$here/$adapter/hung_voter.textproto" --system ./unchanged.so --seeds 1..10 --jobs 1
+# shows_bug SCENARIO SEEDS WORDS
+shows_bug() {
+    ends 1 run "$here/$adapter/$1.textproto" --system ./unchanged.so --seeds "1..$2" --jobs 1 --stop-on-failure
+    says "$3"
+    ends 0 run "$here/$adapter/$1.textproto" --system ./repaired.so --seeds "1..$2" --jobs 1
+}
+if [[ $1 == etcd ]]; then
+    shows_bug repeated_read 20 'linearizability: .* returned "old"'
+    shows_bug removed_leader 10 'there is no leader'
+    shows_bug lost_commit 10 'no leader 5s after'
+    shows_bug ignored_candidate 60 'there is no leader'
+    ends 0 run "$here/$adapter/hung_voter.textproto" --system ./unchanged.so --seeds 1..10 --jobs 1
+else
+    shows_bug hung_leader 20 'waits for a stalled disk'
+fi
 ends 0 run --swarm --system ./unchanged.so --seeds 1..5 --jobs 1 --check-determinism
 ends 1 run --swarm --system ./unsynced.so --seeds 1..50 --jobs 1 --stop-on-failure
 says 'loses writes to'

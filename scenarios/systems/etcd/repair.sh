@@ -1,6 +1,7 @@
 #!/bin/sh
-# Copies Debian's etcd raft into a GOPATH, and removes the bugs that README.md describes. With this copy the failures
-# disappear, so they are not the adapter's. The changes are experiments, and not meant for production.
+# Copies Debian's etcd raft into a GOPATH, and removes the bugs that this README.md and that of ../etcd_server describe.
+# With this copy the failures disappear, so they are not the adapter's.
+# The changes are experiments, and not meant for production.
 #     repair.sh FOLDER
 set -eu
 package=src/go.etcd.io/etcd/raft
@@ -8,7 +9,7 @@ mkdir -p "$1/$package"
 cp -RL /usr/share/gocode/$package/. "$1/$package"
 cd "$1/$package"
 change() { # FILE PATTERN REPLACEMENT
-    [ "$(grep -c "$2" "$1")" -eq 1 ] || { echo "$1 of etcd's raft has not exactly one $2" >&2; exit 1; }
+    [ "$(grep -c "$2" "$1")" -eq 1 ] || { echo "$1 of etcd has not exactly one $2" >&2; exit 1; }
     sed -i "s/$2/$3/" "$1"
 }
 
@@ -29,6 +30,9 @@ change raft.go 'Type: voteRespMsgType(m.Type), Reject: true' \
     '&, Commit: r.raftLog.committed, LogTerm: r.raftLog.zeroTermOnErrCompacted(r.raftLog.term(r.raftLog.committed))'
 change raft.go 'case myVoteRespType:' \
     '& if r.raftLog.maybeCommit(m.Commit, m.LogTerm) \&\& r.awaitsChange() { r.becomeFollower(r.Term, None); break }'
+# A server rejects a vote request of an earlier term, so the candidate learns the term.
+change raft.go '} else if m.Type == pb.MsgPreVote' '& || m.Type == pb.MsgVote'
+change raft.go 'Type: pb.MsgPreVoteResp, Reject' 'Type: voteRespMsgType(m.Type), Reject'
 # A leader answers reads without heartbeats only if it is itself the only voter.
 change raft.go 'if r.prs.IsSingleton()' '& \&\& r.promotable()'
 # A leader ignores the copy of a read request, because late heartbeat replies would confirm it and all before it.
@@ -43,7 +47,30 @@ func (r *raft) awaitsChange() bool {
 }
 END
 
-# For ../etcd_server: a removed server runs until another one rejects it, because it may be the only one that knows of
-# the commit.
+# The rest is for ../etcd_server.
 cp -RL /usr/share/gocode/src/go.etcd.io/etcd/etcdserver ..
-change ../etcdserver/server.go 'go s.stopWithDelay(10\*100\*time.Millisecond' 'go s.stopWithDelay(time.Hour'
+cd ../etcdserver
+# A removed server runs until another one rejects it, because it may be the only one that knows of the commit.
+change server.go 'go s.stopWithDelay(10\*100\*time.Millisecond' 'go s.stopWithDelay(time.Hour'
+# A server compacts only entries that the library counts as applied.
+change server.go 'err = s.r.raftStorage.Compact(compacti)' \
+    'if applied := s.r.Status().Applied; compacti > applied { compacti = applied }; &'
+# A transfer does not assume that its target is still a member after the check.
+change server.go 's.cluster.Member(types.ID(transferee)).IsLearner' '!isVoter(s.cluster.Member(types.ID(transferee)))'
+echo 'func isVoter(member *membership.Member) bool { return member != nil && !member.IsLearner }' >>server.go
+# A server syncs its commit index before it applies a membership change.
+change raft.go 'waitWALSync := shouldWaitWALSync(rd)' '& || commitsChange(rd)'
+change raft.go 'updateCommittedIndex(&ap, rh)' \
+    'if commitsChange(rd) { if err := r.storage.Sync(); err != nil { panic(err) } }; &'
+cat >>raft.go <<'END'
+
+// A Ready with a snapshot is synced anyway before it is applied.
+func commitsChange(rd raft.Ready) bool {
+	for _, entry := range rd.CommittedEntries {
+		if entry.Type == raftpb.EntryConfChange && raft.IsEmptySnap(rd.Snapshot) {
+			return true
+		}
+	}
+	return false
+}
+END
