@@ -69,8 +69,8 @@ Result<SystemSetup> load_system(const LibraryPaths& paths) {
     if (first_passes != later_passes) {
         return Error{
             "--upgrade: the two libraries cannot share connections and files, because only one has "
-            "WT_PASSES_SYSTEM_CALLS. In Go, build both with the same kit and the same "
-            "OwnSocketsAndFiles"};
+            "WT_PASSES_SYSTEM_CALLS. In Go, build both with the kit of this release, and with the "
+            "same OwnSocketsAndFiles"};
     }
     system.value().upgrade = upgrade.value().library;
     system.value().exports = system.value().exports & upgrade.value().exports;

@@ -23,6 +23,20 @@ make -s -C mine libsockets.so BUILD_GO="$kit/build.sh"
 make -s -C mine test-swarm LIBRARY=libsockets.so OPTIONS="--seeds 1..$2 --jobs 1"
 [[ ! -e mine/libraft.so ]] || fail "another library was tested"
 ends 0 run --swarm --system mine/libsockets.so --seeds 1..2 --jobs 1 --check-determinism
+cat >rolling.textproto <<'END'
+story: "One server after the other restarts with the later library. Each of them is then needed for a majority."
+hold_ups { places: "10%" places_max: 4 }
+step { at: "1s" crash { target { servers: 1 } restart_after: "100ms" } }
+step { at: "2s" crash { target { servers: 2 } } }
+step { at: "2s" mark {} }
+step { when { operations_ok: 20 since_mark: true } within: "5s" restart { target { servers: 2 } } }
+step { after: "1s" crash { target { servers: 3 } } }
+step { mark {} }
+step { when { operations_ok: 20 since_mark: true } within: "5s" }
+duration: "0s"
+END
+cp mine/libsockets.so later.so
+ends 0 run rolling.textproto --system mine/libsockets.so --upgrade ./later.so --seeds 1..2 --jobs 1 --check-determinism
 cat >narrow.textproto <<'END'
 story: "A restarted follower catches up, although a large batch would take longer than its election timeout."
 network { bytes_per_second: 20000 }
