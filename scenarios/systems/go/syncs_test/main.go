@@ -11,6 +11,8 @@ import (
 type server struct {
 	host  *wavetank.Host
 	mutex sync.Mutex
+	disk  sync.Mutex
+	kept  sync.Mutex // for ever, as that of an idle connection
 	state wavetank.State
 	terms []uint64 // of the entries
 	asked chan chan wavetank.State
@@ -43,9 +45,17 @@ func (s *server) syncUnlocked() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.mutex.Unlock()
+	s.store()
+	s.mutex.Lock()
+}
+
+func (s *server) store() {
+	if os.Getenv("WRITER") == "locks" {
+		s.disk.Lock()
+		defer s.disk.Unlock()
+	}
 	s.host.Write("file", 0, []byte{1})
 	s.host.Sync()
-	s.mutex.Lock()
 }
 
 // During the sync, the log lacks its last entry. The next sync begins at once.
@@ -53,8 +63,13 @@ func (s *server) appendEntry() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.state.Last++
-	s.host.Write("file", 0, []byte{1})
-	s.host.Sync()
+	if os.Getenv("WRITER") == "" {
+		s.store()
+	} else {
+		stored := make(chan bool)
+		go func() { s.store(); close(stored) }()
+		<-stored
+	}
 	s.terms = append(s.terms, 1)
 	if s.state.Role = wavetank.Follower; habit == "leads" && s.state.Last == 20 { // until the end of the next change
 		s.state.Role = wavetank.Leader
@@ -62,6 +77,7 @@ func (s *server) appendEntry() {
 }
 
 func (s *server) answer() {
+	s.kept.Lock()
 	for to := range s.asked {
 		to <- s.state
 	}

@@ -14,13 +14,37 @@ var JudgeDuringSyncs bool
 // What a library tells its users must be true at any time. Its own variables need not.
 func (h *Host) mayBeHalfChanged() bool {
 	_, watches := h.server.(Watcher)
-	return h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
+	return h.markClaimsBesideSync() || h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
 }
 
-// Returns how many mutexes the calling goroutine holds that may guard what Wavetank sees. Watch sees no half change.
-func (h *Host) markClaimsOfSync() (count int) {
+// Watch sees no half change.
+func (h *Host) isWholeDuringSyncs() bool {
 	_, watches := h.server.(Watcher)
-	if _, showsLog := h.server.(Open); JudgeDuringSyncs || watches && !showsLog {
+	_, showsLog := h.server.(Open)
+	return JudgeDuringSyncs || watches && !showsLog
+}
+
+// Returns whether a goroutine ends this turn with a mutex, and may be waiting for another goroutine's sync. A mutex
+// that was once kept without any sync no longer counts. It may guard a connection, and would hide the state for ever.
+func (h *Host) markClaimsBesideSync() (found bool) {
+	maySync := len(h.syncs) > 0 || len(h.waiting) > 0 || len(h.holdUps.held) > 0
+	for i := range claims {
+		c := &claims[i]
+		if c.host != h || c.isShared || c.lock == h.whole || h.keptWithoutSync[c.lock] || h.isWholeDuringSyncs() {
+			continue
+		}
+		if maySync {
+			c.spansSync, found = true, true
+		} else {
+			h.keptWithoutSync[c.lock] = true
+		}
+	}
+	return found
+}
+
+// Returns how many mutexes the calling goroutine holds that may guard what Wavetank sees.
+func (h *Host) markClaimsOfSync() (count int) {
+	if h.isWholeDuringSyncs() {
 		return 0
 	}
 	for i := range claims {
@@ -35,6 +59,9 @@ func (h *Host) markClaimsOfSync() (count int) {
 // The calling goroutine is about to unlock a mutex that it has held across a sync. The next holder might begin another
 // sync at once. So it gets the mutex only in the next turn, at the same virtual time.
 func (h *Host) showWholeState(lock *sync.Mutex) {
+	for i := range claims {
+		claims[i].spansSync = claims[i].spansSync && claims[i].lock != lock // the others have only waited for it
+	}
 	isAwaited := false
 	for _, c := range claims {
 		if c.lock != lock && c.host == h && hasClaim(c.goroutine, lock) {
@@ -45,6 +72,7 @@ func (h *Host) showWholeState(lock *sync.Mutex) {
 	if _, watches := h.server.(Watcher); !isAwaited {
 		h.freed = lock
 	} else if !watches && !virtualNeedsThread() { // Watch would wait for the mutex
+		h.whole = lock
 		h.awaitNextTurn()
 	}
 }

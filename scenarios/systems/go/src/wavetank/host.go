@@ -138,10 +138,13 @@ type Host struct {
 	token       uint64
 	lockedSyncs int         // mutexes that goroutines hold while they wait for a sync
 	freed       *sync.Mutex // such a one, if it was unlocked in this turn
+	whole       *sync.Mutex // such a one, if its holder only waits for the end of this turn
 	alarm       int64       // when Wavetank will call it, in the runtime's time
 	files       map[string]*C.char
 	machine     machine
-	holdUps     holdUps
+
+	keptWithoutSync map[*sync.Mutex]bool // at the end of some turn
+	holdUps         holdUps
 }
 
 func (h *Host) name(file string) *C.char {

@@ -68,7 +68,6 @@ func releaseLock(lock *sync.Mutex, isShared bool) {
 		}
 	}
 	if found >= 0 && claims[found].spansSync && claims[found].goroutine == goroutine {
-		claims[found].spansSync = false
 		claims[found].host.showWholeState(lock)
 		releaseLock(lock, isShared) // the claims may have moved
 		return

@@ -225,7 +225,7 @@ func (h *Host) call(what func()) {
 		}
 		h.machine.poller.passDeadlines()
 	}
-	current = nil
+	current, h.whole = nil, nil
 	setAlarms()
 	lockThread()
 	collect()
