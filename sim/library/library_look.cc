@@ -56,7 +56,11 @@ void LibraryServer::look() {
         learners_ = library_->learners(server_);
     }
     if (before.voters != seen_.voters || learners != learners_) look_at_members();
-    show(before, library_->is_behind(server_));
+    const bool is_behind = library_->is_behind(server_);
+    for (; !is_behind && !answered_changes_.empty(); answered_changes_.pop_back()) {
+        world_.member_history().on_answer(answered_changes_.back());
+    }
+    show(before, is_behind);
 }
 
 // The server waits for its disk, but has sent a message before. If this was an acknowledgement, a

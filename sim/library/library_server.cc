@@ -406,7 +406,7 @@ void LibraryServer::carry_out(const Answer& answer) {
         return;
     }
     const RequestKind kind = asker.mapped().kind;
-    if (kind == RequestKind::ChangeMembers) world_.member_history().on_answer(answer.request);
+    if (kind == RequestKind::ChangeMembers) answered_changes_.push_back(answer.request);
     const bool is_command = kind != RequestKind::Query && kind < RequestKind::Status;
     if (!answer.refuses) observe({LibraryRequest::Stage::Answered, answer.request});
     if (answer.refuses && is_command) observe({LibraryRequest::Stage::Refused, answer.request});

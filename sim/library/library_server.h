@@ -251,9 +251,11 @@ class LibraryServer final : public HostedServer {
     MessageLoad unread_;           // the messages among them
     // A call for its files has failed since its last start, or it has read changed bits.
     bool disk_has_failed_ = false;
-    bool has_ended_ = false;          // the library has called `stop`
-    bool ends_on_purpose_ = false;    // its disk was sound then
-    bool stops_ = false;              // the server has come to that call
+    bool has_ended_ = false;        // the library has called `stop`
+    bool ends_on_purpose_ = false;  // its disk was sound then
+    bool stops_ = false;            // the server has come to that call
+    // Membership changes that count as open until the server shows a state from after its answer.
+    std::vector<uint64_t> answered_changes_;
     std::map<uint64_t, Asker> open_;  // by the number that the library knows
     std::optional<int64_t> alarm_;    // on the library's clock
     // A library has a clock that never goes back. So what the node's clock was set back is added.

@@ -160,6 +160,21 @@ TEST_F(LibraryMembersTest, OpenOrdersNeverRemoveAllVoters) {
                 HasSubstr("it would leave no voter"));
 }
 
+TEST_F(LibraryMembersTest, AnAnsweredOrderCountsUntilAWholeStateIsShown) {
+    begin(2);
+    library_.order = [](void* server, uint64_t request, int order, uint32_t) {
+        auto* host = static_cast<wt_host*>(server);
+        if (order == WT_REMOVE) host->reply(host, request, {});
+    };
+    stage.shows[1].role += WT_HALF_CHANGED;
+    ASSERT_TRUE(ask_for({1}));
+    show(1, 0b1, 5);
+    EXPECT_FALSE(ask_for({2})) << "the last whole state still has both voters";
+    stage.shows[1].role = WT_LEADER;
+    show(1, 0b1, 5);
+    EXPECT_FALSE(world_->member_history().has_open_changes());
+}
+
 TEST_F(LibraryMembersTest, RandomOrdersTogetherLeaveEnoughVoters) {
     begin(4);
     MembershipChanges changes(*world_, *faults_, {.voters_min = 2});
