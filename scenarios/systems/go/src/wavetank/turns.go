@@ -197,7 +197,7 @@ func (h *Host) call(what func()) {
 	if OwnSocketsAndFiles {
 		advanceWall()
 	}
-	current = h
+	current, h.whole = h, nil
 	h.switchHoldUps()
 	h.release()
 	if h.machine.poller.due <= faketime {
@@ -225,7 +225,7 @@ func (h *Host) call(what func()) {
 		}
 		h.machine.poller.passDeadlines()
 	}
-	current, h.whole = nil, nil
+	current = nil
 	setAlarms()
 	lockThread()
 	collect()
