@@ -75,18 +75,32 @@ std::string causes_words(const CheckEvidence& check) {
            joined_words(kinds);
 }
 
+// Empty if the fault lasted as long as the check, or if an earlier release has not stored its time.
+std::string time_words(const CheckEvidence& check, std::size_t kind) {
+    const ValueRange time = check.time_in_force[kind];
+    return time.max == 0 || time == check.time ? "" : " for " + span_words(time, CheckUnit::Nanos);
+}
+
 // That nothing was in force is news only if the check seems to be about a fault that lasts.
 std::string in_force_words(const CheckEvidence& check) {
+    constexpr auto kDown = static_cast<std::size_t>(InForce::Down);
     std::vector<std::string> always;
     std::vector<std::string> at_times;
     for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
-        const bool is_told = kind == static_cast<std::size_t>(InForce::Down) && check.down.max > 0;
-        if (check.ever_in_force[kind] && !is_told)
-            (check.in_force[kind] ? always : at_times).emplace_back(kInForceWords[kind]);
+        const bool is_counted = kind == kDown && check.down.max + check.most_down.max > 0;
+        if (check.ever_in_force[kind] && !is_counted)
+            (check.in_force[kind] ? always : at_times)
+                .push_back(kInForceWords[kind] + time_words(check, kind));
     }
     std::string words = always.empty() ? "" : "under " + joined_words(always);
     if (!at_times.empty())
         words += (words.empty() ? "at times under " : ", at times ") + joined_words(at_times);
+    // Those that are still down have their own words.
+    if (check.most_down.max > check.down.max) {
+        words += fmt::format(
+            "{}{}{} down{}", words.empty() ? "" : ", ", check.most_down.max > 1 ? "up to " : "",
+            counted(check.most_down.max, "server", "servers"), time_words(check, kDown));
+    }
     if (check.ever_in_force.any() || check.down.max > 0) return words;
     const bool expects_fault = check.form == CheckForm::Always
                                    ? !has_cause(check, CauseKind::Crash, CauseKind::Switch)

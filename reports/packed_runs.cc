@@ -56,6 +56,9 @@ void for_each_amount(CheckEvidence& check, const F& f) {
     for (ValueRange& range : check.causes) {
         if (range.max > 0) visit(range);
     }
+    for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
+        if (check.ever_in_force[kind]) visit(check.time_in_force[kind]);
+    }
 }
 
 // Moves these numbers to `bytes`. What is left is the same for most runs.

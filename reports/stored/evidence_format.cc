@@ -25,6 +25,8 @@ constexpr struct {
     {&CheckEvidence::elections, &StoredCheck::elections, &StoredCheck::mutable_elections},
     {&CheckEvidence::operations, &StoredCheck::operations, &StoredCheck::mutable_operations},
     {&CheckEvidence::writes, &StoredCheck::writes, &StoredCheck::mutable_writes},
+    {&CheckEvidence::most_down, &StoredCheck::most_servers_down,
+     &StoredCheck::mutable_most_servers_down},
 };
 static_assert(std::size(kStoredRanges) == std::size(kEvidenceRanges));
 
@@ -66,6 +68,9 @@ void fill(format::CheckEvidence& out, const CheckEvidence& check) {
         if (!check.ever_in_force[kind]) continue;
         *(check.in_force[kind] ? out.add_in_force() : out.add_at_times_in_force()) =
             kInForceWords[kind];
+        StoredCheck::TimeInForce& time = *out.add_times_in_force();
+        time.set_kind(kInForceWords[kind]);
+        fill_range(time.mutable_time_nanos(), check.time_in_force[kind]);
     }
     if (!check.remark.empty()) out.set_remark(printable(check.remark));
     if (check.margin) out.set_margin(*check.margin);
@@ -113,6 +118,10 @@ std::shared_ptr<const TimelineEvidence> evidence_from(const format::RunRecord& i
             };
             check.in_force[kind] = is_in(stored.in_force());
             check.ever_in_force[kind] = check.in_force[kind] || is_in(stored.at_times_in_force());
+            for (const StoredCheck::TimeInForce& time : stored.times_in_force()) {
+                if (time.kind() == kInForceWords[kind])
+                    check.time_in_force[kind] = range_from(time.time_nanos());
+            }
         }
         if (stored.has_margin()) check.margin = stored.margin();
     }

@@ -13,6 +13,8 @@ void CheckEvidence::add(const CheckEvidence& other) {
     };
     for (const auto range : kEvidenceRanges) join(this->*range, other.*range);
     for (std::size_t kind = 0; kind < kCauseKinds; ++kind) join(causes[kind], other.causes[kind]);
+    for (std::size_t kind = 0; kind < kInForceKinds; ++kind)
+        join(time_in_force[kind], other.time_in_force[kind]);
     in_force = is_first ? other.in_force : in_force & other.in_force;
     ever_in_force |= other.ever_in_force;
     if (is_first) remark = other.remark;

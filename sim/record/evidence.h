@@ -121,6 +121,9 @@ struct CheckEvidence {
     // At some moment while it waited, watched or counted: in all rounds, and in any round.
     InForceSet in_force = {};
     InForceSet ever_in_force = {};
+    std::array<ValueRange, kInForceKinds> time_in_force = {};  // in nanoseconds
+    ValueRange most_down = {};                                 // servers at the same time
+    // In its time, from the first fault on.
     ValueRange elections = {};
     ValueRange operations = {};  // that were answered
     ValueRange writes = {};
@@ -135,11 +138,12 @@ struct CheckEvidence {
     void add(const CheckEvidence& other);
 };
 
-// The ranges that each check has, besides its causes.
+// The ranges that each check has, besides those of its causes and faults.
 inline constexpr ValueRange CheckEvidence::*kEvidenceRanges[] = {
     &CheckEvidence::time,      &CheckEvidence::age,        &CheckEvidence::first,
     &CheckEvidence::last,      &CheckEvidence::nearest,    &CheckEvidence::down,
-    &CheckEvidence::elections, &CheckEvidence::operations, &CheckEvidence::writes};
+    &CheckEvidence::elections, &CheckEvidence::operations, &CheckEvidence::writes,
+    &CheckEvidence::most_down};
 
 struct TimelineEvidence {
     std::vector<CheckEvidence> checks;  // by their numbers

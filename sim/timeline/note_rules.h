@@ -26,7 +26,7 @@ struct Round {
     uint64_t nearest = 0;
     uint64_t down = 0;
     Activity activity = {};
-    InForceSet in_force = {};
+    FaultsOfPeriod in_force = {};
     std::string remark = {};
 
     // What the rules need besides.

@@ -1,6 +1,7 @@
 #include "sim/timeline/step_causes.h"
 
 #include <numeric>
+#include <set>
 #include <utility>
 
 #include "sim/fault/nemesis_setup.h"
@@ -149,27 +150,39 @@ bool StepCauses::may_still_break(const Expect& question, Instant cause) const {
 }
 
 void FaultsInForce::look() {
-    InForceSet before = std::exchange(now_, {});
+    InForceSet kinds;
+    std::set<uint32_t> down;
     ongoing_.for_each([&](const OngoingFaults::Place& place, const OngoingFaults::Effect& effect) {
         const std::optional<InForce> kind = in_force_by(place.kind, effect);
         // These two stay listed after a restart has ended them.
         if (kind == InForce::Down && world_.node(place.from).running()) return;
         if (kind == InForce::Pause && place.to != world_.node(place.from).incarnation()) return;
-        if (kind) now_.set(static_cast<std::size_t>(*kind));
+        if (kind == InForce::Down) down.insert(place.from);
+        if (kind) kinds.set(static_cast<std::size_t>(*kind));
     });
     const uint64_t errors = disk_errors_of(world_);
     const bool has_failed = errors > std::exchange(disk_errors_, errors);
-    if (has_failed && !now_[static_cast<std::size_t>(InForce::FullDisk)])
-        before.set(static_cast<std::size_t>(InForce::FailingDisk));
-    for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
-        if (before[kind]) ended_[kind] = world_.now();
+    if (has_failed && !kinds[static_cast<std::size_t>(InForce::FullDisk)] &&
+        !kinds[static_cast<std::size_t>(InForce::FailingDisk)]) {
+        changes_.push_back(
+            {world_.now(), InForceSet().set(static_cast<std::size_t>(InForce::FailingDisk))});
     }
+    if (kinds != changes_.back().kinds || down.size() != changes_.back().down)
+        changes_.push_back({world_.now(), kinds, down.size()});
 }
 
-InForceSet FaultsInForce::since(Instant start) const {
-    InForceSet all = now_;
-    for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
-        if (ended_[kind] > start) all.set(kind);
+FaultsOfPeriod FaultsInForce::since(Instant start) const {
+    FaultsOfPeriod all;
+    Instant end = world_.now();
+    for (auto change = changes_.rbegin(); change != changes_.rend(); ++change) {
+        all.kinds |= change->kinds;
+        all.most_down = std::max(all.most_down, change->down);
+        const Instant begin = std::max(change->at, start);
+        for (std::size_t kind = 0; kind < kInForceKinds; ++kind) {
+            if (change->kinds[kind]) all.times[kind] = all.times[kind] + (end - begin);
+        }
+        if (change->at <= start) break;
+        end = begin;
     }
     return all;
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "sim/fault/ongoing_faults.h"
 #include "sim/record/evidence.h"
@@ -84,7 +85,14 @@ class StepCauses {
     std::map<uint32_t, Instant> first_rounds_;  // by WrittenStep::number
 };
 
-// Remembers when each kind of fault was last in force. The failure of a single disk call is in
+// What was in force at some moment of a period.
+struct FaultsOfPeriod {
+    InForceSet kinds = {};
+    std::array<Duration, kInForceKinds> times = {};
+    uint64_t most_down = 0;  // servers at the same time
+};
+
+// Remembers when each kind of fault was in force. The failure of a single disk call is in
 // force only at the moment of that call.
 class FaultsInForce {
  public:
@@ -95,13 +103,17 @@ class FaultsInForce {
     // To be called whenever a fault may have begun or ended.
     void look();
     // Those that were in force at some moment after `start`, or are now.
-    InForceSet since(Instant start) const;
+    FaultsOfPeriod since(Instant start) const;
 
  private:
     const World& world_;
     const OngoingFaults& ongoing_;
-    InForceSet now_;
-    std::array<Instant, kInForceKinds> ended_ = {};
+    struct Change {
+        Instant at = {};
+        InForceSet kinds = {};
+        uint64_t down = 0;
+    };
+    std::vector<Change> changes_ = {Change{}};  // each lasts until the next
     uint64_t disk_errors_ = 0;
 };
 

@@ -171,6 +171,7 @@ void StepChecks::on_fault(const Step* step) {
         if (start.first_fault_at) return;
         start.first_fault_at = world_.now();
         start.first_fault = step;
+        start.before_fault = causes_.so_far();
     };
     add_to(run_);
     add_to(mark_);
@@ -305,8 +306,9 @@ void StepChecks::on_held(Span& span, bool is_awaited) {
 void StepChecks::fill(const PlannedRound& planned, const Start& start, Round* round) {
     const StepCauses::Cause& cause = causes_.last();
     const bool is_after_cause = round->form != CheckForm::Always && cause.at < start.at;
-    round->activity = causes_.so_far() - start.before;
-    if (is_after_cause) round->activity.causes = (causes_.so_far() - cause.before).causes;
+    round->activity = causes_.so_far() - start.before_fault.value_or(start.before);
+    round->activity.causes =
+        (causes_.so_far() - (is_after_cause ? cause.before : start.before)).causes;
     if (is_after_cause && cause.step != nullptr) round->remark = "counted from a later mark";
     const auto causes_of = [&](CauseKind kind) -> uint64_t& {
         return round->activity.causes[static_cast<std::size_t>(kind)];
@@ -415,13 +417,16 @@ void StepChecks::add_evidence(const PlannedRound& planned, const Round& round) {
                       .last = of(round.last),
                       .nearest = of(round.nearest),
                       .down = of(round.down),
-                      .in_force = round.in_force,
-                      .ever_in_force = round.in_force,
+                      .in_force = round.in_force.kinds,
+                      .ever_in_force = round.in_force.kinds,
+                      .most_down = of(round.in_force.most_down),
                       .elections = of(round.activity.elections),
                       .operations = of(round.activity.operations),
                       .writes = of(round.activity.writes),
                       .remark = round.remark};
     std::ranges::transform(round.activity.causes, one.causes.begin(), of);
+    std::ranges::transform(round.in_force.times, one.time_in_force.begin(),
+                           [&](Duration time) { return of(nanos_of(time)); });
     if (round.form == CheckForm::When) {
         if (is_bounded(*round.step))
             one.margin = nanos_of(std::max(round.step->within - round.time, Duration()));

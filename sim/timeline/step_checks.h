@@ -36,6 +36,7 @@ class StepChecks {
         bool is_in_fault = false;
         std::optional<Instant> first_fault_at = {};  // of those that have begun since
         const Step* first_fault = nullptr;           // null for a random one
+        std::optional<Activity> before_fault = {};   // if that came after `at`
     };
     // One of required_by() of an `always`, with the mark and the names of its beginning.
     struct Span {

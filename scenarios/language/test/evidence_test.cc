@@ -112,6 +112,18 @@ TEST(Evidence, NamesTheFaultsInForce) {
                 Not(HasSubstr("fault")));
 }
 
+TEST(Evidence, HasAmountsAndCountsFromTheFault) {
+    EXPECT_THAT(last_line_of(kBusy + "crash { @2 }; when { operations_ok: 200 }"),
+                HasSubstr("after 1 crash, no election"));
+    EXPECT_THAT(last_line_of(kBusy + "mark {}; crash { @* restart_after: '1s' }; when { "
+                                     "operations_ok: 20 since_mark: true }"),
+                HasSubstr("up to 3 servers down for 1 s"));
+    EXPECT_THAT(
+        last_line_of(kBusy + "always { holds { metric: TERM max: 99 } lasts: '2s' }; after: '1s' "
+                             "partition { shape: ISOLATE @2 heal_after: '1ms' }"),
+        HasSubstr("under cut links for 1 ms"));
+}
+
 // A session packs the runs after its first thousand.
 TEST(Evidence, MergesInAnyOrderAndForm) {
     std::vector<RunRecord> records;
