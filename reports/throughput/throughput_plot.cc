@@ -271,31 +271,40 @@ std::string frame(const Layout& layout, const std::vector<std::string>& notes, s
            "set xlabel 'Throughput (1,000 messages/s)' offset 0,0.6\n";
 }
 
-std::string load_text(const ThroughputRow& row, bool with_system) {
+// What a figure has on its horizontal axis, if that is not the throughput.
+enum class Axis : uint8_t { Servers, Payload };
+
+std::string load_text(const ThroughputRow& row, Axis axis, bool with_system) {
     const ThroughputCell& cell = row.cell;
-    return fmt::format("{}{}{} B, {}", with_system ? row.system + ", " : "",
-                       cell.messages > 0 ? whole_text(cell.messages) + " of " : "",
-                       whole_text(cell.payload_bytes),
-                       whole_text(cell.concurrency) + " in flight" +
-                           (cell.rate > 0 ? ", " + whole_text(cell.rate) + "/s" : ""));
+    const std::string messages = cell.messages > 0 ? whole_text(cell.messages) + " of " : "";
+    return fmt::format("{}{}, {} in flight{}", with_system ? row.system + ", " : "",
+                       axis == Axis::Servers ? messages + whole_text(cell.payload_bytes) + " B"
+                                             : counted(cell.servers, "server", "servers"),
+                       whole_text(cell.concurrency),
+                       cell.rate > 0 ? ", " + whole_text(cell.rate) + "/s" : "");
 }
 
-// `rows` are those of one table, all with a rate or all without.
-std::string panel_by_servers(std::vector<ThroughputRow> rows, bool with_system) {
-    std::ranges::stable_sort(rows, {}, [](const ThroughputRow& row) { return row.cell.servers; });
-    const bool has_rate = rows[0].cell.rate > 0;
-    std::set<uint32_t> sizes;
+// `rows` are those of one table.
+std::string panel_over(Axis axis, std::vector<ThroughputRow> rows, bool is_p99, bool with_system) {
+    const auto value = [&](const ThroughputRow& row) {
+        return axis == Axis::Servers ? row.cell.servers : row.cell.payload_bytes;
+    };
+    // The axis of payloads is logarithmic, so it has no place for zero.
+    const auto place = [&](const ThroughputRow& row) {
+        return std::max(static_cast<double>(value(row)), 0.5);
+    };
+    std::ranges::stable_sort(rows, {}, value);
+    std::set<std::string> marks;
     std::vector<std::string> names, parts;
     std::map<std::string, std::string> points;
     for (const ThroughputRow& row : rows) {
-        const std::string name = load_text(row, with_system);
+        const std::string name = load_text(row, axis, with_system);
         if (!points.contains(name)) names.push_back(name);
-        sizes.insert(row.cell.servers);
-        const auto values = has_rate
-                                ? std::array{millis(row.p99), millis(row.p99_range.least),
-                                             millis(row.p99_range.most)}
-                                : std::array{row.messages_per_second, row.slowest, row.fastest};
-        points[name] += fmt::format("{} {:.6g}\n", row.cell.servers, fmt::join(values, " "));
+        marks.insert(fmt::format("'{}' {}", whole_text(value(row)), place(row)));
+        const auto values = is_p99 ? std::array{millis(row.p99), millis(row.p99_range.least),
+                                                millis(row.p99_range.most)}
+                                   : std::array{row.messages_per_second, row.slowest, row.fastest};
+        points[name] += fmt::format("{} {:.6g}\n", place(row), fmt::join(values, " "));
     }
     std::string data;
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -305,19 +314,24 @@ std::string panel_by_servers(std::vector<ThroughputRow> rows, bool with_system) 
         parts.push_back(
             fmt::format("$line{} with {} title {}", i, line_style(i), literal(names[i])));
     }
+    const double first = place(rows.front());
+    const double last = place(rows.back());
     return fmt::format("{}set title {}\nset xrange [{}:{}]\nset xtics ({})\nplot {}\nunset label\n",
                        data,
-                       literal(rows[0].cell.table + (has_rate ? " (p99, ms)" : " (messages/s)")),
-                       *sizes.begin() - 0.5, *sizes.rbegin() + 0.5, fmt::join(sizes, ","),
+                       literal(rows[0].cell.table + (is_p99 ? " (p99, ms)" : " (messages/s)")),
+                       axis == Axis::Servers ? first - 0.5 : first / 2,
+                       axis == Axis::Servers ? last + 0.5 : last * 2, fmt::join(marks, ","),
                        fmt::join(parts, ", \\\n    "));
 }
 
-}  // namespace
-
-Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file) {
+Result<std::string> plot_over(Axis axis, const ThroughputSession& session,
+                              const std::string& file) {
     std::map<std::pair<std::string, bool>, std::vector<ThroughputRow>> tables;
     for (const ThroughputRow& row : rows_of(session)) {
-        if (row.measured > 0) tables[{row.cell.table, row.cell.rate > 0}].push_back(row);
+        if (row.measured == 0) continue;
+        if (row.cell.rate == 0) tables[{row.cell.table, false}].push_back(row);
+        if (row.cell.rate > 0 || axis == Axis::Payload)
+            tables[{row.cell.table, true}].push_back(row);
     }
     if (tables.empty()) return Error{"there is nothing to draw: no measurement succeeded"};
     const std::vector<std::string> notes = notes_of(session, "");
@@ -325,18 +339,40 @@ Result<std::string> plot_by_servers(const ThroughputSession& session, const std:
     const Result<std::string> terminal = gnuplot::terminal_for(file, layout.height());
     if (!terminal.ok()) return terminal.error();
     std::string out = fmt::format(
-        "# By `wavetank bench --by-servers`. Draw it with gnuplot 5.4.\nset terminal {}\nset "
-        "output {}\n",
+        "# By `wavetank bench`. Draw it with gnuplot 5.4.\nset terminal {}\nset output {}\n",
         terminal.value(), literal(file));
     out +=
         notes_and_panels(layout, notes, fmt::format("{},1 margins screen 0.1,0.6", tables.size()));
     out += gnuplot::kAxesStyle;
     out +=
-        "set logscale y\nset xlabel 'Servers' offset 0,0.6\nset key at graph 1.02, graph 1 left "
-        "top reverse Left samplen 3\n";
-    for (const auto& [title, rows] : tables)
-        out += panel_by_servers(rows, systems_of(session).size() > 1);
+        axis == Axis::Servers ? "set xlabel 'Servers'" : "set logscale x\nset xlabel 'Payload (B)'";
+    out +=
+        " offset 0,0.6\nset logscale y\nset key at graph 1.02, graph 1 left top reverse Left "
+        "samplen 3\n";
+    for (const auto& [table, rows] : tables)
+        out += panel_over(axis, rows, table.second, systems_of(session).size() > 1);
     return out + "unset multiplot\n";
+}
+
+// True if the payloads differ, and no line over the throughput would have a second point.
+bool is_table_of_payloads(const std::vector<ThroughputRow>& rows,
+                          const std::vector<Group>& groups) {
+    const auto differs = [&](const ThroughputRow& row) {
+        return row.cell.payload_bytes != rows[0].cell.payload_bytes;
+    };
+    const auto is_point = [](const Line& line) {
+        return line.rows.size() < 2 && line.slow.empty();
+    };
+    return std::ranges::any_of(rows, differs) &&
+           std::ranges::all_of(groups, [&](const Group& group) {
+               return std::ranges::all_of(group.lines, is_point);
+           });
+}
+
+}  // namespace
+
+Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file) {
+    return plot_over(Axis::Servers, session, file);
 }
 
 Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file) {
@@ -344,6 +380,7 @@ Result<std::string> throughput_plot(const ThroughputSession& session, const std:
     std::erase_if(rows, [](const ThroughputRow& row) { return row.measured == 0; });
     if (rows.empty()) return Error{"there is nothing to draw: no measurement succeeded"};
     const std::vector<Group> groups = groups_of(rows);
+    if (is_table_of_payloads(rows, groups)) return plot_over(Axis::Payload, session, file);
     const std::vector<std::string> notes = notes_of(session, points_text(rows));
     const Layout layout(groups, notes.size());
     const Result<std::string> terminal = gnuplot::terminal_for(file, layout.height());

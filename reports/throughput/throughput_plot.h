@@ -12,6 +12,8 @@ namespace wavetank {
 // The script draws `file`, which must end in .svg, .pdf or .png. There is a line for each system
 // and configuration, with a point for each load. Two panels show the median and the 99th
 // percentile. If several systems got several payload sizes, there is a row of panels for each size.
+// If each size has only one load, the throughput and the 99th percentile are drawn over the
+// payload.
 Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file);
 // A panel for each table, with the figures of grids_by_servers.
 Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file);

@@ -56,9 +56,10 @@ TEST(ThroughputPlot, LinesGoThroughTheLoadsAndBarsShowAllRepeats) {
 }
 
 TEST(ThroughputPlot, SystemsAreComparedInAPanelForEachSize) {
-    const std::string plot = plot_of({sample_of("wavetank", 4, 1, 9), sample_of("etcd", 4, 1, 9),
-                                      sample_of("wavetank", 200, 1, 9)},
-                                     "a.svg");
+    const std::string plot =
+        plot_of({sample_of("wavetank", 4, 1, 9), sample_of("wavetank", 4, 8, 9),
+                 sample_of("etcd", 4, 1, 9), sample_of("wavetank", 200, 1, 9)},
+                "a.svg");
     EXPECT_THAT(plot, HasSubstr("layout 2,2 "));
     EXPECT_THAT(plot, HasSubstr("set title 'Median latency (ms), 4 B'"));
     EXPECT_THAT(plot, HasSubstr("set title '99th percentile of latency (ms), 200 B'"));
@@ -67,11 +68,23 @@ TEST(ThroughputPlot, SystemsAreComparedInAPanelForEachSize) {
 
 // The names are in the first panel, so a line must look the same in all.
 TEST(ThroughputPlot, LinesLookTheSameInAllPanels) {
-    const std::string plot =
-        plot_of({sample_of("wavetank", 4, 1, 9), sample_of("etcd", 200, 1, 9)}, "a.svg");
+    const std::string plot = plot_of({sample_of("wavetank", 4, 1, 9),
+                                      sample_of("wavetank", 4, 8, 9), sample_of("etcd", 200, 1, 9)},
+                                     "a.svg");
     EXPECT_THAT(plot, HasSubstr("keyentry with linespoints lc rgb '#0072b2' dt '-' pt 5 ps 0.6 lw "
                                 "1.4 title 'etcd'"));
     EXPECT_THAT(plot, HasSubstr("$line_1_1 using 1:4 with linespoints lc rgb '#0072b2'"));
+}
+
+TEST(ThroughputPlot, ATableOfPayloadsHasAPayloadAxis) {
+    const std::string plot =
+        plot_of({sample_of("wavetank", 640, 64, 1'000), sample_of("wavetank", 0, 64, 3'000),
+                 sample_of("wavetank", 4, 64, 2'000)},
+                "a.svg");
+    EXPECT_THAT(plot, HasSubstr("set xlabel 'Payload (B)'"));
+    EXPECT_THAT(plot, HasSubstr("0.5 3000 3000 3000\n4 2000 2000 2000\n640 1000 1000 1000\nEND"));
+    EXPECT_THAT(plot, HasSubstr("set xtics ('0' 0.5,'4' 4,'640' 640)"));
+    EXPECT_THAT(plot, HasSubstr("(p99, ms)"));
 }
 
 TEST(ThroughputPlot, TablesAreNotMerged) {
