@@ -43,6 +43,9 @@ nemesis { change_members: 1 witnesses_max: 1 })");
     of_library.system.library = "other.so";
     EXPECT_EQ(unmet_need(of_library), "witnesses");
     EXPECT_TRUE(setup_of_text("nemesis { crash: 1 witnesses_max: 0 }").notices.empty());
+    EXPECT_TRUE(
+        setup_of_text("members { voters: [1, 3] witnesses: 2 } options { interim_leader: true }")
+            .notices.empty());
 }
 
 TEST(Witnesses, SomeOtherVoterMustLead) {
