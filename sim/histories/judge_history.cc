@@ -375,6 +375,14 @@ void HistoryJudge::remark_on_what_is_left_out() {
         remarks.push_back(fmt::format("no answer: {}, which may or may not have taken effect",
                                       counted(history.unanswered, "operation", "operations")));
     }
+    const std::size_t all = history.operations.size() - history.initial;
+    const auto unknown = static_cast<std::size_t>(
+        std::ranges::count(history.operations, OperationOutcome::Info, &KvOperation::outcome));
+    if (unknown * 2 > all && unknown > history.unanswered) {
+        remarks.push_back(
+            fmt::format("{} of {} operations have no known outcome (:info), so they check little",
+                        unknown, all));
+    }
     if (history.reads_of_nil > 0) {
         remarks.push_back(
             fmt::format("ignored: {} of nil, as in Knossos; see --nil-reads check or --model kv",

@@ -208,6 +208,19 @@ TEST(JudgeHistory, OtherLinesOfALogChangeNothing) {
                 AllOf(StartsWith("ok"), HasSubstr("no answer: 1 operation")));
 }
 
+TEST(JudgeHistory, SaysIfMostOutcomesAreUnknown) {
+    const auto write = [](const std::string& process, const std::string& outcome) {
+        return "{:process " + process + ", :type :invoke, :f :write, :value 1}\n{:process " +
+               process + ", :type " + outcome + ", :f :write, :value 1}\n";
+    };
+    const std::string few = write("0", ":ok") + write("1", ":info") +
+                            "{:process 0, :type :invoke, :f :read, :value nil}\n"
+                            "{:process 0, :type :ok, :f :read, :value 1}\n";
+    EXPECT_THAT(judged(few), testing::Not(HasSubstr(":info")));
+    EXPECT_THAT(judged(few + write("2", ":info") + write("3", ":info")),
+                HasSubstr("3 of 5 operations have no known outcome (:info)"));
+}
+
 TEST(JudgeHistory, EventsThatAreNotUnderstoodAreRefused) {
     const std::string invoked = "{:process 0 :type :invoke :f ";
     const std::string ok = "}{:process 0 :type :ok :f ";
