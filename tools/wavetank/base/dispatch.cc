@@ -19,9 +19,9 @@
 namespace wavetank {
 namespace {
 
-// For scenario files in CI, bugs from seeds, and throughput tables.
-constexpr std::array<std::string_view, 8> kMainCommands = {"run",    "check",   "hunt",    "replay",
-                                                           "shrink", "explain", "measure", "bench"};
+// For a first project, scenario files in CI, bugs from seeds, and throughput tables.
+constexpr std::array<std::string_view, 9> kMainCommands = {
+    "new", "run", "check", "hunt", "replay", "shrink", "explain", "measure", "bench"};
 // These commands share a line of the general help, so that it fits on a screen.
 constexpr std::array<std::string_view, 3> kCopyCommands = {"backup", "restore", "recover"};
 
@@ -52,7 +52,7 @@ std::string general_help(const Program& program) {
         rest.erase(found);
     }
     // An application's own commands precede `run`, and keep their place.
-    if (!first.empty() && first.front() == program.commands.front()) {
+    if (std::ranges::count(first, program.commands.front()) > 0) {
         out += "Test and measure Raft (example: wavetank run --swarm --seeds 1..1000):\n";
         out += command_lines(first);
         return rest.empty() ? out : out + "More commands:\n" + command_lines(rest);

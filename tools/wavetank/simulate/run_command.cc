@@ -112,6 +112,7 @@ scenario or folder in the library (leader_crash, elections), or a path. --swarm
 generates a random scenario from each seed.
 
 )"),
+    row::option(option::kSystem, "LIBRARY", "test your own Raft; 'wavetank new system' starts one"),
     row::option(option::kSeed, "N", "only this seed; default: the file's seeds, or 1"),
     row::option(option::kSeeds, "18,30..50", "these plus the file's seeds; fresh: 1000 new seeds"),
     row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
@@ -158,8 +159,6 @@ examples:
     row::option(option::kHosts, "A,B,C", "with --real: on these hosts, over ssh"),
     row::option(option::kDir, "DIR",
                 "with --real: the folder for the servers' data; default: the temporary folder"),
-    row::option(option::kSystem, "LIBRARY",
-                "test the Raft in this shared library; see docs/own-raft.md"),
     row::option(option::kUpgrade, "LIBRARY",
                 "with --system: each server runs this library after its first restart, to test a "
                 "rolling upgrade"),

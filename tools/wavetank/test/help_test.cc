@@ -51,7 +51,8 @@ TEST(Help, FirstScreensFit) {
 
 TEST(Help, MainCommandsComeFirst) {
     std::string pattern = ":\n";
-    for (auto name : {"run", "check", "hunt", "replay", "shrink", "explain", "measure", "bench"})
+    for (auto name :
+         {"new", "run", "check", "hunt", "replay", "shrink", "explain", "measure", "bench"})
         pattern += std::string("  ") + name + " [^\n]*\n";
     EXPECT_THAT(help_with({"--help"}), testing::ContainsRegex(pattern + "More .*\n  cluster "));
 }
