@@ -1,10 +1,14 @@
 // The handler only records the signal. The waiting code checks it after each wait.
 #include "core/process/signal_guard.h"
 
+#include <atomic>
+
 namespace wavetank {
 namespace {
 
 volatile std::sig_atomic_t noted_signal = 0;
+std::atomic<bool> is_noticed = false;  // caught() has told it
+int guards = 0;
 
 void note_signal(int number) {
     noted_signal = number;
@@ -13,7 +17,10 @@ void note_signal(int number) {
 }  // namespace
 
 SignalGuard::SignalGuard(Second second) {
-    noted_signal = 0;
+    if (guards++ == 0) {
+        noted_signal = 0;
+        is_noticed = false;
+    }
     struct sigaction action = {};
     sigemptyset(&action.sa_mask);
     action.sa_flags = SA_RESTART;  // poll(2) returns anyway
@@ -30,12 +37,13 @@ SignalGuard::~SignalGuard() {
     ::sigaction(SIGTERM, &terminate_before_, nullptr);
     ::sigaction(SIGPIPE, &pipe_before_, nullptr);
     // It came after the last call of caught().
-    if (noted_signal != 0 && !noticed_) std::raise(static_cast<int>(noted_signal));
+    if (--guards == 0 && noted_signal != 0 && !is_noticed)
+        std::raise(static_cast<int>(noted_signal));
 }
 
 int SignalGuard::caught() const {
     const auto signal = static_cast<int>(noted_signal);
-    if (signal != 0) noticed_ = true;
+    if (signal != 0) is_noticed = true;
     return signal;
 }
 

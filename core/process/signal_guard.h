@@ -1,14 +1,13 @@
 // Handles Ctrl-C and SIGTERM for commands that must finish something first.
 #pragma once
 
-#include <atomic>
 #include <csignal>
 
 namespace wavetank {
 
 // While this object exists, SIGINT and SIGTERM are recorded and do not end the process, and SIGPIPE
 // is ignored. The destructor restores the old behaviour, and raises a signal again that nobody has
-// noticed. Only one such object may exist at a time.
+// noticed. If there are several, each must end before the earlier ones, and they share the signal.
 class SignalGuard {
  public:
     // What a second SIGINT or SIGTERM does: it is recorded as well, or it ends the process.
@@ -22,7 +21,6 @@ class SignalGuard {
     int caught() const;
 
  private:
-    mutable std::atomic<bool> noticed_ = false;  // caught() has told it
     struct sigaction interrupt_before_ = {};
     struct sigaction terminate_before_ = {};
     struct sigaction pipe_before_ = {};

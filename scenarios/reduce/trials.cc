@@ -135,6 +135,7 @@ void Trials::make_runs(const std::vector<Setup>& setups, const std::vector<RunTa
                              [&](const RunOutcome& result) {
                                  ++runs_;
                                  done(result);
+                                 limits_.show(figures());  // a short batch has no tick
                              },
                          .tick = [&] { limits_.show(figures()); },
                          .timeout = timeout(),

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/process/signal_guard.h"
 #include "scenarios/reduce/demands.h"
 #include "scenarios/reduce/reduce.h"
 #include "scenarios/reduce/same_failure.h"
@@ -67,6 +68,8 @@ class Trials {
     bool own_core_passes(Setup setup);  // with some seeds
     Duration timeout() const { return std::max(seconds(1), limits_.budget / 4); }  // of an attempt
 
+    // A signal between two batches of runs ends the next one, and not the process.
+    const SignalGuard signals_{SignalGuard::Second::Ends};
     Runner& runner_;
     const TrialLimits limits_;
     const SameFailure failure_;

@@ -48,13 +48,18 @@ ProgressLine::ProgressLine(std::ostream& out, bool is_terminal, uint64_t planned
     : out_(out), is_terminal_(is_terminal), planned_(planned), budget_(budget) {}
 
 void ProgressLine::show(const VerdictCounts& counts) {
-    const auto now = std::chrono::steady_clock::now();
-    const bool due =
-        is_terminal_ ? now - shown_ >= kTerminalInterval : now - shown_ >= kPlainInterval;
-    if (!due) return;
-    shown_ = now;
-    const Duration elapsed = nanoseconds(std::chrono::nanoseconds(now - started_).count());
-    const std::string text = progress_text(planned_, counts, elapsed, budget_);
+    const std::chrono::nanoseconds elapsed = std::chrono::steady_clock::now() - started_;
+    if (is_due()) show(progress_text(planned_, counts, nanoseconds(elapsed.count()), budget_));
+}
+
+bool ProgressLine::is_due() const {
+    const auto waited = std::chrono::steady_clock::now() - shown_;
+    return is_terminal_ ? waited >= kTerminalInterval : waited >= kPlainInterval;
+}
+
+void ProgressLine::show(const std::string& text) {
+    if (!is_due()) return;
+    shown_ = std::chrono::steady_clock::now();
     // Carriage return, and "erase to the end of the line" of ECMA-48.
     if (is_terminal_)
         out_ << "\r\x1b[K" << text << std::flush;

@@ -25,12 +25,15 @@ class ProgressLine {
 
     // Shows the progress if the last update was long enough ago.
     void show(const VerdictCounts& counts);
+    void show(const std::string& text);
     // Prints a separate line above the progress line.
     void line(const std::string& text);
     // Removes the progress line from the terminal.
     void clear();
 
  private:
+    bool is_due() const;
+
     std::ostream& out_;
     bool is_terminal_;
     uint64_t planned_;

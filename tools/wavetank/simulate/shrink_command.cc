@@ -5,6 +5,7 @@
 
 #include "core/base/output_file.h"
 #include "core/base/text.h"
+#include "core/process/signal_guard.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
 #include "scenarios/reduce/shrink.h"
@@ -57,6 +58,7 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     const uint64_t seed = *request.value().run.seed;
     const Setup setup = setup_of(runner.engine(), scenario.value(), seed);
 
+    const SignalGuard signals(SignalGuard::Second::Ends);  // until the result is written
     const SmallestScenario smallest =
         shrink(runner, scenario.value(), seed, shown_trials(program, request.value().budget));
     const int code = runner.signal() != 0 ? kExitSignal + runner.signal() : kExitPassed;
@@ -94,7 +96,7 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
         program.err << *problem << "\n";
         return kExitNotWritten;
     }
-    program.out << "run it with:\n  " << command_for(runner, file, smallest.seed) << "\n";
+    program.out << "run it with:\n  " << command_for(runner, file, smallest.seed) << std::endl;
     return code;
 }
 
@@ -130,7 +132,8 @@ examples:
   wavetank shrink out/leader_crash-seed-7 --to lost_write.textproto
 
 exit code: 0 the scenario was found, 1 the run does not fail, or the application
-breaks its contract, 64 wrong usage or file, 74 the file could not be written
+breaks its contract, 64 wrong usage or file, 74 the file could not be written,
+130 Ctrl-C, with the smallest scenario so far
 )"),
     row::unlisted(option::kSwarm),
     row::unlisted(option::kSeed),

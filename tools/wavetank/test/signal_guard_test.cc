@@ -22,6 +22,14 @@ TEST(SignalGuard, ASignalThatNobodyNoticedIsNotLost) {
     EXPECT_EXIT(ends(false), testing::KilledBySignal(SIGINT), "");
 }
 
+TEST(SignalGuard, ASignalBetweenTwoInnerOnesReachesTheSecond) {
+    const SignalGuard outer;
+    { const SignalGuard first; }
+    std::raise(SIGINT);
+    { const SignalGuard unasked; }
+    EXPECT_EQ(SignalGuard().caught(), SIGINT);
+}
+
 TEST(EndBySignal, RemovesTheFolder) {
     const std::string folder = testing::TempDir() + "end_by_signal";
     std::filesystem::create_directories(folder + "/data");
